@@ -34,6 +34,7 @@ class Case:
     keys: str = ""
     module: dict = field(default_factory=dict)
     difference: str = ""
+    is_unknown: bool = False
 
 
 def web(title, path, *more, **named):
@@ -104,8 +105,9 @@ CASES = [
     tls("only TLS 1.0", 4437, "TLS older than 1.2"),
     tls("only TLS 1.2, RSA key", 4440),
     tls("only ciphers with CBC", 4438,
-        "TLS handshake rejected: TLS older than 1.2, old ciphers, or client certificate required",
-        difference="The checker has only ciphers with AEAD. Check such a port with `tcp://`."),
+        "the checker does not support the server's ciphers (CBC, DHE or RSA key exchange); "
+        "enable ECDHE with AES-GCM on it, or check the port with tcp://",
+        difference="The checker has only ciphers with AEAD, so the check is unknown.", is_unknown=True),
     tls("HTTPS to a plain port", 80, "the port does not speak TLS"),
     Case("TLS port", "tls://good.test:443", "", OWN, {"tls": True, **CA}),
     Case("TLS port, expired", "tls://good.test:4431", "certificate expired", OWN, {"tls": True, **CA}),
@@ -274,7 +276,8 @@ def compare(resources):
     surprises = []
     for n, case in enumerate(CASES):
         state, cause = ours[f"c{n}"]["state"], ours[f"c{n}"].get("text", "")
-        is_expected = (state, cause) == ("failed" if case.cause else "ok", case.cause)
+        expected = "unknown" if case.is_unknown else "failed" if case.cause else "ok"
+        is_expected = (state, cause) == (expected, case.cause)
         if not is_expected or ((state == "ok") != theirs[n]) != bool(case.difference):
             surprises.append(case.title)
         verdict = "passes" if theirs[n] else "fails"

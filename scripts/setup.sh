@@ -91,6 +91,7 @@ look() {
   fi
   if [ "$what" = test ]; then
     has curl || { missing+=(curl); packages+=(curl); }
+    has openssl || { left_out+=('openssl'); packages+=(openssl); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }
     has caddy || { left_out+=('Caddy'); packages+=(caddy); }
     has ip || [ -x /usr/sbin/ip ] || { left_out+=('ip'); packages+=(iproute2); }

@@ -4,13 +4,16 @@ pub(crate) mod content;
 pub(crate) mod dns;
 pub mod fuzz;
 pub(crate) mod http;
+mod http1;
 pub(crate) mod json;
 mod lookup;
 mod ping;
 pub(crate) mod proxy;
 pub(crate) mod route;
+pub(crate) mod starttls;
 pub(crate) mod stream;
 pub(crate) mod tls;
+mod tls_error;
 mod trace;
 
 use std::fmt;
@@ -76,6 +79,8 @@ impl Probe {
         };
         parts.extend(self.route.address.map(|address| format!("at {address}")));
         parts.extend(self.route.family.map(|family| format!("over {family}")));
+        parts.extend(self.route.source.map(|source| format!("from {source}")));
+        parts.extend(self.route.proxy.as_ref().map(|_| "through a proxy".to_owned()));
         parts.join(", ")
     }
 }

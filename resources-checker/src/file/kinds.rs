@@ -20,7 +20,8 @@ use crate::probe::content::{Content, Pattern};
 use crate::probe::dns::{self, Dns};
 use crate::probe::proxy::Proxy;
 use crate::probe::route::{Family, Route};
-use crate::probe::stream::{StartTls, Stream};
+use crate::probe::starttls::StartTls;
+use crate::probe::stream::Stream;
 use crate::probe::tls::{Authority, Identity, Tls};
 use crate::probe::{Kind, Probe};
 

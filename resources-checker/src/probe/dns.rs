@@ -8,10 +8,10 @@ use hickory_proto::op::{Edns, Message, MessageType, Query, ResponseCode};
 use hickory_proto::rr::{Name, RData, RecordType};
 use resources_model::text::plain_line;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::{TcpStream, UdpSocket};
+use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
-use super::route::{Route, first_working};
+use super::route::{Route, connect, first_working};
 use super::trace::{Phase, Trace, cause, failed, unknown};
 use crate::outcome::Status;
 
@@ -78,7 +78,7 @@ impl Dns {
         trace.begin(Phase::Answer);
         trace.awaited = Some(failed("timed out"));
         let resend_after = RESEND_AFTER.min(trace.time_left() / 3);
-        let ask = |address| over_udp(address, &question, resend_after);
+        let ask = |address| over_udp(address, route.source, &question, resend_after);
         let (address, reply) = first_working(&addresses, trace, ask).await?;
         trace.end();
         let mut reply = match reply {
@@ -86,7 +86,7 @@ impl Dns {
                 trace.step("the server rejects EDNS; asking again without it");
                 question.edns = None;
                 trace.begin(Phase::Answer);
-                let reply = over_udp(address, &question, resend_after).await?;
+                let reply = over_udp(address, route.source, &question, resend_after).await?;
                 trace.end();
                 reply
             }
@@ -96,12 +96,14 @@ impl Dns {
             trace.step("the response is truncated; asking again over TCP");
             trace.begin(Phase::Transfer);
             trace.awaited = Some(failed("response truncated, and over TCP: timed out"));
-            reply = over_tcp(address, &question).await.map_err(|status| match status {
-                Status::Failed(cause) => {
-                    failed(format!("response truncated, and over TCP: {cause}"))
-                }
-                local => local,
-            })?;
+            reply = over_tcp(address, route.source, &question).await.map_err(
+                |status| match status {
+                    Status::Failed(cause) => {
+                        failed(format!("response truncated, and over TCP: {cause}"))
+                    }
+                    local => local,
+                },
+            )?;
             trace.end();
         }
         let Reply::Whole(reply) = reply else {
@@ -226,12 +228,13 @@ fn encode(question: &Message) -> Result<Vec<u8>, Status> {
 
 async fn over_udp(
     address: SocketAddr,
+    source: Option<IpAddr>,
     question: &Message,
     resend_after: Duration,
 ) -> Result<Reply, Status> {
     let any: IpAddr =
         if address.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
-    let socket = UdpSocket::bind(SocketAddr::new(any, 0)).await.map_err(cause)?;
+    let socket = UdpSocket::bind(SocketAddr::new(source.unwrap_or(any), 0)).await.map_err(cause)?;
     socket.connect(address).await.map_err(cause)?;
     let bytes = encode(question)?;
     // Some servers send more than they were offered.
@@ -247,9 +250,13 @@ async fn over_udp(
     }
 }
 
-async fn over_tcp(address: SocketAddr, question: &Message) -> Result<Reply, Status> {
+async fn over_tcp(
+    address: SocketAddr,
+    source: Option<IpAddr>,
+    question: &Message,
+) -> Result<Reply, Status> {
     let bytes = encode(question)?;
-    let mut stream = TcpStream::connect(address).await.map_err(cause)?;
+    let mut stream = connect(address, source).await?;
     let framed = [&(bytes.len() as u16).to_be_bytes(), &bytes[..]].concat();
     stream.write_all(&framed).await.map_err(cause)?;
     let mut reply = vec![0; stream.read_u16().await.map_err(cause)?.into()];

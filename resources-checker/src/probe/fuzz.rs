@@ -1,8 +1,9 @@
 //! For fuzzing only; may change at any time. Each function panics when a property does not hold.
 
+use futures_util::FutureExt as _;
 use hickory_proto::op::{Message, ResponseCode};
-use hyper::HeaderMap;
 use hyper::header::{HeaderValue, SET_COOKIE};
+use hyper::{HeaderMap, Method};
 use resources_model::checks::host_of_target;
 use resources_service::reload::Format as _;
 use url::Url;
@@ -10,10 +11,13 @@ use url::Url;
 use super::content::{Content, Pattern};
 use super::dns::{self, Dns, Reply};
 use super::http::body::unpack;
+use super::http::charset::to_utf8;
 use super::http::cookies::Cookies;
+use super::http1::{Body, Head};
 use super::json::{Condition, Field};
 use super::ping::sequence_of_reply;
-use super::tls::witness::Fields;
+use super::tls::certificate::Fields;
+use super::tls::survey;
 use crate::{Check, ChecksFile};
 
 /// Reads `text` as a file of checks, and as a URL.
@@ -42,14 +46,31 @@ pub fn answer(bytes: &[u8]) {
     };
     assert!(content.miss(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
     content.miss(bytes, false);
-    assert!(unpack(bytes, false, 64).is_none_or(|(body, _)| body.len() <= 64));
-    Fields::of(bytes);
+    for is_gzip in [false, true] {
+        assert!(unpack(bytes, is_gzip, false, 64).is_none_or(|(body, _)| body.len() <= 64));
+    }
+    for content_type in [b"text/html", bytes] {
+        assert!(str::from_utf8(&to_utf8(bytes.to_vec(), content_type, false)).is_ok());
+    }
+    let name = "a.shop.test".try_into().expect("the name is valid");
+    let is_for_name = Fields::of(bytes).is_some_and(|it| it.is_for(&name));
+    assert!(!is_for_name || bytes.to_ascii_lowercase().windows(9).any(|it| it == b"shop.test"));
+    survey::choice(&mut { bytes }).now_or_never().expect("a slice never blocks");
+    response(bytes).now_or_never().expect("a slice never blocks");
     for is_v6 in [false, true] {
         assert!(sequence_of_reply(bytes, is_v6, &[7; 16]).is_none() || bytes.ends_with(&[7; 16]));
     }
     json(bytes);
     cookies(bytes);
     records(bytes);
+}
+
+async fn response(mut bytes: &[u8]) {
+    let Ok(head) = Head::read(&mut bytes).await else { return };
+    let (rest, mut body) = (bytes.len(), Body { limit: 64, kept: Some(Vec::new()), count: 0 });
+    head.read_body(&Method::GET, &mut bytes, &mut body).await.ok();
+    assert!((101..=999).contains(&head.status) && body.count <= rest);
+    assert_eq!(body.kept.map(|it| it.len()), Some(body.count.min(64)));
 }
 
 /// A condition and its opposite never both hold, and no cause grows with the body.

@@ -1,39 +1,46 @@
 //! Checks over HTTP/1.1, with a new connection for each request.
 
 pub(super) mod body;
+pub(super) mod charset;
 pub(super) mod cookies;
 
-use std::error::Error as _;
 use std::ops::RangeInclusive;
-use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use http_body_util::Full;
-use hyper::client::conn::http1;
 use hyper::header::{self, HeaderName, HeaderValue};
-use hyper::{Method, Request, Uri};
-use hyper_util::rt::TokioIo;
+use hyper::{HeaderMap, Method, Uri};
+use percent_encoding::{AsciiSet, percent_encode};
+use tokio::io::{AsyncWriteExt as _, BufReader};
 use url::{Position, Url};
 
 use self::cookies::Cookies;
 use super::content::Content;
-use super::route::Route;
-use super::stream::{self, Connection};
-use super::tls::{Tls, of_connection};
-use super::trace::{Phase, Trace, failed};
+use super::http1::{self, CLOSED, Head, Input, NOT_HTTP};
+use super::route::{Route, Tunnel};
+use super::stream::{Connection, watched};
+use super::tls::Tls;
+use super::tls_error::NO_PROTOCOL;
+use super::trace::{Phase, Trace, failed, unknown};
 use crate::outcome::Status;
 
 const USER_AGENT: &str = concat!("resources-checker/", env!("CARGO_PKG_VERSION"));
 
-/// Limits the head of an answer, and the buffer of a connection.
-const MAX_HEAD_BYTES: usize = 64 * 1024;
+/// These describe the client and are no credentials, so they follow a redirect to another origin.
+const PUBLIC_HEADERS: [HeaderName; 6] = [
+    header::USER_AGENT,
+    header::ACCEPT,
+    header::ACCEPT_ENCODING,
+    header::ACCEPT_LANGUAGE,
+    header::CACHE_CONTROL,
+    header::PRAGMA,
+];
 
 #[derive(PartialEq)]
 pub(crate) struct Http {
     pub(crate) url: Url,
     pub(crate) method: Method,
-    /// Sent only to the origin of `url`, as is the body.
+    /// Sent only to the origin of `url`, as is the body, except for [`PUBLIC_HEADERS`].
     pub(crate) headers: Box<[(HeaderName, HeaderValue)]>,
     pub(crate) body: Bytes,
     pub(crate) statuses: Box<[RangeInclusive<u16>]>,
@@ -49,6 +56,9 @@ struct Hop {
     body: Bytes,
     cookies: Cookies,
 }
+
+/// The status and the target of a redirect that is to be followed.
+type Redirect = Option<(u16, Url)>;
 
 /// The path and query, as the line of a request has them.
 pub(crate) fn path_of(url: &Url) -> Option<Uri> {
@@ -77,29 +87,63 @@ impl Http {
             cookies: Cookies::default(),
         };
         for _ in 0..=self.redirects {
-            let connection = self.open(&hop.url, first, trace).await?;
-            // In a box, so that an attempt that cannot connect holds no room for it.
-            let Some((status, next)) = Box::pin(self.exchange(connection, &mut hop, trace)).await?
-            else {
+            let Some((status, next)) = self.call(&mut hop, first, trace).await? else {
                 return Ok(());
             };
             self.follow(&mut hop, status, next, trace)?;
         }
+        trace.step("if these redirects are no loop, raise `redirects`");
         Err(failed("too many redirects"))
     }
 
-    async fn open(
+    async fn call(
         &self,
-        url: &Url,
+        hop: &mut Hop,
         first: &Route,
         trace: &mut Trace,
-    ) -> Result<Box<dyn Connection>, Status> {
+    ) -> Result<Redirect, Status> {
         let (mut route, mut tls) = (first.clone(), self.tls.clone());
-        route.port = url.port_or_known_default().unwrap_or(first.port);
-        if let Some(host) = url.host().filter(|host| Some(host) != self.url.host().as_ref()) {
-            (route.host, route.address, tls.server_name) = (host.to_owned(), None, None);
+        route.port = hop.url.port_or_known_default().unwrap_or(first.port);
+        if let Some(host) = hop.url.host().filter(|host| Some(host) != self.url.host().as_ref()) {
+            (route.host, route.address) = (host.to_owned(), None);
+            (tls.server_name, tls.identity) = (None, None);
         }
-        stream::open(&route, (url.scheme() == "https").then_some(&tls), trace).await
+        // Each exchange is in a box, so that an attempt that cannot connect holds no room for it.
+        if hop.url.scheme() == "http" {
+            let proxy = route.tunnel().filter(|it| it.forwards());
+            let stream = match proxy {
+                Some(proxy) => {
+                    Box::pin(proxy.connect_to_proxy(trace)).await.inspect(|_| trace.end())?
+                }
+                None => route.connect(trace).await?,
+            };
+            return Box::pin(self.exchange(Box::new(stream), proxy, hop, trace)).await;
+        }
+        let (result, has_agreed) = match tls.connect(&route, None, Some(b"http/1.1"), trace).await {
+            Ok(stream) => {
+                let has_agreed = stream.get_ref().1.alpn_protocol().is_some();
+                (
+                    Box::pin(self.exchange(watched(stream, trace), None, hop, trace)).await,
+                    has_agreed,
+                )
+            }
+            Err(status) => (Err(status), true),
+        };
+        match &result {
+            Err(status @ Status::Failed(cause)) if may_need_http2(cause, has_agreed) => {
+                trace.awaited = Some(status.clone());
+                let stream =
+                    Box::pin(tls.connect(&route, None, Some(b"h2"), &mut trace.aside())).await;
+                if stream.is_ok_and(|it| it.get_ref().1.alpn_protocol().is_some()) {
+                    return Err(unknown(
+                        "the server speaks only HTTP/2, and the checker only HTTP/1.1; enable that on \
+                         the server, or check the port with tls://",
+                    ));
+                }
+                result
+            }
+            _ => result,
+        }
     }
 
     /// The step from HTTP to HTTPS on the usual ports counts as the same origin.
@@ -110,80 +154,91 @@ impl Http {
             && (url.scheme() == own.scheme() || is_upgrade)
     }
 
-    fn request(&self, hop: &Hop) -> Option<Request<Full<Bytes>>> {
-        let mut request = Request::new(Full::new(hop.body.clone()));
-        *request.method_mut() = hop.method.clone();
-        *request.uri_mut() = path_of(&hop.url)?;
-        let headers = request.headers_mut();
-        headers
-            .insert(header::HOST, hop.url[Position::BeforeHost..Position::AfterPort].parse().ok()?);
+    fn request(&self, hop: &Hop, proxy: Option<Tunnel<'_>>) -> Option<Vec<u8>> {
+        let (host, mut headers) =
+            (&hop.url[Position::BeforeHost..Position::AfterPort], HeaderMap::new());
+        headers.insert(header::HOST, host.parse().ok()?);
         headers.insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
         headers.insert(header::ACCEPT, HeaderValue::from_static("*/*"));
         headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
-        // Some servers answer 411 without it.
-        if hop.body.is_empty() && [Method::POST, Method::PUT, Method::PATCH].contains(&hop.method) {
-            headers.insert(header::CONTENT_LENGTH, 0.into());
+        // Some servers answer 411 without it, also when there is no body.
+        if !hop.body.is_empty() || [Method::POST, Method::PUT, Method::PATCH].contains(&hop.method)
+        {
+            headers.insert(header::CONTENT_LENGTH, hop.body.len().into());
         }
-        if self.is_own_origin(&hop.url) {
-            for (name, value) in &self.headers {
+        let is_own_origin = self.is_own_origin(&hop.url);
+        for (name, value) in &self.headers {
+            if is_own_origin || PUBLIC_HEADERS.contains(name) {
                 headers.insert(name, value.clone());
             }
         }
         if let Some(cookies) = hop.cookies.header(&hop.url, headers.get(header::COOKIE)) {
             headers.insert(header::COOKIE, cookies);
         }
-        Some(request)
+        let mut target = hop.url[Position::BeforePath..Position::AfterQuery].to_owned();
+        if let Some(proxy) = proxy {
+            proxy.authorize(&mut headers);
+            target = format!("http://{host}{target}");
+        }
+        Some(http1::request(&hop.method, &target, &headers, &hop.body))
     }
 
-    /// Sends one request and judges the answer, unless that is a redirect to follow.
+    /// Sends one request, to the `proxy` if that forwards it, and evaluates the response.
     async fn exchange(
         &self,
         connection: Box<dyn Connection>,
+        proxy: Option<Tunnel<'_>>,
         hop: &mut Hop,
         trace: &mut Trace,
-    ) -> Result<Option<(u16, Url)>, Status> {
-        let request = self.request(hop).ok_or_else(bad_redirect)?;
+    ) -> Result<Redirect, Status> {
+        let request = self.request(hop, proxy).ok_or_else(bad_redirect)?;
         trace.begin(Phase::Answer);
-        // As lenient as browsers: small devices write odd headers, and read only usual ones.
-        let (mut sender, driver) = http1::Builder::new()
-            .title_case_headers(true)
-            .allow_spaces_after_header_name_in_responses(true)
-            .allow_obsolete_multiline_headers_in_responses(true)
-            .ignore_invalid_headers_in_responses(true)
-            .max_buf_size(MAX_HEAD_BYTES)
-            .handshake(TokioIo::new(connection))
-            .await
-            .map_err(|error| cause(&error))?;
-        let response = sender.send_request(request);
-        let mut answer = pin!(async {
-            let response = response.await.map_err(|error| cause(&error))?;
-            trace.end();
-            let status = response.status().as_u16();
-            trace.step(format!("{} answered with status {status}", hop.method));
-            let is_followed = self.redirects > 0 && matches!(status, 301..=303 | 307 | 308);
-            if let Some(location) = response.headers().get(header::LOCATION).filter(|_| is_followed)
-            {
-                hop.cookies.store(&hop.url, response.headers());
-                let next = hop.url.join(&String::from_utf8_lossy(location.as_bytes())).ok();
-                let next = next.filter(|url| matches!(url.scheme(), "http" | "https"));
-                return Ok(Some((status, next.ok_or_else(bad_redirect)?)));
+        let (input, mut output) = tokio::io::split(connection);
+        let mut input = BufReader::new(input);
+        // A server may respond before it has read the request, so only reading decides.
+        let send = async {
+            if output.write_all(&request).await.is_ok() {
+                output.flush().await.ok();
             }
-            if !self.statuses.iter().any(|range| range.contains(&status)) {
-                return Err(failed(format!("status {status}")));
-            }
-            body::judge(response, &self.content, trace).await.map(|()| None)
-        });
-        // The connection ends with this future, so a timeout leaves nothing behind.
-        let ended = tokio::select! {
-            biased;
-            ended = driver => ended,
-            result = &mut answer => return result,
+            std::future::pending().await
         };
-        // What arrived before the end is still to be read.
-        match (answer.await, ended) {
-            (Err(status), Err(error)) if status == closed() => Err(cause(&error)),
-            (result, _) => result,
+        let result = tokio::select! {
+            biased;
+            never = send => never,
+            result = self.receive(&mut input, proxy, hop, trace) => result,
+        };
+        // Servers log an error when TLS ends without notice. The verdict does not wait for it.
+        futures_util::FutureExt::now_or_never(output.shutdown());
+        result
+    }
+
+    async fn receive(
+        &self,
+        from: &mut impl Input,
+        proxy: Option<Tunnel<'_>>,
+        hop: &mut Hop,
+        trace: &mut Trace,
+    ) -> Result<Redirect, Status> {
+        let head = match proxy {
+            Some(proxy) => Box::pin(proxy.response(from, trace)).await?,
+            None => Head::read(from).await?,
+        };
+        trace.end();
+        let status = head.status;
+        trace.step(format!("{} answered with status {status}", hop.method));
+        let is_followed = self.redirects > 0 && matches!(status, 301..=303 | 307 | 308);
+        if let Some(location) = head.headers.get(header::LOCATION).filter(|_| is_followed) {
+            hop.cookies.store(&hop.url, &head.headers);
+            // Bytes outside ASCII go back as they came, whatever their charset.
+            let location = percent_encode(location.as_bytes(), &AsciiSet::EMPTY).to_string();
+            let next = hop.url.join(&location).ok();
+            let next = next.filter(|url| matches!(url.scheme(), "http" | "https"));
+            return Ok(Some((status, next.ok_or_else(bad_redirect)?)));
         }
+        if !self.statuses.iter().any(|range| range.contains(&status)) {
+            return Err(failed(format!("status {status}")));
+        }
+        body::judge(head, &hop.method, from, &self.content, trace).await.map(|()| None)
     }
 
     fn follow(
@@ -203,14 +258,17 @@ impl Http {
         }
         let is_foreign = !self.is_own_origin(&url);
         let origin = url.origin().ascii_serialization();
-        let note = if is_foreign && !self.headers.is_empty() {
-            ", another origin, which gets no header and no credentials of the check"
-        } else {
-            ""
-        };
+        let note =
+            if is_foreign && self.headers.iter().any(|(name, _)| !PUBLIC_HEADERS.contains(name)) {
+                ", another origin, which gets no credentials and no custom headers of the check"
+            } else {
+                ""
+            };
         trace.step(format!("redirected to {origin}{note}"));
         if is_foreign && !hop.body.is_empty() {
-            return Err(failed("redirect would send the body to another origin"));
+            return Err(unknown(
+                "a redirect would send the body to another origin; write its target as `url`",
+            ));
         }
         hop.url = url;
         Ok(())
@@ -221,20 +279,10 @@ fn bad_redirect() -> Status {
     failed("redirect to an invalid URL")
 }
 
-fn closed() -> Status {
-    failed("connection closed without a response")
-}
-
-/// The cause of an error before the head of the answer was complete.
-fn cause(error: &hyper::Error) -> Status {
-    match error.source().and_then(|source| source.downcast_ref::<std::io::Error>()) {
-        Some(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => closed(),
-        Some(error) => of_connection(error),
-        None if error.is_parse_too_large() => failed("headers too large"),
-        None if error.is_incomplete_message() || error.is_closed() => closed(),
-        None if error.is_canceled() && error.source().is_none_or(|it| !it.is::<hyper::Error>()) => {
-            closed()
-        }
-        None => failed("the response is not HTTP/1"),
-    }
+/// Whether a server of only HTTP/2 fails with this `cause`, if it `has_agreed` to HTTP/1.1 or not.
+fn may_need_http2(cause: &str, has_agreed: bool) -> bool {
+    let refusals = [NO_PROTOCOL, NOT_HTTP, "status 426", "status 464", "status 505"];
+    // Older versions of Node.js respond with 403.
+    refusals.contains(&cause)
+        || (!has_agreed && [CLOSED, "connection reset", "status 403"].contains(&cause))
 }

@@ -1,7 +1,7 @@
 //! Ping without rights, over a datagram socket for ICMP.
 
 use std::io::{self, ErrorKind};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use socket2::{Domain, Protocol, Socket, Type};
@@ -29,7 +29,7 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
     // The pings end first, so that the deadline does not discard their replies.
     let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
     let first_reply = |address| async move {
-        let mut series = Series::new(address, count, end)?;
+        let mut series = Series::new(address, route.source, count, end)?;
         series.run(1).await?;
         if series.round_trips.is_empty() { Err(failed("no reply")) } else { Ok(series) }
     };
@@ -65,11 +65,19 @@ struct Series {
 }
 
 impl Series {
-    fn new(address: SocketAddr, count: u8, end: Instant) -> Result<Self, Status> {
+    fn new(
+        address: SocketAddr,
+        source: Option<IpAddr>,
+        count: u8,
+        end: Instant,
+    ) -> Result<Self, Status> {
         let (now, is_v6) = (Instant::now(), address.is_ipv6());
         let protocol = if is_v6 { Protocol::ICMPV6 } else { Protocol::ICMPV4 };
         let socket = Socket::new(Domain::for_address(address), Type::DGRAM, Some(protocol));
         let socket = socket.map_err(cause_of_socket)?;
+        if let Some(source) = source {
+            socket.bind(&SocketAddr::new(source, 0).into()).map_err(cause)?;
+        }
         socket
             .set_nonblocking(true)
             .and_then(|()| socket.connect(&address.into()))

@@ -1,16 +1,20 @@
 //! From the host of a URL to the first of its addresses that works.
 
+mod tunnel;
+
 use std::fmt;
+use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::sleep;
 use url::Host;
 
+pub(super) use self::tunnel::Tunnel;
 use super::lookup;
 use super::proxy::Proxy;
 use super::trace::{Phase, Trace, cause, failed, unknown};
@@ -81,13 +85,44 @@ impl Route {
                 None => failed("name not found"),
             });
         }
+        if let Some(source) = self.source {
+            std::net::UdpSocket::bind((source, 0)).map_err(|error| match error.kind() {
+                ErrorKind::AddrNotAvailable | ErrorKind::InvalidInput => unknown(format!(
+                    "this host does not have the address {source}; correct `source`"
+                )),
+                _ => cause(error),
+            })?;
+            let family = Family::of(source);
+            found.retain(|address| Family::of(*address) == family);
+            // The kernel routes nothing from loopback to another host.
+            found.retain(|address| {
+                !source.is_loopback() || std::net::UdpSocket::bind((*address, 0)).is_ok()
+            });
+            if found.is_empty() {
+                return Err(unknown(format!(
+                    "no address of the target can be reached from {source}; correct `source`"
+                )));
+            }
+        }
         Ok(alternating(found).map(|address| (address, self.port).into()).collect())
     }
 
+    pub(super) fn tunnel(&self) -> Option<Tunnel<'_>> {
+        self.proxy.as_deref().map(|proxy| Tunnel { route: self, proxy })
+    }
+
     pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
+        match self.tunnel() {
+            // In a box, so that checks without a proxy hold no room for one.
+            Some(tunnel) => Box::pin(tunnel.open(trace)).await,
+            None => self.connect_directly(trace).await,
+        }
+    }
+
+    async fn connect_directly(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
         let addresses = self.addresses(trace).await?;
         trace.begin(Phase::Connect);
-        let connect = |address| async move { TcpStream::connect(address).await.map_err(cause) };
+        let connect = |address| connect(address, self.source);
         let (address, stream) = first_working(&addresses, trace, connect).await?;
         trace.end();
         trace.step(format!("connected to {address}"));
@@ -95,6 +130,18 @@ impl Route {
         stream.set_nodelay(true).ok();
         Ok(stream)
     }
+}
+
+pub(super) async fn connect(
+    address: SocketAddr,
+    source: Option<IpAddr>,
+) -> Result<TcpStream, Status> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() };
+    let socket = socket.map_err(cause)?;
+    if let Some(source) = source {
+        socket.bind((source, 0).into()).map_err(cause)?;
+    }
+    socket.connect(address).await.map_err(cause)
 }
 
 /// The families take turns, so that a dead one costs one head start.

@@ -2,39 +2,36 @@
 
 use std::io::ErrorKind;
 use std::sync::Arc;
+use std::time::Duration;
 
+use rustls::ProtocolVersion;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::client::TlsStream;
 
 use super::content::Content;
 use super::route::Route;
-use super::tls::{Tls, of_connection};
+use super::starttls::StartTls;
+use super::tls::{Tls, Watched};
+use super::tls_error::of_connection;
 use super::trace::{Phase, Trace, cause, failed};
 use crate::outcome::Status;
+
+/// How long a server has to reject a client certificate, beyond the time that the handshake took.
+const REJECTION_TIME: Duration = Duration::from_millis(200);
 
 /// A connection, with or without TLS.
 pub(super) trait Connection: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Connection for T {}
 
-pub(super) async fn open(
-    route: &Route,
-    tls: Option<&Tls>,
-    trace: &mut Trace,
-) -> Result<Box<dyn Connection>, Status> {
-    let stream = route.connect(trace).await?;
-    Ok(match tls {
-        // In a box, so that an attempt that hangs in another phase holds no room for a handshake.
-        Some(tls) => Box::new(Box::pin(tls.handshake(stream, &route.host, trace)).await?),
-        None => Box::new(stream),
-    })
-}
-
-/// The protocol that precedes the handshake.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum StartTls {
-    Smtp,
-    Imap,
-    Pop3,
+/// Only a connection of TLS 1.2 can be asked to renegotiate.
+pub(super) fn watched(stream: TlsStream<TcpStream>, trace: &mut Trace) -> Box<dyn Connection> {
+    if stream.get_ref().1.protocol_version() != Some(ProtocolVersion::TLSv1_2) {
+        return Box::new(stream);
+    }
+    Box::new(Watched { stream, is_stalled: Arc::clone(trace.is_stalled.insert(Arc::default())) })
 }
 
 #[derive(PartialEq)]
@@ -48,6 +45,7 @@ pub(crate) struct Stream {
 impl Stream {
     pub(super) fn describe(&self) -> Vec<String> {
         let mut parts = vec!["expects a connection".to_owned()];
+        parts.extend(self.starttls.map(|it| format!("STARTTLS of {}", it.name())));
         parts.extend(self.tls.as_ref().map(Tls::describe));
         parts.extend(self.content.describe());
         parts.extend(self.send.as_ref().map(|text| format!("sends {} bytes", text.len())));
@@ -55,7 +53,10 @@ impl Stream {
     }
 
     pub(super) async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let mut connection = open(route, self.tls.as_ref(), trace).await?;
+        let mut connection = match &self.tls {
+            Some(tls) => watched(tls.connect(route, self.starttls, None, trace).await?, trace),
+            None => Box::new(route.connect(trace).await?),
+        };
         trace.begin(Phase::Answer);
         if let Some(text) = &self.send {
             connection.write_all(text).await.map_err(cause)?;
@@ -63,6 +64,18 @@ impl Stream {
         }
         if self.content.is_examined() {
             self.read(&mut connection, trace).await?;
+        } else if self.tls.as_ref().is_some_and(|tls| tls.identity.is_some()) {
+            // With TLS 1.3 the server evaluates the client certificate after the client's handshake.
+            let time = REJECTION_TIME + trace.outcome.phases.tls.unwrap_or_default();
+            match timeout(time.min(trace.time_left() / 2), connection.read(&mut [0])).await {
+                Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {
+                    return Err(of_connection(&error));
+                }
+                _ => {}
+            }
+        }
+        if let Some(starttls) = self.starttls {
+            futures_util::FutureExt::now_or_never(connection.write_all(starttls.farewell()));
         }
         // Servers log an error when TLS ends without notice. The verdict does not wait for it.
         futures_util::FutureExt::now_or_never(connection.shutdown());

@@ -1,8 +1,10 @@
 //! Checks against servers on loopback.
 
+mod curl;
 mod dns;
 mod http;
 mod isolated;
+mod route;
 mod tls;
 
 use std::net::SocketAddr;
@@ -148,6 +150,9 @@ fn valid_answers() -> Vec<Vec<u8>> {
         tls::any_certificate(),
         http::gzip("a text that is packed"),
         b"a=b; Domain=.shop.test; Path=/x; Max-Age=0\nc=d; domain=test; Secure".to_vec(),
+        b"HTTP/1.1 103 A\n\nHTTP/1.1 200 B\r\nTransfer-Encoding:\r\n chunked\r\n\r\n2;a\r\nab\r\n0\r\n".to_vec(),
+        b"<!-- a --><meta charset='gbk'>\xd3\xaa\xd6".to_vec(),
+        [&[22, 3, 3, 0, 57, 2, 0, 0, 38, 3, 3][..], &[9; 32], &[0, 0, 0x2f, 0], b"\x0b\0\0\x07\0\0\x04\0\0\x01a\x0e\0\0\0"].concat(),
         br#"{"a": [{"b": true}]}"#.to_vec(),
         [&[0x45; 20][..], &[0; 8], &[7; 16]].concat(),
     ]

@@ -1,7 +1,11 @@
 //! The handshake of TLS, and the certificate that it shows.
 
 mod cause;
-pub(super) mod witness;
+pub(super) mod certificate;
+mod chain;
+mod renegotiation;
+pub(super) mod survey;
+mod witness;
 
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, UNIX_EPOCH};
@@ -9,18 +13,25 @@ use std::time::{Duration, UNIX_EPOCH};
 use resources_service::trust::Trust;
 use rustls::ClientConfig;
 use rustls::client::Resumption;
+use rustls::client::danger::ServerCertVerifier as _;
 use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::sign::CertifiedKey;
+use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use url::Host;
 
-pub(super) use self::cause::of_connection;
-use self::witness::Witness;
-use super::trace::{Phase, Trace, failed};
-use crate::outcome::Status;
+use self::certificate::Fields;
+pub(crate) use self::chain::Authority;
+pub(super) use self::renegotiation::Watched;
+use self::survey::{OWN_CIPHERS, OWN_GROUPS, TLS_1_2};
+use self::witness::{KEY_TYPE, Witness};
+use super::route::Route;
+use super::starttls::{self, StartTls};
+use super::trace::{Phase, Trace, unknown, unsupported};
+use crate::outcome::{Certificate, Status};
 
 /// Each handshake has a copy with its own verifier.
 static CONFIG: LazyLock<ClientConfig> = LazyLock::new(|| {
@@ -30,29 +41,9 @@ static CONFIG: LazyLock<ClientConfig> = LazyLock::new(|| {
     config
 });
 
-/// Certificates that are trusted beside those of the system.
-#[derive(Debug)]
-pub(crate) struct Authority(Trust);
-
-impl Authority {
-    /// `None` unless `pem` has certificates, and all can be read.
-    pub(crate) fn of_pem(pem: &str) -> Option<Self> {
-        let certificates = CertificateDer::pem_slice_iter(pem.as_bytes());
-        let certificates = certificates.collect::<Result<Vec<_>, _>>().ok()?;
-        let are_valid = certificates.iter().all(|it| witness::Fields::of(it).is_some());
-        (are_valid && !certificates.is_empty()).then(|| Self(Trust::new(certificates)))
-    }
-}
-
-impl PartialEq for Authority {
-    fn eq(&self, other: &Self) -> bool {
-        self.0.certificates() == other.0.certificates()
-    }
-}
-
 /// A client certificate with its key.
 #[derive(Debug)]
-pub(crate) struct Identity(pub(crate) CertifiedKey);
+pub(crate) struct Identity(Arc<CertifiedKey>);
 
 impl Identity {
     pub(crate) fn of_pem(certificates: &str, key: &str) -> Result<Self, &'static str> {
@@ -70,7 +61,7 @@ impl Identity {
         if identity.keys_match() == Err(rustls::InconsistentKeys::KeyMismatch.into()) {
             return Err("the private key belongs to another certificate; correct `client_key`");
         }
-        Ok(Self(identity))
+        Ok(Self(Arc::new(identity)))
     }
 }
 
@@ -84,6 +75,7 @@ impl PartialEq for Identity {
 #[derive(Clone, PartialEq)]
 pub(crate) struct Tls {
     pub(crate) identity: Option<Arc<Identity>>,
+    /// Trusted beside the system's authorities.
     pub(crate) authority: Option<Arc<Authority>>,
     pub(crate) verify: bool,
     /// Stands in for the host, in the handshake and in the certificate.
@@ -92,40 +84,133 @@ pub(crate) struct Tls {
 
 impl Tls {
     pub(super) fn describe(&self) -> String {
-        match (self.verify, &self.server_name) {
+        let expected = match (self.verify, &self.server_name) {
             (false, _) => "any certificate".to_owned(),
             (true, None) => "a valid certificate".to_owned(),
             (true, Some(name)) => format!("a valid certificate for {}", name.to_str()),
-        }
+        };
+        if self.identity.is_some() { expected + ", sends a client certificate" } else { expected }
     }
 
-    pub(super) async fn handshake(
+    /// `protocol` is offered with ALPN.
+    pub(super) async fn connect(
         &self,
-        stream: TcpStream,
-        host: &Host,
+        route: &Route,
+        starttls: Option<StartTls>,
+        protocol: Option<&[u8]>,
         trace: &mut Trace,
     ) -> Result<TlsStream<TcpStream>, Status> {
-        let name = match (&self.server_name, host) {
+        let stream = starttls::connect(route, starttls, trace).await?;
+        let name = match (&self.server_name, &route.host) {
             (Some(name), _) => name.clone(),
             (None, Host::Ipv4(address)) => (*address).into(),
             (None, Host::Ipv6(address)) => (*address).into(),
             (None, Host::Domain(name)) => ServerName::try_from(name.clone())
-                .map_err(|_| failed("the host is no valid name for TLS"))?,
+                .map_err(|_| unknown("the host is no valid name for TLS; set `server_name`"))?,
         };
+        let handshake = Handshake { tls: self, route, starttls, protocol, name };
+        // In a box, so that an attempt that hangs in another phase holds no room for a handshake.
+        Box::pin(handshake.run(stream, trace)).await
+    }
+}
+
+struct Handshake<'a> {
+    tls: &'a Tls,
+    route: &'a Route,
+    starttls: Option<StartTls>,
+    protocol: Option<&'a [u8]>,
+    name: ServerName<'static>,
+}
+
+impl Handshake<'_> {
+    /// A server that rejects the offer is asked twice more, to tell its failure from the checker's limits.
+    async fn run(
+        &self,
+        mut stream: TcpStream,
+        trace: &mut Trace,
+    ) -> Result<TlsStream<TcpStream>, Status> {
         trace.begin(Phase::Tls);
-        let witness = Arc::new(Witness::new(self.authority.clone(), self.verify));
-        let mut config = CONFIG.clone();
-        config.dangerous().set_certificate_verifier(Arc::clone(&witness) as _);
-        let report = Report { witness: &witness, trace };
-        let result = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
-        if result.is_ok() {
-            report.trace.end();
+        let mut rejection = None;
+        loop {
+            let witness = self.witness(rejection.is_some());
+            let error = match (self.shake(stream, &witness, trace).await, &rejection) {
+                // It was verified without a rare signature, so the first failure was the server's.
+                (Ok(_), Some(first)) if self.tls.verify => return Err(Status::clone(first)),
+                (Ok(stream), _) => {
+                    trace.end();
+                    return Ok(stream);
+                }
+                (Err(error), _) => error,
+            };
+            let status = cause::of_handshake(&error, &witness, trace);
+            if witness.seen.get().is_some() || !cause::may_be_mismatch(&error) {
+                return Err(status);
+            }
+            trace.awaited = Some(status.clone());
+            let Ok(next) = starttls::connect(self.route, self.starttls, &mut trace.aside()).await
+            else {
+                return Err(status);
+            };
+            match rejection.replace(status) {
+                Some(first) => return Err(self.survey(next, trace).await.unwrap_or(first)),
+                None => stream = next,
+            }
         }
-        drop(report);
-        result.map_err(|error| {
-            let (status, remedy) = cause::of_handshake(error, witness.seen());
-            trace.outcome.steps.extend(remedy.map(str::to_owned));
-            status
+    }
+
+    fn witness(&self, offers_rare_schemes: bool) -> Arc<Witness> {
+        Arc::new(Witness {
+            authority: self.tls.authority.clone(),
+            verifies: self.tls.verify,
+            identity: self.tls.identity.as_ref().map(|it| Arc::clone(&it.0)),
+            offers_rare_schemes,
+            ..Witness::default()
+        })
+    }
+
+    async fn shake(
+        &self,
+        stream: TcpStream,
+        witness: &Arc<Witness>,
+        trace: &mut Trace,
+    ) -> std::io::Result<TlsStream<TcpStream>> {
+        let mut config = CONFIG.clone();
+        config.dangerous().set_certificate_verifier(Arc::clone(witness) as _);
+        config.client_auth_cert_resolver = Arc::clone(witness) as _;
+        config.alpn_protocols.extend(self.protocol.map(Vec::from));
+        let _report = Report { witness, trace };
+        TlsConnector::from(Arc::new(config)).connect(self.name.clone(), stream).await
+    }
+
+    /// `None` unless the server turns out to need something that the checker lacks.
+    async fn survey(&self, mut stream: TcpStream, trace: &mut Trace) -> Option<Status> {
+        let witness = self.witness(true);
+        let schemes: Vec<_> =
+            witness.supported_verify_schemes().into_iter().map(u16::from).collect();
+        stream.write_all(&survey::hello(&self.name, &schemes)).await.ok()?;
+        let choice = survey::choice(&mut stream).await?;
+        let verified = choice.chain.split_first().map(|(leaf, intermediates)| {
+            let _report = Report { witness: &witness, trace };
+            witness.verify_server_cert(leaf, intermediates, &self.name, &[], UnixTime::now())
+        });
+        let leaf = choice.chain.first().and_then(|it| Fields::of(it));
+        Some(if choice.version < TLS_1_2 {
+            cause::old(&witness, trace)
+        } else if let Some(flaw @ Status::Failed(_)) =
+            verified.and_then(Result::err).map(|it| cause::of_tls(&it, &witness, trace))
+        {
+            flaw
+        } else if !OWN_CIPHERS.contains(&choice.cipher) {
+            unsupported(
+                "the server's ciphers (CBC, DHE or RSA key exchange)",
+                "enable ECDHE with AES-GCM on it",
+            )
+        } else if choice.group.is_some_and(|it| !OWN_GROUPS.contains(&it)) {
+            unsupported("the server's key exchange groups", "enable X25519, P-256 or P-384 on it")
+        } else if leaf.is_some_and(|it| !it.has_supported_key()) {
+            unsupported(KEY_TYPE, "give it a key of RSA, P-256 or P-384")
+        } else {
+            return None;
         })
     }
 }
@@ -138,10 +223,24 @@ struct Report<'a> {
 
 impl Drop for Report<'_> {
     fn drop(&mut self) {
-        let Some(leaf) = self.witness.seen().and_then(|seen| seen.leaf) else { return };
-        self.trace.see(leaf);
+        let Some(seen) = self.witness.seen.get() else { return };
         let time = |ms| humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(ms));
-        let (from, until) = (time(leaf.from_ms), time(leaf.until_ms));
-        self.trace.step(format!("the certificate is valid from {from} until {until}"));
+        let Certificate { mut from_ms, mut until_ms } = seen.leaf;
+        self.trace.step(format!(
+            "the certificate is valid from {} until {}",
+            time(from_ms),
+            time(until_ms)
+        ));
+        if let Some(earlier) = seen.earlier {
+            // The share that is left must not be larger than that of either certificate.
+            (from_ms, until_ms) =
+                (from_ms.min(earlier.validity.from_ms), earlier.validity.until_ms);
+            self.trace.step(format!(
+                "its {} is valid only until {}",
+                earlier.name(),
+                time(until_ms)
+            ));
+        }
+        self.trace.see(Certificate { from_ms, until_ms });
     }
 }

@@ -1,6 +1,8 @@
 //! What an attempt has seen so far. It outlives the attempt, so a timeout loses none of it.
 
 use std::io::{self, ErrorKind};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use resources_model::checks::CERTIFICATE_LEFT_PERCENT;
@@ -25,6 +27,8 @@ pub(crate) struct Trace {
     /// The cause of a timeout in this phase, where that is more than its name.
     pub(super) awaited: Option<Status>,
     pub(super) certificate_days: Option<u16>,
+    /// Set while a server of TLS 1.2 waits for a renegotiation, which explains any failure.
+    pub(super) is_stalled: Option<Arc<AtomicBool>>,
     phase: Phase,
     phase_began: Instant,
 }
@@ -38,9 +42,15 @@ impl Trace {
             outcome,
             awaited: None,
             certificate_days: None,
+            is_stalled: None,
             phase,
             phase_began: now,
         }
+    }
+
+    /// For a further connection, whose times and steps do not count.
+    pub(super) fn aside(&self) -> Self {
+        Self::new(self.time_left())
     }
 
     pub(super) fn begin(&mut self, phase: Phase) {
@@ -91,7 +101,11 @@ impl Trace {
         })
     }
 
-    pub(super) fn finish(self, status: Status) -> Outcome {
+    pub(super) fn finish(self, mut status: Status) -> Outcome {
+        let is_stalled = self.is_stalled.is_some_and(|it| it.load(Ordering::Relaxed));
+        if is_stalled && matches!(status, Status::Failed(_)) {
+            status = unsupported("TLS renegotiation", "turn it off on the server");
+        }
         let Phases { connect, tls, answer, transfer, .. } = self.outcome.phases;
         // After a timeout the sum of the completed phases would look like a fast answer.
         let is_measured = !matches!(status, Status::Failed(_) | Status::Unknown(_))
@@ -108,6 +122,11 @@ pub(super) fn failed(cause: impl Into<String>) -> Status {
 
 pub(super) fn unknown(cause: impl Into<String>) -> Status {
     Status::Unknown(cause.into())
+}
+
+/// A server that works, but needs something that the checker lacks.
+pub(super) fn unsupported(need: &str, remedy: &str) -> Status {
+    unknown(format!("the checker does not support {need}; {remedy}, or check the port with tcp://"))
 }
 
 /// The cause of an error of a socket, and whether this machine is to blame.

@@ -1,81 +1,83 @@
-//! Reads the body of an answer up to its limit, and keeps it only if it is examined.
+//! Reads the body of a response up to its limit, and decodes it if it is examined.
 
-use std::io::Read as _;
+use std::io::Read;
 use std::sync::Arc;
 
-use flate2::read::MultiGzDecoder;
-use http_body_util::BodyExt as _;
-use hyper::Response;
-use hyper::body::Incoming;
-use hyper::header::CONTENT_ENCODING;
+use flate2::bufread::{DeflateDecoder, GzDecoder, ZlibDecoder};
+use hyper::Method;
+use hyper::header::{CONTENT_ENCODING, CONTENT_TYPE, TRANSFER_ENCODING};
 
+use super::charset;
 use crate::outcome::Status;
 use crate::probe::content::Content;
+use crate::probe::http1::{Body, Head, Input};
 use crate::probe::trace::{Phase, Trace, failed, unknown};
 
+/// Other names are ignored, as in browsers: servers also write `identity`, `none` or a charset there.
+const CODINGS: [&str; 6] = ["gzip", "x-gzip", "deflate", "br", "zstd", "compress"];
+
+/// More layers of compression are not unpacked.
+const MOST_CODINGS: usize = 3;
+
 pub(super) async fn judge(
-    response: Response<Incoming>,
+    head: Head,
+    method: &Method,
+    from: &mut impl Input,
     content: &Arc<Content>,
     trace: &mut Trace,
 ) -> Result<(), Status> {
-    let (head, mut incoming) = response.into_parts();
-    let encoding = head.headers.get(CONTENT_ENCODING).map(|it| it.as_bytes().to_ascii_lowercase());
-    let ends_with_connection = !head.headers.contains_key(hyper::header::CONTENT_LENGTH)
-        && !head.headers.contains_key(hyper::header::TRANSFER_ENCODING);
-    drop(head);
-    let (limit, mut body, mut count) = (content.max_bytes, Vec::new(), 0);
+    let limit = content.max_bytes;
+    let mut body = Body { limit, kept: content.is_examined().then(Vec::new), count: 0 };
     trace.begin(Phase::Transfer);
-    while count <= limit {
-        let data = match incoming.frame().await {
-            Some(Ok(frame)) => frame.into_data().unwrap_or_default(),
-            // Small devices end such a body without the closing message of TLS.
-            Some(Err(error)) if ends_with_connection && is_end(&error) => break,
-            Some(Err(_)) => return Err(failed("body incomplete")),
-            None => break,
-        };
-        count += data.len();
-        if content.is_examined() {
-            body.extend_from_slice(&data[..data.len().min(limit - body.len())]);
-        }
-    }
-    drop(incoming);
+    head.read_body(method, from, &mut body).await?;
     trace.end();
-    let mut is_cut = count > limit;
+    let mut is_cut = body.count > limit;
     let rest = if is_cut { ", and left the rest" } else { "" };
-    trace.step(format!("read {} bytes of the body{rest}", count.min(limit)));
-    if !content.is_examined() {
-        return Ok(());
-    }
+    trace.step(format!("read {} bytes of the body{rest}", body.count.min(limit)));
+    let Some(mut body) = body.kept else { return Ok(()) };
     trace.awaited = Some(unknown("the search in the body took too long; lower `max_body`"));
-    match encoding.as_deref() {
-        Some(b"gzip" | b"x-gzip") => {
-            let unpacked = tokio::task::spawn_blocking(move || unpack(&body, is_cut, limit)).await;
-            (body, is_cut) =
-                unpacked.ok().flatten().ok_or_else(|| failed("body is no valid gzip"))?;
+    let mut codings = [head.list(CONTENT_ENCODING), head.list(TRANSFER_ENCODING)].concat();
+    codings.retain(|it| CODINGS.contains(&&**it) && !body.is_empty());
+    for (layer, coding) in codings.iter().rev().enumerate() {
+        let is_gzip = coding.ends_with("gzip");
+        if layer == MOST_CODINGS || !(is_gzip || coding == "deflate") {
+            return Err(unknown(format!(
+                "the checker cannot decompress {coding}; set the header Accept-Encoding to gzip"
+            )));
         }
-        Some(b"br" | b"zstd" | b"deflate" | b"compress") => {
-            return Err(unknown("the body is compressed, and not with gzip; set Accept-Encoding"));
-        }
-        _ => {}
+        let unpacked = tokio::task::spawn_blocking(move || unpack(&body, is_gzip, is_cut, limit));
+        let unpacked = unpacked.await.ok().flatten();
+        (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is no valid {coding}")))?;
     }
+    let content_type = head.headers.get_all(CONTENT_TYPE).iter().next_back();
+    let body = charset::to_utf8(body, content_type.map_or(&[], |it| it.as_bytes()), is_cut);
     content.examine(body, is_cut).await?.1.map_or(Ok(()), |miss| Err(miss.report(trace)))
-}
-
-fn is_end(error: &hyper::Error) -> bool {
-    let source =
-        std::error::Error::source(error).and_then(|it| it.downcast_ref::<std::io::Error>());
-    source.is_some_and(|error| error.kind() == std::io::ErrorKind::UnexpectedEof)
 }
 
 /// The first `limit` bytes of the content, and whether there are more.
 pub(in crate::probe) fn unpack(
-    packed: &[u8],
+    mut packed: &[u8],
+    is_gzip: bool,
     is_cut: bool,
     limit: usize,
 ) -> Option<(Vec<u8>, bool)> {
     let mut body = Vec::new();
-    let read = MultiGzDecoder::new(packed).take(limit as u64 + 1).read_to_end(&mut body);
+    let is_valid = loop {
+        let decoder: Box<dyn Read> = match *packed {
+            _ if is_gzip => Box::new(GzDecoder::new(&mut packed)),
+            [a, b, ..] if a & 15 == 8 && u16::from_be_bytes([a, b]).is_multiple_of(31) => {
+                Box::new(ZlibDecoder::new(&mut packed))
+            }
+            // Some servers leave out the header of zlib.
+            _ => Box::new(DeflateDecoder::new(&mut packed)),
+        };
+        let read = decoder.take((limit + 1 - body.len()) as u64).read_to_end(&mut body);
+        // A further member may follow, or stray output of a script.
+        if read.is_err() || body.len() > limit || !packed.starts_with(&[0x1f, 0x8b]) {
+            break read.is_ok();
+        }
+    };
     let is_cut = is_cut || body.len() > limit;
     body.truncate(limit);
-    (read.is_ok() || is_cut).then_some((body, is_cut))
+    (is_valid || is_cut).then_some((body, is_cut))
 }

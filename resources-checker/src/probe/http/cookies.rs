@@ -24,7 +24,9 @@ struct Cookie {
 impl Cookies {
     pub(in crate::probe) fn store(&mut self, url: &Url, headers: &HeaderMap) {
         let lines = headers.get_all(SET_COOKIE).iter().filter(|line| line.len() <= MAX_BYTES);
-        for new in lines.filter_map(|line| Cookie::parse(url, line.to_str().ok()?)) {
+        for new in
+            lines.filter_map(|line| Cookie::parse(url, str::from_utf8(line.as_bytes()).ok()?))
+        {
             self.0.retain(|it| {
                 (&it.name, &it.domain, &it.path) != (&new.name, &new.domain, &new.path)
             });

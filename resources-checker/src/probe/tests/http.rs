@@ -3,6 +3,7 @@ use std::io::Write as _;
 use futures_util::future::join_all;
 
 use super::*;
+use crate::probe::Kind;
 
 pub(super) fn gzip(text: &str) -> Vec<u8> {
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -40,7 +41,7 @@ async fn a_request_has_the_method_headers_login_and_body_and_each_phase_is_timed
 #[tokio::test]
 async fn a_broken_answer_has_its_own_cause() {
     let unavailable = "HTTP/1.1 503 Hidden\r\n\r\n";
-    let huge = format!("HTTP/1.1 200 OK\r\nA: {}…", "a".repeat(200_000));
+    let huge = format!("HTTP/1.1 200 OK\r\nA: {}…", "a".repeat(400_000));
     for (answer, keys, cause) in [
         (unavailable, "", "status 503"),
         (unavailable, "status = [200, '500-503']", ""),
@@ -50,6 +51,11 @@ async fn a_broken_answer_has_its_own_cause() {
         ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n…", "method = 'HEAD'", ""),
         ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nshort", "", "body incomplete"),
         ("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n", "", "body incomplete"),
+        (
+            "HTTP/1.1 200 OK\r\nContent-Length: 1, 2\r\n\r\nab",
+            "",
+            "the response has conflicting Content-Length headers",
+        ),
         ("SSH-2.0-OpenSSH\r\n", "", "the response is not HTTP/1"),
         ("", "", "connection closed without a response"),
         (&huge, "", "headers too large"),
@@ -145,6 +151,48 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
 }
 
 #[tokio::test]
+async fn a_body_is_searched_in_its_charset() {
+    let cases: [(&str, &[u8], &str); 10] = [
+        ("text/html; charset=ISO-8859-1", b"St\xf6rung", "Störung"),
+        ("text/html; charset=ISO-8859-1", "Störung".as_bytes(), "Störung"),
+        ("text/plain;Charset=\"GBK\"", b"\xd3\xaa\xd2\xb5", "营业"),
+        ("text/plain; charset=utf-8", b"\xff\xfeo\0k\0", "ok"),
+        ("text/plain; charset=utf-16be", b"\0o\0k", "ok"),
+        ("text/html", b"<!-- <meta charset=gbk> --><META charset='koi8-r'>\xc4\xc1", "да"),
+        ("text/html", b"<meta content=\"text/html; charset=shift_jis\">\x82\xa0", "あ"),
+        ("text/html", "<meta charset=utf-16>ö".as_bytes(), "ö"),
+        ("text/xml", b"<?xml version='1.0' encoding='ISO-8859-2'?>\xb3", "ł"),
+        ("text/plain", b"\xf6 \xc3\xa4", "ö ä"),
+    ];
+    for (content_type, body, text) in cases {
+        let response =
+            [format!("HTTP/1.1 200 OK\r\nContent-Type: {content_type}\r\n\r\n").as_bytes(), body]
+                .concat();
+        assert_cause(&*response, &format!("contains = '{text}'"), "").await;
+        assert_cause(response, &format!("lacks = '{text}'"), "forbidden text found").await;
+    }
+}
+
+#[tokio::test]
+async fn a_server_may_respond_before_it_has_read_the_request() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let mut check = check(&url, "method = 'POST'\ncontains = 'fine'");
+    let Kind::Http(http) = &mut Arc::get_mut(&mut check.probe).unwrap().kind else {
+        panic!("not HTTP")
+    };
+    http.body = vec![0; 32 << 20].into();
+    for closes in [false, true] {
+        let respond = async {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            stream.write_all(ok("fine").as_bytes()).await.unwrap();
+            (!closes).then_some(stream)
+        };
+        assert_eq!(tokio::join!(respond, check.attempt()).1.status, Status::Passed);
+    }
+}
+
+#[tokio::test]
 async fn cookies_come_back_within_one_attempt_and_not_in_the_next() {
     let server = Server::start(None, |request| match request.contains("Cookie: own=1; id=7\r\n") {
         true => ok(""),
@@ -167,7 +215,7 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
     for host in ["127.0.0.1", "localhost"] {
         let to = format!("http://{host}:{}/next?hidden", other.address.port());
         let first = Server::saying(redirect(302, &to)).await;
-        let keys = "method = 'POST'\nbody = 'hidden'\nheaders = { Key = 'hidden' }\ncontains = 'x'";
+        let keys = "method = 'POST'\nbody = 'hidden'\nheaders = { Key = 'hidden', User-Agent = 'Own' }\ncontains = 'x'";
         let check = check(&format!("http://u:hidden@{}/hidden", first.address), keys);
         let outcome = check.attempt().await;
         assert_eq!(outcome.status, failed("text missing"));
@@ -175,10 +223,11 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
         let request = other.requests().pop().unwrap();
         let rest = request.strip_prefix("GET /next?hidden HTTP/1.1").unwrap();
         assert!(!rest.contains("hidden") && !rest.contains("Authorization"), "{request}");
+        assert!(rest.contains("User-Agent: Own\r\n"), "{request}");
     }
     let first = Server::saying(redirect(307, &other.url("http"))).await;
     let outcome = attempt(&first.url("http"), "method = 'POST'\nbody = 'hidden'").await;
-    assert_eq!(outcome.status, failed("redirect would send the body to another origin"));
+    assert!(matches!(outcome.status, Status::Unknown(it) if it.contains("send the body")));
     assert_eq!(other.requests().len(), 2);
 }
 

@@ -1,6 +1,7 @@
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};
-use rustls::ServerConfig;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::WebPkiClientVerifier;
+use rustls::{RootCertStore, ServerConfig};
 use tempfile::NamedTempFile;
 
 use super::*;
@@ -40,16 +41,50 @@ impl Party {
         file
     }
 
-    pub(super) async fn serve(&self, chain: &[&Self], answer: String) -> Server {
+    /// Writes `path` with the extensions `pem` and `key`.
+    pub(super) fn save(&self, path: &std::path::Path) {
+        std::fs::write(path.with_extension("pem"), self.certificate.pem()).unwrap();
+        std::fs::write(path.with_extension("key"), self.key.serialize_pem()).unwrap();
+    }
+
+    /// Another certificate for the same name and key.
+    fn reissued(&self, until_year: i32, issuer: &Self) -> Self {
+        let mut params = self.params.clone();
+        params.not_after = date_time_ymd(until_year, 1, 1);
+        let certificate =
+            params.signed_by(&self.key, &Issuer::from_params(&issuer.params, &issuer.key));
+        Self {
+            params,
+            key: KeyPair::from_pem(&self.key.serialize_pem()).unwrap(),
+            certificate: certificate.unwrap(),
+        }
+    }
+
+    /// With `client_authority`, the server requires a client certificate.
+    fn config(&self, chain: &[&Self], client_authority: Option<&Self>) -> ServerConfig {
         let der = |party: &&Self| -> CertificateDer<'static> { party.certificate.der().clone() };
         let chain = [self].iter().chain(chain).map(der).collect();
         let key = PrivateKeyDer::try_from(self.key.serialize_der()).unwrap();
         let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = ServerConfig::builder_with_provider(provider);
-        let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
-        let config = builder.with_single_cert(chain, key).unwrap();
-        Server::start(Some(Arc::new(config).into()), move |_| answer.clone()).await
+        let clients = client_authority.map_or_else(WebPkiClientVerifier::no_client_auth, |it| {
+            let mut roots = RootCertStore::empty();
+            roots.add(der(&it)).unwrap();
+            WebPkiClientVerifier::builder_with_provider(roots.into(), Arc::clone(&provider))
+                .build()
+                .unwrap()
+        });
+        let builder =
+            ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+        builder.unwrap().with_client_cert_verifier(clients).with_single_cert(chain, key).unwrap()
     }
+
+    pub(super) async fn serve(&self, chain: &[&Self], answer: String) -> Server {
+        serve(self.config(chain, None), answer).await
+    }
+}
+
+async fn serve(config: ServerConfig, answer: String) -> Server {
+    Server::start(Some(Arc::new(config).into()), move |_| answer.clone()).await
 }
 
 pub(super) fn any_certificate() -> Vec<u8> {
@@ -79,7 +114,7 @@ async fn each_flaw_of_a_certificate_is_named_and_its_date_is_known() {
         (Party::new("other.test", 3000, Some(&root)), vec![], "certificate is for another name"),
     ] {
         let server = leaf.serve(&chain, ok("")).await;
-        let until_ms = if cause == "certificate expired" { YEAR_2010_MS } else { YEAR_3000_MS };
+        let until_ms = if cause.ends_with("expired") { YEAR_2010_MS } else { YEAR_3000_MS };
         let certificate = Some(crate::Certificate { from_ms: YEAR_2000_MS, until_ms });
         let status = if cause.is_empty() { Status::Passed } else { failed(cause) };
         for scheme in ["https", "tls"] {
@@ -89,7 +124,74 @@ async fn each_flaw_of_a_certificate_is_named_and_its_date_is_known() {
         }
         assert_eq!(server.requests().is_empty(), !cause.is_empty(), "{cause}");
         let outcome = attempt(&server.url("https"), "verify = false").await;
-        assert_eq!((outcome.status, outcome.certificate), (Status::Passed, certificate));
+        let until_ms = if cause == "certificate expired" { YEAR_2010_MS } else { YEAR_3000_MS };
+        let own = Some(crate::Certificate { from_ms: YEAR_2000_MS, until_ms });
+        assert_eq!((outcome.status, outcome.certificate), (Status::Passed, own));
+    }
+}
+
+#[tokio::test]
+async fn the_earliest_expiry_on_the_longest_lasting_path_counts() {
+    let [root, former] = ["ca-root", "ca-former"].map(|name| Party::new(name, 5000, None));
+    let middle = Party::new("ca-middle", 5000, Some(&root));
+    let leaf = Party::new("127.0.0.1", 4000, Some(&middle));
+    let (short, cross) = (middle.reissued(3000, &root), root.reissued(2010, &former));
+    let [short_root, old_root] = [3000, 2010].map(|year| root.reissued(year, &root));
+    let namesake = Party::new("ca-middle", 5000, Some(&root));
+    for (chain, trusted, year, status) in [
+        (vec![&short], &root, 3000, Status::Passed),
+        (vec![&namesake, &short], &root, 3000, Status::Passed),
+        (vec![&short, &middle], &root, 4000, Status::Passed),
+        (vec![&middle, &cross], &root, 4000, Status::Passed),
+        (vec![&middle], &short_root, 3000, Status::Passed),
+        (vec![&middle], &old_root, 2010, failed("CA certificate expired")),
+    ] {
+        let outcome =
+            attempt(&leaf.serve(&chain, ok("")).await.url("tls"), &trusting(&trusted.file())).await;
+        let until_ms = date_time_ymd(year, 1, 1).unix_timestamp() as u64 * 1000;
+        assert_eq!((outcome.status, outcome.certificate.unwrap().until_ms), (status, until_ms));
+    }
+}
+
+#[tokio::test]
+async fn a_client_certificate_goes_only_to_the_host_of_the_url_and_its_rejection_is_noticed() {
+    let (root, directory) = (Party::new("ca-root", 3000, None), tempfile::tempdir().unwrap());
+    let keys = |until_year| {
+        let path = directory.path().join("client");
+        Party::new("client", until_year, Some(&root)).save(&path);
+        format!(
+            "verify = false\nclient_certificate = '{0}.pem'\nclient_key = '{0}.key'",
+            path.display()
+        )
+    };
+    let server = serve(root.config(&[], Some(&root)), ok("")).await;
+    for url in [server.url("https"), server.url("tls")] {
+        assert_eq!(attempt(&url, &keys(3000)).await.status, Status::Passed);
+        assert_eq!(attempt(&url, &keys(2010)).await.status, failed("client certificate rejected"));
+    }
+    let first = Server::saying(redirect(302, &server.url("https"))).await;
+    let outcome = attempt(&format!("http://localhost:{}", first.address.port()), &keys(3000)).await;
+    assert_eq!(outcome.status, failed("client certificate required"));
+}
+
+#[tokio::test]
+async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
+    for (protocols, answer, expected) in [
+        (&["h2"][..], "", "cannot be made: the server speaks only HTTP/2"),
+        (
+            &["h2", "http/1.1"],
+            "HTTP/1.1 505 No\r\n\r\n",
+            "cannot be made: the server speaks only HTTP/2",
+        ),
+        (&["h2", "http/1.1"], "", "fails: connection closed without a response"),
+        (&[], "", "fails: connection closed without a response"),
+        (&["imap"], "", "fails: the server does not offer HTTP"),
+    ] {
+        let mut config = Party::new("127.0.0.1", 3000, None).config(&[], None);
+        config.alpn_protocols = protocols.iter().map(|it| Vec::from(*it)).collect();
+        let outcome =
+            attempt(&serve(config, answer.into()).await.url("https"), "verify = false").await;
+        assert!(outcome.status.to_string().starts_with(expected), "{protocols:?}: {outcome:?}");
     }
 }
 

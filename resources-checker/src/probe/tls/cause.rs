@@ -1,69 +1,88 @@
 //! Why a handshake failed, in plain words.
 
 use std::io::{self, ErrorKind};
+use std::sync::atomic::Ordering;
 
 use resources_service::now_ms;
-use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error, PeerIncompatible};
+use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error};
 
-use super::witness::Seen;
+use super::witness::{Seen, Witness};
 use crate::outcome::Status;
-use crate::probe::trace::{cause, failed, unknown};
+use crate::probe::tls_error::{
+    CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD, inside, of_connection, of_protocol,
+};
+use crate::probe::trace::{Trace, failed, unknown, unsupported};
 
-const OLD: &str = "TLS older than 1.2";
+/// Whether `error` is how servers say that they have nothing in common with the client. Windows resets.
+pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
+        || matches!(
+            inside(error),
+            Some(Error::AlertReceived(
+                Alert::HandshakeFailure | Alert::InsufficientSecurity | Alert::IllegalParameter
+            ))
+        )
+}
 
-/// The cause, and a remedy for `resources check`.
-pub(super) fn of_handshake(error: io::Error, seen: Option<Seen>) -> (Status, Option<&'static str>) {
-    match (error.get_ref().and_then(|inner| inner.downcast_ref()), seen) {
-        (Some(Error::InvalidCertificate(flaw)), Some(seen)) => of_certificate(flaw, seen),
-        (Some(error), _) => (of_protocol(error), None),
-        (None, _) if error.kind() == ErrorKind::UnexpectedEof => {
-            (failed("connection closed in the TLS handshake"), None)
+/// Also leaves a remedy in `trace`, for `resources check`.
+pub(super) fn of_handshake(error: &io::Error, witness: &Witness, trace: &mut Trace) -> Status {
+    match inside(error) {
+        Some(error) => of_tls(error, witness, trace),
+        None if error.kind() == ErrorKind::UnexpectedEof => {
+            failed("connection closed in the TLS handshake")
         }
-        (None, _) => (cause(error), None),
+        None => of_connection(error),
     }
 }
 
-/// The cause of an error of the connection after the handshake.
-pub(in crate::probe) fn of_connection(error: &io::Error) -> Status {
-    match (error.get_ref().and_then(|inner| inner.downcast_ref()), error.raw_os_error()) {
-        (Some(error), _) => of_protocol(error),
-        (None, Some(code)) => cause(io::Error::from_raw_os_error(code)),
-        (None, None) => cause(error.kind().into()),
+pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Status {
+    match (error, witness.seen.get()) {
+        (Error::InvalidCertificate(flaw), Some(seen)) => {
+            let (status, remedy) = of_certificate(flaw, *seen);
+            trace.outcome.steps.extend(remedy.map(str::to_owned));
+            status
+        }
+        (Error::InvalidCertificate(_), None) => failed("certificate not valid"),
+        (Error::General(need), Some(_)) => unknown(format!(
+            "the checker cannot verify {need}; issue another certificate, or set verify = false"
+        )),
+        (Error::AlertReceived(Alert::HandshakeFailure | Alert::BadCertificate), _)
+            if witness.was_asked_for_identity.load(Ordering::Relaxed) =>
+        {
+            failed(if witness.identity.is_some() {
+                CERTIFICATE_REJECTED
+            } else {
+                CERTIFICATE_REQUIRED
+            })
+        }
+        _ => match of_protocol(error) {
+            status if status.cause() == Some(OLD) => old(witness, trace),
+            status => status,
+        },
     }
 }
 
-fn of_protocol(error: &Error) -> Status {
-    failed(match error {
-        Error::AlertReceived(Alert::ProtocolVersion)
-        | Error::PeerIncompatible(
-            PeerIncompatible::ServerDoesNotSupportTls12Or13
-            | PeerIncompatible::ServerTlsVersionIsDisabledByOurConfig,
-        ) => OLD,
-        Error::AlertReceived(Alert::CertificateRequired | Alert::BadCertificate) => {
-            "client certificate required"
-        }
-        Error::AlertReceived(Alert::UnrecognisedName) => {
-            "the server has no certificate for the name"
-        }
-        // An old server finds no cipher in common before it looks at the version.
-        Error::AlertReceived(Alert::HandshakeFailure | Alert::InsufficientSecurity) => {
-            "TLS handshake rejected: TLS older than 1.2, old ciphers, or client certificate required"
-        }
-        Error::AlertReceived(alert) => return failed(format!("TLS rejected with alert {alert:?}")),
-        Error::InvalidMessage(_) => "the port does not speak TLS",
-        _ => "TLS failed",
-    })
+/// Browsers refuse such a server as insecure, so it is down unless the check accepts insecure servers.
+pub(super) fn old(witness: &Witness, trace: &mut Trace) -> Status {
+    if !witness.verifies {
+        return unsupported(OLD, "enable TLS 1.2 on the server");
+    }
+    trace.step("enable TLS 1.2 on the server, or check the port with tcp://");
+    failed(OLD)
 }
 
 fn of_certificate(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
     const TRUST: Option<&str> = Some("to trust it, set `authority` to the file of its issuer");
     let now_ms = now_ms();
     let (cause, remedy) = match flaw {
-        _ if seen.leaf.is_some_and(|it| it.until_ms < now_ms) => ("certificate expired", None),
-        _ if seen.leaf.is_some_and(|it| it.from_ms > now_ms) => {
+        _ if seen.leaf.until_ms < now_ms => ("certificate expired", None),
+        _ if seen.leaf.from_ms > now_ms => {
             ("certificate not yet valid", Some("compare the clocks of this host and the issuer"))
         }
-        Flaw::Expired | Flaw::ExpiredContext { .. } => ("intermediate certificate expired", None),
+        Flaw::Expired | Flaw::ExpiredContext { .. } => {
+            let name = seen.earlier.map_or("intermediate certificate", |it| it.name());
+            return (failed(format!("{name} expired")), None);
+        }
         Flaw::NotValidYet | Flaw::NotValidYetContext { .. } => {
             ("intermediate certificate not yet valid", None)
         }
@@ -86,7 +105,7 @@ fn of_certificate(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
                 "let the server send its full chain, or set `authority` to the file of the issuer",
             ),
         ),
-        Flaw::BadSignature => ("certificate has a wrong signature or a weak key", None),
+        Flaw::BadSignature => ("certificate has a wrong or weak signature, or a weak key", None),
         Flaw::UnsupportedSignatureAlgorithmContext { .. }
         | Flaw::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => {
             ("certificate has an unsupported signature algorithm", None)

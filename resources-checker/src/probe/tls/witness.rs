@@ -1,86 +1,70 @@
 //! The verifier of one handshake. It notes the certificate before it judges it.
 
-use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
-use std::time::{Duration, Instant};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
-use resources_service::trust::Trust;
+use rustls::client::ResolvesClientCert;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::verify_tls13_signature_with_raw_key;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::sign::CertifiedKey;
 use rustls::{CertificateError, DigitallySignedStruct, Error, SignatureScheme};
-use x509_cert::der::asn1::AnyRef;
-use x509_cert::der::{Decode as _, Reader as _, SliceReader, Tagged as _};
-use x509_cert::time::{Time, Validity};
 
-use super::Authority;
+use super::certificate::{ALGORITHMS, Fields};
+use super::chain::{Authority, Link, Verified};
 use crate::outcome::Certificate;
 
-/// The system's authorities are read again after this time, as updates change them.
-const SYSTEM_KEPT: Duration = Duration::from_secs(600);
+pub(super) const KEY_TYPE: &str = "the server's key type, such as P-521, Ed448 or RSA-PSS";
 
-/// Verifies the signatures of handshakes, which needs no authority.
-static SIGNATURES: LazyLock<Trust> = LazyLock::new(|| Trust::new(Vec::new()));
-
-fn system() -> Arc<Trust> {
-    static SYSTEM: Mutex<Option<(Instant, Arc<Trust>)>> = Mutex::new(None);
-    let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
-    // Reading also fails for lack of descriptors, so an empty result is not kept for long.
-    let time = |trust: &Trust| match trust.certificates() {
-        [] => Duration::from_secs(1),
-        _ => SYSTEM_KEPT,
-    };
-    kept.take_if(|(read, trust)| read.elapsed() > time(trust));
-    Arc::clone(&kept.get_or_insert_with(|| (Instant::now(), Arc::new(Trust::of_system()))).1)
-}
-
-/// The fields at the start of a certificate. Its extensions are not read, so odd ones do no harm.
-pub(in crate::probe) struct Fields<'a> {
-    validity: Certificate,
-    issuer: AnyRef<'a>,
-    subject: AnyRef<'a>,
-}
-
-impl<'a> Fields<'a> {
-    pub(in crate::probe) fn of(der: &'a [u8]) -> Option<Self> {
-        let inside = |any: AnyRef<'a>| SliceReader::new(any.value()).ok();
-        let mut fields = inside(inside(AnyRef::from_der(der).ok()?)?.decode().ok()?)?;
-        // Version 1 has no field for its version.
-        let has_version = AnyRef::decode(&mut fields).ok()?.tag().is_context_specific();
-        for _serial_and_algorithm in 0..1 + u8::from(has_version) {
-            AnyRef::decode(&mut fields).ok()?;
-        }
-        let issuer = fields.decode().ok()?;
-        let Validity { not_before, not_after } = fields.decode().ok()?;
-        let ms = |time: Time| time.to_unix_duration().as_secs() * 1000;
-        let validity = Certificate { from_ms: ms(not_before), until_ms: ms(not_after) };
-        Some(Self { validity, issuer, subject: fields.decode().ok()? })
-    }
-}
+/// Signatures that the checker cannot verify: P-521, Ed448, RSA-PSS keys, and SHA-1.
+const RARE_SCHEMES: [u16; 7] = [0x603, 0x808, 0x809, 0x80a, 0x80b, 0x201, 0x203];
 
 /// What the server sent.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Seen {
-    /// Only the server's own certificate counts: an expired cross-signature beside it does no harm.
-    pub(super) leaf: Option<Certificate>,
+    pub(super) leaf: Certificate,
+    /// The issuer on the verified path that expires first, if it does so before the leaf.
+    pub(super) earlier: Option<Link>,
     pub(super) is_self_signed: bool,
     pub(super) has_intermediates: bool,
     /// Whether there was no authority to verify it with.
     pub(super) lacks_authorities: bool,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Witness {
-    authority: Option<Arc<Authority>>,
-    verifies: bool,
-    seen: OnceLock<Seen>,
+    pub(super) authority: Option<Arc<Authority>>,
+    pub(super) verifies: bool,
+    pub(super) identity: Option<Arc<CertifiedKey>>,
+    /// Not at first: a server might prefer a rare signature to one that can be verified.
+    pub(super) offers_rare_schemes: bool,
+    pub(super) seen: OnceLock<Seen>,
+    pub(super) was_asked_for_identity: AtomicBool,
 }
 
 impl Witness {
-    pub(super) const fn new(authority: Option<Arc<Authority>>, verifies: bool) -> Self {
-        Self { authority, verifies, seen: OnceLock::new() }
-    }
-
-    pub(super) fn seen(&self) -> Option<Seen> {
-        self.seen.get().copied()
+    fn verify_signature(
+        &self,
+        certificate: &CertificateDer<'_>,
+        scheme: SignatureScheme,
+        is_valid: impl FnOnce(&Fields<'_>) -> bool,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        // Without verification a signature proves nothing, and old devices sign with keys that are refused.
+        if self.verifies {
+            let leaf = Fields::of(certificate).ok_or(CertificateError::BadEncoding)?;
+            if !leaf.has_supported_key() {
+                return Err(Error::General(KEY_TYPE.to_owned()));
+            }
+            if RARE_SCHEMES.contains(&scheme.into()) {
+                return Err(Error::General(
+                    "handshakes that are signed with SHA-1 or SHA-512".to_owned(),
+                ));
+            }
+            if !is_valid(&leaf) {
+                return Err(CertificateError::BadSignature.into());
+            }
+        }
+        Ok(HandshakeSignatureValid::assertion())
     }
 }
 
@@ -90,60 +74,78 @@ impl ServerCertVerifier for Witness {
         leaf: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
-        ocsp: &[u8],
+        _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let fields = Fields::of(leaf);
-        let mut seen = Seen {
-            leaf: fields.as_ref().map(|it| it.validity),
-            is_self_signed: fields.is_some_and(|it| it.issuer == it.subject),
+        let leaf = match Fields::of(leaf) {
+            Some(leaf) => leaf,
+            None if self.verifies => return Err(CertificateError::BadEncoding.into()),
+            None => return Ok(ServerCertVerified::assertion()),
+        };
+        let verify = |authority: &Authority| authority.verify(&leaf, intermediates, name, now);
+        let mut lacks_authorities = false;
+        let Verified { result, earlier } =
+            match self.authority.as_deref().filter(|_| self.verifies).map(verify) {
+                _ if !self.verifies => Verified { result: Ok(()), earlier: None },
+                Some(own) if own.result != Err(CertificateError::UnknownIssuer.into()) => own,
+                own => {
+                    let system = Authority::of_system();
+                    lacks_authorities = own.is_none() && system.is_empty();
+                    verify(&system)
+                }
+            };
+        self.seen.get_or_init(|| Seen {
+            leaf: leaf.validity,
+            earlier,
+            is_self_signed: leaf.issuer == leaf.subject,
             has_intermediates: !intermediates.is_empty(),
-            lacks_authorities: false,
-        };
-        let verify = |trust: &Trust| trust.verify_server_cert(leaf, intermediates, name, ocsp, now);
-        let result = match self.authority.as_ref().filter(|_| self.verifies).map(|it| verify(&it.0))
-        {
-            _ if !self.verifies => Ok(ServerCertVerified::assertion()),
-            None => {
-                let system = system();
-                seen.lacks_authorities = system.certificates().is_empty();
-                verify(&system)
-            }
-            Some(Err(Error::InvalidCertificate(CertificateError::UnknownIssuer))) => {
-                verify(&system())
-            }
-            Some(result) => result,
-        };
-        self.seen.set(seen).ok();
-        result
+            lacks_authorities,
+        });
+        result.map(|()| ServerCertVerified::assertion())
     }
 
-    // Without verification a signature proves nothing, and old devices sign with keys that are refused.
+    // Both take the key from the certificate themselves, as rustls cannot parse version 1.
     fn verify_tls12_signature(
         &self,
         message: &[u8],
         certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
+        signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        if !self.verifies {
-            return Ok(HandshakeSignatureValid::assertion());
-        }
-        SIGNATURES.verify_tls12_signature(message, certificate, signature)
+        let fitting = ALGORITHMS.mapping.iter().filter(|(scheme, _)| *scheme == signed.scheme);
+        let mut fitting = fitting.flat_map(|(_, algorithms)| *algorithms);
+        self.verify_signature(certificate, signed.scheme, |leaf| {
+            fitting.any(|it| leaf.has_signed(*it, message, signed.signature()))
+        })
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
         certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
+        signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        if !self.verifies {
-            return Ok(HandshakeSignatureValid::assertion());
-        }
-        SIGNATURES.verify_tls13_signature(message, certificate, signature)
+        self.verify_signature(certificate, signed.scheme, |leaf| {
+            verify_tls13_signature_with_raw_key(message, &leaf.key_info.into(), signed, &ALGORITHMS)
+                .is_ok()
+        })
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        SIGNATURES.supported_verify_schemes()
+        let mut schemes = ALGORITHMS.supported_schemes();
+        if self.offers_rare_schemes {
+            schemes.extend(RARE_SCHEMES.map(SignatureScheme::from));
+        }
+        schemes
+    }
+}
+
+impl ResolvesClientCert for Witness {
+    fn resolve(&self, _issuers: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
+        self.was_asked_for_identity.store(true, Ordering::Relaxed);
+        self.identity.clone()
+    }
+
+    fn has_certs(&self) -> bool {
+        self.identity.is_some()
     }
 }

@@ -1,0 +1,206 @@
+//! Writes a request and reads a response of HTTP/1.
+//!
+//! Libraries are strict, because they reuse connections. A check must accept whatever curl and browsers do.
+
+use std::io::ErrorKind;
+
+use hyper::header::{self, HeaderName, HeaderValue};
+use hyper::{HeaderMap, Method};
+use tokio::io::{AsyncBufRead, AsyncBufReadExt as _, AsyncReadExt as _};
+
+use super::tls_error::of_connection;
+use super::trace::failed;
+use crate::outcome::Status;
+
+pub(super) const CLOSED: &str = "connection closed without a response";
+pub(super) const NOT_HTTP: &str = "the response is not HTTP/1";
+
+/// Limits the headers, with those of interim responses. curl has the same limit.
+const MAX_HEAD_BYTES: usize = 300 * 1024;
+
+/// Limits the size of a chunk with its extensions.
+const MAX_CHUNK_LINE_BYTES: usize = 16 * 1024;
+
+/// The headers that a check looks at. Others are dropped.
+const KEPT: [&str; 9] = [
+    "content-encoding",
+    "content-length",
+    "content-type",
+    "location",
+    "proxy-status",
+    "server",
+    "set-cookie",
+    "transfer-encoding",
+    "x-squid-error",
+];
+
+pub(super) trait Input: AsyncBufRead + Unpin + Send {}
+
+impl<T: AsyncBufRead + Unpin + Send> Input for T {}
+
+pub(super) fn request(method: &Method, target: &str, headers: &HeaderMap, body: &[u8]) -> Vec<u8> {
+    let mut bytes = format!("{method} {target} HTTP/1.1\r\n").into_bytes();
+    for (name, value) in headers {
+        // Small devices understand only the usual capitalization.
+        let mut previous = b'-';
+        for byte in name.as_str().bytes() {
+            bytes.push(if previous == b'-' { byte.to_ascii_uppercase() } else { byte });
+            previous = byte;
+        }
+        bytes.extend([b": ", value.as_bytes(), b"\r\n"].into_iter().flatten());
+    }
+    [&bytes, &b"\r\n"[..], body].concat()
+}
+
+pub(super) struct Head {
+    pub(super) status: u16,
+    pub(super) headers: HeaderMap,
+}
+
+impl Head {
+    /// Skips interim responses, and reads no byte of the body.
+    pub(super) async fn read(from: &mut impl Input) -> Result<Self, Status> {
+        // Other protocols may never send a line ending.
+        let start = from.fill_buf().await.or_else(|error| nothing_at_end(&error))?;
+        if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
+            return Err(failed(NOT_HTTP));
+        }
+        let mut room = MAX_HEAD_BYTES;
+        loop {
+            let first = line(from, &mut room).await?.ok_or_else(|| failed(CLOSED))?;
+            if first.trim_ascii().is_empty() {
+                continue;
+            }
+            let status = status_of(&first).ok_or_else(|| failed(NOT_HTTP))?;
+            let mut lines: Vec<Vec<u8>> = Vec::new();
+            while let Some(line) = line(from, &mut room).await?.filter(|it| !it.is_empty()) {
+                match lines.last_mut() {
+                    Some(folded) if matches!(line[0], b' ' | b'\t') => folded.extend(line),
+                    _ => lines.push(line),
+                }
+            }
+            if status >= 200 || status == 101 {
+                let headers = lines.iter().filter_map(|line| header_of(line)).collect();
+                return Ok(Self { status, headers });
+            }
+        }
+    }
+
+    /// The comma-separated values of a header, in lower case.
+    pub(super) fn list(&self, name: HeaderName) -> Vec<String> {
+        let lines = self.headers.get_all(name).into_iter().filter_map(|it| it.to_str().ok());
+        lines.flat_map(|line| line.split(',')).map(|it| it.trim().to_ascii_lowercase()).collect()
+    }
+
+    /// Reads the body that follows this head into `body`, until that is full.
+    pub(super) async fn read_body(
+        &self,
+        method: &Method,
+        from: &mut impl Input,
+        body: &mut Body,
+    ) -> Result<(), Status> {
+        if method == Method::HEAD || matches!(self.status, 101 | 204 | 304) {
+            return Ok(());
+        }
+        let incomplete = || failed("body incomplete");
+        if self.list(header::TRANSFER_ENCODING).iter().any(|it| it == "chunked") {
+            return body.read_chunks(from).await.ok_or_else(incomplete);
+        }
+        let lengths = self.list(header::CONTENT_LENGTH);
+        let mut lengths = lengths.iter().filter_map(|it| it.parse::<u64>().ok());
+        let length = lengths.next();
+        if lengths.any(|other| Some(other) != length) {
+            return Err(failed("the response has conflicting Content-Length headers"));
+        }
+        match (body.read(from, length.unwrap_or(u64::MAX)).await, length) {
+            // A server that has not read the whole request closes with a reset.
+            (Ok(()), _) | (Err(ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset), None) => {
+                Ok(())
+            }
+            (Err(_), _) => Err(incomplete()),
+        }
+    }
+}
+
+/// Small devices close the connection without the closing message of TLS.
+fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
+    if error.kind() == ErrorKind::UnexpectedEof {
+        Ok(T::default())
+    } else {
+        Err(of_connection(error))
+    }
+}
+
+/// The next line without its ending, or `None` if the connection was closed before it.
+async fn line(from: &mut impl Input, room: &mut usize) -> Result<Option<Vec<u8>>, Status> {
+    let mut line = Vec::new();
+    let read = from.take(*room as u64).read_until(b'\n', &mut line).await;
+    read.or_else(|error| nothing_at_end(&error))?;
+    *room -= line.len();
+    match line.pop() {
+        Some(b'\n') => {
+            while line.pop_if(|byte| *byte == b'\r').is_some() {}
+            Ok(Some(line))
+        }
+        _ if *room == 0 => Err(failed("headers too large")),
+        Some(_) => Err(failed(CLOSED)),
+        None => Ok(None),
+    }
+}
+
+fn status_of(line: &[u8]) -> Option<u16> {
+    let mut words = line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
+    words.next()?.get(..5).filter(|name| name.eq_ignore_ascii_case(b"HTTP/"))?;
+    let digits = words.next()?.split(|byte| !byte.is_ascii_digit()).next()?;
+    str::from_utf8(digits).ok()?.parse().ok().filter(|status| (100..=999).contains(status))
+}
+
+fn header_of(line: &[u8]) -> Option<(HeaderName, HeaderValue)> {
+    let (name, value) = line.split_at(line.iter().position(|byte| *byte == b':')?);
+    let name = KEPT.iter().find(|it| name.trim_ascii().eq_ignore_ascii_case(it.as_bytes()))?;
+    Some((HeaderName::from_static(name), HeaderValue::from_bytes(value[1..].trim_ascii()).ok()?))
+}
+
+/// A body that is read up to a limit.
+pub(super) struct Body {
+    pub(super) limit: usize,
+    /// `None` if the bytes are only counted.
+    pub(super) kept: Option<Vec<u8>>,
+    /// Exceeds `limit` if the body does.
+    pub(super) count: usize,
+}
+
+impl Body {
+    async fn read(&mut self, from: &mut impl Input, length: u64) -> Result<(), ErrorKind> {
+        let mut from = from.take(length);
+        while from.limit() > 0 && self.count <= self.limit {
+            let data = from.fill_buf().await.map_err(|error| error.kind())?;
+            let count = data.len();
+            if count == 0 {
+                return Err(ErrorKind::UnexpectedEof);
+            }
+            if let Some(kept) = &mut self.kept {
+                kept.extend_from_slice(&data[..count.min(self.limit - self.count)]);
+            }
+            self.count += count;
+            from.consume(count);
+        }
+        Ok(())
+    }
+
+    /// Does not wait for the trailers.
+    async fn read_chunks(&mut self, from: &mut impl Input) -> Option<()> {
+        while self.count <= self.limit {
+            let (mut room, mut size) = (MAX_CHUNK_LINE_BYTES, Vec::new());
+            while size.is_empty() {
+                size = line(from, &mut room).await.ok()??;
+            }
+            let digits = size.split(|byte| *byte == b';').next()?.trim_ascii();
+            match u64::from_str_radix(str::from_utf8(digits).ok()?, 16).ok()? {
+                0 => break,
+                length => self.read(from, length).await.ok()?,
+            }
+        }
+        Some(())
+    }
+}

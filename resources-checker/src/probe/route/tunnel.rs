@@ -1,0 +1,242 @@
+//! Connects through a proxy. A failure of the proxy itself says nothing about the target, so it is unknown.
+
+use std::net::IpAddr;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use hyper::header::{HOST, HeaderValue, PROXY_AUTHORIZATION, SERVER};
+use hyper::{HeaderMap, Method};
+use resources_model::checks::REFUSED;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::net::TcpStream;
+use url::Host;
+
+use super::Route;
+use crate::outcome::Status;
+use crate::probe::http1::{self, Head};
+use crate::probe::proxy::{Protocol, Proxy};
+use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
+
+const LOGIN: &str = "the proxy needs other credentials; correct them in `proxy`";
+const FORBIDDEN: &str = "the proxy does not allow this connection";
+
+/// The way to a target through a proxy.
+#[derive(Clone, Copy)]
+pub(in crate::probe) struct Tunnel<'a> {
+    pub(super) route: &'a Route,
+    pub(super) proxy: &'a Proxy,
+}
+
+fn blame_proxy(status: Status) -> Status {
+    match status {
+        Status::Failed(cause) => {
+            unknown(format!("the proxy does not work: {cause}; check it and `proxy`"))
+        }
+        local => local,
+    }
+}
+
+fn unreachable(detail: impl std::fmt::Display) -> Status {
+    failed(format!("the proxy cannot reach the target: {detail}"))
+}
+
+fn forbidden(status: u16) -> Status {
+    match status {
+        401 | 407 => unknown(LOGIN),
+        _ => unknown(format!("{FORBIDDEN} (status {status}); change its rules")),
+    }
+}
+
+impl Tunnel<'_> {
+    /// Whether the proxy gets the name of the target, and not an address that was chosen here.
+    fn resolves_remotely(self) -> bool {
+        self.proxy.protocol != Protocol::Socks5
+            && self.route.address.is_none()
+            && self.route.family.is_none()
+    }
+
+    /// Whether plain HTTP is handed to the proxy. Many allow no tunnel to port 80.
+    pub(in crate::probe) fn forwards(self) -> bool {
+        self.proxy.protocol == Protocol::Http && self.resolves_remotely()
+    }
+
+    pub(in crate::probe) fn authorize(self, headers: &mut HeaderMap) {
+        let Some((user, password)) = &self.proxy.login else { return };
+        let login = BASE64_STANDARD.encode([&**user, &**password].join(&b':'));
+        headers.extend(
+            HeaderValue::try_from(format!("Basic {login}")).map(|it| (PROXY_AUTHORIZATION, it)),
+        );
+    }
+
+    /// Has a trace of its own: the proxy's address is a secret, and reaching it is not reaching the target.
+    async fn dial(self, trace: &Trace) -> Result<TcpStream, Status> {
+        let (host, port) = (self.proxy.host.clone(), self.proxy.port);
+        let route = Route { host, port, address: None, family: None, proxy: None, ..*self.route };
+        route.connect_directly(&mut trace.aside()).await.map_err(blame_proxy)
+    }
+
+    /// Begins the phase of connecting, and leaves it open.
+    pub(in crate::probe) async fn connect_to_proxy(
+        self,
+        trace: &mut Trace,
+    ) -> Result<TcpStream, Status> {
+        trace.begin(Phase::Connect);
+        trace.awaited = Some(blame_proxy(failed("timed out")));
+        let stream = self.dial(trace).await?;
+        trace.step("connected to the proxy");
+        Ok(stream)
+    }
+
+    pub(super) async fn open(self, trace: &mut Trace) -> Result<TcpStream, Status> {
+        let hosts = if self.resolves_remotely() {
+            vec![self.route.host.clone()]
+        } else {
+            let addresses = Route { source: None, ..self.route.clone() }.addresses(trace).await?;
+            let host = |address| match address {
+                IpAddr::V4(address) => Host::Ipv4(address),
+                IpAddr::V6(address) => Host::Ipv6(address),
+            };
+            addresses.iter().map(|it| host(it.ip())).collect()
+        };
+        let mut last = failed("name not found");
+        for host in &hosts {
+            let mut stream = self.connect_to_proxy(trace).await?;
+            let asked = match self.proxy.protocol {
+                Protocol::Http => self.ask_http(&mut stream, host, trace).await,
+                Protocol::Socks5 | Protocol::Socks5h => {
+                    self.ask_socks(&mut stream, host, trace).await
+                }
+            };
+            match asked {
+                Ok(()) => {
+                    trace.end();
+                    trace.step(format!("the proxy connected to {host}:{}", self.route.port));
+                    return Ok(stream);
+                }
+                Err(status) => last = status,
+            }
+        }
+        Err(last)
+    }
+
+    async fn ask_http(
+        self,
+        stream: &mut TcpStream,
+        host: &Host,
+        trace: &mut Trace,
+    ) -> Result<(), Status> {
+        let target = format!("{host}:{}", self.route.port);
+        let mut headers = HeaderMap::from_iter(HeaderValue::try_from(&target).map(|it| (HOST, it)));
+        self.authorize(&mut headers);
+        let request = http1::request(&Method::CONNECT, &target, &headers, &[]);
+        stream.write_all(&request).await.map_err(|error| blame_proxy(cause(error)))?;
+        // Byte by byte, as the target's greeting may follow at once.
+        match self.response(&mut BufReader::with_capacity(1, stream), trace).await?.status {
+            200..=299 => Ok(()),
+            status @ (500 | 502..=504) => Err(unreachable(format_args!("status {status}"))),
+            status => Err(forbidden(status)),
+        }
+    }
+
+    /// Reads what an HTTP proxy responds, unless that is its own refusal.
+    pub(in crate::probe) async fn response(
+        self,
+        from: &mut impl http1::Input,
+        trace: &mut Trace,
+    ) -> Result<Head, Status> {
+        trace.awaited = Some(blame_proxy(failed("timed out")));
+        // The proxy is silent while it waits for a dead target, and also when it hangs itself.
+        let watch = async {
+            tokio::time::sleep(trace.time_left() / 2).await;
+            if self.responds(trace).await.is_some() {
+                trace.awaited = Some(failed("timed out"));
+            }
+            std::future::pending().await
+        };
+        let head = tokio::select! {
+            biased;
+            head = Head::read(from) => head.map_err(blame_proxy)?,
+            never = watch => never,
+        };
+        let is_own = head.headers.contains_key("x-squid-error")
+            || head.list(SERVER).iter().any(|it| it.starts_with("tinyproxy"))
+            || head
+                .headers
+                .get("proxy-status")
+                .is_some_and(|it| it.to_str().is_ok_and(|it| it.contains("error=")));
+        match head.status {
+            407 => Err(forbidden(407)),
+            status @ (500 | 502..=504) if is_own => {
+                Err(unreachable(format_args!("status {status}")))
+            }
+            status @ 400.. if is_own => Err(forbidden(status)),
+            _ => Ok(head),
+        }
+    }
+
+    /// Sends a request that names no target, so the proxy must handle it itself.
+    async fn responds(self, trace: &Trace) -> Option<()> {
+        let mut stream = self.dial(trace).await.ok()?;
+        stream.write_all(b"OPTIONS * HTTP/1.0\r\nMax-Forwards: 0\r\n\r\n").await.ok()?;
+        stream.read(&mut [0]).await.ok().map(drop)
+    }
+
+    async fn ask_socks(
+        self,
+        stream: &mut TcpStream,
+        host: &Host,
+        trace: &mut Trace,
+    ) -> Result<(), Status> {
+        let sized = |bytes: &[u8]| [&[bytes.len() as u8], bytes].concat();
+        let methods: &[u8] = if self.proxy.login.is_some() { &[5, 2, 0, 2] } else { &[5, 1, 0] };
+        match (exchange(stream, methods).await.map_err(blame_proxy)?, &self.proxy.login) {
+            ([5, 0], _) => {}
+            ([5, 2], Some((user, password))) => {
+                let login = [vec![1], sized(user), sized(password)].concat();
+                let [_, 0] = exchange(stream, &login).await.map_err(blame_proxy)? else {
+                    return Err(unknown(LOGIN));
+                };
+            }
+            ([5, _], _) => return Err(unknown(LOGIN)),
+            _ => return Err(blame_proxy(failed("the response is not SOCKS5"))),
+        }
+        let (kind, address) = match host {
+            Host::Ipv4(address) => (1, address.octets().into()),
+            Host::Domain(name) if name.len() > 255 => return Err(failed("name not found")),
+            Host::Domain(name) => (3, sized(name.as_bytes())),
+            Host::Ipv6(address) => (4, address.octets().into()),
+        };
+        let request = [&[5, 1, 0, kind], &address[..], &self.route.port.to_be_bytes()].concat();
+        // The proxy has shown that it works. OpenSSH reports a dead target by closing the connection.
+        trace.awaited = Some(failed("timed out"));
+        let reply =
+            exchange(stream, &request).await.map_err(|_| unreachable("connection closed"))?;
+        let rest = match reply {
+            [_, 0, _, 1, _] => 5,
+            [_, 0, _, 3, length] => usize::from(length) + 2,
+            [_, 0, _, 4, _] => 17,
+            [_, 5, ..] => return Err(failed(REFUSED)),
+            [_, code @ (1 | 3 | 4 | 6), ..] => {
+                return Err(unreachable(format_args!("SOCKS error {code}")));
+            }
+            [_, code, ..] => {
+                return Err(unknown(format!("{FORBIDDEN} (SOCKS error {code}); change its rules")));
+            }
+        };
+        stream
+            .read_exact(&mut vec![0; rest])
+            .await
+            .map(drop)
+            .map_err(|error| blame_proxy(cause(error)))
+    }
+}
+
+async fn exchange<const N: usize>(
+    stream: &mut TcpStream,
+    request: &[u8],
+) -> Result<[u8; N], Status> {
+    let mut reply = [0; N];
+    stream.write_all(request).await.map_err(cause)?;
+    stream.read_exact(&mut reply).await.map_err(cause)?;
+    Ok(reply)
+}

@@ -1,0 +1,94 @@
+//! The dialogue with which a mail server begins TLS.
+
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::net::TcpStream;
+
+use super::route::Route;
+use super::trace::{Phase, Trace, cause, failed};
+use crate::outcome::Status;
+
+/// Limits everything that a server says before TLS.
+const MAX_BYTES: u64 = 64 * 1024;
+
+/// A connection on which the handshake of TLS can begin.
+pub(super) async fn connect(
+    route: &Route,
+    starttls: Option<StartTls>,
+    trace: &mut Trace,
+) -> Result<TcpStream, Status> {
+    let mut stream = route.connect(trace).await?;
+    if let Some(starttls) = starttls {
+        Box::pin(starttls.negotiate(&mut stream, trace)).await?;
+    }
+    Ok(stream)
+}
+
+/// The protocol that precedes the handshake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StartTls {
+    Smtp,
+    Imap,
+    Pop3,
+}
+
+impl StartTls {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Smtp => "SMTP",
+            Self::Imap => "IMAP",
+            Self::Pop3 => "POP3",
+        }
+    }
+
+    /// Servers log an error, and may block the client, when a session ends without this command.
+    pub(super) const fn farewell(self) -> &'static [u8] {
+        if matches!(self, Self::Imap) { b"z LOGOUT\r\n" } else { b"QUIT\r\n" }
+    }
+
+    /// Each command, and how its reply must begin. The greeting needs no command.
+    const fn dialogue(self) -> &'static [(&'static str, &'static str)] {
+        match self {
+            Self::Smtp => &[
+                ("", "220"),
+                ("EHLO resources-checker.invalid\r\n", "250"),
+                ("STARTTLS\r\n", "220"),
+            ],
+            Self::Imap => &[("", "* OK"), ("a STARTTLS\r\n", "A OK")],
+            Self::Pop3 => &[("", "+OK"), ("STLS\r\n", "+OK")],
+        }
+    }
+
+    /// Whatever follows the last reply is dropped, so that no plain text passes for encrypted.
+    async fn negotiate(self, stream: &mut TcpStream, trace: &mut Trace) -> Result<(), Status> {
+        let (mut stream, name) = (BufReader::new(stream).take(MAX_BYTES), self.name());
+        trace.begin(Phase::Tls);
+        for (index, (command, expected)) in self.dialogue().iter().enumerate() {
+            stream.get_mut().write_all(command.as_bytes()).await.map_err(cause)?;
+            let awaited = if index == 0 { "greeting" } else { "reply" };
+            trace.awaited = Some(failed(format!("timed out waiting for the {name} {awaited}")));
+            let reply = loop {
+                let mut line = Vec::new();
+                if stream.read_until(b'\n', &mut line).await.map_err(cause)? == 0 {
+                    return Err(failed(format!("connection closed without the {name} {awaited}")));
+                }
+                let continues = match self {
+                    Self::Smtp => line.get(3) == Some(&b'-') && line[0].is_ascii_digit(),
+                    Self::Imap => index > 0 && line.starts_with(b"*"),
+                    Self::Pop3 => false,
+                };
+                if !continues {
+                    break line.to_ascii_uppercase();
+                }
+            };
+            if !reply.starts_with(expected.as_bytes()) {
+                return Err(failed(match index {
+                    0 => format!("the server is not ready for {name}"),
+                    _ => "the server refuses STARTTLS".to_owned(),
+                }));
+            }
+        }
+        trace.end();
+        trace.step(format!("the {name} server agreed to STARTTLS"));
+        Ok(())
+    }
+}

@@ -1,0 +1,197 @@
+//! Reads certificates, also those that the usual verifier refuses to parse.
+
+use std::sync::LazyLock;
+
+use rustls::crypto::{WebPkiSupportedAlgorithms, ring};
+use rustls::pki_types::{IpAddr, ServerName, SignatureVerificationAlgorithm};
+use x509_cert::der::asn1::{AnyRef, BitStringRef};
+use x509_cert::der::oid::db::{rfc4519, rfc5280, rfc5912};
+use x509_cert::der::oid::{AssociatedOid, ObjectIdentifier};
+use x509_cert::der::{Decode as _, DecodeOwned, Reader as _, SliceReader, Tagged as _};
+use x509_cert::ext::Extension;
+use x509_cert::ext::pkix::name::GeneralName;
+use x509_cert::ext::pkix::{BasicConstraints, ExtendedKeyUsage, KeyUsage, SubjectAltName};
+use x509_cert::name::Name;
+use x509_cert::time::{Time, Validity};
+
+use crate::outcome::Certificate;
+
+pub(super) static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> =
+    LazyLock::new(|| ring::default_provider().signature_verification_algorithms);
+
+/// The encoding of an RSA key of 8,192 bits, which is the largest that ring verifies.
+const MAX_KEY_BYTES: usize = 1040;
+
+/// Signatures that can be forged. curl and browsers reject them, too.
+const WEAK: [ObjectIdentifier; 4] = [
+    rfc5912::MD_5_WITH_RSA_ENCRYPTION,
+    rfc5912::SHA_1_WITH_RSA_ENCRYPTION,
+    rfc5912::DSA_WITH_SHA_1,
+    // ECDSA with SHA-1.
+    ObjectIdentifier::new_unwrap("1.2.840.10045.4.1"),
+];
+
+/// The fields of a certificate. Its extensions are read only on demand, so odd ones do no harm.
+pub(in crate::probe) struct Fields<'a> {
+    pub(super) der: &'a [u8],
+    pub(super) validity: Certificate,
+    pub(super) issuer: &'a [u8],
+    pub(super) subject: &'a [u8],
+    pub(super) key_info: &'a [u8],
+    key_algorithm: &'a [u8],
+    key: &'a [u8],
+    extensions: &'a [u8],
+    signed: &'a [u8],
+    signature_algorithm: &'a [u8],
+    signature: &'a [u8],
+}
+
+impl<'a> Fields<'a> {
+    pub(in crate::probe) fn of(der: &'a [u8]) -> Option<Self> {
+        let inside = |der: &'a [u8]| SliceReader::new(AnyRef::from_der(der).ok()?.value()).ok();
+        let next = |from: &mut SliceReader<'a>| AnyRef::decode(from).ok();
+        let mut outer = inside(der)?;
+        let signed = outer.tlv_bytes().ok()?;
+        let mut fields = inside(signed)?;
+        // Version 1 has no field for its version.
+        let has_version = next(&mut fields)?.tag().is_context_specific();
+        for _serial_and_algorithm in 0..1 + u8::from(has_version) {
+            next(&mut fields)?;
+        }
+        let issuer = fields.tlv_bytes().ok()?;
+        let Validity { not_before, not_after } = fields.decode().ok()?;
+        let ms = |time: Time| time.to_unix_duration().as_secs() * 1000;
+        let (subject, key_info) = (fields.tlv_bytes().ok()?, fields.tlv_bytes().ok()?);
+        let mut key = inside(key_info)?;
+        Some(Self {
+            der,
+            validity: Certificate { from_ms: ms(not_before), until_ms: ms(not_after) },
+            issuer,
+            subject,
+            key_info,
+            key_algorithm: next(&mut key)?.value(),
+            key: BitStringRef::decode(&mut key).ok()?.raw_bytes(),
+            extensions: std::iter::from_fn(|| next(&mut fields)).last().map_or(&[], AnyRef::value),
+            signed,
+            signature_algorithm: next(&mut outer)?.value(),
+            signature: BitStringRef::decode(&mut outer).ok()?.raw_bytes(),
+        })
+    }
+
+    pub(super) fn has_supported_key(&self) -> bool {
+        let is_known =
+            ALGORITHMS.all.iter().any(|it| *it.public_key_alg_id() == *self.key_algorithm);
+        is_known && self.key.len() <= MAX_KEY_BYTES
+    }
+
+    /// Whether its key made `signature` with `algorithm`.
+    pub(super) fn has_signed(
+        &self,
+        algorithm: &dyn SignatureVerificationAlgorithm,
+        message: &[u8],
+        signature: &[u8],
+    ) -> bool {
+        *algorithm.public_key_alg_id() == *self.key_algorithm
+            && algorithm.verify_signature(self.key, message, signature).is_ok()
+    }
+
+    pub(super) fn has_weak_signature(&self) -> bool {
+        let algorithm = SliceReader::new(self.signature_algorithm).and_then(|mut it| it.decode());
+        algorithm.is_ok_and(|it| WEAK.contains(&it))
+    }
+
+    /// `None` if the checker lacks the algorithm to tell.
+    pub(super) fn is_signed_by(&self, issuer: &Self) -> Option<bool> {
+        if self.has_weak_signature() {
+            return Some(false);
+        }
+        let fitting =
+            ALGORITHMS.all.iter().filter(|it| *it.signature_alg_id() == *self.signature_algorithm);
+        let mut fitting = fitting.peekable();
+        (fitting.peek().is_some() && issuer.has_supported_key())
+            .then(|| fitting.any(|it| issuer.has_signed(*it, self.signed, self.signature)))
+    }
+
+    /// `None` if they cannot be read.
+    fn extensions(&self) -> Option<Vec<Extension>> {
+        if self.extensions.is_empty() {
+            Some(Vec::new())
+        } else {
+            Vec::from_der(self.extensions).ok()
+        }
+    }
+
+    fn extension<T: AssociatedOid + DecodeOwned>(&self) -> Option<T> {
+        let found = self.extensions()?.into_iter().find(|it| it.extn_id == T::OID)?;
+        T::from_der(found.extn_value.as_bytes()).ok()
+    }
+
+    pub(super) fn is_authority(&self) -> bool {
+        self.extension::<BasicConstraints>().is_some_and(|it| it.ca)
+    }
+
+    pub(super) fn is_for_servers(&self) -> bool {
+        let signs =
+            |it: KeyUsage| it.digital_signature() || it.key_encipherment() || it.key_agreement();
+        let serves = |it: ExtendedKeyUsage| it.0.contains(&rfc5280::ID_KP_SERVER_AUTH);
+        self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
+    }
+
+    /// Whether no extension restricts it in a way that this module does not evaluate.
+    pub(super) fn is_unrestricted(&self) -> bool {
+        let known =
+            [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectAltName::OID];
+        let restricts = |it: &Extension| {
+            it.extn_id == rfc5280::ID_CE_NAME_CONSTRAINTS
+                || (it.critical && !known.contains(&it.extn_id))
+        };
+        self.extensions().is_some_and(|all| !all.iter().any(restricts))
+    }
+
+    pub(super) fn has_critical_policy(&self) -> bool {
+        let policies = [
+            rfc5280::ID_CE_CERTIFICATE_POLICIES,
+            rfc5280::ID_CE_POLICY_CONSTRAINTS,
+            rfc5280::ID_CE_POLICY_MAPPINGS,
+            rfc5280::ID_CE_INHIBIT_ANY_POLICY,
+        ];
+        self.extensions().iter().flatten().any(|it| it.critical && policies.contains(&it.extn_id))
+    }
+
+    fn alternative_names(&self) -> Vec<GeneralName> {
+        let mut names = self.extension::<SubjectAltName>().map(|it| it.0).unwrap_or_default();
+        names.retain(|it| matches!(it, GeneralName::DnsName(_) | GeneralName::IpAddress(_)));
+        names
+    }
+
+    /// Whether it is made as the short recipes for `openssl` do, which the usual verifier refuses.
+    pub(super) fn is_home_made(&self) -> bool {
+        self.alternative_names().is_empty() || self.is_authority()
+    }
+
+    /// As in curl, the common name counts if there is no alternative name.
+    pub(in crate::probe) fn is_for(&self, name: &ServerName<'_>) -> bool {
+        let text = name.to_str();
+        let (text, is_dns) = (text.trim_end_matches('.'), matches!(name, ServerName::DnsName(_)));
+        let fits = |pattern: &[u8]| match (pattern.strip_prefix(b"*."), text.split_once('.')) {
+            (Some(domain), Some((_, parent))) if is_dns && parent.contains('.') => {
+                domain.eq_ignore_ascii_case(parent.as_bytes())
+            }
+            _ => pattern.eq_ignore_ascii_case(text.as_bytes()),
+        };
+        let names = self.alternative_names();
+        if names.is_empty() {
+            let subject = Name::from_der(self.subject).unwrap_or_default();
+            let mut attributes = subject.0.iter().flat_map(|names| names.0.iter());
+            return attributes.any(|it| it.oid == rfc4519::COMMON_NAME && fits(it.value.value()));
+        }
+        names.iter().any(|it| match (it, name) {
+            (GeneralName::DnsName(pattern), ServerName::DnsName(_)) => fits(pattern.as_bytes()),
+            (GeneralName::IpAddress(octets), ServerName::IpAddress(address)) => match address {
+                IpAddr::V4(address) => octets.as_bytes() == address.as_ref(),
+                IpAddr::V6(address) => octets.as_bytes() == address.as_ref(),
+            },
+            _ => false,
+        })
+    }
+}

@@ -1,0 +1,178 @@
+//! Verifies a chain of certificates, and finds when it expires.
+//!
+//! The usual verifier decides. Where it refuses, a search of our own tells a bad chain from one that it
+//! does not support.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use resources_service::trust::Trust;
+use rustls::client::danger::ServerCertVerifier as _;
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::{CertificateError, Error};
+
+use super::certificate::Fields;
+use crate::outcome::Certificate;
+
+/// The system's authorities are read again after this time, as updates change them.
+const SYSTEM_KEPT: Duration = Duration::from_secs(600);
+
+/// Limits the search in a chain that a server has made to waste time.
+const MOST_SIGNATURES: u8 = 20;
+
+/// Trusted certificates, each with its subject.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Authority(Vec<(Box<[u8]>, CertificateDer<'static>)>);
+
+/// The verdict on a chain. [`Error::General`] says what the checker does not support.
+pub(super) struct Verified {
+    pub(super) result: Result<(), Error>,
+    /// The certificate that expires first, unless that is the server's own.
+    pub(super) earlier: Option<Link>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Link {
+    pub(super) validity: Certificate,
+    is_trusted: bool,
+}
+
+impl Link {
+    pub(super) const fn name(self) -> &'static str {
+        if self.is_trusted { "CA certificate" } else { "intermediate certificate" }
+    }
+}
+
+/// The issuers that lead from a certificate to a trusted one.
+struct Path {
+    first_to_expire: Link,
+    /// Whether every signature could be verified.
+    is_proven: bool,
+    /// Whether it consists of one trusted certificate without restrictions.
+    is_direct: bool,
+    has_critical_policy: bool,
+}
+
+impl Authority {
+    /// `None` unless `pem` has certificates, and all can be read.
+    pub(crate) fn of_pem(pem: &str) -> Option<Self> {
+        let certificates = CertificateDer::pem_slice_iter(pem.as_bytes());
+        let certificates = certificates.collect::<Result<Vec<_>, _>>().ok()?;
+        let authority = Self::new(&certificates);
+        (authority.0.len() == certificates.len() && !authority.is_empty()).then_some(authority)
+    }
+
+    fn new(certificates: &[CertificateDer<'static>]) -> Self {
+        let entry =
+            |der: &CertificateDer<'static>| Some((Fields::of(der)?.subject.into(), der.clone()));
+        Self(certificates.iter().filter_map(entry).collect())
+    }
+
+    pub(super) fn of_system() -> Arc<Self> {
+        static SYSTEM: Mutex<Option<(Instant, Arc<Authority>)>> = Mutex::new(None);
+        let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
+        // Reading also fails for lack of descriptors, so an empty result is not kept for long.
+        let time = |it: &Self| if it.is_empty() { Duration::from_secs(1) } else { SYSTEM_KEPT };
+        kept.take_if(|(read, authority)| read.elapsed() > time(authority));
+        let read = || (Instant::now(), Arc::new(Self::new(Trust::of_system().certificates())));
+        Arc::clone(&kept.get_or_insert_with(read).1)
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn verify(
+        &self,
+        leaf: &Fields<'_>,
+        intermediates: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        now: UnixTime,
+    ) -> Verified {
+        let now_ms = now.as_secs() * 1000;
+        let sent: Vec<_> = intermediates.iter().filter_map(|it| Fields::of(it)).collect();
+        let related = self.0.iter().filter(|(subject, der)| {
+            **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
+        });
+        let trusted: Vec<_> = related.filter_map(|(_, der)| Fields::of(der)).collect();
+        // The usual verifier ignores the dates of trusted issuers. curl does not.
+        let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
+        let trust = Trust::new(current.map(|it| it.der.to_vec().into()).collect());
+        let result =
+            trust.verify_server_cert(&leaf.der.into(), intermediates, name, &[], now).map(drop);
+        let rest_of_leaf = now_ms..leaf.validity.until_ms;
+        let may_expire_earlier =
+            sent.iter().chain(&trusted).any(|it| rest_of_leaf.contains(&it.validity.until_ms));
+        if (result.is_ok() && !may_expire_earlier) || trusted.iter().any(|it| it.der == leaf.der) {
+            return Verified { result, earlier: None };
+        }
+        let issuers = trusted.iter().map(|it| (it, true));
+        let issuers =
+            issuers.chain(sent.iter().filter(|it| it.is_authority()).map(|it| (it, false)));
+        let issuers: Vec<_> = issuers.filter(|(it, _)| it.validity.from_ms <= now_ms).collect();
+        let path = longest_lasting(leaf, &issuers, &mut { MOST_SIGNATURES });
+        let earlier = path.as_ref().map(|it| it.first_to_expire);
+        Verified {
+            result: result.or_else(|error| reconsider(error, leaf, path, name, now_ms)),
+            earlier: earlier.filter(|it| it.validity.until_ms < leaf.validity.until_ms),
+        }
+    }
+}
+
+/// The path that expires last: a cross-signature that expires beside another path does no harm.
+fn longest_lasting(
+    from: &Fields<'_>,
+    issuers: &[(&Fields<'_>, bool)],
+    budget: &mut u8,
+) -> Option<Path> {
+    let named = issuers.iter().filter(|(it, _)| it.subject == from.issuer && it.der != from.der);
+    let paths = named.filter_map(|&(issuer, is_trusted)| {
+        *budget = budget.checked_sub(1)?;
+        let is_signed = from.is_signed_by(issuer);
+        if is_signed == Some(false) {
+            return None;
+        }
+        let rest = if is_trusted { None } else { Some(longest_lasting(issuer, issuers, budget)?) };
+        let earlier = rest.as_ref().map(|it| it.first_to_expire);
+        let earlier = earlier.filter(|it| it.validity.until_ms < issuer.validity.until_ms);
+        Some(Path {
+            first_to_expire: earlier.unwrap_or(Link { validity: issuer.validity, is_trusted }),
+            is_proven: is_signed.is_some() && rest.as_ref().is_none_or(|it| it.is_proven),
+            is_direct: is_trusted && issuer.is_unrestricted(),
+            has_critical_policy: from.has_critical_policy()
+                || rest.is_some_and(|it| it.has_critical_policy),
+        })
+    });
+    paths.max_by_key(|it| (it.first_to_expire.validity.until_ms, it.is_proven, it.is_direct))
+}
+
+/// The true cause behind an `error` of the usual verifier, which stops at the first thing it cannot read.
+fn reconsider(
+    error: Error,
+    leaf: &Fields<'_>,
+    path: Option<Path>,
+    name: &ServerName<'_>,
+    now_ms: u64,
+) -> Result<(), Error> {
+    let Certificate { from_ms, until_ms } = leaf.validity;
+    let unsupported = |need: &str| Error::General(need.to_owned());
+    Err(match path {
+        None if leaf.has_weak_signature() => CertificateError::BadSignature.into(),
+        None if leaf.is_home_made() => CertificateError::UnknownIssuer.into(),
+        None => error,
+        Some(path) if until_ms.min(path.first_to_expire.validity.until_ms) < now_ms => {
+            CertificateError::Expired.into()
+        }
+        _ if from_ms > now_ms => CertificateError::NotValidYet.into(),
+        _ if !leaf.is_for(name) => CertificateError::NotValidForName.into(),
+        _ if !leaf.is_for_servers() => CertificateError::InvalidPurpose.into(),
+        Some(path) if !path.is_proven => {
+            unsupported("a signature in the chain, such as one with P-521 or ECDSA with SHA-512")
+        }
+        Some(path) if path.has_critical_policy => unsupported("a critical policy in the chain"),
+        _ if !leaf.is_home_made() => error,
+        Some(path) if path.is_direct && leaf.is_unrestricted() => return Ok(()),
+        _ => unsupported("a certificate without subjectAltName or with CA:TRUE in this chain"),
+    })
+}

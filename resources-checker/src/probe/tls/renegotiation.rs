@@ -1,0 +1,55 @@
+//! Notices when a server of TLS 1.2 asks to renegotiate. rustls declines, and most servers then give up.
+
+use std::io;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Poll};
+
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+use tokio_rustls::client::TlsStream;
+
+pub(in crate::probe) struct Watched {
+    pub(in crate::probe) stream: TlsStream<TcpStream>,
+    /// Whether the server has asked, and has sent no data since.
+    pub(in crate::probe) is_stalled: Arc<AtomicBool>,
+}
+
+impl AsyncRead for Watched {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let (had_output, filled) = (self.stream.get_ref().1.wants_write(), buffer.filled().len());
+        let read = Pin::new(&mut self.stream).poll_read(context, buffer);
+        // The refusal is the only message that reading leaves to be sent.
+        if !had_output && self.stream.get_ref().1.wants_write() {
+            self.is_stalled.store(true, Ordering::Relaxed);
+            drop(Pin::new(&mut self.stream).poll_flush(context));
+        }
+        if buffer.filled().len() > filled {
+            self.is_stalled.store(false, Ordering::Relaxed);
+        }
+        read
+    }
+}
+
+impl AsyncWrite for Watched {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.stream).poll_write(context, bytes)
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_flush(context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(context)
+    }
+}

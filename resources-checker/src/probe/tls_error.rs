@@ -1,0 +1,64 @@
+//! The errors of the TLS protocol, in plain words.
+
+use std::io;
+
+use rustls::{AlertDescription as Alert, Error, InvalidMessage, PeerIncompatible, PeerMisbehaved};
+
+use super::trace::{cause, failed, unsupported};
+use crate::outcome::Status;
+
+pub(super) const OLD: &str = "TLS older than 1.2";
+pub(super) const NO_PROTOCOL: &str = "the server does not offer HTTP";
+pub(super) const CERTIFICATE_REQUIRED: &str = "client certificate required";
+pub(super) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
+
+/// The cause of an error of a connection, with or without TLS.
+pub(super) fn of_connection(error: &io::Error) -> Status {
+    match (inside(error), error.raw_os_error()) {
+        (Some(error), _) => of_protocol(error),
+        (None, Some(code)) => cause(io::Error::from_raw_os_error(code)),
+        (None, None) => cause(error.kind().into()),
+    }
+}
+
+pub(super) fn inside(error: &io::Error) -> Option<&Error> {
+    error.get_ref()?.downcast_ref()
+}
+
+pub(super) fn of_protocol(error: &Error) -> Status {
+    failed(match error {
+        Error::AlertReceived(Alert::ProtocolVersion)
+        | Error::PeerIncompatible(
+            PeerIncompatible::ServerDoesNotSupportTls12Or13
+            | PeerIncompatible::ServerTlsVersionIsDisabledByOurConfig,
+        ) => OLD,
+        Error::AlertReceived(Alert::CertificateRequired) => CERTIFICATE_REQUIRED,
+        Error::AlertReceived(Alert::BadCertificate) => "client certificate required or rejected",
+        Error::AlertReceived(
+            Alert::UnknownCA
+            | Alert::CertificateExpired
+            | Alert::CertificateRevoked
+            | Alert::CertificateUnknown
+            | Alert::UnsupportedCertificate,
+        ) => CERTIFICATE_REJECTED,
+        Error::AlertReceived(Alert::UnrecognisedName) => {
+            "the server has no certificate for the name"
+        }
+        Error::AlertReceived(Alert::NoApplicationProtocol) => NO_PROTOCOL,
+        Error::AlertReceived(Alert::HandshakeFailure | Alert::InsufficientSecurity) => {
+            "TLS handshake rejected"
+        }
+        Error::AlertReceived(alert) => return failed(format!("TLS rejected with alert {alert:?}")),
+        Error::PeerMisbehaved(PeerMisbehaved::SignedKxWithWrongAlgorithm) => {
+            return unsupported(
+                "the server's key type with TLS 1.2",
+                "enable TLS 1.3 on the server",
+            );
+        }
+        Error::InvalidMessage(InvalidMessage::HandshakePayloadTooLarge) => {
+            return unsupported("handshake messages over 64 KiB", "let the server list fewer CAs");
+        }
+        Error::InvalidMessage(_) => "the port does not speak TLS",
+        _ => "TLS failed",
+    })
+}
