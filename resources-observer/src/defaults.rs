@@ -41,3 +41,12 @@ pub(crate) const LONGEST_RETRY_MS: u64 = 7 * DAY_MS;
 
 /// Most hosts that are judged; analyses of further ones are dropped.
 pub(crate) const MAX_HOSTS: usize = 100_000;
+
+/// How long no web server may be heard while there are jobs, before that raises an alert.
+pub(crate) const PINGS_UNHEARD_MS: u64 = 300 * SECOND_MS;
+/// Runs of one job that are under way at a time. The oldest then counts as unfinished.
+pub(crate) const MAX_OPEN_RUNS: usize = 16;
+/// A job is down when this many outages of the hub have each hidden a run, with no ping between them.
+pub(crate) const MAX_UNKNOWN_RUNS: u8 = 3;
+/// How far the web server's clock may be ahead of ours.
+pub(crate) const JOB_CLOCK_ERROR_MS: u64 = 60 * SECOND_MS;

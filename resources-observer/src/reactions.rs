@@ -23,6 +23,7 @@ mod delivery;
 mod explain;
 mod heartbeat;
 mod in_force;
+mod job_tokens;
 mod message;
 mod metrics;
 mod notification;
@@ -43,7 +44,7 @@ use std::time::Duration;
 
 use resources_core::bus::Link;
 use resources_core::service::settings_file::{self, SettingsFileError};
-
+use resources_model::jobs::TokenDigest;
 use tokio::sync::watch;
 
 pub(crate) use self::config::OF_PAGE;
@@ -75,6 +76,10 @@ impl Reactions {
     /// Names the file, the line and what is allowed there.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
         Ok(Self(settings_file::parse(path, text, config::parse)?.into()))
+    }
+
+    pub(crate) fn job_token(&self, job: &str) -> Option<TokenDigest> {
+        Some(self.0.job_tokens.get(job)?.token.0)
     }
 
     /// Sends the heartbeat of the rules file, if it has one, while `link` is up.

@@ -12,8 +12,9 @@ use resources_core::contract::{
     SilenceMessage,
 };
 
-pub(crate) use board::Board;
+pub(crate) use board::{Board, Jobs};
 
+use resources_model::jobs::JobsMessage;
 use resources_model::zone::Zone;
 
 /// One message of the stream of alerts.
@@ -25,6 +26,7 @@ pub(crate) enum Event {
     Report(Report),
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
     Sign(Report, SignOfLife),
+    Jobs(JobsMessage),
 }
 
 impl Event {
@@ -35,6 +37,7 @@ impl Event {
             Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
             Self::Silence(silence) => silence.silence.timestamp_ms,
             Self::Report(report) | Self::Sign(report, _) => report.timestamp_ms,
+            Self::Jobs(jobs) => jobs.report.timestamp_ms,
         }
     }
 
@@ -51,7 +54,7 @@ impl Event {
                 Ok(match ReportMessage::decode(body) {
                     Ok(ReportMessage { alert_update: Some(update), .. }) => Self::Alert(*update),
                     Ok(ReportMessage { sign_of_life: Some(sign), .. }) => Self::Sign(report, sign),
-                    _ => Self::Report(report),
+                    _ => serde_json::from_slice(body).map_or(Self::Report(report), Self::Jobs),
                 })
             }
             // Another kind does not belong there, which the rejection says.

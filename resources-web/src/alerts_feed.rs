@@ -82,6 +82,7 @@ impl AlertsFeed {
             ended,
             silences,
             check_rules,
+            jobs,
             paused,
             dismissed,
             display_names,
@@ -89,6 +90,7 @@ impl AlertsFeed {
         } = store.restore(now_ms()).map_err(|source| reader.database().read_error(source))?;
         board.restore(active, ended, silences, now_ms());
         board.restore_check_rules(check_rules);
+        board.restore_jobs(jobs);
         board.restore_paused(&paused);
         (board.dismissed, board.display_names) = (dismissed, display_names);
         if position.is_none() {

@@ -9,6 +9,7 @@ mod export;
 mod history;
 mod hosts;
 mod items;
+mod jobs;
 mod limit_replay;
 mod machines;
 mod metric_names;
@@ -47,7 +48,7 @@ use crate::error::{ApiError, reader};
 
 pub(crate) use machines::follow_moves;
 pub use metrics::{HostMetric, host_metrics};
-pub(crate) use routes::{access_rules, health_router, router, status_router};
+pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
 
 /// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
 async fn off_the_live_path<T: Send + 'static>(

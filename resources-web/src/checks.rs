@@ -1,5 +1,6 @@
 //! The checks of all places as they are now, joined by name. Pure.
 
+mod jobs;
 mod results;
 
 use std::cmp::Reverse;
@@ -11,7 +12,9 @@ use resources_core::checks::{
     DISPLAY_NAME, GROUP, Number, Quorums, Reach, TARGET, Verdict, Vote, agree,
 };
 use resources_core::contract::{DisplayName, Item, ItemState, List};
+use resources_model::jobs::PREFIX;
 
+pub(crate) use self::jobs::{ReportedJobs, result_of_run};
 pub(crate) use self::results::LatestResults;
 use crate::defaults::PLACE_WAIT_MS;
 use crate::fleet::Place;
@@ -26,6 +29,7 @@ pub(crate) struct Places {
     /// Sorted by host.
     pub(crate) all: Vec<Place>,
     pub(crate) quorums: Arc<Quorums>,
+    pub(crate) jobs: ReportedJobs,
     /// Why no result can reach this server.
     pub(crate) closed: Option<&'static str>,
     /// Since when this server has its link to the broker.
@@ -64,12 +68,17 @@ impl Places {
     pub(crate) fn next_late_ms(&self) -> Option<u64> {
         let late_ms = self.all.iter().filter_map(|place| Some(place.heard?.late_ms));
         let awaited_ms = self.all.iter().filter_map(|place| self.awaited_until_ms(place));
-        late_ms.chain(awaited_ms).filter(|at_ms| *at_ms > self.now_ms).min()
+        late_ms
+            .chain(awaited_ms)
+            .chain(self.jobs.ends_ms())
+            .filter(|at_ms| *at_ms > self.now_ms)
+            .min()
     }
 
     /// Whether `other` is sure to give the same checks.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.quorums, &other.quorums)
+            && self.jobs.is_same(self.now_ms, &other.jobs, other.now_ms)
             && self.all.len() == other.all.len()
             && self.all.iter().zip(&other.all).all(|(one, two)| {
                 one.host == two.host
@@ -79,13 +88,19 @@ impl Places {
             })
     }
 
-    /// Every check, sorted by name; without maintenance and uptime.
+    /// Every check and job, sorted by name; without maintenance and uptime.
     pub(crate) fn checks(&self) -> Vec<Check> {
-        self.join(|_| true)
+        let mut checks = self.join(|name| !name.starts_with(PREFIX));
+        checks.extend(self.jobs.checks(self.now_ms));
+        checks.sort_by(|one, other| one.name.cmp(&other.name));
+        checks
     }
 
     /// The same of one check; `None` when no place lists it.
     pub(crate) fn check(&self, name: &str) -> Option<Check> {
+        if name.starts_with(PREFIX) {
+            return self.jobs.check(name, self.now_ms);
+        }
         self.join(|other| other == name).pop()
     }
 
@@ -168,6 +183,7 @@ fn joined(
         places,
         uptime: None,
         results: None,
+        job: None,
     }
 }
 

@@ -209,3 +209,12 @@ pub(crate) const MAX_CHECK_RESULTS: usize = 50;
 
 /// Most checks that keep their latest results; further checks have none.
 pub(crate) const MAX_CHECKS_WITH_RESULTS: usize = 10_000;
+
+/// A job may send this many pings at once, and then one in each period.
+pub(crate) const PING_BURST: u32 = 60;
+pub(crate) const PING_PERIOD: Duration = Duration::from_secs(1);
+/// How much of a ping's body is read, and for how long.
+pub(crate) const MAX_PING_BYTES: usize = 16 << 20;
+pub(crate) const PING_BODY_LIMIT: Duration = Duration::from_secs(10);
+/// How long storing a ping may take. runitor gives up after 5 s.
+pub(crate) const PING_STORE_LIMIT: Duration = Duration::from_secs(4);

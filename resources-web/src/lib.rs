@@ -38,6 +38,7 @@ pub mod health;
 mod live;
 #[cfg(test)]
 mod operation;
+mod pings;
 mod pipeline;
 pub mod protocol;
 mod rejecter;
@@ -73,6 +74,16 @@ pub mod fuzz {
     use axum::http::{HeaderMap, HeaderName};
 
     use crate::access::forwarded;
+    use crate::pings::request::{BodyEnd, PingRequest, example_jobs};
+
+    /// Reads a ping. The only job has the token `0123456789`.
+    pub fn ping(path: &str, query: &str, body: &[u8]) {
+        if let Ok(request) = PingRequest::read(path, query, &example_jobs(&[("a", "0123456789")])) {
+            let mut end = BodyEnd::default();
+            end.push(body);
+            drop(request.with_body(end));
+        }
+    }
 
     /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
     /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.

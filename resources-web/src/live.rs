@@ -60,6 +60,8 @@ pub(crate) struct Live {
     alert_without_host: Notify,
     /// Notified when a removed host may have planned silences.
     orphaned_silences: Notify,
+    /// Notified when the database has all changes of alerts and jobs.
+    pub(crate) alerts_written: Notify,
     /// The end of the journal, for sessions that have read all of it.
     end: watch::Sender<u64>,
     /// When the next page may read its columns. The page that does holds the lock.
@@ -119,6 +121,7 @@ impl Live {
             changed: Notify::new(),
             alert_without_host: Notify::new(),
             orphaned_silences: Notify::new(),
+            alerts_written: Notify::new(),
             end: watch::Sender::new(0),
             next_columns_turn: Instant::now().into(),
             searches: Arc::new(Semaphore::new(MAX_SEARCHES)),

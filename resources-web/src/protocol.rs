@@ -38,6 +38,7 @@ mod alerting;
 mod alerts;
 mod diagnosis;
 mod figures;
+mod jobs;
 mod lists;
 mod login;
 mod look;
@@ -69,6 +70,7 @@ pub use alerts::{
 };
 pub use diagnosis::{AlertReport, HostChanges};
 pub use figures::{Field, Figures};
+pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };

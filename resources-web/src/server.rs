@@ -40,6 +40,7 @@ use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
 use crate::live::{Live, States};
+use crate::pings::{self, Pings};
 use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
@@ -62,20 +63,26 @@ fn router(state: Arc<AppState>) -> Router {
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));
     let base_path = &state.settings.args.base_path;
-    base_path
+    let guarded = base_path
         .serve(everything, health)
         .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))
         .layer(RequestBodyLimitLayer::new(MAX_BODY_BYTES))
         .layer(from_fn_with_state(Arc::clone(&state), checks::to_https))
-        .layer(from_fn_with_state(state, checks::host))
-        // Outermost, so that errors have them too.
-        .layer(map_response(security::add_headers))
+        .layer(from_fn_with_state(Arc::clone(&state), checks::host));
+    // Outermost, so that errors have them too.
+    with_pings(state, guarded).layer(map_response(security::add_headers))
+}
+
+/// Adds the ping URLs. They pass no check: the token is all that a job has, and scripts follow no redirect.
+fn with_pings(state: Arc<AppState>, others: Router) -> Router {
+    api::ping_router(&state.settings.args.base_path).with_state(state).fallback_service(others)
 }
 
 /// The routes of `--status-listen`. They need no check: all that they serve is public.
 fn status_router(state: Arc<AppState>) -> Router {
     let routes = api::status_router(&state.settings.args.base_path);
-    routes.with_state(state).layer(map_response(security::add_headers))
+    with_pings(Arc::clone(&state), routes.with_state(state))
+        .layer(map_response(security::add_headers))
 }
 
 /// A dashboard that listens, and serves once it runs.
@@ -142,7 +149,7 @@ impl Server {
             args.base_path
         );
         if let Some((_, address)) = &status_listener {
-            tracing::info!("serving only the status page on http://{address}/");
+            tracing::info!("serving only the status page and ping URLs on http://{address}/");
         }
         let status_page = Cache::default();
         status_page
@@ -156,6 +163,7 @@ impl Server {
             access,
             provider,
             relay: Relay::new(&args.relay),
+            pings: Pings::default(),
             status_page,
             moves: Moves::default(),
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
@@ -284,6 +292,8 @@ impl Server {
         parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
         let rendering = status_page_feed::run(Arc::clone(&state), status_file, closing.clone());
         parts.spawn(rendering.map(Ok));
+        let heartbeats = pings::send_heartbeats(Arc::clone(&state));
+        parts.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
         parts.spawn(api::follow_moves(Arc::clone(&state)).map(Ok));
         if let Some((listener, _)) = status_listener {
             // Without TLS: the certificate of the dashboard has its internal names.

@@ -16,6 +16,7 @@ use crate::access::Access;
 use crate::assets::Page;
 use crate::config::Settings;
 use crate::live::Live;
+use crate::pings::Pings;
 use crate::relay::Relay;
 
 /// The state that requests need.
@@ -33,6 +34,7 @@ pub(crate) struct AppState {
     /// `None` without OpenID Connect.
     pub(crate) provider: Option<Provider>,
     pub(crate) relay: Relay,
+    pub(crate) pings: Pings,
     pub(crate) status_page: Cache,
     pub(crate) moves: Moves,
     /// A permit for each WebSocket there may be.

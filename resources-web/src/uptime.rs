@@ -6,6 +6,7 @@
 
 mod check;
 mod host;
+mod job;
 mod sources;
 mod timeline;
 
@@ -15,8 +16,9 @@ use std::sync::Arc;
 use resources_core::checks::Verdict;
 use resources_core::contract::HostName;
 use resources_history::Reader;
-use resources_history::alerts::absences;
+use resources_history::alerts::{absences, job_spans};
 use resources_history::spans::{check_names, host_names};
+use resources_model::jobs::PREFIX;
 
 use crate::defaults::OUTAGES_OF_REPORT;
 use crate::error::{ApiError, reader};
@@ -101,6 +103,7 @@ pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Su
     let all = reader(&state.history)?.read(move |connection| {
         let listed = places.all.iter().flat_map(|place| &place.held.list.items);
         let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
+        let checks = checks.chain(places.jobs.names());
         let stored = host_names(connection)?.into_iter();
         let hosts = stored.filter_map(|name| HostName::new(&name).ok()).chain(shown);
         let all: BTreeSet<_> = checks.map(Subject::Check).chain(hosts.map(Subject::Host)).collect();
@@ -157,7 +160,7 @@ impl<'a> Pages<'a> {
                     heard(&state.live, host, now_ms),
                 ),
             };
-            Asked { subject, is_shown, live, absences: Vec::new() }
+            Asked { subject, is_shown, live, absences: Vec::new(), job: Vec::new() }
         };
         let mut asked: Vec<Asked> = self.subjects.by_ref().take(PAGE).map(ask).collect();
         if asked.is_empty() {
@@ -168,6 +171,8 @@ impl<'a> Pages<'a> {
             for one in &mut asked {
                 if let Subject::Host(host) = &one.subject {
                     one.absences = absences(connection, host.as_str(), from_ms)?;
+                } else if let Some(job) = one.subject.name().strip_prefix(PREFIX) {
+                    one.job = job_spans(connection, job)?;
                 }
             }
             Ok(asked)

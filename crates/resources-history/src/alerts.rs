@@ -3,6 +3,7 @@
 mod batch;
 mod entry;
 mod filter;
+mod jobs;
 mod rules;
 mod silences;
 mod timeline;
@@ -21,6 +22,7 @@ use serde::de::DeserializeOwned;
 pub use self::batch::{Restored, Unwritten};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::filter::Filter;
+pub use self::jobs::{JobSpan, job_runs, job_spans};
 pub use self::rules::{HostRules, dismissed_items, display_name, is_paused, read_rules};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
@@ -125,6 +127,7 @@ impl Store {
             silences::write(&transaction, silence)?;
         }
         unwritten.reports.iter().try_for_each(|report| rules::write(&transaction, report))?;
+        unwritten.jobs.iter().try_for_each(|message| jobs::write(&transaction, message))?;
         if let Some(rules) = &unwritten.check_rules {
             uptime::write_check_rules(&transaction, rules)?;
         }
@@ -139,6 +142,7 @@ impl Store {
         let now_ms = self.clock.follow(now_ms);
         let transaction = begin_write(&mut self.connection)?;
         rules::delete_old(&transaction, now_ms)?;
+        jobs::delete_old(&transaction, now_ms)?;
         let newest_ms: Option<u64> = transaction.query_row(
             "SELECT max(newest_ms) FROM (
                  SELECT max(timestamp_ms) AS newest_ms FROM alert
@@ -181,6 +185,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
         ended,
         silences: silences::read_recent(connection, now_ms)?,
         check_rules: uptime::read_check_rules(connection)?,
+        jobs: jobs::read_all(connection)?,
         paused: rules::read_paused(connection)?,
         dismissed: rules::read_dismissed(connection)?,
         display_names: rules::read_display_names(connection)?,

@@ -24,6 +24,7 @@ pub(crate) const FORMAT: &Format = &Format {
         concat!(include_str!("version_8.sql"), include_str!("raw_since.sql")),
         concat!(include_str!("version_9.sql"), include_str!("alerts/planned.sql")),
         include_str!("version_10.sql"),
+        include_str!("version_11.sql"),
     ],
     // A batch changes a few pages for each host, and a block fills its last page only in part. Small
     // pages waste little on both.

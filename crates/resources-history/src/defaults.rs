@@ -80,3 +80,8 @@ pub const ITEMS_IN_STACK: usize = 10;
 
 /// Most names of metrics or of series in an answer.
 pub const MAX_METRIC_NAMES_IN_ANSWER: usize = 10_000;
+
+/// The newest runs that are kept of each job. As many of its pings to `/log` are.
+pub const MAX_JOB_RUNS: usize = 50;
+/// The runs of a job that was removed are deleted at this age. Until then an undo brings them back.
+pub const REMOVED_JOB_RUNS_KEPT_MS: u64 = 7 * 24 * 3_600_000;

@@ -111,6 +111,7 @@ fn content(table: &str) -> Option<&'static str> {
         }
         "host_span" | "absence" => Some("records of the uptime of hosts"),
         "check_span" => Some("records of the uptime of checks"),
+        "job" | "job_run" | "job_span" => Some("runs and uptime of jobs; restart the observer"),
         "removed" => Some("records of removed hosts"),
         _ => None,
     }

@@ -73,6 +73,8 @@ pub enum AlertSubject<'a> {
     HubDisk,
     /// A database of the hub.
     HubDatabase,
+    /// The way of pings to the observer.
+    HubPings,
 }
 
 impl<'a> AlertSubject<'a> {
@@ -92,6 +94,7 @@ impl<'a> AlertSubject<'a> {
             (AlertOwner::Hub, (AlertMessage::FAILING_REACTION, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,
+            (_, ("", AlertMessage::HUB_PINGS)) => Self::HubPings,
             (_, ("", AlertMessage::SHARED_NAME)) => Self::SharedName,
             (_, ("", AlertMessage::CUT_OFF)) => Self::CutOff,
             (_, (AlertMessage::UNKNOWN_LIST, kind)) => Self::List(kind),
@@ -128,7 +131,10 @@ impl<'a> AlertSubject<'a> {
     /// Whether it is a part of the hub.
     #[must_use]
     pub const fn is_of_hub(self) -> bool {
-        matches!(self, Self::Pipeline | Self::Channel(_) | Self::HubDisk | Self::HubDatabase)
+        matches!(
+            self,
+            Self::Pipeline | Self::Channel(_) | Self::HubDisk | Self::HubDatabase | Self::HubPings
+        )
     }
 
     /// Whether the alert's host is a real one.

@@ -33,6 +33,9 @@ impl AlertText {
         let mut words = Words::of(alert);
         // A list shows the name of a check in the place of the host.
         match words.subject {
+            Subject::Check(name) if name.starts_with(crate::jobs::PREFIX) => {
+                words.name = "job".to_owned();
+            }
             Subject::Check(_) => words.name = "check".to_owned(),
             Subject::Certificate(_) => words.name = "certificate".to_owned(),
             _ => {}
@@ -154,6 +157,7 @@ impl<'a> Words<'a> {
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
                 Subject::HubDatabase => format!("{name} is damaged"),
+                Subject::HubPings => format!("{name} cannot be received"),
                 Subject::Check(_) => format!("{name} is down"),
                 Subject::Certificate(_) => format!("{name} needs renewal"),
                 Subject::CutOff => "cut off".to_owned(),
@@ -210,6 +214,7 @@ impl<'a> Words<'a> {
                 Subject::Channel(_) => format!("{name} arrive again"),
                 Subject::HubDisk => "the hub's disk has room again".to_owned(),
                 Subject::HubDatabase => "the hub's database is repaired".to_owned(),
+                Subject::HubPings => format!("{name} can be received again"),
                 Subject::Check(_) => format!("{name} is up again"),
                 Subject::Certificate(_) => format!("{name} no longer needs renewal"),
                 Subject::CutOff => format!("{host} reaches its targets again"),
@@ -335,6 +340,8 @@ mod tests {
             ("db", "failed", "host-name", "Two hosts use this name"),
             ("db", "failed", "cut-off", "Cut off"),
             (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
+            (Alert::CHECKS, "failed", "check:job:backup", "Job is down"),
+            (Alert::PIPELINE, "failed", "hub-pings", "Pings of jobs cannot be received"),
             (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
             (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),
         ] {

@@ -11,6 +11,7 @@ pub mod clock;
 pub mod contract;
 mod fingerprint;
 pub mod glob;
+pub mod jobs;
 pub mod limit;
 pub mod metric;
 pub mod quantity;

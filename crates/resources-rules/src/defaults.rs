@@ -188,6 +188,8 @@ pub(crate) const EVENT_LONGEST_GRACE_MS: u64 = HOUR_MS;
 pub(crate) const EVENT_EARLIEST_MS: u64 = HOUR_MS;
 /// Most times of day in a schedule: one for each quarter of an hour.
 pub(crate) const EVENT_MOST_TIMES: usize = 96;
+/// Most tables `[job.NAME]`. Their names have room in one message.
+pub(crate) const MAX_JOBS: usize = 1_000;
 
 /// No sample from any host for this long is one alert. A shorter time in a file counts as the least.
 pub(crate) const PIPELINE_AFTER_MS: u64 = 15 * SECOND_MS;

@@ -1,11 +1,15 @@
 //! The rule of an event that must come: after a period, or by a schedule.
 
+mod cron;
+
 use std::fmt;
 
 use resources_model::calendar;
+use resources_model::contract::MAX_TIME_MS;
 use resources_model::zone::Zone;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
+pub use self::cron::Cron;
 use super::kinds::set;
 use super::values::{Repeat, Time};
 use super::week::{Days, TimeOfDay};
@@ -16,7 +20,7 @@ use crate::defaults::{self, DAY_MS, LONGEST_TIME_MS, SECOND_MS};
 /// When an event is missing.
 #[derive(Debug, Clone)]
 pub struct EventRule {
-    pub(super) enabled: bool,
+    pub enabled: bool,
     when: When,
     grace: Option<Time>,
     pub repeat_ms: Option<u64>,
@@ -26,9 +30,22 @@ pub struct EventRule {
 enum When {
     Every(u64),
     At(Schedule),
+    /// In UTC when neither the rule nor the file names a zone.
+    Cron(Cron, Option<Zone>),
 }
 
-/// The keys of a file. `every` or `at` replaces the whole period or schedule of an earlier table.
+/// The next event that is awaited.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Window {
+    /// From when it may be sent.
+    pub opens_ms: u64,
+    /// When it is expected. Its grace time begins then.
+    pub expected_ms: u64,
+}
+
+pub(super) type Period = DurationWithin<SECOND_MS, LONGEST_TIME_MS>;
+
+/// The keys of a file. `every`, `cron` or `at` replaces the whole period or schedule of an earlier table.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "EventText")]
 pub(super) struct EventTable {
@@ -38,21 +55,22 @@ pub(super) struct EventTable {
     repeat: Option<Repeat>,
 }
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "settings such as { every = \"24h\" }")]
-struct EventText {
-    enabled: Option<bool>,
-    every: Option<DurationWithin<SECOND_MS, LONGEST_TIME_MS>>,
-    at: Option<OneOrMore<TimeOfDay>>,
-    days: Option<Days>,
-    day_of_month: Option<OneOrMore<NumberWithin<1, 31>>>,
-    zone: Option<Zone>,
-    grace: Option<Time>,
-    repeat: Option<Repeat>,
+pub(super) struct EventText {
+    pub(super) enabled: Option<bool>,
+    pub(super) every: Option<Period>,
+    pub(super) cron: Option<Cron>,
+    pub(super) at: Option<OneOrMore<TimeOfDay>>,
+    pub(super) days: Option<Days>,
+    pub(super) day_of_month: Option<OneOrMore<NumberWithin<1, 31>>>,
+    pub(super) zone: Option<Zone>,
+    pub(super) grace: Option<Time>,
+    pub(super) repeat: Option<Repeat>,
 }
 
 /// A value, or a list of values that is not empty.
-struct OneOrMore<T>(Vec<T>);
+pub(super) struct OneOrMore<T>(Vec<T>);
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for OneOrMore<T> {
     fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
@@ -79,7 +97,13 @@ impl TryFrom<EventText> for EventTable {
     type Error = &'static str;
 
     fn try_from(text: EventText) -> Result<Self, Self::Error> {
-        let EventText { enabled, every, at, days, day_of_month, zone, grace, repeat } = text;
+        let EventText { enabled, every, cron, at, days, day_of_month, zone, grace, repeat } = text;
+        if let Some(cron) = cron {
+            if every.is_some() || at.is_some() || days.is_some() || day_of_month.is_some() {
+                return Err("`cron` is a whole schedule; remove `every` and any other time or day");
+            }
+            return Ok(Self { enabled, when: Some(When::Cron(cron, zone)), grace, repeat });
+        }
         let Some(OneOrMore(at)) = at else {
             if days.is_some() || day_of_month.is_some() || zone.is_some() {
                 return Err("days, day_of_month and zone need a time in the same table; \
@@ -117,8 +141,8 @@ impl TryFrom<EventText> for EventTable {
 impl EventTable {
     /// Takes the zone of the file, unless the schedule names one.
     pub(super) fn follow(&mut self, zone: &Zone) {
-        if let Some(When::At(schedule)) = &mut self.when {
-            schedule.zone.get_or_insert_with(|| zone.clone());
+        if let Some(When::At(Schedule { zone: own, .. }) | When::Cron(_, own)) = &mut self.when {
+            own.get_or_insert_with(|| zone.clone());
         }
     }
 }
@@ -136,10 +160,19 @@ impl EventRule {
     }
 
     /// How late the event may be. A job that begins every 24 hours does not end every 24 hours.
-    fn grace_ms(&self) -> u64 {
+    pub fn grace_ms(&self) -> u64 {
+        self.grace_or_share_ms(10)
+    }
+
+    /// How long a job may run after it has reported its start.
+    pub fn longest_run_ms(&self) -> u64 {
+        self.grace_or_share_ms(1)
+    }
+
+    fn grace_or_share_ms(&self, parts: u64) -> u64 {
         let usual_ms = match self.when {
-            When::Every(every_ms) => (every_ms / 10).min(defaults::EVENT_LONGEST_GRACE_MS),
-            When::At(_) => defaults::EVENT_LONGEST_GRACE_MS,
+            When::Every(every_ms) => (every_ms / parts).min(defaults::EVENT_LONGEST_GRACE_MS),
+            When::At(_) | When::Cron(..) => defaults::EVENT_LONGEST_GRACE_MS,
         };
         self.grace.map_or(usual_ms, |grace| grace.0)
     }
@@ -147,35 +180,85 @@ impl EventRule {
     /// When the event is missing, if it came at `last_ms`. A schedule awaits only times after
     /// `since_ms`; an event has not come yet while both are equal.
     pub fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
-        let awaited_ms = match &self.when {
-            When::Every(every_ms) => last_ms.saturating_add(*every_ms),
-            When::At(schedule) if last_ms == since_ms => schedule.next_after(since_ms),
-            When::At(schedule) => {
-                schedule.next_after(last_ms.saturating_add(schedule.early_ms()).max(since_ms))
+        let expected_ms = match &self.when {
+            When::Every(_) => self.next_after(last_ms),
+            _ if last_ms == since_ms => self.next_after(since_ms),
+            _ => self.window_after(last_ms).expected_ms.max(self.next_after(since_ms)),
+        };
+        expected_ms.saturating_add(self.grace_ms())
+    }
+
+    /// The first event that is awaited from `from_ms` on. That of a period may come at any time.
+    pub fn first_window(&self, from_ms: u64) -> Window {
+        let expected_ms = self.next_after(from_ms);
+        let opens_ms = match self.when {
+            // Not at once, as the parts of a hub do not start at the same moment.
+            When::Every(every_ms) => from_ms + (every_ms / 2).min(5 * SECOND_MS),
+            _ => expected_ms,
+        };
+        Window { opens_ms, expected_ms }
+    }
+
+    /// The event that is awaited after one at `last_ms`.
+    pub fn window_after(&self, last_ms: u64) -> Window {
+        let next_ms = self.next_after(last_ms);
+        let (expected_ms, early_ms) = match &self.when {
+            When::Every(every_ms) => (next_ms, self.grace_ms().min(every_ms / 2)),
+            When::At(schedule) => (self.next_after(last_ms.saturating_add(schedule.early_ms())), 0),
+            When::Cron(..) => {
+                // As with `at`, the last quarter of the time between two times belongs to the second.
+                let early_ms = next_ms - last_ms;
+                let was_early = early_ms <= defaults::EVENT_EARLIEST_MS
+                    && self.next_after(next_ms.saturating_sub(4 * early_ms)) == next_ms;
+                (if was_early { self.next_after(next_ms) } else { next_ms }, 0)
             }
         };
-        awaited_ms.saturating_add(self.grace_ms())
+        Window { opens_ms: expected_ms - early_ms, expected_ms }
+    }
+
+    /// [`MAX_TIME_MS`] when there is no further time.
+    fn next_after(&self, after_ms: u64) -> u64 {
+        let next_ms = match &self.when {
+            When::Every(every_ms) => after_ms.checked_add(*every_ms),
+            When::At(schedule) => schedule.next_after(after_ms),
+            When::Cron(cron, zone) => cron.next_after(after_ms, &zone.clone().unwrap_or_default()),
+        };
+        next_ms.unwrap_or(MAX_TIME_MS).max(after_ms)
     }
 
     /// A text that changes with the schedule or its grace; `None` without a schedule.
     pub fn schedule(&self) -> Option<String> {
-        let When::At(schedule) = &self.when else { return None };
-        Some(format!("{schedule} {}", self.grace_ms()))
+        let has_schedule = !matches!(self.when, When::Every(_));
+        has_schedule.then(|| format!("{} {}", self.times(), self.grace_ms()))
+    }
+
+    /// The period or the schedule in words.
+    pub fn times(&self) -> String {
+        match &self.when {
+            When::Every(every_ms) => format!("every {}", time(*every_ms)),
+            When::At(schedule) => schedule.to_string(),
+            When::Cron(cron, zone) => {
+                format!("at {} ({})", cron.text, zone.as_ref().map_or("UTC", |zone| &zone.name))
+            }
+        }
+    }
+
+    /// The same with the grace time.
+    pub fn times_and_grace(&self) -> String {
+        format!("{}, grace time {}", self.times(), time(self.grace_ms()))
     }
 
     /// The rule in words.
     pub(super) fn explain(&self) -> String {
         let (grace, repeated) = (time(self.grace_ms()), repeated(self.repeat_ms));
-        match &self.when {
-            When::Every(every_ms) => format!(
-                "raised when it does not arrive within {} and {grace} more{repeated}",
-                time(*every_ms)
-            ),
-            When::At(schedule) => format!(
-                "raised when it does not arrive {schedule}, at most {} early and {grace} late{repeated}",
-                time(schedule.early_ms())
-            ),
-        }
+        let when = match &self.when {
+            When::Every(every_ms) => format!("within {} and {grace} more", time(*every_ms)),
+            When::At(schedule) => {
+                format!("{schedule}, at most {} early and {grace} late", time(schedule.early_ms()))
+            }
+            When::Cron(..) => format!("{}, at most {grace} late", self.times()),
+        };
+        format!("raised when it does not arrive {when}{repeated}")
     }
 }
 
@@ -190,13 +273,13 @@ struct Schedule {
 }
 
 impl Schedule {
-    fn next_after(&self, after_ms: u64) -> u64 {
+    fn next_after(&self, after_ms: u64) -> Option<u64> {
         let zone = self.zone.clone().unwrap_or_default();
         let next = |days: &calendar::Days, time_ms: &u64| {
             calendar::times(zone.clone(), *days, *time_ms, after_ms.saturating_add(1)).next()
         };
         let all = self.days.iter().flat_map(|days| self.times_ms.iter().map(|at| next(days, at)));
-        all.flatten().min().unwrap_or(u64::MAX)
+        all.flatten().min()
     }
 
     /// How early an event may be. Most of the time between two times belongs to the first, so that

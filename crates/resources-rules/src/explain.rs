@@ -62,7 +62,13 @@ impl Rules {
         for (host, table) in &self.file.host {
             add(&format!("Host {host}"), table);
         }
-        text + &self.explain_checks() + &self.explain_warnings(!self.event_names().is_empty())
+        text += &self.explain_checks();
+        text += if self.jobs().is_empty() { "" } else { "\nJobs:\n" };
+        for (name, job) in self.jobs() {
+            text +=
+                &line(name, &if job.runs.enabled { job.runs.explain() } else { "no alert".into() });
+        }
+        text + &self.explain_warnings(!self.event_names().is_empty())
     }
 
     /// The rules of a check that no table names, and what each table changes.

@@ -13,6 +13,7 @@ use toml::Spanned;
 use super::checks::{CheckTable, CheckTables};
 use super::entry::{Entry, key_of};
 use super::event::EventTable;
+use super::job::{self, JobRule, JobTable};
 use super::kinds::{
     ClockTable, CutOffTable, FillingTable, FlappingTable, PipelineTable, RestartedTable,
     SharedNameTable, SilentTable, StoppedTable, UnusualTable,
@@ -57,6 +58,10 @@ pub(super) struct RulesFile {
     /// The same, once they are checked.
     #[serde(skip)]
     pub(super) checks: CheckTables,
+    job: BTreeMap<Spanned<String>, JobTable>,
+    /// The same, once they are checked.
+    #[serde(skip)]
+    pub(super) jobs: BTreeMap<Box<str>, JobRule>,
     time_zone: Option<Zone>,
     // `reactions` reads these.
     page_url: Option<IgnoredAny>,
@@ -236,6 +241,11 @@ impl RulesFile {
         }
         match CheckTables::new(std::mem::take(&mut self.check)) {
             Ok(checks) => self.checks = checks,
+            Err(mistake) => mistakes.push(mistake),
+        }
+        let repeat_ms = self.default.repeat.and_then(|repeat| repeat.0);
+        match job::rules(std::mem::take(&mut self.job), self.time_zone.as_ref(), repeat_ms) {
+            Ok(jobs) => self.jobs = jobs,
             Err(mistake) => mistakes.push(mistake),
         }
         mistakes.into_iter().min_by_key(|mistake| mistake.at).map_or(Ok(()), Err)

@@ -12,7 +12,7 @@ use crate::limit_table::BOUNDS;
 /// Keys that only make sense together, so that one of the page replaces all of the operator's.
 const TOGETHER: [&[&str]; 3] = [
     &BOUNDS,
-    &["every", "at", "days", "day_of_month", "zone"],
+    &["every", "cron", "at", "days", "day_of_month", "zone"],
     // Two names of one key of `unusual`.
     &["metrics", "figures"],
 ];

@@ -31,6 +31,9 @@ use crate::output::print;
 /// The default of `--checker-dir`. It differs from the tracker's, so that naming that folder counts.
 const ANY_CHECKER: &str = "auto";
 
+/// The default of `--state` without a broker.
+const AUTO: &str = "auto";
+
 /// Monitor this host and serve the dashboard, all in one process.
 ///
 /// It runs the tracker, checker, analyzer, observer and web server, needs no other program, and prints
@@ -50,7 +53,7 @@ const ANY_CHECKER: &str = "auto";
     mut_arg("status_page", |file| file.env(None::<&str>)),
     mut_arg("status_listen", |address| address.env(None::<&str>)),
     mut_arg("checker_dir", any_checker),
-    mut_arg("state", state_in_memory),
+    mut_arg("state", state_as_history),
     mut_arg("history", history_in_memory),
     mut_arg("add_host_command", |command| command.env(None::<&str>))
 )]
@@ -119,21 +122,22 @@ fn settings_as_history(folder: Arg) -> Arg {
     )
 }
 
-/// As history, unless a broker is named: alerts raised there outlive this process.
-fn state_in_memory(state: Arg) -> Arg {
+/// With a broker always a file: alerts raised there outlive this process.
+fn state_as_history(state: Arg) -> Arg {
     state
         .env(None::<&str>)
-        .default_value("memory")
+        .default_value(AUTO)
         .default_value_ifs([
             // First, as the default of `broker_url` counts as present, too.
             ("broker_url_file", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
-            ("broker_url", ArgPredicate::Equals("memory:".into()), "memory"),
+            ("broker_url", ArgPredicate::Equals("memory:".into()), AUTO),
             ("broker_url", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
         ])
         .help(format!(
             "Where to keep alert state across restarts: a file, which is created if it does not \
-             exist, or `memory` (lost on exit). With --broker-url the default is {}, because that \
-             broker's alerts outlive this program",
+             exist, or `memory` (lost on exit). With `auto` it is next to the --history file, if \
+             there is one. With --broker-url the default is {}, because that broker's alerts \
+             outlive this program",
             ObserverArgs::STATE_FILE
         ))
 }
@@ -155,6 +159,12 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     // Before the other parts create their folders, which would hide a mistyped path of users.
     let web = args.web.settings()?.personal();
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
+    if args.observer.state == Path::new(AUTO) {
+        // Stored pings need the state of their jobs. Simulated hosts would be offline at the next start.
+        let history = args.web.history.file()?.filter(|_| args.simulate_hosts.is_none());
+        args.observer.state =
+            history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
+    }
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
     let checker = open_checker(&args, &folders, Path::new(checks::DEFAULT_FOLDER))?;

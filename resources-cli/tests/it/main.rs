@@ -11,6 +11,7 @@ mod documented;
 #[cfg(unix)]
 mod host;
 mod imports;
+mod jobs;
 mod observability;
 mod pipeline;
 mod rejected;

@@ -2,7 +2,7 @@
 //! not confirmed: each batch in one transaction.
 
 use resources_core::bus::Position;
-use resources_core::contract::{Alert, AlertMessage, HostName, TraceParent};
+use resources_core::contract::{Alert, AlertMessage, HostName, Report, TraceParent};
 use resources_rules::Rules;
 use resources_store::repair::Kind;
 use resources_store::{
@@ -25,6 +25,7 @@ const FORMAT: &Format = &Format {
         include_str!("schema.sql"),
         include_str!("hours.sql"),
         include_str!("extremes.sql"),
+        include_str!("jobs.sql"),
     ],
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
@@ -53,6 +54,7 @@ pub(crate) const REPAIR: Kind = Kind {
 pub(super) struct StoredAlert {
     /// Counts the alerts in the order in which they were stored.
     pub(super) number: i64,
+    /// [`Report::KEY`] for a report about jobs.
     pub(super) host: Box<str>,
     pub(super) body: Vec<u8>,
     pub(super) timestamp_ms: u64,
@@ -97,13 +99,15 @@ impl Checkpoint {
         confirmed: &[i64],
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
-        // Alerts have to survive a power cut: judged a second time, they would get other ids.
-        let synchronous = if alerts.is_empty() { "NORMAL" } else { "FULL" };
+        let added = alerts.len() + engine.jobs.reports.len();
+        // Alerts have to survive a power cut: judged a second time, they would get other ids. So do pings.
+        let synchronous = if added == 0 { "NORMAL" } else { "FULL" };
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
             let transaction = begin_write(connection)?;
             hours::exchange(&transaction, engine)?;
             write_engine(&transaction, engine, position)?;
+            write_jobs(&transaction, engine)?;
             let replaced = write_alerts(&transaction, alerts)?;
             let mut deleted = 0;
             for number in confirmed {
@@ -116,7 +120,7 @@ impl Checkpoint {
             Ok(replaced + deleted)
         })?;
         engine.stored();
-        self.unconfirmed = self.unconfirmed + alerts.len() - removed;
+        self.unconfirmed = self.unconfirmed + added - removed;
         self.position = position;
         Ok(())
     }
@@ -170,6 +174,9 @@ fn restore(
         })?;
         restored.push((name, host));
     }
+    let mut jobs = connection.prepare("SELECT name, state FROM jobs")?;
+    let jobs = jobs.query_map([], |row| row.try_into().map(|(name, Json(job))| (name, job)))?;
+    engine.jobs.restore(jobs.collect::<Result<_, _>>()?);
     engine.restore_fleet(fleet);
     if let Some(Json(checks)) = checks {
         engine.restore_checks(checks);
@@ -205,6 +212,24 @@ fn write_engine(
             "REPLACE INTO fleet (id, offset, fingerprint, state) VALUES (1, ?1, ?2, ?3)",
         )?
         .execute(params![offset, fingerprint, Json(engine.stored_fleet())])?;
+    Ok(())
+}
+
+/// The reports of jobs wait for the broker among the alerts.
+fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> {
+    for (name, job) in engine.jobs.to_store() {
+        match job {
+            Some(job) => {
+                connection.execute("REPLACE INTO jobs VALUES (?1, ?2)", (name, Json(job)))?
+            }
+            None => connection.execute("DELETE FROM jobs WHERE name = ?1", [name])?,
+        };
+    }
+    for message in &engine.jobs.reports {
+        connection
+            .prepare_cached("INSERT INTO alerts (host, body, timestamp_ms) VALUES (?1, ?2, ?3)")?
+            .execute((Report::KEY, Json(message), message.report.timestamp_ms))?;
+    }
     Ok(())
 }
 

@@ -6,6 +6,7 @@ mod events;
 mod filling;
 mod fleet;
 mod host;
+mod jobs;
 mod limits;
 mod lists;
 mod node;
@@ -30,13 +31,14 @@ use resources_core::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
     is_in_seconds,
 };
-use resources_model::alert_subject::{AlertOwner, checks_host, hub_host};
+use resources_model::alert_subject::{AlertOwner, AlertSubject, checks_host, hub_host};
 use resources_rules::alert_slot::{Context, RaisedAlert};
 
 use self::checks::Checks;
 use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
+use self::jobs::Jobs;
 use self::sending::Sending;
 pub(super) use self::unusual::{Bands, NewHour};
 use resources_rules::{Findings, HostRules, Membership, Rules};
@@ -83,6 +85,7 @@ pub struct Engine {
     fleet: Fleet,
     pipeline: HostName,
     checks: Checks,
+    pub(super) jobs: Jobs,
     /// The host of alerts about checks, and its rules for quiet hours and flapping.
     checks_host: HostName,
     checks_rules: HostRules,
@@ -102,6 +105,7 @@ impl Engine {
         let checks_host = checks_host();
         Self {
             checks: Checks::default(),
+            jobs: Jobs::default(),
             checks_rules: rules.for_host(&checks_host, &Labels::default()),
             checks_host,
             dependencies: Dependencies::new(&rules),
@@ -325,6 +329,7 @@ impl Engine {
         alerts[first..].sort_by(|one, other| one.host.cmp(&other.host));
         self.judge_checks(None, now_ms, alerts);
         self.list_dependents(&mut alerts[first..], now_ms);
+        self.judge_jobs(now_ms, alerts);
     }
 
     /// Our clock was set back to `now_ms`: nothing was received later.
@@ -343,6 +348,10 @@ impl Engine {
     pub(super) fn adopt(&mut self, alert: &AlertMessage, now_ms: u64) {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
         let raised = raised.with_progress(alert.progress(), now_ms);
+        if AlertSubject::of(alert) == AlertSubject::HubPings {
+            return self.fleet.pings.adopt(raised);
+        }
+        let Some(raised) = self.jobs.adopt(alert, raised) else { return };
         if alert.host == self.pipeline && alert.kind != AlertKind::Pipeline {
             return;
         }
@@ -471,6 +480,7 @@ impl Engine {
     /// Everything that changed is stored.
     pub(super) fn stored(&mut self) {
         self.renames.clear();
+        self.jobs.stored();
         (self.hours, self.checks.changed) = (Vec::new(), false);
         for name in self.changed.drain(..) {
             if let Some(host) = self.hosts.get_mut(&name) {

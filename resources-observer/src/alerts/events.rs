@@ -1,9 +1,10 @@
-//! Receives the events that rules wait for.
+//! Receives the events that rules wait for, and the pings of jobs.
 
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, Delivery, ListenerName, Pattern, Source, Subscription};
 use resources_core::contract::{HostName, parse_object};
+use resources_model::jobs::PING_KEY;
 use resources_rules::Rules;
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -30,6 +31,13 @@ pub(super) fn names_of(rules: &Rules) -> Vec<Box<str>> {
     rules.event_names().into_iter().map(Into::into).collect()
 }
 
+/// The patterns of their keys.
+fn patterns_of(rules: &Rules) -> Vec<Pattern> {
+    let events = rules.event_names().into_iter().map(|name| format!("#.{name}"));
+    let pings = (!rules.jobs().is_empty()).then(|| PING_KEY.to_owned());
+    events.chain(pings).filter_map(|pattern| Pattern::new(&pattern).ok()).collect()
+}
+
 /// Subscribes now, and returns the work that gives the events of the rules in force to the worker.
 pub(super) fn follow(
     bus: Bus,
@@ -37,8 +45,8 @@ pub(super) fn follow(
     is_dry_run: bool,
     worker: mpsc::Sender<EventChunk>,
 ) -> impl Future<Output = Option<()>> {
-    let mut names = names_of(&in_force.borrow().rules);
-    let mut events = subscribe(&bus, &names, is_dry_run);
+    let mut patterns = patterns_of(&in_force.borrow().rules);
+    let mut events = subscribe(&bus, &patterns, is_dry_run);
     async move {
         loop {
             let reading = async {
@@ -48,24 +56,23 @@ pub(super) fn follow(
                 }
             };
             let renamed = async {
-                let changed = in_force.wait_for(|new| names_of(&new.rules) != names).await;
-                changed.ok().map(|new| names_of(&new.rules))
+                let changed = in_force.wait_for(|new| patterns_of(&new.rules) != patterns).await;
+                changed.ok().map(|new| patterns_of(&new.rules))
             };
             // Events that were not acknowledged are delivered again.
-            names = tokio::select! {
+            patterns = tokio::select! {
                 ended = reading => return ended,
                 Some(new) = renamed => new,
             };
-            events = subscribe(&bus, &names, is_dry_run);
+            events = subscribe(&bus, &patterns, is_dry_run);
         }
     }
 }
 
-/// Starts to receive the events with these names; `None` without any. A dry run must not take them
+/// Starts to receive the events with these patterns; `None` without any. A dry run must not take them
 /// from an observer that works.
-fn subscribe(bus: &Bus, names: &[Box<str>], is_dry_run: bool) -> Option<Subscription> {
-    let patterns = names.iter().filter_map(|name| Pattern::new(&format!("#.{name}")).ok());
-    let patterns = Some(patterns.collect::<Vec<_>>()).filter(|patterns| !patterns.is_empty())?;
+fn subscribe(bus: &Bus, patterns: &[Pattern], is_dry_run: bool) -> Option<Subscription> {
+    let patterns = Some(patterns.to_vec()).filter(|patterns| !patterns.is_empty())?;
     let source = if is_dry_run {
         Source::Patterns(patterns)
     } else {

@@ -6,9 +6,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent,
+    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent, parse_object,
 };
 use resources_core::telemetry::{Span, metrics};
+use resources_model::jobs::{PING_KEY, PingMessage};
 use resources_rules::Rules;
 use resources_store::{Location, OpenError};
 
@@ -16,6 +17,7 @@ use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
 use crate::defaults::{MAX_CHECKS, MAX_PLACES};
+use crate::reactions::Reactions;
 
 /// How far back a first start reads: trackers send their labels once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);
@@ -185,8 +187,27 @@ impl Judge {
         }
     }
 
-    /// Judges an event that rules may wait for.
+    /// Takes the jobs of the rules, whose tokens are among the secrets of `reactions`, and reports them.
+    pub(super) fn follow_jobs(&mut self, reactions: Option<&Reactions>, now_ms: u64) {
+        let mut alerts = Vec::new();
+        self.engine.follow_jobs(|job| reactions?.job_token(job), now_ms, &mut alerts);
+        self.add(alerts, None);
+    }
+
+    fn judge_ping(&mut self, delivery: &Delivery, now_ms: u64) {
+        let mut alerts = Vec::new();
+        match parse_object(&delivery.body).ok().filter(PingMessage::is_valid) {
+            Some(ping) => self.engine.receive_ping(ping, delivery.redelivered, now_ms, &mut alerts),
+            None => self.invalid += 1,
+        }
+        self.add(alerts, delivery.trace);
+    }
+
+    /// Judges an event that rules may wait for, or a ping.
     pub(super) fn judge_event(&mut self, delivery: &Delivery, now_ms: u64) {
+        if &*delivery.topic == PING_KEY {
+            return self.judge_ping(delivery, now_ms);
+        }
         // It may have waited in its queue. Its own time is in whole seconds.
         let sent_ms =
             delivery.timestamp_ms.map_or(now_ms, |sent_ms| now_ms.min(sent_ms.saturating_add(999)));
@@ -229,9 +250,9 @@ impl Judge {
         self.add(alerts, None);
     }
 
-    /// Whether alerts wait to be stored, before which they must not be published.
+    /// Whether alerts or reports of jobs wait to be stored, before which they must not be published.
     pub(super) const fn has_alerts(&self) -> bool {
-        !self.alerts.is_empty()
+        !self.alerts.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
     /// Whether more than routine samples waits to be stored. Storing also gives a new hour its usual

@@ -73,12 +73,27 @@ impl AlertPublisher {
     /// bus was closed, and the alert stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
         let StoredAlert { number, host, body, timestamp_ms, trace } = alert;
-        if let Ok(update @ AlertMessage { is_update: true, .. }) = serde_json::from_slice(&body) {
-            let (topic, report) = (Topic::new(Report::KEY).ok()?, ReportMessage::of_update(update));
-            let message = Message::json(topic, &report, timestamp_ms, begin_trace()).ok()?;
+        let report = match serde_json::from_slice(&body) {
+            Ok(update @ AlertMessage { is_update: true, .. }) => {
+                serde_json::to_vec(&ReportMessage::of_update(update)).ok()
+            }
+            _ => (&*host == Report::KEY).then(|| body.clone()),
+        };
+        if let Some(report) = report {
+            let (topic, body) = (Topic::new(Report::KEY).ok()?, report.into());
+            let message = Message { topic, body, timestamp_ms, trace: begin_trace() };
             // A refusal must not hold up alerts. The heartbeat is refused too, and logs the remedy.
-            let outcome = self.reports.publish_until_confirmed(&message).await;
-            return (!matches!(outcome, Err(PublishError::Closed))).then_some((host, number));
+            let mut backoff = Backoff::default();
+            loop {
+                match self.reports.publish_until_confirmed(&message).await {
+                    Err(PublishError::Closed) => return None,
+                    // Nothing repeats the runs of a job.
+                    Err(PublishError::Unroutable(_)) if &*host == Report::KEY => {
+                        sleep(backoff.next_wait()).await;
+                    }
+                    _ => return Some((host, number)),
+                }
+            }
         }
         let Ok(name) = HostName::new(&host) else { return Some((host, number)) };
         let message = Message {

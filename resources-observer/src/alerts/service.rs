@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, Publisher, Source};
 use resources_core::service::{Failure, now_ms};
+use resources_model::jobs::PING_KEY;
 use resources_rules::Rules;
 use resources_store::{
     COMMIT_INTERVAL, Chunk, CommitRequests, Location, Stopped, StreamReader, batch_time,
 };
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
-use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, interval_at, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::checkpoint::StoredAlert;
@@ -232,8 +233,9 @@ impl Worker {
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
-        let mut report_all = interval(report::REPEAT_EVERY);
         let started_at = Instant::now();
+        let mut report_all = interval_at(started_at + report::REPEAT_EVERY, report::REPEAT_EVERY);
+        self.reload();
         let (mut stored_at, mut open_for) = (started_at, *BATCH_TIME.start());
         loop {
             tokio::select! {
@@ -251,7 +253,8 @@ impl Worker {
                     self.store().await?;
                     self.commit_requests.confirm();
                 }
-                _ = report_all.tick() => self.judge.engine.report_all(),
+                // That reports all hosts and jobs again.
+                _ = report_all.tick() => self.reload(),
                 _ = ticks.tick() => self.tick(now_ms()),
                 _ = summary.tick() => self.judge.log_summary(),
             }
@@ -287,8 +290,12 @@ impl Worker {
     }
 
     fn reload(&mut self) {
-        let rules = self.in_force.borrow_and_update().rules.clone();
+        let InForce { rules, reactions } = self.in_force.borrow_and_update().clone();
         self.judge.set_rules(rules);
+        // Only a whole observer publishes reports.
+        if self.direct.is_some() {
+            self.judge.follow_jobs(reactions.as_ref(), now_ms());
+        }
     }
 
     fn tick(&mut self, now_ms: u64) {
@@ -321,7 +328,10 @@ impl Worker {
         let now_ms = now_ms();
         self.judge.engine.events_link(chunk.link_is_up, now_ms);
         chunk.deliveries.iter().for_each(|delivery| self.judge.judge_event(delivery, now_ms));
-        self.store().await?;
+        // The heartbeats of a web server must not wear the disk.
+        if self.judge.has_alerts() || chunk.deliveries.iter().any(|it| &*it.topic != PING_KEY) {
+            self.store().await?;
+        }
         // Without a reader the service stops, and the events are delivered again.
         chunk.stored.send(()).ok();
         Ok(())

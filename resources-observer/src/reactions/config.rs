@@ -15,6 +15,7 @@ use toml::de::{DeTable, DeValue};
 use url::Url;
 
 use super::heartbeat::{Heartbeat, HeartbeatTable};
+use super::job_tokens::JobTokens;
 use super::notification::{Clock, Notification};
 use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
@@ -39,6 +40,7 @@ pub(super) struct Config {
     /// That of the times in texts.
     pub(super) zone: Option<Zone>,
     pub(super) heartbeat: Option<Heartbeat>,
+    pub(super) job_tokens: JobTokens,
 }
 
 impl Config {
@@ -112,6 +114,8 @@ struct FileTable {
     page_url: Option<HttpUrl>,
     time_zone: Option<Zone>,
     heartbeat: Option<HeartbeatTable>,
+    #[serde(default)]
+    job: JobTokens,
     #[serde(default)]
     route: Vec<Spanned<RouteTable>>,
 }
@@ -249,7 +253,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
     if let Some(routes) = file.get("route").filter(|routes| routes.get_ref().as_array().is_none()) {
         return Err(Mistake::of(routes, "routes are a list of tables: write [[route]]"));
     }
-    let FileTable { page_url, time_zone, heartbeat, route: routes } =
+    let FileTable { page_url, time_zone, heartbeat, job: job_tokens, route: routes } =
         read(Spanned::new(span, DeValue::Table(file)))?;
     let routes = routes.into_iter().map(|table| route(table, &reactions));
     let routes = routes.collect::<Result<_, _>>()?;
@@ -260,6 +264,7 @@ pub(super) fn parse(text: &str) -> Result<Config, Mistake> {
         page: page_url.map(|url| url.0),
         zone: time_zone,
         heartbeat: heartbeat.map(Heartbeat::new).transpose()?,
+        job_tokens,
     })
 }
 

@@ -5,8 +5,8 @@ use toml::{Table, Value};
 
 use crate::reactions::reads_environment;
 
-const KEYS: [&str; 8] =
-    ["default", "group", "host", "check", "reaction", "route", "page_url", "time_zone"];
+const KEYS: [&str; 9] =
+    ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
 /// Checks the table of the `page` beside the operator's `own`.
 pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
@@ -14,7 +14,7 @@ pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
         return Err(Refusal::at(&[key], reason));
     }
-    for key in ["default", "host", "check", "reaction"] {
+    for key in ["default", "host", "check", "job", "reaction"] {
         if page.get(key).is_some_and(|value| !value.is_table()) {
             return Err(Refusal::at(&[key], "write a table"));
         }
@@ -28,12 +28,21 @@ pub(super) fn check(own: &Table, page: &Table) -> Result<(), Refusal> {
     for (name, reaction) in page.get("reaction").and_then(Value::as_table).into_iter().flatten() {
         check_reaction(own, name, reaction)?;
     }
+    let mut jobs = page.get("job").and_then(Value::as_table).into_iter().flatten();
+    if let Some((name, _)) = jobs.find(|(name, _)| has_job(own, name)) {
+        let reason = "the rules file has a job of this name; choose another name";
+        return Err(Refusal::at(&["job", name], reason));
+    }
     let routes = page.get("route").and_then(Value::as_array).into_iter().flatten();
     routes.enumerate().try_for_each(|(index, route)| check_route(page, &index.to_string(), route))
 }
 
 pub(super) fn has_reaction(file: &Table, name: &str) -> bool {
     file.get("reaction").is_some_and(|reactions| reactions.get(name).is_some())
+}
+
+fn has_job(file: &Table, name: &str) -> bool {
+    file.get("job").is_some_and(|jobs| jobs.get(name).is_some())
 }
 
 fn check_reaction(own: &Table, name: &str, reaction: &Value) -> Result<(), Refusal> {
@@ -68,8 +77,11 @@ fn check_route(page: &Table, index: &str, route: &Value) -> Result<(), Refusal> 
     Ok(())
 }
 
-/// Removes the reactions of `page` whose names the operator uses, and the routes to them.
+/// Removes the jobs and reactions of `page` whose names the operator uses, and the routes to them.
 pub(super) fn remove_clashes(own: &Table, page: &mut Table) {
+    if let Some(jobs) = page.get_mut("job").and_then(Value::as_table_mut) {
+        jobs.retain(|name, _| !has_job(own, name));
+    }
     if let Some(reactions) = page.get_mut("reaction").and_then(Value::as_table_mut) {
         reactions.retain(|name, _| !has_reaction(own, name));
     }

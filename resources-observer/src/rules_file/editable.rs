@@ -62,6 +62,7 @@ impl Editable for RulesFile {
         match path {
             // It may have an access link in it.
             ["page_url"] => true,
+            ["job", _, key] => *key == "token",
             ["heartbeat", key] => *key != "every",
             ["reaction", _, key] => !PUBLIC.contains(key) && !TABLES.contains(key),
             ["reaction", _, table, key] => {

@@ -5,6 +5,7 @@
 //! the database, and `lookup` answers requests.
 
 mod check_rules;
+mod jobs;
 mod lookup;
 mod orphans;
 mod overview;
@@ -26,6 +27,7 @@ use resources_history::alerts::MAX_AHEAD_MS;
 
 use super::Event;
 use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
+pub(crate) use jobs::Jobs;
 use overview::Overview;
 pub(crate) use resources_history::alerts::Filter;
 pub(crate) use resources_history::alerts::Unwritten;
@@ -61,6 +63,7 @@ pub(crate) struct Board {
     storage: Vec<StorageProblem>,
     check_rules: Vec<CheckRule>,
     quorums: Arc<Quorums>,
+    jobs: Arc<Jobs>,
     has_update: bool,
     /// Whether it still reads events of the past, which pages do not see.
     is_catching_up: bool,
@@ -173,6 +176,7 @@ impl Board {
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
             Event::Silence(silence) => self.silence(silence),
             Event::Report(report) => self.report(report),
+            Event::Jobs(message) => self.report_jobs(message),
             Event::Sign(report, sign) => {
                 self.report(report);
                 self.set_check_rules(sign.check_rules);

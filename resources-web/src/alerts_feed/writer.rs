@@ -85,6 +85,7 @@ impl Writer {
             Ok(()) => {
                 // The board has not changed meanwhile: only the task that waits here changes it.
                 self.live.alerts(Board::written);
+                self.live.alerts_written.notify_waiters();
                 self.has_changes = false;
                 self.backoff.reset();
                 self.error = None;

@@ -8,11 +8,14 @@ use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse as _, Response};
 use resources_core::editing::Part;
 use resources_core::service::now_ms;
+use resources_history::alerts::job_runs;
+use resources_model::jobs::PREFIX;
 
 use super::query::Query;
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::thresholds::tables;
 use super::{CheckPath, off_the_live_path, uptime};
+use crate::checks::result_of_run;
 use crate::defaults::MAX_CHECK_RESULTS;
 use crate::error::ApiError;
 #[cfg(test)]
@@ -34,7 +37,7 @@ pub(super) async fn checks(
     let mut checks = off_the_live_path(move || places.checks()).await?;
     let only = query.names("only")?;
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
-    add_results(&state, &mut checks, &query)?;
+    add_results(&state, &mut checks, &query).await?;
     complete(&state, &mut checks, period, now_ms).await?;
     off_the_live_path(move || match format {
         Format::Json => Ok(Json(Checks { checks }).into_response()),
@@ -43,10 +46,32 @@ pub(super) async fn checks(
     .await?
 }
 
-fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> Result<(), ApiError> {
-    if let Some(count) = query.number("results", 1..=MAX_CHECK_RESULTS as u64)? {
-        let (results, count) = (state.live.results(), count.try_into().unwrap_or(usize::MAX));
-        checks.iter_mut().for_each(|check| check.results = Some(results.of(&check.name, count)));
+async fn add_results(
+    state: &AppState,
+    checks: &mut [Check],
+    query: &Query,
+) -> Result<(), ApiError> {
+    let Some(count) = query.number("results", 1..=MAX_CHECK_RESULTS as u64)? else { return Ok(()) };
+    let count = count.try_into().unwrap_or(usize::MAX);
+    let jobs = checks.iter().filter_map(|check| check.name.strip_prefix(PREFIX));
+    let jobs: Vec<String> = jobs.map(str::to_owned).collect();
+    let mut runs = HashMap::new();
+    if !jobs.is_empty() {
+        let read = state.alerts.read(move |file| {
+            jobs.into_iter()
+                .map(|job| job_runs(file, &job, false).map(|runs| (job, runs)))
+                .collect()
+        });
+        runs = read.await.unwrap_or_default();
+    }
+    let latest = state.live.results();
+    for check in checks {
+        let runs = check.name.strip_prefix(PREFIX).and_then(|job| runs.get(job));
+        let mut results = runs.map_or_else(
+            || latest.of(&check.name, count),
+            |runs: &Vec<_>| runs.iter().filter_map(result_of_run).collect(),
+        );
+        check.results = Some(results.split_off(results.len().saturating_sub(count)));
     }
     Ok(())
 }
@@ -67,27 +92,27 @@ async fn judge_certificates(state: &AppState, checks: &mut [Check]) {
     }
 }
 
-/// A row for each check and place.
+/// A row for each check and place, and for each job.
 fn sheet(checks: &[Check]) -> Sheet {
     let mut sheet = Sheet::new(
         "check,verdict,since_utc,cause,uptime_percent,place,vote,target,text,duration_ms,\
          loss_percent,certificate_days,display_name,group",
     );
     for check in checks {
-        for place in &check.places {
+        for place in check.places.iter().map(Some).chain(check.job.as_ref().map(|_| None)) {
             sheet.add([
                 text(&check.name),
                 word(check.verdict),
                 check.since_ms.map(utc).unwrap_or_default(),
                 optional(check.cause.as_deref()),
                 number(check.uptime.as_ref().and_then(|uptime| uptime.total.percent)),
-                text(place.host.as_str()),
-                word(place.vote),
-                optional(place.target.as_deref()),
-                optional(place.text.as_deref()),
-                number(place.duration_ms),
-                number(place.loss),
-                number(place.certificate_days),
+                optional(place.map(|place| place.host.as_str())),
+                place.map(|place| word(place.vote)).unwrap_or_default(),
+                optional(place.and_then(|place| place.target.as_deref())),
+                optional(place.and_then(|place| place.text.as_deref())),
+                number(place.and_then(|place| place.duration_ms)),
+                number(place.and_then(|place| place.loss)),
+                number(place.and_then(|place| place.certificate_days)),
                 optional(check.display_name.as_deref()),
                 optional(check.group.as_deref()),
             ]);
@@ -106,7 +131,7 @@ pub(super) async fn check(
     let now_ms = now_ms();
     let check = state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
-    add_results(&state, std::slice::from_mut(&mut check), &query)?;
+    add_results(&state, std::slice::from_mut(&mut check), &query).await?;
     complete(&state, std::slice::from_mut(&mut check), period, now_ms).await?;
     match format {
         Format::Json => Ok(Json(check).into_response()),
@@ -158,7 +183,7 @@ fn described(summary: &'static str) -> Operation {
 #[cfg(test)]
 pub(super) fn describe_all() -> Operation {
     let [period, results, format] = shared_parameters();
-    described("Every check that a location lists, and what its locations agree on.")
+    described("Every job, and every check that a location lists with what its locations agree on.")
         .query(OF_ALL, [period, results, format, Parameter::names("only", "checks", "shop")])
         .json::<Checks>(200, "The checks.")
         .content::<String>(200, "text/csv")

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::http::Method;
-use axum::routing::{MethodFilter, MethodRouter, get, on};
+use axum::routing::{MethodFilter, MethodRouter, any, get, on};
 use resources_accounts::Role;
 use resources_accounts::oidc::CALLBACK_PATH;
 use resources_core::bus::RELAY_PATH;
 
 use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
-    alerting, alerts, checks, diagnosis, events, export, history, hosts, items, limit_replay,
+    alerting, alerts, checks, diagnosis, events, export, history, hosts, items, jobs, limit_replay,
     machines, metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor,
     series, session, settings, silences, socket, socket_problem, sso, status, status_page,
     thresholds, uptime, usual,
@@ -21,6 +21,7 @@ use super::{
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
 use crate::defaults::MAX_BODY_BYTES;
+use crate::pings::request::{HEALTHCHECKS, KUMA};
 use crate::state::AppState;
 
 const ANYBODY: Needed = Needed::Nothing;
@@ -69,6 +70,8 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
         GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
         GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::of_check, uptime::describe_of_check;
+        GET "/api/v1/jobs/{job}/runs", VIEWER, jobs::runs, jobs::describe_runs;
+        GET "/api/v1/next-runs", VIEWER, jobs::next_runs, jobs::describe_next_runs;
         GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
         GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
         GET "/api/v1/machines", ADMIN, machines::machines, machines::describe::machines;
@@ -143,6 +146,10 @@ pub(super) fn all() -> Vec<Route> {
         GET "/ws", Needed::Socket, socket::socket, socket::describe;
         // The broker checks the login, and `host add` its own secret.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
+        // The token stands for a login. `ping_router` serves these.
+        POST "/ping/{token}", ANYBODY, jobs::ping, jobs::describe_ping;
+        POST "/ping/{token}/{signal}", ANYBODY, jobs::ping, jobs::describe_signal;
+        POST "/api/push/{token}", ANYBODY, jobs::ping, jobs::describe_push;
         GET "/healthz", ANYBODY, readiness::healthz, readiness::describe_health;
         GET "/readyz", ANYBODY, readiness::readyz, readiness::describe_readiness;
         GET "/metrics", VIEWER, metrics::metrics, metrics::describe;
@@ -158,9 +165,25 @@ pub(super) fn all() -> Vec<Route> {
     }
 }
 
-/// Serves every route.
+pub(super) fn is_ping(path: &str) -> bool {
+    path.starts_with(HEALTHCHECKS) || path.starts_with(KUMA)
+}
+
+/// Serves the ping URLs with any method, with and without `base_path`.
+pub(crate) fn ping_router(base_path: &BasePath) -> Router<Arc<AppState>> {
+    let routes = Router::new()
+        .route(&format!("{HEALTHCHECKS}{{*rest}}"), any(jobs::ping))
+        .route(&format!("{KUMA}{{*rest}}"), any(jobs::ping));
+    match base_path.to_string().trim_end_matches('/') {
+        "" => routes,
+        base => routes.clone().nest(base, routes),
+    }
+}
+
+/// Serves every other route.
 pub(crate) fn router() -> Router<Arc<AppState>> {
-    all().into_iter().fold(Router::new(), |router, Route { path, handler, .. }| {
+    let routes = all().into_iter().filter(|route| !is_ping(route.path));
+    routes.fold(Router::new(), |router, Route { path, handler, .. }| {
         let limit = if path.starts_with("/api/v1/settings/") {
             MAX_BODY_BYTES
         } else {
@@ -234,11 +257,11 @@ mod tests {
     }
 
     #[test]
-    fn only_the_pages_signing_in_the_relay_and_health_checks_need_no_visitor() {
+    fn only_the_pages_signing_in_the_relay_pings_and_health_checks_need_no_visitor() {
         let open = all().into_iter().filter(|route| route.needed == ANYBODY);
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();
-        open.retain(|path| !path.starts_with(status_page::PATH));
+        open.retain(|path| !path.starts_with(status_page::PATH) && !is_ping(path));
         open.retain(|path| !["/api/v1/session/sso", CALLBACK_PATH].contains(path));
         assert_eq!(
             open,

@@ -35,7 +35,7 @@ impl LatestResults {
     /// Adds the new results of `checks`, and forgets checks that were not listed for a day.
     pub(crate) fn record(&mut self, checks: &[Check], now_ms: u64) {
         self.0.retain(|_, strip| now_ms.saturating_sub(strip.listed_ms) < DAY_MS);
-        for check in checks {
+        for check in checks.iter().filter(|check| check.job.is_none()) {
             if self.0.len() < MAX_CHECKS_WITH_RESULTS || self.0.contains_key(&check.name) {
                 self.0.entry(check.name.clone()).or_default().record(check, now_ms);
             }

@@ -14,8 +14,8 @@ use resources_service::atomic_file;
 use tokio::time::sleep;
 
 use super::Live;
-use crate::checks::{LatestResults, Places};
-use crate::protocol::{Check, CheckCounts, Message, PipelineState};
+use crate::checks::{LatestResults, Places, ReportedJobs};
+use crate::protocol::{AlertingState, Check, CheckCounts, Message, PipelineState};
 
 /// Least time between two messages about checks.
 const PUSH_EVERY: Duration = Duration::from_secs(1);
@@ -23,10 +23,17 @@ const PUSH_EVERY: Duration = Duration::from_secs(1);
 impl Live {
     /// The places as they are at `now_ms`. They are joined without the lock.
     pub(crate) fn places(&self, now_ms: u64) -> Places {
-        let linked_ms = self.states.link.borrow().up_since_ms().unwrap_or_default();
+        let linked_ms = self.states.link.borrow().up_since_ms();
         let (closed, state) = (self.closed_way(), self.state());
         let (all, quorums) = (state.fleet.places(), state.alerts.quorums());
-        Places { all, quorums, closed, linked_ms, now_ms }
+        let is_off = state.alerts.alerting().state == AlertingState::Off;
+        let jobs = ReportedJobs {
+            all: state.alerts.jobs(),
+            closed: closed
+                .filter(|_| linked_ms.is_none())
+                .or(is_off.then_some("the observer is down")),
+        };
+        Places { all, quorums, jobs, closed, linked_ms: linked_ms.unwrap_or_default(), now_ms }
     }
 
     pub(crate) fn results(&self) -> MutexGuard<'_, LatestResults> {
@@ -113,7 +120,7 @@ fn fingerprint(checks: &[Check]) -> u64 {
     for check in checks {
         (&check.name, discriminant(&check.verdict), check.places_needed, check.places.len())
             .hash(&mut hasher);
-        (&check.display_name, &check.group).hash(&mut hasher);
+        (&check.display_name, &check.group, &check.job).hash(&mut hasher);
         for place in &check.places {
             (place.host.as_str(), discriminant(&place.vote)).hash(&mut hasher);
         }

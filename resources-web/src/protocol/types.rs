@@ -119,6 +119,8 @@ fn files() -> BTreeMap<String, String> {
     HostSeries::export_all(&config).unwrap();
     HistoryExtent::export_all(&config).unwrap();
     Checks::export_all(&config).unwrap();
+    super::JobRuns::export_all(&config).unwrap();
+    super::NextRuns::export_all(&config).unwrap();
     super::Machines::export_all(&config).unwrap();
     super::RemovedMachine::export_all(&config).unwrap();
     super::LimitReplay::export_all(&config).unwrap();

@@ -63,6 +63,9 @@ pub struct Check {
     /// Its latest results, the oldest first; absent without the parameter `results`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub results: Option<Vec<CheckResult>>,
+    /// Present if it is a job. Its name then begins with `job:`, and it has no locations.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub job: Option<super::CheckJob>,
 }
 
 /// One attempt of a check, or a change of its verdict. With several locations, one round of attempts.

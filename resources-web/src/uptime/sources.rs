@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use resources_core::checks::{Quorums, Verdict};
 use resources_core::contract::{Alert, HostName};
-use resources_history::alerts::{Absence, Maintenance, maintenance};
+use resources_history::alerts::{Absence, JobSpan, Maintenance, maintenance};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, PLACE};
 use resources_model::alert_subject::{AlertOwner, AlertSubject};
 use rusqlite::Connection;
 
 use super::timeline::{Piece, Timeline};
-use super::{check, host};
+use super::{check, host, job};
 use crate::checks::Places;
 use crate::fleet::Heard;
 
@@ -90,6 +90,8 @@ pub(super) struct Asked {
     /// The newest sample of a host that is not late.
     pub(super) live: Option<Heard>,
     pub(super) absences: Vec<Absence>,
+    /// Empty unless it is a job.
+    pub(super) job: Vec<JobSpan>,
 }
 
 /// What all timelines of one request share.
@@ -154,8 +156,9 @@ impl Sources {
         mut each: impl FnMut(Subject, &Timeline),
     ) -> rusqlite::Result<()> {
         let mut cuts = HashMap::new();
-        for Asked { subject, is_shown, live, absences } in asked {
+        for Asked { subject, is_shown, live, absences, job } in asked {
             let pieces = match &subject {
+                Subject::Check(_) if !job.is_empty() => Some(job::pieces(&job)),
                 Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
                 Subject::Host(host) => {
                     let id = host_id(connection, host.as_str())?;

@@ -133,7 +133,7 @@ impl Stored {
 }
 
 const fn asked(subject: Subject) -> Asked {
-    Asked { subject, is_shown: false, live: None, absences: Vec::new() }
+    Asked { subject, is_shown: false, live: None, absences: Vec::new(), job: Vec::new() }
 }
 
 /// The seconds up and down, and the outages from the oldest on.

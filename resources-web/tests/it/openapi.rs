@@ -5,7 +5,7 @@ mod schemas;
 use std::collections::BTreeSet;
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
+use resources_core::contract::{Report, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
 use serde_json::{Value, json};
@@ -85,6 +85,21 @@ async fn every_address_answers_as_the_file_says() {
     dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
     let is_known = async || dashboard.get(&format!("/api/v1/alerts/{id}")).await.status == 200;
     eventually("the alert is known", is_known).await;
+    let job = json!({
+        "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0, "timestamp_ms": at_ms,
+        "jobs": {"job": {
+            "status": {
+                "name": "backup", "post_only": false, "schedule": "every 1 h", "is_paused": false,
+                "verdict": "up", "since_ms": at_ms,
+            },
+            "runs": [{"at_ms": at_ms, "outcome": "success", "duration_ms": 5, "output": "done"}],
+        }},
+    });
+    let topic = Topic::new(Report::KEY).unwrap();
+    let message = Message::json(topic, &job, at_ms, TraceParent::begin()).unwrap();
+    dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
+    let runs = async || dashboard.get("/api/v1/jobs/backup/runs").await.json();
+    eventually("its run is stored", async || runs().await["runs"][0].is_object()).await;
     let schemas = Schemas::load();
     for (path, item) in schemas.0["paths"].as_object().unwrap() {
         let Some(description) = item.get("get") else { continue };
@@ -99,8 +114,11 @@ async fn every_address_answers_as_the_file_says() {
             {
                 continue;
             }
-            let asked =
-                asked.replace("{entry}", "shop").replace("{part}", "rules").replace("{id}", id);
+            let asked = asked
+                .replace("{entry}", "shop")
+                .replace("{part}", "rules")
+                .replace("{id}", id)
+                .replace("{job}", "backup");
             let answer = dashboard.get(&asked).await;
             assert_eq!(answer.status, 200, "{asked}: {}", answer.text());
             let kind = answer.header("content-type").unwrap().split(';').next().unwrap();

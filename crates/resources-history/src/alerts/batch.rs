@@ -6,6 +6,7 @@ use resources_core::bus::Position;
 use resources_core::contract::{
     AlertDelivery, CheckRule, DisplayName, HostName, Report, SilenceMessage,
 };
+use resources_model::jobs::{JobStatus, JobsMessage};
 
 use super::{Acknowledged, AlertEntry};
 
@@ -21,14 +22,18 @@ pub struct Unwritten {
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
     pub reports: Vec<Report>,
+    pub jobs: Vec<JobsMessage>,
     /// The rules of checks, if they changed.
     pub check_rules: Option<Vec<CheckRule>>,
 }
 
 impl Unwritten {
-    /// Whether it has an alert, an acknowledgement or a silence.
+    /// Whether it has an alert, an acknowledgement, a silence or a job.
     pub(crate) fn has_events(&self) -> bool {
-        !(self.entries.is_empty() && self.acknowledged.is_empty() && self.silences.is_empty())
+        !(self.entries.is_empty()
+            && self.acknowledged.is_empty()
+            && self.silences.is_empty()
+            && self.jobs.is_empty())
     }
 }
 
@@ -40,6 +45,7 @@ pub struct Restored {
     pub ended: Vec<Box<str>>,
     pub silences: Vec<SilenceMessage>,
     pub check_rules: Vec<CheckRule>,
+    pub jobs: Vec<JobStatus>,
     pub paused: Vec<HostName>,
     /// The dismissed items of each host that has any.
     pub dismissed: Vec<(HostName, Vec<Box<str>>)>,

@@ -11,7 +11,9 @@ pub fn owner_name(alert: &AlertMessage) -> &str {
     match &alert.display_name {
         // An alert about a shared name is about the real one.
         Some(name) if subject != Subject::SharedName => name.as_str(),
-        _ => subject.check().unwrap_or(alert.host.as_str()),
+        _ => subject.check().map_or(alert.host.as_str(), |name| {
+            name.strip_prefix(crate::jobs::PREFIX).unwrap_or(name)
+        }),
     }
 }
 
@@ -30,6 +32,7 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
         Subject::Channel(name) => format!("notifications to {name}"),
         Subject::HubDisk => "the hub's disk".to_owned(),
         Subject::HubDatabase => "a database of the hub".to_owned(),
+        Subject::HubPings => "pings of jobs".to_owned(),
     }
 }
 

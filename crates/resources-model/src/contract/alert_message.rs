@@ -107,6 +107,9 @@ impl AlertMessage {
     /// The same while a file with the observer's state is damaged. The note names the file.
     pub const HUB_DATABASE: &str = "hub-database";
 
+    /// The same while there are jobs, and no web server receives their pings.
+    pub const HUB_PINGS: &str = "hub-pings";
+
     /// How the `resource` of the `failed` alert of [`Alert::CHECKS`] begins that is raised for a check
     /// that is down. The name of the check follows.
     pub const CHECK: &str = "check:";

@@ -60,3 +60,53 @@ fn a_wrong_schedule_is_refused_with_its_line_and_a_remedy() {
         assert!(has_line && error.contains(words), "{error}");
     }
 }
+
+/// The times of a job with these `keys` after `from`, in UTC.
+fn next_runs(keys: &str, from: &str, count: usize) -> Result<String, String> {
+    let rules = Rules::parse("r.toml", &format!("[job.a]\ntoken = 'x'\n{keys}"));
+    let runs = rules.map_err(|error| error.to_string())?.jobs()["a"].runs.clone();
+    let from = format!("2027-{from}Z").parse::<jiff::Timestamp>().unwrap().as_millisecond();
+    let next = |last_ms: &u64| Some(runs.window_after(*last_ms).expected_ms);
+    let times = std::iter::successors(Some(from.cast_unsigned()), next).skip(1).take(count);
+    let text = |ms| resources_model::zone::timestamp(ms).strftime("%m-%dT%H:%M").to_string();
+    Ok(times.map(text).collect::<Vec<_>>().join(" "))
+}
+
+#[test]
+fn a_cron_expression_has_the_times_that_cron_gives_it() {
+    for (cron, from, expected) in [
+        ("*/5 8-17 * * *", "01-04T17:50:04", "01-04T17:55 01-05T08:00"),
+        ("0 3 * * SAT#1", "01-01T00:00", "01-02T03:00 02-06T03:00"),
+        ("0 3 1-7 * */7", "01-01T00:00", "01-03T03:00 02-07T03:00"),
+        ("0 3 2 * mon", "01-01T00:00", "01-02T03:00 01-04T03:00"),
+        ("0 3 L * *", "02-01T00:00", "02-28T03:00 03-31T03:00"),
+        ("@weekly", "01-01T00:00", "01-03T00:00 01-10T00:00"),
+        // The job's clock is two seconds ahead, so this was the run of 03:00.
+        ("0 3 * * *", "01-01T02:59:58", "01-02T03:00 01-03T03:00"),
+    ] {
+        assert_eq!(next_runs(&format!("cron = '{cron}'"), from, 2).unwrap(), expected, "{cron}");
+    }
+}
+
+#[test]
+fn a_daily_time_is_expected_once_when_daylight_saving_time_begins_or_ends() {
+    let runs = |from| next_runs("cron = '30 2 * * *'\nzone = 'Europe/Berlin'", from, 2).unwrap();
+    assert_eq!(runs("03-27T12:00"), "03-28T01:00 03-29T00:30");
+    assert_eq!(runs("10-30T12:00"), "10-31T00:30 11-01T01:30");
+}
+
+#[test]
+fn a_wrong_schedule_of_a_job_is_refused_with_a_remedy() {
+    for (keys, remedy) in [
+        ("", "add every = "),
+        ("cron = '0 3 * * * backup.sh'", "without the command"),
+        ("cron = '61 3 * * *'", "write minute, hour"),
+        ("cron = '@reboot'", "write minute, hour"),
+        ("cron = '0 3 30 2 *'", "no date that exists"),
+        ("cron = '0 3 * * *'\nevery = '1d'", "remove `every`"),
+        ("every = '1d'\nzone = 'UTC'", "remove `zone`"),
+    ] {
+        let error = next_runs(keys, "01-01T00:00", 1).unwrap_err();
+        assert!(error.contains(remedy), "{keys}: {error}");
+    }
+}

@@ -53,10 +53,12 @@ pub(super) fn texts(key: &str, written: Option<&Spanned<Value>>) -> Result<Vec<T
 pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
     let name = written.get_ref().trim();
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
-    if (1..=64).contains(&name.len()) && name.chars().all(is_allowed) {
+    let own = name.strip_prefix(resources_model::jobs::PREFIX).unwrap_or(name);
+    if (1..=64).contains(&own.len()) && own.chars().all(is_allowed) {
         return Ok(name.into());
     }
-    let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file";
+    let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file, \
+                  or job:NAME for a job";
     Err(Mistake::of(written, reason))
 }
 

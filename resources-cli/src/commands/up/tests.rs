@@ -33,11 +33,11 @@ fn history_is_in_memory_unless_a_file_is_named() {
 }
 
 #[test]
-fn the_state_of_alerts_is_in_memory_unless_a_file_or_a_broker_is_named() {
+fn the_state_of_alerts_follows_history_unless_a_file_or_a_broker_is_named() {
     for (arguments, expected) in [
-        (&[][..], "memory"),
+        (&[][..], AUTO),
         (&["--state", "alerts.sqlite"], "alerts.sqlite"),
-        (&["--broker-url", "memory:"], "memory"),
+        (&["--broker-url", "memory:"], AUTO),
         (&["--broker", "amqp://b/"], "resources-observer.sqlite"),
         (&["--broker-url-file", "secret"], "resources-observer.sqlite"),
         (&["--broker-url", "amqp://b/", "--state", "memory"], "memory"),

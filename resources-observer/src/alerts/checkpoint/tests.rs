@@ -238,7 +238,7 @@ async fn a_database_of_version_1_is_emptied() {
     judge.store().unwrap();
     drop(judge);
     assert!(!open(&path).checkpoint.is_new);
-    let version_1 = "DROP TABLE hours; PRAGMA user_version = 1";
+    let version_1 = "DROP TABLE hours; DROP TABLE jobs; PRAGMA user_version = 1";
     Connection::open(&path).unwrap().execute_batch(version_1).unwrap();
     let judge = open(&path);
     assert!(judge.checkpoint.is_new);

@@ -48,6 +48,9 @@ pub(in crate::alerts) struct Fleet {
     pub(super) is_pipeline_published: bool,
     /// Whether that alert is about our own link.
     pub(super) is_pipeline_of_link: bool,
+    /// The alert that no web server receives the pings of jobs.
+    #[serde(skip_serializing_if = "AlertSlot::is_empty")]
+    pub(super) pings: AlertSlot,
     /// Whether the last tick was the first one after a pause of this program.
     pub(super) is_catching_up: bool,
     /// When the newest message of the alerts taken over from an earlier engine was made.

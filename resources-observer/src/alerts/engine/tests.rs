@@ -9,6 +9,7 @@ mod events;
 mod figures;
 mod flapping;
 mod gaps;
+mod jobs;
 mod list_defaults;
 mod lists;
 mod metrics;

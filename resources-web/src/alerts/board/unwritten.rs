@@ -16,6 +16,7 @@ impl Board {
             + silences.len()
             + episodes.len()
             + deliveries.len()
+            + self.unwritten.jobs.len()
             + hosts
     }
 

@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 
 use super::{CONVENTIONS, schemas};
 use crate::access::Needed;
-use crate::api::routes::Route;
+use crate::api::routes::{Route, is_ping};
 use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
 use crate::protocol::{Message, PageMessage};
@@ -39,7 +39,9 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     CommonError {
         status: 403,
         meaning: "The request comes from a web page with a foreign origin.",
-        applies: |route, _| route.method != Method::GET || route.needed == Needed::Socket,
+        applies: |route, _| {
+            (route.method != Method::GET || route.needed == Needed::Socket) && !is_ping(route.path)
+        },
     },
     CommonError {
         status: 403,
@@ -54,7 +56,7 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     CommonError {
         status: 421,
         meaning: "The `Host` header is not a name of this server.",
-        applies: |_, _| true,
+        applies: |route, _| !is_ping(route.path),
     },
     CommonError {
         status: 500,

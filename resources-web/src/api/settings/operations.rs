@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use resources_core::editing::{Change, Part, Request, SettingsOperation};
 use resources_core::service::now_ms;
+use resources_model::jobs::PREFIX;
 use serde_json::Map;
 
 use super::references::Moved;
@@ -33,7 +34,10 @@ pub(super) async fn siblings(
     change: &Change,
 ) -> Result<Vec<(Part, Change)>, ApiError> {
     let (operation, mut found) = (operation_of(part, change), Vec::new());
-    if change.part_of.is_none() && change.undoes.is_none() && part != Part::Checks {
+    if change.part_of.is_none()
+        && change.undoes.is_none()
+        && !matches!(part, Part::Checks | Part::Rules)
+    {
         return Ok(found);
     }
     for other in ORDER.into_iter().filter(|other| *other != part) {
@@ -67,10 +71,10 @@ pub(super) async fn carry_out(
                 ask(&state, other, &undo, CHANGE_LIMIT).await.and_then(changed).map(drop),
             ));
         }
-        let gone = if part == Part::Checks {
-            gone_checks(&state, &change, &places).await?
-        } else {
-            Vec::new()
+        let gone = match part {
+            Part::Checks => gone_checks(&state, &change, &places).await?,
+            Part::Rules => gone_jobs(&change),
+            _ => Vec::new(),
         };
         for from in &gone {
             for other in [Part::Rules, Part::Status] {
@@ -87,6 +91,18 @@ pub(super) async fn carry_out(
         Ok(change)
     });
     task.await.map_err(|_| ApiError::internal())?
+}
+
+/// The checks of the jobs that `change` removed.
+fn gone_jobs(change: &Change) -> Vec<String> {
+    let gone = change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
+        ([key], Some(jobs)) if key == "job" => {
+            jobs.keys().filter(|name| edit.after[name].is_null()).collect()
+        }
+        ([key, name], Some(_)) if key == "job" && edit.after.is_null() => vec![name],
+        _ => Vec::new(),
+    });
+    gone.map(|name| [PREFIX, name].concat()).collect()
 }
 
 /// The checks that `change` removed, unless the operator's file or another of the `places` before it has them.

@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { CheckJob } from "./CheckJob";
 import type { CheckPlace } from "./CheckPlace";
 import type { CheckResult } from "./CheckResult";
 import type { PeriodUptime } from "./PeriodUptime";
@@ -51,4 +52,8 @@ uptime?: PeriodUptime,
 /**
  * Its latest results, the oldest first; absent without the parameter `results`.
  */
-results?: Array<CheckResult>, };
+results?: Array<CheckResult>, 
+/**
+ * Present if it is a job. Its name then begins with `job:`, and it has no locations.
+ */
+job?: CheckJob, };

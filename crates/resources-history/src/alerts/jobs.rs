@@ -1,0 +1,125 @@
+//! Jobs as the observer reports them: their state, their last runs, and the spans of their verdicts.
+
+use resources_core::checks::Verdict;
+use resources_model::jobs::{JobNews, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
+use resources_store::Json;
+use rusqlite::{Connection, Row};
+
+use crate::defaults::{MAX_JOB_RUNS, MAX_SPANS, REMOVED_JOB_RUNS_KEPT_MS, UPTIME_KEPT_MS};
+
+/// A time in which a job had one verdict.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JobSpan {
+    pub since_ms: u64,
+    /// When it ends, unless the next span begins before.
+    pub until_ms: Option<u64>,
+    /// `None` while the job was unknown.
+    pub is_up: Option<bool>,
+    /// The first one.
+    pub cause: Option<Box<str>>,
+}
+
+pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite::Result<()> {
+    match &message.jobs {
+        JobNews::Job { status, runs } => {
+            write_status(connection, status)?;
+            runs.iter().try_for_each(|run| write_run(connection, &status.name, run))
+        }
+        JobNews::Names(names) => {
+            for JobStatus { name, .. } in read_all(connection)? {
+                if !names.contains(&name) {
+                    connection.execute("DELETE FROM job WHERE name = ?1", [&name])?;
+                    connection.execute(
+                        "REPLACE INTO job_span VALUES (?1, ?2, NULL, NULL, NULL)",
+                        (&name, message.report.timestamp_ms),
+                    )?;
+                }
+            }
+            Ok(())
+        }
+    }
+}
+
+fn write_status(connection: &Connection, status: &JobStatus) -> rusqlite::Result<()> {
+    let JobStatus { name, verdict, since_ms, cause, .. } = status;
+    let is_up = (*verdict != Verdict::Unknown).then_some(*verdict == Verdict::Up);
+    connection.prepare_cached("REPLACE INTO job VALUES (?1, ?2)")?.execute((name, Json(status)))?;
+    connection
+        .prepare_cached(
+            "INSERT INTO job_span VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET
+                 until_ms = ?3, is_up = ?4, cause = iif(is_up IS ?4, cause, ?5)",
+        )?
+        .execute((name, since_ms, status.valid_until_ms(), is_up, cause))?;
+    connection
+        .prepare_cached(
+            "DELETE FROM job_span WHERE name = ?1 AND since_ms <=
+                 (SELECT since_ms FROM job_span WHERE name = ?1 ORDER BY since_ms DESC LIMIT 1 OFFSET ?2)",
+        )?
+        .execute((name, MAX_SPANS))
+        .map(drop)
+}
+
+/// Runs and logs have a limit each, so that a talkative job keeps its runs.
+fn write_run(connection: &Connection, name: &str, run: &JobRun) -> rusqlite::Result<()> {
+    let (is_log, output) = (run.outcome == RunOutcome::Log, run.output.as_ref().map(|it| &it.0));
+    connection
+        .prepare_cached(
+            "INSERT INTO job_run VALUES (?1, ?2, ?3, ?4, ?5)
+             ON CONFLICT DO UPDATE SET run = ?4, output = coalesce(?5, output)",
+        )?
+        .execute((name, run.at_ms, is_log, Json(JobRun { output: None, ..*run }), output))?;
+    connection
+        .prepare_cached(
+            "DELETE FROM job_run WHERE rowid IN (SELECT rowid FROM job_run
+                 WHERE name = ?1 AND is_log = ?2 ORDER BY rowid DESC LIMIT -1 OFFSET ?3)",
+        )?
+        .execute((name, is_log, MAX_JOB_RUNS))
+        .map(drop)
+}
+
+/// A row that cannot be read is left out: the observer reports each job again within a day.
+pub(super) fn read_all(connection: &Connection) -> rusqlite::Result<Vec<JobStatus>> {
+    let mut all = connection.prepare_cached("SELECT status FROM job")?;
+    let rows = all.query_map([], |row| Ok(row.get(0).ok().map(|Json(status)| status)))?;
+    rows.filter_map(Result::transpose).collect()
+}
+
+/// The stored runs and logs of the job `name`, the oldest first.
+pub fn job_runs(
+    connection: &Connection,
+    name: &str,
+    with_output: bool,
+) -> rusqlite::Result<Vec<JobRun>> {
+    let mut all = connection.prepare_cached(
+        "SELECT run, iif(?2, output, NULL) FROM job_run WHERE name = ?1 ORDER BY at_ms",
+    )?;
+    let run = |row: &Row<'_>| {
+        let output = row.get::<_, Option<Box<str>>>(1)?.map(Output);
+        Ok(row.get(0).ok().map(|Json(run): Json<JobRun>| JobRun { output, ..run }))
+    };
+    all.query_map((name, with_output), run)?.filter_map(Result::transpose).collect()
+}
+
+/// The spans of the job `name`, the oldest first.
+pub fn job_spans(connection: &Connection, name: &str) -> rusqlite::Result<Vec<JobSpan>> {
+    let mut all = connection.prepare_cached(
+        "SELECT since_ms, until_ms, is_up, cause FROM job_span WHERE name = ?1 ORDER BY since_ms",
+    )?;
+    let span = |row: &Row<'_>| {
+        let (since_ms, until_ms, is_up, cause) = row.try_into()?;
+        Ok(JobSpan { since_ms, until_ms, is_up, cause })
+    };
+    all.query_map([name], span)?.collect()
+}
+
+pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
+    // The last span to begin before that time may reach into the present.
+    connection.execute(
+        "DELETE FROM job_span AS old WHERE since_ms < ?1 AND (name NOT IN (SELECT name FROM job) OR EXISTS
+             (SELECT 1 FROM job_span WHERE name = old.name AND since_ms > old.since_ms AND since_ms < ?1))",
+        [now_ms.saturating_sub(UPTIME_KEPT_MS)],
+    )?;
+    let oldest_ms = now_ms.saturating_sub(REMOVED_JOB_RUNS_KEPT_MS);
+    let of_removed = "DELETE FROM job_run WHERE at_ms < ?1 AND name NOT IN (SELECT name FROM job)";
+    connection.execute(of_removed, [oldest_ms]).map(drop)
+}

@@ -1,0 +1,118 @@
+//! Cron expressions, read as the cron of Linux reads them.
+
+use std::cmp::Ordering;
+
+use croner::parser::{CronParser, FixedTimeRule, Year};
+use croner::{CivilDate, CivilDateTime, CivilTime, CronDateTime, CronError, Resolution, Weekday};
+use jiff::civil::DateTime;
+use jiff::tz::AmbiguousOffset;
+use jiff::{SignedDuration, Zoned};
+use resources_model::zone::Zone;
+use serde::Deserialize;
+
+/// Longest expression. One that lists every minute has room.
+const MAX_BYTES: usize = 256;
+
+/// An expression such as `0 3 * * *`.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Cron {
+    /// As it was written.
+    pub(super) text: Box<str>,
+    times: Box<croner::Cron>,
+}
+
+impl TryFrom<String> for Cron {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        let wrong = |cause: &str| {
+            format!(
+                "this is not a cron expression ({cause}); write minute, hour, day, month and \
+                 weekday without the command, as in \"0 3 * * *\""
+            )
+        };
+        if text.len() > MAX_BYTES {
+            return Err(wrong(&format!("it has more than {MAX_BYTES} characters")));
+        }
+        let fields: Vec<&str> = text.split_whitespace().collect();
+        // Day and weekday are alternatives, unless one begins with a star: `1-7 * */7` is the first Sunday.
+        let needs_both = matches!(*fields, [.., day, _, weekday] if day.starts_with('*') || weekday.starts_with('*'));
+        let parser = CronParser::builder()
+            .year(Year::Disallowed)
+            .dom_and_dow(needs_both)
+            .sloppy_ranges(true)
+            .fixed_time_rule(FixedTimeRule::NoWildcard)
+            .build();
+        let text = fields.join(" ");
+        let times =
+            parser.parse(&text).map_err(|error| wrong(error.to_string().trim_end_matches('.')))?;
+        let cron = Self { text: text.into(), times: times.into() };
+        let never = "this cron expression has no date that exists; check its day and month";
+        cron.next_after(0, &Zone::default()).map(|_| cron).ok_or_else(|| never.to_owned())
+    }
+}
+
+impl Cron {
+    /// Its first time after `after_ms`.
+    pub fn next_after(&self, after_ms: u64, zone: &Zone) -> Option<u64> {
+        let after = Local(zone.at(after_ms - after_ms % 1_000));
+        let Local(next) = self.times.find_next_occurrence(&after, false).ok()?;
+        next.timestamp().as_millisecond().try_into().ok()
+    }
+}
+
+/// The library's own adapter is for another major version of `jiff`, which would bring a second zone database.
+#[derive(Clone)]
+struct Local(Zoned);
+
+impl CronDateTime for Local {
+    fn to_civil(&self) -> CivilDateTime {
+        let (time, part) = (self.0.datetime(), |part: i8| u32::from(part.unsigned_abs()));
+        CivilDateTime::new(
+            CivilDate::from_parts_unchecked(
+                time.year().into(),
+                part(time.month()),
+                part(time.day()),
+            ),
+            CivilTime::from_parts_unchecked(
+                part(time.hour()),
+                part(time.minute()),
+                part(time.second()),
+            ),
+        )
+    }
+
+    fn civil_weekday(&self) -> Weekday {
+        Weekday::from_days_from_sunday(
+            self.0.weekday().to_sunday_zero_offset().unsigned_abs().into(),
+        )
+    }
+
+    fn resolve_civil(&self, civil: CivilDateTime) -> Result<Resolution<Self>, CronError> {
+        let [month, day, hour, minute, second] =
+            [civil.month(), civil.day(), civil.hour(), civil.minute(), civil.second()]
+                .map(|part| i8::try_from(part).unwrap_or(i8::MAX));
+        let year = i16::try_from(civil.year()).unwrap_or(i16::MAX);
+        let resolve = || -> Result<_, jiff::Error> {
+            let local = DateTime::new(year, month, day, hour, minute, second, 0)?;
+            let found = self.0.time_zone().to_ambiguous_zoned(local);
+            Ok(match found.offset() {
+                AmbiguousOffset::Gap { .. } => Resolution::Gap,
+                AmbiguousOffset::Fold { .. } => {
+                    Resolution::Ambiguous(Self(found.clone().earlier()?), Self(found.later()?))
+                }
+                AmbiguousOffset::Unambiguous { .. } => Resolution::Single(Self(found.earlier()?)),
+            })
+        };
+        resolve().map_err(|_| CronError::InvalidDate)
+    }
+
+    fn checked_add_seconds(&self, seconds: i64) -> Option<Self> {
+        self.0.checked_add(SignedDuration::from_secs(seconds)).ok().map(Self)
+    }
+
+    fn cmp_instant(&self, other: &Self) -> Ordering {
+        self.0.cmp(&other.0)
+    }
+}

@@ -1,0 +1,112 @@
+//! The rules of jobs: the tables `[job.NAME]`. A job is an awaited event that arrives through a URL.
+
+use std::collections::BTreeMap;
+
+use resources_model::contract::DisplayName;
+use resources_model::zone::Zone;
+use resources_service::settings_file::Mistake;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use toml::Spanned;
+
+use super::Rules;
+use super::event::{Cron, EventRule, EventTable, EventText, Period};
+use super::values::{Repeat, Time, check_name};
+use crate::defaults::MAX_JOBS;
+
+/// One job.
+#[derive(Debug, Clone)]
+pub struct JobRule {
+    pub display_name: Option<DisplayName>,
+    pub group: Option<DisplayName>,
+    pub post_only: bool,
+    /// When its runs are expected.
+    pub runs: EventRule,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table, as in [job.NAME]")]
+pub(super) struct JobTable {
+    /// A secret, which the observer reads with those of its notification channels.
+    token: Option<IgnoredAny>,
+    every: Option<Period>,
+    cron: Option<Cron>,
+    zone: Option<Zone>,
+    grace: Option<Time>,
+    repeat: Option<Repeat>,
+    enabled: Option<bool>,
+    display_name: Option<DisplayName>,
+    group: Option<DisplayName>,
+    #[serde(default)]
+    post_only: bool,
+}
+
+impl JobTable {
+    fn rule(
+        self,
+        file_zone: Option<&Zone>,
+        repeat_ms: Option<u64>,
+    ) -> Result<JobRule, &'static str> {
+        let Self {
+            token,
+            every,
+            cron,
+            zone,
+            grace,
+            repeat,
+            enabled,
+            display_name,
+            group,
+            post_only,
+        } = self;
+        if token.is_none() {
+            return Err(
+                "a job needs the secret of its URL; add token = \"…\" with a random text, \
+                        such as one from `uuidgen`",
+            );
+        }
+        if every.is_none() && cron.is_none() {
+            return Err("a job needs a schedule; add every = \"24h\" or cron = \"0 3 * * *\"");
+        }
+        if zone.is_some() && cron.is_none() {
+            return Err("a period has no time zone; remove `zone`, or write cron = \"0 3 * * *\"");
+        }
+        let text = EventText { enabled, every, cron, zone, grace, repeat, ..EventText::default() };
+        let mut table = EventTable::try_from(text)?;
+        if let Some(zone) = file_zone {
+            table.follow(zone);
+        }
+        let mut runs = EventRule::new(repeat_ms);
+        runs.apply(&table);
+        Ok(JobRule { display_name, group, post_only, runs })
+    }
+}
+
+/// The rules of the tables. `zone` and `repeat_ms` are the defaults of their file.
+pub(super) fn rules(
+    tables: BTreeMap<Spanned<String>, JobTable>,
+    zone: Option<&Zone>,
+    repeat_ms: Option<u64>,
+) -> Result<BTreeMap<Box<str>, JobRule>, Mistake> {
+    let mut jobs = BTreeMap::new();
+    for (name, table) in tables {
+        if check_name(name.get_ref(), false).is_err() {
+            let allowed = "the name of a job has 1 to 64 letters, digits, '_', '-' and '.'";
+            return Err(Mistake::of(&name, allowed));
+        }
+        if jobs.len() == MAX_JOBS {
+            return Err(Mistake::of(&name, format!("at most {MAX_JOBS} jobs are allowed")));
+        }
+        let rule = table.rule(zone, repeat_ms).map_err(|reason| Mistake::of(&name, reason))?;
+        jobs.insert(name.into_inner().into(), rule);
+    }
+    Ok(jobs)
+}
+
+impl Rules {
+    /// The jobs by their names.
+    #[doc(hidden)]
+    pub fn jobs(&self) -> &BTreeMap<Box<str>, JobRule> {
+        &self.file.jobs
+    }
+}

@@ -1,0 +1,131 @@
+//! Pings of jobs through real programs, which are killed right after they have answered.
+
+use std::path::Path;
+use std::process::Stdio;
+
+use resources_core::test_support::{eventually, free_port};
+use serde_json::Value;
+use tempfile::TempDir;
+use tokio::process::{Child, Command};
+
+use crate::support::{Broker, NO_COLLECTORS, body, get, over_both_brokers};
+
+const TOKEN: &str = "5f0c1a7e-93b4-4d62-8e15-7c2b9a4d6f30";
+
+over_both_brokers!(no_answered_ping_is_lost_when_a_part_dies);
+
+struct Hub {
+    folder: TempDir,
+    address: String,
+    /// That of `--status-listen`.
+    public: String,
+}
+
+impl Hub {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().expect("a directory");
+        let rules = format!(
+            "[job.backup]\ntoken = '{TOKEN}'\nevery = '1h'\n\
+             [job.dead]\ntoken = 'never-sends'\nevery = '1s'\npost_only = true"
+        );
+        std::fs::write(folder.path().join("rules.toml"), rules).expect("a file");
+        let [address, public] = [free_port(), free_port()].map(|port| format!("127.0.0.1:{port}"));
+        Self { folder, address, public }
+    }
+
+    /// Dropping the result kills it.
+    fn start(&self, program: &str, arguments: &[&str]) -> Child {
+        let mut log = std::fs::File::options();
+        let log = log.create(true).append(true).open(self.folder.path().join("log"));
+        Command::new(Path::new(env!("CARGO_BIN_EXE_resources")).with_file_name(program))
+            .args(arguments)
+            .current_dir(&self.folder)
+            .env_clear()
+            .envs([NO_COLLECTORS, ("RESOURCES_LOG", "debug")])
+            .stdout(Stdio::null())
+            .stderr(log.expect("a file"))
+            .kill_on_drop(true)
+            .spawn()
+            .expect("all programs are built, as by `cargo build --workspace`")
+    }
+
+    fn of_web(&self) -> [&str; 6] {
+        ["--history", "history.sqlite", "--listen", &self.address, "--status-listen", &self.public]
+    }
+
+    async fn json(&self, path: &str) -> Value {
+        let text = body(&self.address, &format!("/api/v1/{path}")).await;
+        text.map(|text| serde_json::from_str(&text).expect("JSON")).unwrap_or_default()
+    }
+
+    async fn until_verdict(&self, job: &str, verdict: &str) {
+        let path = format!("checks/job:{job}");
+        eventually(verdict, async || self.json(&path).await["verdict"] == verdict).await;
+    }
+
+    /// Sends it until it is answered with 200.
+    async fn ping(&self, end: &str) {
+        let path = format!("/ping/{TOKEN}{end}");
+        eventually("a ping is stored", async || body(&self.public, &path).await.is_some()).await;
+    }
+
+    async fn until_last_run(&self, outcome: &str) -> Value {
+        let last = async || self.json("jobs/backup/runs").await["runs"][0].take();
+        eventually(outcome, async || last().await["outcome"] == outcome).await;
+        last().await
+    }
+
+    async fn until_alert(&self, cause: &str) {
+        eventually(cause, async || self.json("alerts").await.to_string().contains(cause)).await;
+    }
+}
+
+async fn no_answered_ping_is_lost_when_a_part_dies(mut broker: Broker) {
+    let hub = Hub::new();
+    let web = |broker: &Broker| hub.start("resources-web", &broker.with(&hub.of_web()));
+    let observer =
+        |broker: &Broker| hub.start("resources-observer", &broker.with(&["--rules", "rules.toml"]));
+    let (mut server, mut judge) = (web(&broker), observer(&broker));
+    hub.ping("").await;
+    hub.until_verdict("backup", "up").await;
+    hub.until_alert("no ping within").await;
+
+    judge.kill().await.expect("it ends");
+    hub.ping("/start").await;
+    hub.ping("/3").await;
+    server.kill().await.expect("it ends");
+    if let Some(nats) = &mut broker.nats {
+        nats.kill();
+        nats.start_again();
+    }
+    let _running = (web(&broker), observer(&broker));
+    let run = hub.until_last_run("failure").await;
+    assert!(run["exit_status"] == 3 && run["duration_ms"].is_u64(), "{run}");
+    hub.until_alert("failed with exit status 3").await;
+}
+
+#[tokio::test]
+async fn a_hub_without_a_broker_has_stored_a_ping_when_it_answers() {
+    let hub = Hub::new();
+    let arguments = [&["up", "--rules", "rules.toml"], &hub.of_web()[..]].concat();
+    let mut up = hub.start("resources", &arguments);
+    hub.until_verdict("backup", "unknown").await;
+    let status = async |path: &str| get(&hub.public, path).await.expect("an answer").0;
+    assert_eq!(status("/ping/never-sends").await, 405);
+    assert_eq!(status("/ping/another-token").await, 404);
+    assert_eq!(status("/api/v1/jobs/backup/runs").await, 404);
+    hub.ping(&format!("/fail?msg=calling+{TOKEN}")).await;
+    up.kill().await.expect("it ends");
+
+    let _up = hub.start("resources", &arguments);
+    assert_eq!(hub.until_last_run("failure").await["output"], format!("calling {:*<36}", ""));
+    hub.until_verdict("backup", "down").await;
+    let answer = body(&hub.address, &format!("/api/push/{TOKEN}?status=up")).await;
+    assert_eq!(answer.as_deref(), Some(r#"{"ok":true}"#));
+    let uptime = hub.json("checks/job:backup/uptime").await;
+    assert_eq!(uptime["outages"][0]["cause"], "the run failed", "{uptime}");
+    assert!(uptime["outages"][0]["until_ms"].is_u64(), "{uptime}");
+    let settings = hub.json("settings/rules").await.to_string();
+    let log = std::fs::read_to_string(hub.folder.path().join("log")).expect("its log");
+    assert!(settings.contains("backup") && !settings.contains(TOKEN) && !log.contains(TOKEN));
+}

@@ -1,0 +1,289 @@
+//! One job: what follows from its pings, and from the time that passes without one.
+//!
+//! Its time advances only with the messages of the web server, which come in order. So a backlog gives the
+//! same verdicts as live messages, and nothing is overdue while its ping may still be on the way.
+
+use resources_core::checks::Verdict;
+use resources_core::contract::{AlertMessage, LogLines};
+use resources_model::alert_text::duration;
+use resources_model::jobs::{JobRun, JobStatus, Ping, RunOutcome, Signal, TokenDigest};
+use resources_rules::alert_slot::{AlertSlot, RaisedAlert};
+use resources_rules::{EventRule, JobRule, Window};
+use serde::{Deserialize, Serialize};
+
+use crate::defaults::{JOB_CLOCK_ERROR_MS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS};
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(in crate::alerts) struct Job {
+    pub(super) state: State,
+    pub(super) alert: AlertSlot,
+    /// Those of its failure.
+    pub(super) log_lines: LogLines,
+    /// Those of a ping to `/log` since its last start or end, for a failure without output.
+    logged: LogLines,
+    token: Option<TokenDigest>,
+    /// The schedule that `window` is of; `None` while the job is paused.
+    schedule: Option<String>,
+    window: Window,
+    /// The time from which `window` was found.
+    planned_ms: u64,
+    pinged_ms: Option<u64>,
+    succeeded_ms: Option<u64>,
+    /// Oldest first.
+    open: Vec<OpenRun>,
+    /// Outages of the hub that hid a run, since the last run that ended.
+    unknown_runs: u8,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct State {
+    pub(super) verdict: Verdict,
+    pub(super) since_ms: u64,
+    pub(super) cause: Option<Box<str>>,
+    /// Whether it is down only by its schedule.
+    is_late: bool,
+}
+
+impl Default for State {
+    fn default() -> Self {
+        Self { verdict: Verdict::Unknown, since_ms: 0, cause: None, is_late: false }
+    }
+}
+
+impl State {
+    fn set(&mut self, verdict: Verdict, cause: Option<&str>, at_ms: u64) {
+        let goes_on = verdict == self.verdict && self.since_ms > 0;
+        let since_ms = if goes_on { self.since_ms } else { at_ms };
+        *self = Self { verdict, since_ms, cause: cause.map(Into::into), is_late: false };
+    }
+}
+
+/// A run that has started and not ended.
+#[derive(Debug, Serialize, Deserialize)]
+struct OpenRun {
+    id: Option<Box<str>>,
+    started_ms: u64,
+    /// It is kept, as its end may still come.
+    is_overdue: bool,
+}
+
+const NOT_RECEIVED: &str = "the hub could not receive pings when the last run was due";
+
+impl Job {
+    pub(super) fn adopted(alert: &AlertMessage, raised: RaisedAlert) -> Self {
+        let mut job = Self { log_lines: alert.log_lines.clone(), ..Self::default() };
+        if !raised.is_dormant() {
+            job.state.set(Verdict::Down, alert.note.as_deref(), alert.episode_ms());
+        }
+        job.alert.adopt(raised);
+        job
+    }
+
+    pub(super) const fn is_paused(&self) -> bool {
+        self.schedule.is_none()
+    }
+
+    /// Takes its `rule`. Returns whether that ends its alert.
+    pub(super) fn follow(
+        &mut self,
+        rule: &JobRule,
+        token: Option<TokenDigest>,
+        now_ms: u64,
+    ) -> bool {
+        self.token = token.or(self.token);
+        if !rule.runs.enabled || self.token.is_none() {
+            let cause = if rule.runs.enabled { "its token cannot be read" } else { "paused" };
+            self.state.set(Verdict::Unknown, Some(cause), now_ms);
+            self.schedule = None;
+            return true;
+        }
+        let before = self.schedule.replace(rule.runs.times());
+        if before == self.schedule {
+            return false;
+        }
+        self.wait_from(now_ms, &rule.runs);
+        if before.is_none() && self.state.verdict != Verdict::Down {
+            self.state.set(Verdict::Unknown, Some("waiting for its next run"), now_ms);
+        }
+        // A new schedule counts from the last success, unless that would be an alert about the past.
+        let after_success = self.succeeded_ms.map(|ms| rule.runs.window_after(ms));
+        let Some(window) = after_success.filter(|it| before.is_some() && now_ms < it.expected_ms)
+        else {
+            return false;
+        };
+        self.window = window;
+        let was_late = self.state.is_late;
+        if was_late {
+            self.state.set(Verdict::Up, None, now_ms);
+        }
+        was_late
+    }
+
+    fn wait_from(&mut self, from_ms: u64, rule: &EventRule) {
+        (self.window, self.planned_ms) = (rule.first_window(from_ms), from_ms);
+    }
+
+    /// Begins to wait again if the clock was set back. Returns whether it was.
+    pub(super) fn follow_clock(&mut self, rule: &EventRule, now_ms: u64) -> bool {
+        let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
+        if was_set_back {
+            self.wait_from(now_ms, rule);
+            (self.pinged_ms, self.succeeded_ms, self.open) = (None, None, Vec::new());
+            self.alert.clock_set_back(now_ms);
+        }
+        was_set_back
+    }
+
+    /// When the next run is overdue. A job that is down stays so until a run succeeds.
+    fn late_ms(&self, rule: &EventRule) -> Option<u64> {
+        let is_awaited = !self.is_paused() && self.state.verdict != Verdict::Down;
+        is_awaited.then(|| self.window.expected_ms + rule.grace_ms())
+    }
+
+    /// All pings from `receiving_since_ms` until `at_ms` are known. Returns whether that changed anything.
+    pub(super) fn pass_time(
+        &mut self,
+        at_ms: u64,
+        receiving_since_ms: u64,
+        rule: &EventRule,
+        runs: &mut Vec<JobRun>,
+    ) -> bool {
+        let (mut has_changed, longest_ms) = (false, rule.longest_run_ms());
+        // In the order of their times. Each turn ends a run, or moves the window, or leaves the job down.
+        loop {
+            let running = self.open.iter().position(|run| !run.is_overdue);
+            let hung_ms = running.map(|at| self.open[at].started_ms + longest_ms);
+            let first_ms = hung_ms.into_iter().chain(self.late_ms(rule)).min();
+            let Some(due_ms) = first_ms.filter(|due_ms| *due_ms < at_ms) else {
+                return has_changed;
+            };
+            has_changed = true;
+            // A late run that has started is better described as unfinished.
+            let (run_ms, opened_ms, outcome) = match running.map(|at| &mut self.open[at]) {
+                Some(run) => {
+                    run.is_overdue = true;
+                    (run.started_ms, run.started_ms, RunOutcome::Unfinished)
+                }
+                None => (self.window.expected_ms, self.window.opens_ms, RunOutcome::Missed),
+            };
+            let is_unknown = opened_ms < receiving_since_ms;
+            runs.push(JobRun::new(run_ms, if is_unknown { RunOutcome::Unknown } else { outcome }));
+            if self.late_ms(rule).is_none() {
+                continue;
+            }
+            self.unknown_runs = self.unknown_runs.saturating_add(is_unknown.into());
+            if is_unknown && self.unknown_runs < MAX_UNKNOWN_RUNS {
+                self.state.set(
+                    Verdict::Unknown,
+                    Some(NOT_RECEIVED),
+                    run_ms.max(self.state.since_ms),
+                );
+                self.wait_from(receiving_since_ms.min(at_ms).max(run_ms), rule);
+                continue;
+            }
+            let cause = match outcome {
+                _ if is_unknown => format!(
+                    "no ping for {MAX_UNKNOWN_RUNS} runs, though the hub was down during each"
+                ),
+                RunOutcome::Unfinished => {
+                    format!(
+                        "started, but not finished after {}",
+                        duration(due_ms - run_ms.min(due_ms))
+                    )
+                }
+                _ => format!("no ping within {} of the expected time", duration(rule.grace_ms())),
+            };
+            self.state.set(Verdict::Down, Some(&cause), due_ms);
+            self.state.is_late = outcome == RunOutcome::Missed;
+            self.log_lines = self.logged.clone();
+        }
+    }
+
+    /// Whether it has had the ping of `at_ms`. Only one that `may_repeat` can be older than the last.
+    pub(super) fn knows_ping(&self, at_ms: u64, may_repeat: bool) -> bool {
+        self.pinged_ms.is_some_and(|last_ms| at_ms == last_ms || (may_repeat && at_ms < last_ms))
+    }
+
+    pub(super) fn receive(
+        &mut self,
+        ping: Ping,
+        at_ms: u64,
+        rule: &EventRule,
+        runs: &mut Vec<JobRun>,
+    ) {
+        let Ping { signal, run_id, duration_ms, output, .. } = ping;
+        let lines = output.as_ref().map(|output| LogLines::tail(&output.0)).unwrap_or_default();
+        let mut run = JobRun { duration_ms, output, ..JobRun::new(at_ms, RunOutcome::Log) };
+        self.pinged_ms = Some(at_ms);
+        match signal {
+            Signal::Log => self.logged = lines,
+            Signal::Start => {
+                let same = self.open.iter().position(|open| open.id == run_id);
+                let oldest = (self.open.len() >= MAX_OPEN_RUNS).then_some(0);
+                let replaced = same.or(oldest).map(|at| self.open.remove(at));
+                let replaced = replaced.filter(|open| !open.is_overdue);
+                runs.extend(replaced.map(|it| JobRun::new(it.started_ms, RunOutcome::Unfinished)));
+                self.open.push(OpenRun { id: run_id, started_ms: at_ms, is_overdue: false });
+                (run.outcome, self.logged) = (RunOutcome::Running, lines);
+            }
+            Signal::Success | Signal::Failure(_) => {
+                let same = self.open.iter().position(|open| open.id == run_id);
+                let newest = self.open.len().checked_sub(1).filter(|_| run_id.is_none());
+                if let Some(started_ms) = same.or(newest).map(|at| self.open.remove(at).started_ms)
+                {
+                    run.at_ms = started_ms;
+                    run.duration_ms = duration_ms.or(at_ms.checked_sub(started_ms));
+                }
+                let logged = std::mem::take(&mut self.logged);
+                run.outcome = RunOutcome::Success;
+                if let Signal::Failure(exit_status) = signal {
+                    (run.outcome, run.exit_status) = (RunOutcome::Failure, exit_status);
+                }
+                if !self.is_paused() {
+                    self.end(&run, if lines.is_empty() { logged } else { lines }, at_ms, rule);
+                }
+            }
+        }
+        runs.push(run);
+    }
+
+    fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
+        (self.window, self.planned_ms, self.unknown_runs) = (rule.window_after(at_ms), at_ms, 0);
+        if run.outcome == RunOutcome::Success {
+            self.state.set(Verdict::Up, None, at_ms);
+            (self.succeeded_ms, self.log_lines) = (Some(at_ms), LogLines::default());
+        } else {
+            let cause = run.exit_status.map(|status| format!("failed with exit status {status}"));
+            self.state.set(
+                Verdict::Down,
+                Some(cause.as_deref().unwrap_or("the run failed")),
+                at_ms,
+            );
+            self.log_lines = lines;
+        }
+    }
+
+    pub(super) fn status(&self, name: &str, rule: &JobRule) -> JobStatus {
+        let running_since_ms =
+            self.open.iter().find(|run| !run.is_overdue).map(|run| run.started_ms);
+        let hung_ms = running_since_ms.map(|since_ms| since_ms + rule.runs.longest_run_ms());
+        let late_ms = self.late_ms(&rule.runs);
+        JobStatus {
+            name: name.into(),
+            display_name: rule.display_name.clone(),
+            group: rule.group.clone(),
+            token: self.token,
+            post_only: rule.post_only,
+            schedule: rule.runs.times_and_grace().into(),
+            is_paused: !rule.runs.enabled,
+            verdict: self.state.verdict,
+            since_ms: self.state.since_ms,
+            cause: self.state.cause.clone(),
+            next_ms: late_ms.map(|_| self.window.expected_ms),
+            due_ms: late_ms.map(|late_ms| late_ms.min(hung_ms.unwrap_or(u64::MAX))),
+            running_since_ms,
+            pinged_ms: self.pinged_ms,
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! Jobs that report to a URL.
+
+use resources_core::checks::Verdict;
+use resources_model::jobs::{JobNews, JobStatus, Output, Ping, PingMessage, Signal};
+
+use super::*;
+
+const EVERY: &str = "every = '100s'\ngrace = '20s'";
+
+/// An observer with the job `a`, and a web server. Times are seconds since the start.
+struct Hub {
+    engine: Engine,
+    alerts: Vec<AlertMessage>,
+    now_s: u64,
+    /// `None` while the web server is down.
+    receiving_since_s: Option<u64>,
+}
+
+const fn ms(seconds: u64) -> u64 {
+    START_MS + seconds * SECOND_MS
+}
+
+fn rules(keys: &str) -> Rules {
+    Rules::parse("r.toml", &format!("[job.a]\ntoken = 'x'\n{keys}")).unwrap()
+}
+
+impl Hub {
+    fn new(keys: &str) -> Self {
+        let engine = Engine::new(Rules::default());
+        let mut hub = Self { engine, alerts: Vec::new(), now_s: 0, receiving_since_s: Some(0) };
+        hub.engine.events_link(true, START_MS);
+        hub.reload(rules(keys));
+        hub
+    }
+
+    fn reload(&mut self, rules: Rules) {
+        self.engine.set_rules(rules);
+        self.engine.follow_jobs(|_| Some([1; 32]), ms(self.now_s), &mut self.alerts);
+    }
+
+    fn deliver(&mut self, at_ms: u64, ping: Option<Ping>, may_repeat: bool) {
+        let Some(since_s) = self.receiving_since_s else { return };
+        let message = PingMessage { at_ms, receiving_since_ms: ms(since_s), ping };
+        self.engine.receive_ping(message, may_repeat, ms(self.now_s), &mut self.alerts);
+    }
+
+    fn ping(&mut self, signal: Signal, run_id: &str, output: &str) {
+        self.until(self.now_s + 1);
+        self.deliver(ms(self.now_s), Some(ping(signal, run_id, output)), false);
+    }
+
+    fn until(&mut self, until_s: u64) {
+        while self.now_s < until_s {
+            self.now_s += 1;
+            self.deliver(ms(self.now_s), None, false);
+            self.engine.judge_time(ms(self.now_s), &mut self.alerts);
+        }
+    }
+
+    fn web_is_down(&mut self, from_s: u64, until_s: u64) {
+        self.until(from_s);
+        self.receiving_since_s = None;
+        self.until(until_s);
+        self.receiving_since_s = Some(until_s);
+    }
+
+    /// The notifications since the last call: the note of each alert, or why it ended.
+    fn told(&mut self) -> Vec<String> {
+        let alerts = self.alerts.drain(..).filter(|alert| !alert.is_update);
+        let words = |it: AlertMessage| match it.reason {
+            Some(reason) => format!("{reason:?}"),
+            None => it.note.unwrap().into(),
+        };
+        alerts.map(words).collect()
+    }
+
+    fn status(&self) -> JobStatus {
+        let last = self.engine.jobs.reports.iter().rev().find_map(|report| match &report.jobs {
+            JobNews::Job { status, .. } => Some(status),
+            JobNews::Names(_) => None,
+        });
+        *last.unwrap().clone()
+    }
+
+    /// Each run as it was last reported: its second, its outcome and its seconds.
+    fn runs(&self) -> String {
+        let mut all = BTreeMap::new();
+        for report in &self.engine.jobs.reports {
+            let JobNews::Job { runs, .. } = &report.jobs else { continue };
+            for run in runs {
+                let took =
+                    run.duration_ms.map(|it| format!(" {}s", it / 1_000)).unwrap_or_default();
+                let at_s = (run.at_ms - START_MS) / 1_000;
+                all.insert(run.at_ms, format!("{at_s} {:?}{took}", run.outcome));
+            }
+        }
+        all.into_values().collect::<Vec<_>>().join(", ")
+    }
+}
+
+fn ping(signal: Signal, run_id: &str, output: &str) -> Ping {
+    let text = |text: &str| Some(text.into()).filter(|_| !text.is_empty());
+    let (run_id, output) = (text(run_id), text(output).map(Output));
+    Ping { job: "a".into(), signal, run_id, duration_ms: None, output }
+}
+
+const LATE: &str = "no ping within 20 s of the expected time";
+
+#[test]
+fn a_job_is_unknown_until_its_first_run_and_late_after_its_grace_time() {
+    let mut hub = Hub::new(EVERY);
+    assert_eq!(hub.status().verdict, Verdict::Unknown);
+    hub.ping(Signal::Success, "", "");
+    hub.until(121);
+    assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Up, 0));
+    hub.until(250);
+    assert_eq!(hub.alerts[0].resource.as_deref(), Some("check:job:a"));
+    hub.ping(Signal::Start, "", "");
+    assert_eq!(hub.told(), [LATE], "a start clears nothing");
+    hub.ping(Signal::Success, "", "");
+    assert_eq!(hub.told(), ["Recovered"]);
+    assert_eq!(hub.runs(), "1 Success, 101 Missed, 251 Success 1s");
+}
+
+#[test]
+fn a_failure_alerts_at_once_with_its_exit_status_and_the_logged_output() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Log, "", "disk full");
+    assert_eq!((hub.status().verdict, hub.alerts.len()), (Verdict::Unknown, 0));
+    hub.ping(Signal::Failure(Some(2)), "", "");
+    assert_eq!(hub.alerts[0].log_lines.lines(), ["disk full".into()]);
+    hub.until(500);
+    assert_eq!(hub.told(), ["failed with exit status 2"]);
+}
+
+#[test]
+fn a_run_that_hangs_alerts_although_another_one_succeeds() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Start, "one", "");
+    hub.ping(Signal::Start, "two", "");
+    hub.ping(Signal::Success, "two", "");
+    hub.until(30);
+    assert_eq!(hub.told(), ["started, but not finished after 20 s"]);
+    assert_eq!(hub.runs(), "1 Unfinished, 2 Success 1s");
+    hub.ping(Signal::Success, "one", "");
+    assert_eq!(hub.runs(), "1 Success 30s, 2 Success 1s");
+}
+
+#[test]
+fn a_run_that_was_due_during_an_outage_of_the_hub_is_unknown_and_the_next_one_counts() {
+    for (keys, late_s) in [(EVERY, 370), ("cron = '*/2 * * * *'\ngrace = '20s'", 380)] {
+        let mut hub = Hub::new(keys);
+        hub.ping(Signal::Success, "", "");
+        hub.web_is_down(90, 250);
+        hub.until(late_s - 70);
+        assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Unknown, 0), "{keys}");
+        assert!(hub.runs().ends_with("Unknown"), "{}", hub.runs());
+        hub.until(late_s + 60);
+        assert_eq!(hub.told(), [LATE], "{keys}");
+    }
+}
+
+#[test]
+fn an_outage_of_the_hub_at_another_time_hides_no_missed_run() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Success, "", "");
+    hub.web_is_down(10, 60);
+    hub.until(125);
+    assert_eq!(hub.told(), [LATE]);
+}
+
+#[test]
+fn a_hub_that_restarts_during_every_run_does_not_hide_a_dead_job_for_ever() {
+    let mut hub = Hub::new(EVERY);
+    (1..=3).for_each(|run| hub.web_is_down(run * 100 - 2, run * 100));
+    hub.until(330);
+    assert_eq!(hub.told(), ["no ping for 3 runs, though the hub was down during each"]);
+}
+
+#[test]
+fn a_backlog_notifies_of_its_failure_but_not_of_a_lateness_that_is_over() {
+    let mut hub = Hub::new(EVERY);
+    hub.now_s = 1_000;
+    let backlog = [(200, Signal::Success), (201, Signal::Failure(None)), (202, Signal::Success)];
+    for may_repeat in [false, true] {
+        for (at_s, signal) in backlog {
+            hub.deliver(ms(at_s), Some(ping(signal, "", "")), may_repeat);
+        }
+    }
+    assert_eq!(hub.told(), ["the run failed", "Recovered"]);
+    assert_eq!(hub.runs(), "100 Missed, 200 Success, 201 Failure, 202 Success");
+}
+
+#[test]
+fn a_longer_period_a_pause_or_a_removal_ends_the_alert_without_a_recovery() {
+    let paused = format!("{EVERY}\nenabled = false");
+    for changed in [rules("every = '1h'"), rules(&paused), Rules::default()] {
+        let mut hub = Hub::new(EVERY);
+        hub.ping(Signal::Success, "", "");
+        hub.until(130);
+        hub.reload(changed);
+        hub.until(400);
+        assert_eq!(hub.told(), [LATE, "RuleRemoved"]);
+    }
+}
+
+#[test]
+fn an_observer_that_lost_its_state_clears_the_alert_of_a_job() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Failure(None), "", "");
+    let raised = hub.alerts.remove(0);
+    hub.engine = Engine::new(rules(EVERY));
+    hub.engine.adopt(&raised, ms(1));
+    hub.reload(rules(EVERY));
+    assert_eq!(hub.status().verdict, Verdict::Down);
+    hub.ping(Signal::Success, "", "");
+    assert_eq!((&hub.alerts[0].id, hub.alerts[0].reason), (&raised.id, Some(EndReason::Recovered)));
+}
+
+#[test]
+fn a_web_server_that_stays_away_has_an_alert_of_its_own() {
+    let mut hub = Hub::new(EVERY);
+    hub.web_is_down(10, 400);
+    assert_eq!(hub.alerts[0].resource.as_deref(), Some(AlertMessage::HUB_PINGS));
+    hub.until(402);
+    assert_eq!(hub.told()[1..], ["Recovered"]);
+}

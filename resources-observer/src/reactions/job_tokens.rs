@@ -1,0 +1,41 @@
+//! The tokens of jobs. They are read with the other secrets of a rules file, and kept only as digests.
+
+use std::collections::BTreeMap;
+
+use resources_model::jobs::{TOKEN_LENGTH, TokenDigest};
+use ring::digest::{SHA256, digest};
+use serde::Deserialize;
+
+use super::secret::Hidden;
+
+/// By the names of the jobs.
+pub(super) type JobTokens = BTreeMap<Box<str>, JobTable>;
+
+/// Its other keys are rules.
+#[derive(Debug, Deserialize)]
+pub(super) struct JobTable {
+    pub(super) token: Token,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(try_from = "Hidden")]
+pub(super) struct Token(pub(super) TokenDigest);
+
+impl TryFrom<Hidden> for Token {
+    type Error = String;
+
+    fn try_from(token: Hidden) -> Result<Self, String> {
+        let token = token.reveal().as_bytes();
+        let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+        if !TOKEN_LENGTH.contains(&token.len()) || !token.iter().all(is_allowed) {
+            let (least, most) = TOKEN_LENGTH.into_inner();
+            return Err(format!(
+                "a token is the last part of a ping URL, and has {least} to {most} letters, digits, \
+                 '-' and '_'; `uuidgen` makes one"
+            ));
+        }
+        let mut bytes = TokenDigest::default();
+        bytes.copy_from_slice(digest(&SHA256, token).as_ref());
+        Ok(Self(bytes))
+    }
+}

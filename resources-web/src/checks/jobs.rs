@@ -1,0 +1,89 @@
+//! Jobs as checks. The observer has decided their verdicts; here they only become unknown without its news.
+
+use std::sync::Arc;
+
+use resources_core::checks::Verdict;
+use resources_model::jobs::{JobRun, JobStatus, PREFIX, RunOutcome};
+
+use crate::alerts::Jobs;
+use crate::protocol::{Check, CheckJob, CheckResult};
+
+/// All jobs at one moment.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ReportedJobs {
+    pub(crate) all: Arc<Jobs>,
+    /// Why no report can reach this server.
+    pub(crate) closed: Option<&'static str>,
+}
+
+impl ReportedJobs {
+    /// When each verdict runs out.
+    pub(super) fn ends_ms(&self) -> impl Iterator<Item = u64> {
+        self.all.values().filter_map(|job| job.valid_until_ms())
+    }
+
+    /// Whether they give the same checks at `now_ms` as `other` does at `other_ms`.
+    pub(super) fn is_same(&self, now_ms: u64, other: &Self, other_ms: u64) -> bool {
+        Arc::ptr_eq(&self.all, &other.all)
+            && self.closed == other.closed
+            && self.ends_ms().all(|end_ms| (end_ms <= now_ms) == (end_ms <= other_ms))
+    }
+
+    /// The names of their checks.
+    pub(crate) fn names(&self) -> impl Iterator<Item = Box<str>> {
+        self.all.keys().map(|name| [PREFIX, name].concat().into())
+    }
+
+    pub(super) fn checks(&self, now_ms: u64) -> impl Iterator<Item = Check> {
+        self.all.values().map(move |job| self.check_of(job, now_ms))
+    }
+
+    /// The check called `name`, if that is a job's.
+    pub(super) fn check(&self, name: &str, now_ms: u64) -> Option<Check> {
+        Some(self.check_of(self.all.get(name.strip_prefix(PREFIX)?)?, now_ms))
+    }
+
+    fn check_of(&self, job: &JobStatus, now_ms: u64) -> Check {
+        let has_run_out = job.valid_until_ms().is_some_and(|end_ms| end_ms <= now_ms);
+        let overdue =
+            has_run_out.then_some("pings do not reach the observer; see the web server's log");
+        let no_news = self.closed.or(overdue).filter(|_| !job.is_paused);
+        Check {
+            name: [PREFIX, &job.name].concat().into(),
+            display_name: Some(
+                job.display_name.as_ref().map_or(&*job.name, |it| it.as_str()).into(),
+            ),
+            group: job.group.as_ref().map(|group| group.as_str().into()),
+            verdict: if no_news.is_some() { Verdict::Unknown } else { job.verdict },
+            since_ms: no_news.is_none().then_some(job.since_ms),
+            cause: no_news.map(Into::into).or_else(|| job.cause.clone()),
+            in_maintenance: false,
+            places_needed: None,
+            places: Vec::new(),
+            uptime: None,
+            results: None,
+            job: Some(CheckJob {
+                schedule: job.schedule.clone(),
+                is_paused: job.is_paused,
+                next_ms: job.next_ms,
+                running_since_ms: job.running_since_ms,
+                pinged_ms: job.pinged_ms,
+            }),
+        }
+    }
+}
+
+/// A run that is over, as the result of a check.
+pub(crate) const fn result_of_run(run: &JobRun) -> Option<CheckResult> {
+    let verdict = match run.outcome {
+        RunOutcome::Running | RunOutcome::Log => return None,
+        RunOutcome::Success => Verdict::Up,
+        RunOutcome::Failure | RunOutcome::Unfinished | RunOutcome::Missed => Verdict::Down,
+        RunOutcome::Unknown => Verdict::Unknown,
+    };
+    let duration_ms = match run.duration_ms {
+        Some(duration_ms) => Some(duration_ms as f64),
+        None => None,
+    };
+    Some(CheckResult { at_ms: run.at_ms, verdict, duration_ms })
+}

@@ -1,0 +1,159 @@
+//! Passes the pings of jobs to the observer, and tells it since when none can have been lost.
+//!
+//! A heartbeat follows all pings before it through the observer's queue. So the observer calls a run missed
+//! only when a heartbeat shows that its ping would have been received.
+
+pub(crate) mod request;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
+
+use resources_core::bus::{Message, PublishError, Publisher};
+use resources_core::contract::{Topic, TraceParent};
+use resources_core::service::now_ms;
+use resources_model::jobs::{HEARTBEAT_MS, PING_KEY, Ping, PingMessage};
+use resources_service::lock;
+use tokio::sync::Notify;
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+
+use crate::defaults::{PING_BURST, PING_PERIOD, PING_STORE_LIMIT};
+use crate::protocol::AlertsStatus;
+use crate::seldom_log::SeldomLog;
+use crate::state::AppState;
+
+#[derive(Debug, Default)]
+pub(crate) struct Pings {
+    /// Isolated, as the credentials may lack the permission for pings. A hub without jobs has none.
+    publisher: OnceLock<Publisher>,
+    receiving: Mutex<Receiving>,
+    /// By job: when its whole burst of pings is allowed again.
+    rested: Mutex<HashMap<Box<str>, Instant>>,
+}
+
+/// Since when every ping could be stored. Pure.
+#[derive(Debug, Default)]
+struct Receiving {
+    /// `None` after a failure.
+    since_ms: Option<u64>,
+    /// The time of the last message.
+    last_ms: u64,
+}
+
+impl Receiving {
+    /// The next message. After a long pause this process was frozen, or the clock was set.
+    fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
+        let has_paused = now_ms.abs_diff(self.last_ms) > 3 * HEARTBEAT_MS;
+        self.since_ms.take_if(|_| has_paused);
+        self.last_ms = if has_paused { now_ms } else { now_ms.max(self.last_ms + 1) };
+        let receiving_since_ms = *self.since_ms.get_or_insert(self.last_ms);
+        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping }
+    }
+}
+
+impl Pings {
+    /// Counts a ping of `job`, unless that has had too many.
+    pub(crate) fn admit(&self, job: &str) -> bool {
+        let (now, mut all) = (Instant::now(), lock(&self.rested));
+        all.retain(|_, rested| *rested > now);
+        let rested = all.entry(job.into()).or_insert(now);
+        let is_allowed = *rested < now + PING_PERIOD * PING_BURST;
+        if is_allowed {
+            *rested += PING_PERIOD;
+        }
+        is_allowed
+    }
+}
+
+/// Returns when `ping` would survive the death of any part of the hub. Without one it is a heartbeat.
+///
+/// # Errors
+/// Says why it may not be stored, and what to do.
+pub(crate) async fn store(state: &AppState, ping: Option<Ping>) -> Result<(), String> {
+    let pings = &state.pings;
+    let publisher = pings.publisher.get_or_init(|| state.bus.isolated_publisher());
+    let body = lock(&pings.receiving).next(now_ms(), ping);
+    let topic = Topic::new(PING_KEY).map_err(|error| error.to_string())?;
+    let message = Message::json(topic, &body, body.at_ms, TraceParent::begin())
+        .map_err(|error| error.to_string())?;
+    let storing = async {
+        publisher.publish_until_confirmed(&message).await?;
+        // A bus inside the process stores nothing.
+        if let Some(ping) = body.ping.as_ref().filter(|_| state.bus.inspectable().is_none()) {
+            until(&state.live.alerts_written, || {
+                state.live.alerts(|board| board.has_stored_ping(&ping.job, body.at_ms))
+            })
+            .await;
+        }
+        Ok(())
+    };
+    let cause = match timeout(PING_STORE_LIMIT, storing).await {
+        Ok(Ok(())) => return Ok(()),
+        Ok(Err(PublishError::Unroutable(_))) => {
+            "the broker has no queue for pings; start the observer, which declares it".to_owned()
+        }
+        Ok(Err(PublishError::Refused(_))) => {
+            format!("the broker refused it; allow the web server's user to publish {PING_KEY}")
+        }
+        Ok(Err(_)) | Err(_) => "the broker or the disk did not confirm it in time".to_owned(),
+    };
+    lock(&pings.receiving).since_ms = None;
+    Err(cause)
+}
+
+async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
+    loop {
+        let next = changed.notified();
+        if is_met() {
+            return;
+        }
+        next.await;
+    }
+}
+
+/// Publishes heartbeats while there are jobs. Never ends.
+pub(crate) async fn send_heartbeats(state: Arc<AppState>) {
+    let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let failures = SeldomLog::default();
+    loop {
+        ticks.tick().await;
+        match state.live.alerts(|board| (board.status(), board.jobs().is_empty())) {
+            // The tokens are not known yet.
+            (AlertsStatus::Reading, _) => {}
+            // A new job is received from its first moment.
+            (_, true) => drop(lock(&state.pings.receiving).next(now_ms(), None)),
+            (_, false) => {
+                if let Err(cause) = store(&state, None).await {
+                    failures.warn("pings of jobs cannot be stored", &cause);
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_freeze_or_a_jump_of_the_clock_is_a_gap_and_no_two_messages_share_a_time() {
+        let mut receiving = Receiving::default();
+        let times = [100_000, 100_000, 105_000, 900_000, 200_000].map(|now_ms| {
+            let message = receiving.next(now_ms, None);
+            (message.receiving_since_ms, message.at_ms)
+        });
+        let steady = [100_000, 100_001, 105_000].map(|at_ms| (100_000, at_ms));
+        assert_eq!(times[..3], steady);
+        assert_eq!(times[3..], [(900_000, 900_000), (200_000, 200_000)]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn each_job_has_its_own_burst_and_rate() {
+        let pings = Pings::default();
+        let admitted = |job| (0..1_000).filter(|_| pings.admit(job)).count();
+        assert_eq!([admitted("a"), admitted("b")], [PING_BURST as usize; 2]);
+        tokio::time::advance(PING_PERIOD * 2).await;
+        assert_eq!(admitted("a"), 2);
+    }
+}

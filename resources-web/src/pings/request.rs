@@ -1,0 +1,145 @@
+//! Reads a ping in the protocol of healthchecks or of Uptime Kuma. Pure. No error quotes the URL.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use resources_core::text::plain_line;
+use resources_model::jobs::{
+    JobStatus, MAX_OUTPUT_BYTES, MAX_RUN_ID, Output, Ping, Signal, TOKEN_LENGTH,
+};
+use ring::digest::{SHA256, digest};
+
+use crate::alerts::Jobs;
+use crate::error::ApiError;
+
+/// The beginning of the paths of each protocol.
+pub(crate) const HEALTHCHECKS: &str = "/ping/";
+pub(crate) const KUMA: &str = "/api/push/";
+
+/// A ping without its body.
+pub(crate) struct PingRequest<'a> {
+    pub(crate) job: Arc<JobStatus>,
+    pub(crate) is_kuma: bool,
+    token: &'a str,
+    ping: Ping,
+    /// Stands for the body, if there is none.
+    message: String,
+}
+
+impl<'a> PingRequest<'a> {
+    /// `path` begins with [`HEALTHCHECKS`] or [`KUMA`].
+    pub(crate) fn read(path: &'a str, query: &str, jobs: &Jobs) -> Result<Self, ApiError> {
+        let kuma = path.strip_prefix(KUMA);
+        let rest = kuma.or_else(|| path.strip_prefix(HEALTHCHECKS)).unwrap_or_default();
+        let segments: Vec<&str> = rest.split('/').filter(|segment| !segment.is_empty()).collect();
+        let (token, rest) = segments.split_first().ok_or_else(no_job)?;
+        let (job, word) = find(token, rest, jobs)?;
+        let value = |wanted: &str| {
+            let mut pairs = url::form_urlencoded::parse(query.as_bytes());
+            pairs.find(|(name, value)| name == wanted && !value.is_empty()).map(|(_, value)| value)
+        };
+        let message = value("msg").unwrap_or_default().into_owned();
+        let signal = match (word, kuma.is_some(), value("status").as_deref()) {
+            (Some(word), ..) => signal(word)?,
+            // borgmatic sends this before its backup.
+            (None, true, None | Some("up")) if message == "start" => Signal::Start,
+            (None, true, None | Some("up")) | (None, false, _) => Signal::Success,
+            (None, true, Some(_)) => Signal::Failure(None),
+        };
+        let run_id = value("rid").map(|id| id.to_lowercase().into_boxed_str());
+        if run_id.as_ref().is_some_and(|id| id.len() > MAX_RUN_ID) {
+            return Err(ApiError::bad_request(format!(
+                "rid has more than {MAX_RUN_ID} characters"
+            )));
+        }
+        // Scripts put anything there, and Uptime Kuma ignores what is no number.
+        let duration = value("ping").and_then(|ms| ms.split('.').next()?.parse::<u32>().ok());
+        let duration_ms = duration.map(u64::from);
+        let ping = Ping { job: job.name.clone(), signal, run_id, duration_ms, output: None };
+        Ok(Self { job: Arc::clone(job), is_kuma: kuma.is_some(), token, ping, message })
+    }
+
+    /// The whole ping. Its output is plain lines without the token, which verbose clients print.
+    pub(crate) fn with_body(self, mut body: BodyEnd) -> Ping {
+        if body.0.is_empty() {
+            body.push(self.message.as_bytes());
+        }
+        let text = String::from_utf8_lossy(body.0.make_contiguous());
+        let text = text.replace(self.token, &"*".repeat(self.token.len()));
+        let end = &text[text.ceil_char_boundary(text.len().saturating_sub(MAX_OUTPUT_BYTES))..];
+        let lines: Vec<String> = end.lines().map(plain_line).collect();
+        let text = lines.join("\n");
+        let text = text.trim_end();
+        Ping { output: (!text.is_empty()).then(|| Output(text.into())), ..self.ping }
+    }
+}
+
+fn no_job() -> ApiError {
+    ApiError::missing("no job has this URL; it may have been replaced or removed")
+}
+
+/// The job of `token`, and the word of its signal. Jobs that share a token have their name after it.
+fn find<'a, 'b>(
+    token: &str,
+    rest: &[&'b str],
+    jobs: &'a Jobs,
+) -> Result<(&'a Arc<JobStatus>, Option<&'b str>), ApiError> {
+    let token = digest(&SHA256, token.as_bytes());
+    let has_token = |job: &&Arc<JobStatus>| job.token.is_some_and(|own| own == token.as_ref());
+    let mut candidates = jobs.values().filter(has_token);
+    let (first, is_shared) = (candidates.next().ok_or_else(no_job)?, candidates.next().is_some());
+    let named = |name: &str| jobs.get(name).filter(has_token).ok_or_else(no_job);
+    let is_signal = |word: &str| signal(word).is_ok() || word.bytes().all(|it| it.is_ascii_digit());
+    match *rest {
+        [] if is_shared => Err(ApiError::new(
+            StatusCode::CONFLICT,
+            "several jobs have this token; add /NAME to the URL, or give each its own",
+        )),
+        [] => Ok((first, None)),
+        [word] if !is_shared && is_signal(word) => Ok((first, Some(word))),
+        [name] => Ok((named(name)?, None)),
+        [name, word] => Ok((named(name)?, Some(word))),
+        _ => Err(no_job()),
+    }
+}
+
+fn signal(word: &str) -> Result<Signal, ApiError> {
+    match (word, word.parse::<u8>()) {
+        ("start", _) => Ok(Signal::Start),
+        ("fail", _) => Ok(Signal::Failure(None)),
+        ("log", _) => Ok(Signal::Log),
+        (_, Ok(0)) => Ok(Signal::Success),
+        (_, Ok(status)) => Ok(Signal::Failure(Some(status))),
+        _ => Err(ApiError::bad_request(
+            "a ping URL may end with /start, /fail, /log or an exit status from 0 to 255",
+        )),
+    }
+}
+
+/// The end of a body, with room for a token that the cut would split.
+#[derive(Default)]
+pub(crate) struct BodyEnd(VecDeque<u8>);
+
+impl BodyEnd {
+    pub(crate) fn push(&mut self, bytes: &[u8]) {
+        self.0.extend(bytes);
+        self.0.drain(..self.0.len().saturating_sub(MAX_OUTPUT_BYTES + TOKEN_LENGTH.end()));
+    }
+}
+
+/// Jobs with these names and tokens, for tests and fuzzing.
+pub(crate) fn example_jobs(tokens: &[(&str, &str)]) -> Jobs {
+    let job = |(name, token): &(&str, &str)| {
+        let token = digest(&SHA256, token.as_bytes());
+        let status = serde_json::json!({
+            "name": name, "token": token.as_ref(), "post_only": false, "schedule": "",
+            "is_paused": false, "verdict": "up", "since_ms": 0,
+        });
+        Some(((*name).into(), Arc::new(serde_json::from_value(status).ok()?)))
+    };
+    tokens.iter().filter_map(job).collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,5 @@
+// Generated from the code by `make reference`; do not edit.
+/**
+ * Lines that a job wrote. They may hold secrets, so `Debug` shows only their size.
+ */
+export type JobOutput = string;
