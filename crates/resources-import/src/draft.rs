@@ -1,14 +1,17 @@
-//! One check while it is converted, with the steps that all converters share.
+//! One check or job while it is converted, with the steps that all converters share.
 
 use std::collections::BTreeSet;
 use std::net::Ipv6Addr;
 use std::ops::RangeInclusive;
+use std::sync::LazyLock;
 use std::time::Duration;
 
+use regex_lite::Regex;
 use resources_model::contract::DisplayName;
 use resources_model::text::plain_line;
 
 use crate::fields::Fields;
+use crate::report::{Entry, Kind};
 use crate::value::{self, Purpose, Value};
 
 /// All codes of HTTP.
@@ -20,25 +23,47 @@ const REDIRECTS: u64 = 10;
 
 /// The checker's limits.
 const EVERY_RANGE: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(86_400);
-const TIMEOUT_RANGE: RangeInclusive<Duration> =
+pub(crate) const TIMEOUT_RANGE: RangeInclusive<Duration> =
     Duration::from_millis(10)..=Duration::from_secs(300);
 const MOST_REDIRECTS: u64 = 30;
+const MOST_FAILURES: u64 = 100;
+const MOST_DAYS: u64 = 3_650;
+const LONGEST_PATH: usize = 200;
 
 #[derive(Debug, Default)]
 pub(crate) struct Draft {
+    pub(crate) kind: Kind,
+    /// What the source calls it, from which its name is made.
+    pub(crate) title: String,
     pub(crate) name: String,
-    /// What differs from the source. Has no secret.
+    /// What it lost. Has no secret.
     pub(crate) notes: Vec<String>,
+    /// What was kept with another meaning, as `SUBJECT: TEXT`. Entries with the same one share a note.
+    pub(crate) differences: BTreeSet<&'static str>,
+    /// The environment variables that its source uses.
+    pub(crate) variables: Vec<String>,
+    /// Those of them that its keys name.
+    pub(crate) needed_variables: Vec<String>,
     /// Lines that only the file gets, as they may have secrets.
     pub(crate) comments: Vec<String>,
     /// Paused in the source, or turned off by the import.
     pub(crate) is_disabled: bool,
     keys: Vec<(&'static str, Value)>,
+    /// The paths in JSON, each with an operator and its value.
+    fields: Vec<(String, &'static str, Value)>,
 }
 
 impl Draft {
-    pub(crate) fn named(name: String) -> Self {
-        Self { name, ..Self::default() }
+    pub(crate) fn titled(title: &str) -> Self {
+        Self { title: title.into(), ..Self::default() }
+    }
+
+    pub(crate) fn take_name(&mut self, name: String, tool: &str) {
+        if name != self.title && !self.has("display_name", &self.title) {
+            self.comments.insert(0, format!("In {tool}: {}", self.title));
+        }
+        self.keys.retain(|(key, value)| *key != "display_name" || *value != name.as_str().into());
+        self.name = name;
     }
 
     pub(crate) fn set(&mut self, key: &'static str, value: impl Into<Value>) {
@@ -50,8 +75,7 @@ impl Draft {
 
     /// Keeps the source's `name` as the display name, and its `group`. Both are cut to fit.
     pub(crate) fn display_as(&mut self, name: &str, group: Option<&str>) {
-        let name = Some(name).filter(|name| *name != self.name);
-        for (key, text) in [("display_name", name), ("group", group)] {
+        for (key, text) in [("display_name", Some(name)), ("group", group)] {
             let line = plain_line(text.unwrap_or_default());
             let line: String = line.trim().chars().take(DisplayName::MAX_CHARACTERS).collect();
             if let Ok(text) = DisplayName::new(&line) {
@@ -76,29 +100,15 @@ impl Draft {
         }
     }
 
-    /// Adds an entry to the table `key`. Returns false, and keeps the first, if it has that name already.
-    fn insert(
-        &mut self,
-        key: &'static str,
-        name: &str,
-        value: Value,
-        is_same: fn(&str, &str) -> bool,
-    ) -> bool {
-        match self.get(key) {
-            Some(Value::Table(all)) if all.iter().any(|(known, _)| is_same(known, name)) => {
-                return false;
-            }
-            Some(Value::Table(all)) => all.push((name.into(), value)),
-            _ => self.set(key, Value::Table(vec![(name.into(), value)])),
-        }
-        true
-    }
-
     pub(crate) fn note(&mut self, note: impl Into<String>) {
         let note = note.into();
         if !self.notes.contains(&note) {
             self.notes.push(note);
         }
+    }
+
+    pub(crate) fn differs(&mut self, difference: &'static str) {
+        self.differences.insert(difference);
     }
 
     /// For a check that would fail, or call its target in another way, without the setting `lacking`.
@@ -167,7 +177,53 @@ impl Draft {
             self.note(format!("the header {name} is not imported, as it follows from the body"));
             return true;
         }
-        self.insert("headers", name, value, str::eq_ignore_ascii_case)
+        match self.get("headers") {
+            Some(Value::Table(all)) if all.iter().any(|it| it.0.eq_ignore_ascii_case(name)) => {
+                return false;
+            }
+            Some(Value::Table(all)) => all.push((name.into(), value)),
+            _ => self.set("headers", Value::table([(name, value)])),
+        }
+        true
+    }
+
+    /// Sets a key whose value is the path of a file.
+    pub(crate) fn file(&mut self, key: &'static str, path: String) {
+        self.note_file(&path);
+        self.set(key, Value::Elsewhere { written: Box::new(path.into()), stand_in: None });
+    }
+
+    pub(crate) fn note_file(&mut self, path: &str) {
+        let advice = if path.starts_with('/') { "" } else { "; write its whole path" };
+        self.note(format!("the checker must be able to read {path}{advice}"));
+    }
+
+    /// The number of failures in a row that raise the alert.
+    pub(crate) fn failures(&mut self, count: u64) {
+        if count > MOST_FAILURES {
+            self.note(format!(
+                "it alerts after {MOST_FAILURES} failures, not {count}; the rule `hold` can wait longer"
+            ));
+        }
+        if count > 1 {
+            self.set("failures", count.min(MOST_FAILURES));
+        }
+    }
+
+    pub(crate) fn certificate_days(&mut self, days: u64) {
+        if days > 0 {
+            self.set("certificate_days", days.min(MOST_DAYS));
+        }
+    }
+
+    /// Asks for a WebSocket, and expects the server to agree.
+    pub(crate) fn websocket(&mut self) {
+        self.header("Connection", "Upgrade");
+        self.header("Upgrade", "websocket");
+        self.header("Sec-WebSocket-Version", "13");
+        // Any 16 bytes will do.
+        self.header("Sec-WebSocket-Key", "UmVzb3VyY2VzIGNoZWNrcw==");
+        self.set("status", 101);
     }
 
     pub(crate) fn redirects(&mut self, most: u64) {
@@ -209,31 +265,48 @@ impl Draft {
     /// # Errors
     /// When the checker's regular expressions lack a part of `pattern`.
     pub(crate) fn matches(&mut self, pattern: String) -> Result<(), &'static str> {
-        regex_lite::Regex::new(&pattern)
-            .map_err(|_| "the checker cannot read its regular expression")?;
+        Regex::new(&pattern).map_err(|_| "the checker cannot read its regular expression")?;
         self.push("matches", pattern);
         Ok(())
     }
 
-    /// Expects `value` in the field `path` of JSON, such as `data.items[0].state`.
+    /// Expects that the field `path` of JSON, such as `data.items[0].state`, meets `operator`.
     ///
     /// # Errors
     /// When the path is more than names and positions.
-    pub(crate) fn json(&mut self, path: &str, value: &str) -> Result<(), &'static str> {
+    pub(crate) fn json(
+        &mut self,
+        path: &str,
+        operator: &'static str,
+        value: Value,
+    ) -> Result<(), &'static str> {
         if !is_plain_path(path) {
             return Err("the checker finds a field of JSON only by names and positions");
         }
-        let is_new = self.insert("json", path, value.into(), str::eq);
-        is_new.then_some(()).ok_or("the checker expects one value for each field of JSON")
+        self.fields.push((path.into(), operator, value));
+        let paths: BTreeSet<_> = self.fields.iter().map(|field| &field.0).collect();
+        let is_short =
+            paths.len() == self.fields.len() && self.fields.iter().all(|it| it.1 == "equals");
+        let fields = self.fields.iter().cloned();
+        let json = if is_short {
+            Value::Table(fields.map(|(path, _, value)| (path, value)).collect())
+        } else {
+            let table = |(path, key, value): (String, _, _)| {
+                Value::table([("path", path.into()), (key, value)])
+            };
+            Value::List(fields.map(table).collect())
+        };
+        self.set("json", json);
+        Ok(())
     }
 
-    /// The table of the check.
     pub(crate) fn toml(&self, purpose: Purpose) -> String {
-        let mut text = format!("[check.{}]\n", value::key(&self.name));
+        let mut text = format!("[{}.{}]\n", self.kind.key(), value::key(&self.name));
         let (url, others): (Vec<_>, Vec<_>) = self.keys.iter().partition(|(key, _)| *key == "url");
         for (key, value) in url.into_iter().chain(others) {
-            // The file of an authority may be on another machine.
-            if purpose == Purpose::Output || *key != "authority" {
+            if purpose == Purpose::Output
+                || !matches!(value, Value::Elsewhere { stand_in: None, .. })
+            {
                 text += &format!("{key} = {}\n", value.toml(purpose));
             }
         }
@@ -243,19 +316,28 @@ impl Draft {
         }
         text
     }
+
+    pub(crate) fn entry(&self) -> Entry {
+        let keys = self.keys.iter().map(|(key, value)| Some((*key, value.json()?)));
+        Entry {
+            kind: self.kind,
+            name: self.name.clone(),
+            title: plain_line(&self.title),
+            table: keys.chain(self.is_disabled.then(|| Some(("enabled", false.into())))).collect(),
+            is_disabled: self.is_disabled,
+            notes: self.notes.iter().map(|note| plain_line(note)).collect(),
+        }
+    }
 }
 
 fn is_plain_path(path: &str) -> bool {
-    let is_name = |name: &str| name.chars().all(|it| it.is_alphanumeric() || "_-".contains(it));
-    let is_position = |rest: &str| {
-        rest.strip_suffix(']').is_some_and(|it| !it.starts_with('+') && it.parse::<u32>().is_ok())
-    };
-    path.split('.').enumerate().all(|(index, part)| {
-        let mut pieces = part.split('[');
-        let name = pieces.next().unwrap_or_default();
-        let may_lack_name = index == 0 && part.starts_with('[');
-        (!name.is_empty() || may_lack_name) && is_name(name) && pieces.all(is_position)
-    })
+    static PATH: LazyLock<Result<Regex, regex_lite::Error>> = LazyLock::new(|| {
+        let (name, position) = (r"[^.\[\]*?$]+", r#"\[(?:\d{1,9}|"[^"]+"|'[^']+')\]"#);
+        Regex::new(&format!(r"^(?:\$|(?:{name}|{position})(?:\.{name}|{position})*)$"))
+    });
+    path.len() <= LONGEST_PATH
+        && !path.contains(char::is_control)
+        && PATH.as_ref().is_ok_and(|pattern| pattern.is_match(path))
 }
 
 /// `host` as a URL has it: an address of IPv6 stands in brackets.

@@ -93,6 +93,11 @@ impl Fields {
         self.parse(key, |text| harmless.iter().find(|it| it.eq_ignore_ascii_case(text)));
     }
 
+    /// All that is left as JSON, with its secrets.
+    pub(crate) fn json(&self) -> String {
+        serde_json::to_string(&self.0).unwrap_or_default()
+    }
+
     /// The keys with a value that are left, down to this `depth`.
     pub(crate) fn rest(&self, depth: usize) -> Vec<String> {
         keys(&self.0, depth)

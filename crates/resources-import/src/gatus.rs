@@ -1,17 +1,19 @@
 //! The configuration of Gatus.
 
+mod alerts;
 mod condition;
 mod expectations;
+mod source;
 mod variables;
 
 use std::time::Duration;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use self::expectations::Kind;
-pub(crate) use self::variables::mark as mark_variables;
+pub(crate) use self::source::{Source, read_directory};
 use self::variables::{has_variable, shown};
-use crate::draft::{Draft, in_url};
+use crate::draft::{Draft, TIMEOUT_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::Report;
 
@@ -19,14 +21,13 @@ use crate::report::Report;
 const INTERVAL: Duration = Duration::from_secs(60);
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-const NEEDED_FOR_REQUEST: [(&str, &str); 7] = [
-    ("client.proxy-url", "proxy"),
+/// Of a job.
+const LONGEST_PERIOD: Duration = Duration::from_secs(366 * 86_400);
+
+const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("client.tunnel", "SSH tunnel"),
     ("client.oauth2", "OAuth 2 authentication"),
     ("client.identity-aware-proxy", "proxy authentication"),
-    ("client.tls.certificate-file", "client certificate"),
-    ("client.tls.private-key-file", "client certificate"),
-    ("client.dns-resolver", "resolver of its own; `address` can fix the address"),
 ];
 
 /// Where the other parts of Gatus are in Resources.
@@ -36,43 +37,53 @@ const MAINTENANCE: &str = "not imported; create a repeating silence in the dashb
                            (docs/silences.md)";
 
 /// `file` has marked variables.
-pub(crate) fn convert(file: serde_json::Value) -> Report {
+pub(crate) fn convert(file: Value) -> Report {
     let mut report = Report::new("Gatus");
+    let providers = file["alerting"].clone();
     let mut file = Fields::of(file).unwrap_or_default();
-    // `services` is the former name.
-    let endpoints = [file.list("endpoints"), file.list("services")].concat();
-    for (index, endpoint) in endpoints.into_iter().enumerate() {
-        let mut endpoint = Fields::of(endpoint).unwrap_or_default();
-        let (name, group) = names(&mut endpoint, "endpoint", index);
-        // Nearly every endpoint has them, so they get one note together.
-        for (key, note) in [("alerts", ALERTS), ("ui", "not imported; see docs/status-page.md")] {
-            if endpoint.remove(key) {
-                report.note(&format!("`{key}` of all endpoints"), note);
-            }
-        }
-        report.add(&title(&name, group.as_deref()), |draft| {
-            fill(draft, &mut endpoint).map(|()| draft.display_as(&name, group.as_deref()))
-        });
-    }
-    for (key, reason) in [
-        (
-            "external-endpoints",
-            "its results are pushed; monitor it as a scheduled job (docs/scheduled-jobs.md)",
-        ),
-        ("suites", "the checker makes no series of requests"),
-    ] {
+    for key in ["endpoints", "services", "external-endpoints", "suites"] {
         for (index, entry) in file.list(key).into_iter().enumerate() {
-            let (name, group) = names(&mut Fields::of(entry).unwrap_or_default(), key, index);
-            report.leave_out(&title(&name, group.as_deref()), reason);
+            let mut entry = Fields::of(entry).unwrap_or_default();
+            let used_alerts = entry.list("alerts");
+            for (key, note) in
+                [("ui", "see docs/status-page.md"), ("extra-labels", "checks have no labels")]
+            {
+                if entry.remove(key) {
+                    report.note(&format!("`{key}` of endpoints"), &format!("not imported; {note}"));
+                }
+            }
+            let used_variables = variables::names(&entry.json());
+            let name = entry.parse("name", |name| Some(shown(name)));
+            let name = name.unwrap_or_else(|| format!("endpoint {}", index + 1));
+            let group = entry.text("group").map(|group| shown(&group));
+            let title = group.as_ref().map_or(name.clone(), |group| format!("{group}/{name}"));
+            report.add(&title, |draft| {
+                draft.is_disabled = entry.switch("enabled") == Some(false);
+                let heartbeat = entry.duration("heartbeat.interval");
+                match key {
+                    "suites" => return Err("the checker makes no series of requests".into()),
+                    "external-endpoints" => job(draft, &mut entry, heartbeat)?,
+                    _ => check(draft, &mut entry, [&name, group.as_deref().unwrap_or_default()])?,
+                }
+                alerts::add(draft, &used_alerts, &providers, heartbeat);
+                if entry.remove("maintenance-windows") {
+                    draft.note(format!("maintenance-windows: {MAINTENANCE}"));
+                }
+                draft.note_rest(&entry.rest(2).iter().map(|key| shown(key)).collect::<Vec<_>>());
+                draft.display_as(&name, group.as_deref());
+                draft.variables = used_variables;
+                Ok(())
+            });
         }
     }
-    for key in file.rest(1) {
-        let note = match &*key {
-            "alerting" => ALERTS,
-            "maintenance" => MAINTENANCE,
-            _ => "not imported, except where an endpoint uses it as an anchor",
-        };
-        report.note(&format!("`{}`", shown(&key)), note);
+    for (key, note) in [("alerting", ALERTS), ("maintenance", MAINTENANCE)] {
+        if file.remove(key) {
+            report.note(&format!("`{key}`"), note);
+        }
+    }
+    let others: Vec<_> = file.rest(1).iter().map(|key| format!("`{}`", shown(key))).collect();
+    if !others.is_empty() {
+        report.note(&others.join(", "), "not imported, except as anchors of endpoints");
     }
     report.note(
         "all checks",
@@ -82,38 +93,91 @@ pub(crate) fn convert(file: serde_json::Value) -> Report {
     report
 }
 
-/// Its name and its group.
-fn names(endpoint: &mut Fields, kind: &str, index: usize) -> (String, Option<String>) {
-    let name = endpoint.parse("name", |name| Some(shown(name)));
-    let name = name.unwrap_or_else(|| format!("{kind} {}", index + 1));
-    (name, endpoint.text("group").map(|group| shown(&group)))
+fn job(
+    draft: &mut Draft,
+    endpoint: &mut Fields,
+    heartbeat: Option<Duration>,
+) -> Result<(), String> {
+    let token = endpoint.text("token").map(|token| variables::secret(draft, &token, "a-stand-in"));
+    draft.job(token)?;
+    draft.set("every", heartbeat.unwrap_or(LONGEST_PERIOD));
+    if heartbeat.is_none() {
+        draft.differs(
+            "no `heartbeat`: a job needs a schedule, so these are late after a year; set `every`",
+        );
+    }
+    draft.differs(
+        "`external-endpoints`: became jobs; let each client call /ping/TOKEN/NAME, and \
+         /ping/TOKEN/NAME/fail after a failure (docs/scheduled-jobs.md)",
+    );
+    Ok(())
 }
 
-fn title(name: &str, group: Option<&str>) -> String {
-    group.map_or(name.to_owned(), |group| format!("{group}/{name}"))
-}
-
-fn fill(draft: &mut Draft, endpoint: &mut Fields) -> Result<(), String> {
-    let url = endpoint.text("url").ok_or("it has no url")?;
-    let (kind, url) = target(draft, endpoint, &url)?;
+/// `names` are its name and its group.
+fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(), String> {
+    let written = endpoint.text("url").ok_or("it has no url")?;
+    let conditions = endpoint.texts("conditions");
+    let (kind, url) = target(draft, endpoint, written.trim(), &conditions)?;
     variables::set_url(draft, &url);
-    draft.is_disabled = endpoint.switch("enabled") == Some(false);
     let every = endpoint.duration("interval").unwrap_or(INTERVAL);
     let timeout = endpoint.duration("client.timeout").unwrap_or(TIMEOUT);
-    let slowest = expectations::add(draft, kind, &endpoint.texts("conditions"))?;
-    draft.schedule(every, slowest.map_or(timeout, |slowest| slowest.min(timeout)));
+    let slowest = expectations::add(draft, kind, &conditions)?;
+    draft.schedule(every, timeout);
+    // Otherwise the timeout comes first.
+    if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
+        draft.set("slow", slow.max(Duration::from_millis(1)));
+        draft.differs(
+            "`[RESPONSE_TIME]`: became `slow`, so a slower response is a warning without an alert; \
+             write `timeout` in its place to make it a failure, as in Gatus",
+        );
+    }
+    let body = endpoint.text("body").map(|body| {
+        let placeholders = ["[ENDPOINT_NAME]", "[ENDPOINT_GROUP]", "[ENDPOINT_URL]"];
+        let values = placeholders.into_iter().zip([names[0], names[1], &written]);
+        // Long values would multiply the size of the body.
+        let values = values.filter(|(_, value)| value.len() <= 200);
+        values.fold(body, |body, (placeholder, value)| body.replacen(placeholder, value, 100))
+    });
     // Gatus ignores the settings that do not fit the kind of an endpoint.
     let (is_insecure, stays) =
         (endpoint.is_on("client.insecure"), endpoint.is_on("client.ignore-redirect"));
-    if is_insecure && matches!(kind, Kind::Http | Kind::Tls) {
-        draft.set("verify", false);
+    let files = ["certificate-file", "private-key-file"]
+        .map(|it| endpoint.text(&format!("client.tls.{it}")));
+    endpoint.remove("client.tls.renegotiation");
+    if matches!(kind, Kind::Http | Kind::WebSocket | Kind::Tls) {
+        if is_insecure {
+            draft.set("verify", false);
+        }
+        if let [Some(certificate), Some(key)] = files {
+            draft.file("client_certificate", shown(&certificate));
+            draft.file("client_key", shown(&key));
+        }
+    }
+    if let Some(proxy) = endpoint.text("client.proxy-url").filter(|_| kind == Kind::Http) {
+        // Go lets a SOCKS proxy look up the name.
+        let proxy = proxy.replacen("socks5://", "socks5h://", 1);
+        let proxy = variables::secret(draft, &proxy, "http://localhost:1");
+        draft.set("proxy", proxy);
     }
     match kind {
-        Kind::Http => request(draft, endpoint, stays)?,
+        Kind::Http => request(draft, endpoint, body, stays)?,
+        Kind::WebSocket => {
+            if body.is_some() {
+                draft.note("its body is not sent: the checker only opens the WebSocket");
+            }
+            draft.websocket();
+            request(draft, endpoint, None, stays)?;
+        }
+        Kind::Ssh => {
+            draft.push("contains", "SSH-");
+            if endpoint.remove("ssh") {
+                draft
+                    .note("only the server's greeting is checked, without signing in or a command");
+            }
+        }
         Kind::Tcp | Kind::Tls => {
-            if let Some(text) = endpoint.text("body") {
-                note_placeholders(draft, &text);
-                let text = variables::secret(draft, "body", &text, "secret");
+            if let Some(text) = body {
+                let text = sent(draft, &text);
                 draft.set("send", text);
             }
         }
@@ -127,15 +191,19 @@ fn fill(draft: &mut Draft, endpoint: &mut Fields) -> Result<(), String> {
         draft.set("family", family);
     }
     draft.disable_for(endpoint, &NEEDED_FOR_REQUEST);
-    if endpoint.remove("maintenance-windows") {
-        draft.note(format!("maintenance-windows: {MAINTENANCE}"));
+    if endpoint.remove("client.dns-resolver") {
+        draft.note("its name is looked up by the system, not by its dns-resolver; `address` can fix the address");
     }
-    draft.note_rest(&endpoint.rest(2).iter().map(|key| shown(key)).collect::<Vec<_>>());
     Ok(())
 }
 
 /// The kind of the check, and its URL.
-fn target(draft: &mut Draft, endpoint: &mut Fields, url: &str) -> Result<(Kind, String), String> {
+fn target(
+    draft: &mut Draft,
+    endpoint: &mut Fields,
+    url: &str,
+    conditions: &[String],
+) -> Result<(Kind, String), String> {
     if let Some(name) = endpoint.text("dns.query-name") {
         draft.set(
             "type",
@@ -148,19 +216,28 @@ fn target(draft: &mut Draft, endpoint: &mut Fields, url: &str) -> Result<(Kind, 
         Some(("http" | "https", _)) => Kind::Http,
         Some(("tcp", _)) => Kind::Tcp,
         Some(("tls", _)) => Kind::Tls,
-        Some((
-            scheme @ ("udp" | "sctp" | "starttls" | "ws" | "wss" | "ssh" | "grpc" | "grpcs"),
-            _,
-        )) => {
+        Some(("starttls", server)) => {
+            draft.set("starttls", "smtp");
+            return Ok((Kind::Tls, format!("tls://{server}")));
+        }
+        Some(("ws" | "wss", _)) => return Ok((Kind::WebSocket, url.replacen("ws", "http", 1))),
+        Some(("ssh", server)) => {
+            let port = if server.rsplit(']').next().is_some_and(|it| it.contains(':')) {
+                ""
+            } else {
+                ":22"
+            };
+            return Ok((Kind::Ssh, format!("tcp://{server}{port}")));
+        }
+        Some((scheme @ ("udp" | "sctp" | "grpc" | "grpcs"), _)) => {
             return Err(format!(
                 "the checker has no check of {scheme}; tcp:// can check a port of TCP"
             ));
         }
         _ if variables::begins_with_variable(url) => {
-            draft.note(
-                "the scheme of its url is in an environment variable, and is assumed to be \
-                        http or https",
-            );
+            if !conditions.iter().any(|it| it.contains("[STATUS]")) {
+                draft.note("the scheme of its url is in an environment variable, and is assumed to be http or https");
+            }
             Kind::Http
         }
         _ => return Err("its url has no known scheme".into()),
@@ -171,6 +248,7 @@ fn target(draft: &mut Draft, endpoint: &mut Fields, url: &str) -> Result<(Kind, 
 fn request(
     draft: &mut Draft,
     endpoint: &mut Fields,
+    mut body: Option<String>,
     ignores_redirects: bool,
 ) -> Result<(), String> {
     let method = endpoint.text("method");
@@ -179,20 +257,17 @@ fn request(
     }
     draft.method(method);
     for (name, value) in endpoint.pairs("headers") {
-        note_placeholders(draft, &value);
-        let value = variables::secret(draft, &name, &value, "secret");
+        let value = sent(draft, &value);
         if !draft.header(&name, value) {
             draft.note(format!("the header {name} is there twice, and the first counts"));
         }
     }
-    let mut body = endpoint.text("body");
     if endpoint.is_on("graphql") {
         body = Some(json!({ "query": body.unwrap_or_default() }).to_string());
         draft.header("Content-Type", "application/json");
     }
     if let Some(body) = body {
-        note_placeholders(draft, &body);
-        let body = variables::secret(draft, "body", &body, "secret");
+        let body = sent(draft, &body);
         draft.set("body", body);
     }
     if ignores_redirects {
@@ -201,12 +276,14 @@ fn request(
     Ok(())
 }
 
-fn note_placeholders(draft: &mut Draft, text: &str) {
+/// The value for a text that the check sends.
+fn sent(draft: &mut Draft, text: &str) -> crate::value::Value {
     for begin in ["[ENDPOINT_", "[RANDOM_STRING_", "[CONTEXT"] {
         if text.contains(begin) {
             draft.note(format!("the placeholder {begin}…] is sent as it is written; replace it"));
         }
     }
+    variables::secret(draft, text, "secret")
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 mod database;
 mod request;
 
+use std::collections::HashMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,12 +12,18 @@ use serde_json::Value;
 use self::database::{Database, Row};
 use crate::draft::{Draft, in_url};
 use crate::fields::Fields;
-use crate::report::Report;
+use crate::report::{MAX_ENTRIES, Report};
 
 /// The timeout of the monitors that do not use their column `timeout`.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 const MOST_PINGS: u64 = 20;
+
+/// The first of the days on which Kuma warns of an expiring certificate, unless that is set.
+const CERTIFICATE_DAYS: u64 = 21;
+
+/// How many groups above a monitor are looked at. They may form a circle.
+const MOST_PARENTS: usize = 32;
 
 /// The other tables that people fill, and what to do about them.
 const OTHER_TABLES: [(&str, &str, &str); 5] = [
@@ -28,7 +35,7 @@ const OTHER_TABLES: [(&str, &str, &str); 5] = [
     ("maintenance", "maintenance", "create silences in the dashboard (docs/silences.md)"),
     ("status_page", "status pages", "see docs/status-page.md"),
     ("monitor_tag", "tags", "rules select checks by name"),
-    ("(SELECT 1 FROM heartbeat LIMIT 1)", "past results", "uptime begins with the first check"),
+    ("heartbeat", "past results", "uptime begins with the first check"),
 ];
 
 /// The beginnings of the columns that change no verdict of a check. Kuma fills the columns of all types
@@ -38,11 +45,30 @@ const OF_NO_EFFECT: &str = "user_id created_date weight parent push_token dns_ d
     remote_browser screenshot_ manual_status system_service_ ntp_ ws_ save_ response_max_length ping_ \
     url hostname port method body headers keyword invert_keyword json_path expected_value \
     http_body_encoding accepted_statuscodes_json maxredirects ignore_tls timeout retry_interval \
-    expiry_notification packet_size location protocol subtype";
+    expiry_notification packet_size location protocol subtype smtp_security proxy_id";
+
+/// What monitors take from other tables.
+struct Shared {
+    proxies: Vec<Row>,
+    certificate_days: u64,
+}
 
 pub(crate) fn convert(file: &Path) -> Result<Report, String> {
     let database = Database::open(file)?;
-    let (monitors, defaults) = (database.monitors()?, database.defaults()?);
+    let (monitors, defaults) = (database.rows("monitor")?, database.defaults("monitor")?);
+    if !["id", "type", "interval"].iter().all(|column| defaults.contains_key(*column)) {
+        return Err("this database has no monitors of Uptime Kuma; use its kuma.db".into());
+    }
+    if monitors.len() > MAX_ENTRIES {
+        return Err(format!("it has more than {MAX_ENTRIES} monitors"));
+    }
+    let shared = Shared {
+        proxies: database.rows("proxy")?,
+        certificate_days: certificate_days(&database.rows("setting")?).unwrap_or(CERTIFICATE_DAYS),
+    };
+    let by_id: HashMap<_, _> =
+        monitors.iter().filter_map(|it| Some((it["id"].as_str()?, it))).collect();
+    let parent = |row: &Row| by_id.get(row.get("parent")?.as_str()?).copied();
     let mut report = Report::new("Uptime Kuma");
     for row in &monitors {
         let mut monitor = Fields::of(row.clone().into()).unwrap_or_default();
@@ -52,12 +78,20 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         if row["type"] == "group" {
             continue;
         }
+        if monitor.is_on("domain_expiry_notification") {
+            report.note(
+                "domain expiry",
+                "not imported; the checker does not look up when a domain expires",
+            );
+        }
         report.add(&title, |draft| {
-            fill(draft, &mut monitor)?;
-            let group = parent(row, &monitors).filter(|parent| parent["type"] == "group");
+            fill(draft, &mut monitor, &shared)?;
+            let group = parent(row).filter(|parent| parent["type"] == "group");
             let group = group.and_then(|group| group.get("name")?.as_str()).map(without_secrets);
             draft.display_as(&title, group.as_deref());
-            draft.is_disabled |= is_paused(row, &monitors);
+            // A paused group pauses its monitors.
+            let mut line = std::iter::successors(Some(row), |row| parent(row)).take(MOST_PARENTS);
+            draft.is_disabled |= line.any(|row| row.get("active").is_some_and(|it| it == "0"));
             let is_set = |column: &String| {
                 let is_neutral =
                     ["0", "[]", "none", "null"].iter().any(|value| row[column] == *value);
@@ -70,7 +104,7 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         });
     }
     for (table, subject, advice) in OTHER_TABLES {
-        if database.count(table) > 0 {
+        if database.has_rows(table) {
             report.note(subject, &format!("not imported; {advice}"));
         }
     }
@@ -84,36 +118,34 @@ fn without_secrets(name: &str) -> String {
     url.as_ref().and_then(url::Url::host_str).unwrap_or(name).to_owned()
 }
 
-fn parent<'a>(row: &Row, all: &'a [Row]) -> Option<&'a Row> {
-    let id = row.get("parent").filter(|id| !id.is_null())?;
-    all.iter().find(|other| other.get("id") == Some(id))
+fn certificate_days(settings: &[Row]) -> Option<u64> {
+    let is_it = |row: &&Row| row.get("key").is_some_and(|key| key == "tlsExpiryNotifyDays");
+    let days = settings.iter().find(is_it)?.get("value")?.as_str()?;
+    serde_json::from_str::<Vec<u64>>(days).ok()?.into_iter().max()
 }
 
-/// A paused group pauses its monitors.
-fn is_paused(monitor: &Row, all: &[Row]) -> bool {
-    // Groups may form a circle.
-    let mut line = std::iter::successors(Some(monitor), |row| parent(row, all)).take(all.len());
-    line.any(|row| row.get("active").is_some_and(|active| active == "0"))
-}
-
-fn fill(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
+fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), String> {
     let kind = monitor.text("type").unwrap_or_default();
     if monitor.is_on("upside_down") {
         return Err("it is upside down, and no check can expect a failure".into());
     }
     monitor.remove("active");
     let every = seconds(monitor, "interval").ok_or("it has no interval")?;
+    let retries = monitor.number("maxretries").unwrap_or(0).try_into().unwrap_or(u32::MAX);
+    let patience = seconds(monitor, "retry_interval").unwrap_or(every).saturating_mul(retries);
+    if monitor.number("resend_interval").is_some_and(|count| count > 0) {
+        draft.differs("resent notifications: set the rule `repeat` for reminders");
+    }
+    draft.comments.extend(monitor.text("description"));
+    let days = if monitor.is_on("expiry_notification") { shared.certificate_days } else { 0 };
     let mut timeout = TIMEOUT.min(every);
     match &*kind {
-        "http" | "keyword" | "json-query" => {
+        "http" | "keyword" | "json-query" | "real-browser" | "websocket-upgrade" => {
             timeout = seconds(monitor, "timeout").unwrap_or(every.mul_f64(0.8));
-            request::fill(draft, monitor, &kind)?;
+            request::fill(draft, monitor, &kind, &shared.proxies)?;
+            draft.certificate_days(days);
         }
-        "port" => {
-            let port = monitor.number("port").ok_or("it has no port")?;
-            draft.set("url", format!("tcp://{}:{port}", in_url(&host(monitor)?)));
-            monitor.allow("smtp_security", &["nostarttls"]);
-        }
+        "port" | "smtp" => port(draft, monitor, kind == "smtp", days)?,
         "ping" => {
             draft.set("url", format!("ping://{}", in_url(&host(monitor)?)));
             let count = monitor.number("ping_count");
@@ -127,12 +159,7 @@ fn fill(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
             }
         }
         "dns" => dns(draft, monitor)?,
-        "push" => {
-            return Err(
-                "its results are pushed; monitor it as a scheduled job (docs/scheduled-jobs.md)"
-                    .into(),
-            );
-        }
+        "push" => return job(draft, monitor, every, patience),
         "docker" => {
             return Err("the tracker of its host reports containers (docs/containers.md)".into());
         }
@@ -143,19 +170,75 @@ fn fill(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
         }
     }
     draft.schedule(every, timeout);
-    match monitor.number("maxretries").unwrap_or(0) {
-        0 => draft.set("retry", "off"),
-        count => {
-            draft
-                .note(format!("a failure is tried again once and soon, not {count} times (retry)"));
-        }
+    // The checker repeats at the interval, so the same time takes another number of attempts.
+    let (patience_ms, every_ms) = (patience.as_millis(), every.as_millis().max(1));
+    let attempts = (patience_ms + every_ms / 2) / every_ms;
+    draft.failures(u64::try_from(attempts + 1).unwrap_or(u64::MAX));
+    if retries == 0 {
+        draft.set("retry", "off");
+    } else if attempts * every_ms != patience_ms {
+        draft.note(format!(
+            "Kuma's retries took {}, which `failures` rounds to whole intervals; the rule `hold` \
+             takes any time",
+            crate::value::duration(patience)
+        ));
     }
     if let Some(family) =
         monitor.parse("ip_family", |it| ["ipv4", "ipv6"].into_iter().find(|one| *one == it))
     {
         draft.set("family", family);
     }
-    draft.comments.extend(monitor.text("description"));
+    Ok(())
+}
+
+/// Kuma's retries let a push be late by `patience`.
+fn job(
+    draft: &mut Draft,
+    monitor: &mut Fields,
+    every: Duration,
+    patience: Duration,
+) -> Result<(), String> {
+    draft.job(monitor.text("push_token").map(Into::into))?;
+    draft.set("every", every);
+    if !patience.is_zero() {
+        draft.set("grace", patience);
+        draft.differs(
+            "retries of push monitors: became `grace`; a pushed failure alerts immediately",
+        );
+    }
+    draft.differs(
+        "push monitors: became jobs; in each client, replace the address before /api/push/ by the \
+         hub's. A job is late after its grace time, by default a tenth of its interval, and \
+         msg=start begins a run that must end in time",
+    );
+    Ok(())
+}
+
+/// A port monitor uses TLS only if it watches the certificate for some `days`.
+fn port(draft: &mut Draft, monitor: &mut Fields, is_smtp: bool, days: u64) -> Result<(), String> {
+    let port = monitor.number("port").or(is_smtp.then_some(25)).ok_or("it has no port")?;
+    let security = monitor.text("smtp_security").filter(|_| is_smtp || days > 0);
+    let has_tls = match (security.as_deref(), port) {
+        (Some("starttls"), 5222 | 5269) => {
+            draft.note("its certificate is not checked: the checker has no STARTTLS for XMPP");
+            false
+        }
+        (Some("starttls"), _) => {
+            let protocol = [(143, "imap"), (110, "pop3")].into_iter().find(|it| it.0 == port);
+            draft.set("starttls", protocol.map_or("smtp", |it| it.1));
+            true
+        }
+        (security, _) => security == Some("secure"),
+    };
+    let scheme = if has_tls { "tls" } else { "tcp" };
+    draft.set("url", format!("{scheme}://{}:{port}", in_url(&host(monitor)?)));
+    draft.certificate_days(if has_tls { days } else { 0 });
+    if is_smtp && security.as_deref() != Some("starttls") {
+        draft.push("matches", "^220");
+        draft.differs(
+            "SMTP monitors: the server's greeting is checked, without EHLO or an optional STARTTLS",
+        );
+    }
     Ok(())
 }
 

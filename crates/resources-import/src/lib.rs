@@ -1,17 +1,21 @@
-//! Converts the settings of Gatus, blackbox_exporter and Uptime Kuma into a file of checks.
+//! Converts the settings of Uptime Kuma, Gatus, healthchecks and blackbox_exporter into checks and jobs.
 //!
 //! A converter takes the keys that it understands out of the source, and each key that is left gets a
 //! note. So a key of a newer version is never dropped silently. Notes name keys, and no value that may be
 //! a secret.
 //!
-//! A crate of its own, so that the checker needs neither YAML nor SQLite.
+//! A crate of its own, so that the checker needs neither YAML nor SQLite. It depends on no service, as
+//! the web server links it: a caller that has the services passes their [`Parser`].
 
 mod blackbox;
 mod draft;
 mod fields;
 mod gatus;
+mod healthchecks;
+mod job;
 mod kuma;
 mod report;
+mod upload;
 mod value;
 mod yaml;
 
@@ -21,7 +25,9 @@ use std::path::{Path, PathBuf};
 
 use resources_service::{Failure, read_text};
 
-pub use self::report::Converted;
+use self::report::Report;
+pub use self::report::{Converted, Entry, Kind, Parser};
+pub use self::upload::Upload;
 
 /// The targets of a blackbox_exporter, whose own file has none.
 #[derive(Debug, Clone, Default)]
@@ -34,52 +40,69 @@ pub struct Targets {
     pub named: Vec<String>,
 }
 
-/// Recognises the format of `file`, and converts it.
+/// Recognises the format of `path`, and converts it. A directory is a configuration of Gatus.
 ///
 /// # Errors
 /// When a file cannot be read or has no known format, or when `targets` do not fit it.
-pub fn convert(file: &Path, targets: &Targets) -> Result<Converted, Failure> {
-    let in_file = |reason: String| Failure::settings(format_args!("{}: {reason}", file.display()));
-    if is_database(file) {
-        targets.refuse("Uptime Kuma").and_then(|()| kuma::convert(file)?.finish()).map_err(in_file)
-    } else {
-        let text = read_text(file).map_err(|error| in_file(error.to_string()))?;
-        convert_text(&text, targets).map_err(in_file)
-    }
+pub fn convert(path: &Path, targets: &Targets, parser: Parser<'_>) -> Result<Converted, Failure> {
+    let converted = read(path, Some(targets)).and_then(|report| report.finish(parser));
+    converted.map_err(|reason| Failure::settings(format_args!("{}: {reason}", path.display())))
 }
 
-fn convert_text(text: &str, targets: &Targets) -> Result<Converted, String> {
-    // Only Gatus has variables, and they need not be valid YAML.
-    let marked = yaml::parse(&gatus::mark_variables(text))?;
-    let has = |key: &str| marked.get(key).is_some();
-    if has("modules") {
-        blackbox::convert(&yaml::parse(text)?, targets)?.finish()
-    } else if ["endpoints", "external-endpoints", "services", "suites"].into_iter().any(has) {
-        targets.refuse("Gatus")?;
-        gatus::convert(marked).finish()
+/// An upload has no `targets`.
+fn read(path: &Path, targets: Option<&Targets>) -> Result<Report, String> {
+    let report = if is_database(path) {
+        kuma::convert(path)?
+    } else if path.is_dir() {
+        gatus::convert(gatus::read_directory(path)?)
+    } else {
+        return convert_text(&read_text(path).map_err(|error| error.to_string())?, targets);
+    };
+    without_targets(report, targets)
+}
+
+fn convert_text(text: &str, targets: Option<&Targets>) -> Result<Report, String> {
+    if let Some(report) = healthchecks::convert(text) {
+        return without_targets(report, targets);
+    }
+    let mut source = gatus::Source::default();
+    let documents = source.add(text)?;
+    let has = |key: &str| documents.iter().any(|document| document.get(key).is_some());
+    if let Some(file) = source.finish() {
+        without_targets(gatus::convert(file), targets)
+    } else if has("modules") {
+        let targets = targets.ok_or(
+            "the file of blackbox_exporter has no targets; use `resources check import` with \
+             --targets",
+        )?;
+        blackbox::convert(&yaml::parse(text)?, targets)
     } else if has("scrape_configs") {
-        Err("this is a configuration of Prometheus; name it with --targets, and the file of \
-             blackbox_exporter here"
+        Err("this is a configuration of Prometheus; give `resources check import` the file of \
+             blackbox_exporter, and this one with --targets"
             .into())
     } else if has("monitorList") {
-        Err("this is an export of Uptime Kuma; name its database, kuma.db".into())
+        Err("this is an export of Uptime Kuma; use its database, kuma.db".into())
     } else {
         Err("this is no configuration of Gatus (with `endpoints`) or blackbox_exporter (with \
-             `modules`), and no database of Uptime Kuma (kuma.db)"
+             `modules`), no list of healthchecks (with `checks`), and no database of Uptime Kuma \
+             (kuma.db)"
             .into())
     }
 }
 
-impl Targets {
-    fn refuse(&self, tool: &str) -> Result<(), String> {
-        if self.module.is_some() || self.file.is_some() || !self.named.is_empty() {
-            return Err(format!(
-                "a file of {tool} has its own targets; --module, --targets and TARGET are only for \
-                 blackbox_exporter"
-            ));
-        }
-        Ok(())
+fn without_targets(report: Report, targets: Option<&Targets>) -> Result<Report, String> {
+    if targets.is_some_and(|it| it.module.is_some() || it.file.is_some() || !it.named.is_empty()) {
+        return Err("--module, --targets and TARGET are only for blackbox_exporter".into());
     }
+    Ok(report)
+}
+
+/// A directory for copies of other tools' files, which have secrets.
+fn private_directory() -> std::io::Result<tempfile::TempDir> {
+    let mut builder = tempfile::Builder::new();
+    #[cfg(unix)]
+    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+    builder.prefix("resources-import-").tempdir()
 }
 
 fn is_database(file: &Path) -> bool {
@@ -92,13 +115,14 @@ fn is_database(file: &Path) -> bool {
 
 /// Reads `text` as each kind of text of the other tools. For fuzzing only; may change at any time.
 #[doc(hidden)]
-pub fn fuzz(text: &str) {
+pub fn fuzz(text: &str, parser: Parser<'_>) {
     let conditions = serde_json::json!(text.lines().collect::<Vec<_>>());
     let endpoint = format!("endpoints: [{{url: 'http://localhost', conditions: {conditions}}}]");
     let named = Targets { named: vec!["localhost:1".into()], ..Targets::default() };
-    let none = Targets::default();
-    for (text, targets) in [(text, &none), (text, &named), (&endpoint, &none)] {
-        if let Err(error) = convert_text(text, targets) {
+    let job =
+        serde_json::json!({"checks": [{"name": text, "schedule": text, "grace": 1}]}).to_string();
+    for (text, targets) in [(text, None), (text, Some(&named)), (&endpoint, None), (&job, None)] {
+        if let Err(error) = convert_text(text, targets).and_then(|report| report.finish(parser)) {
             assert!(!error.starts_with(report::REFUSED), "{error}");
         }
     }

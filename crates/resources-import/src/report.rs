@@ -1,17 +1,19 @@
-//! Collects the checks and notes of one import, and writes the file.
+//! Collects the checks, jobs and notes of one import, and writes the files.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use resources_checker::ChecksFile;
 use resources_model::contract::List;
 use resources_model::text::plain_line;
-use resources_service::reload::Format as _;
+use resources_service::Failure;
 
 use crate::draft::Draft;
 use crate::value::Purpose;
 
-/// How the error begins when the checker refuses a file whose checks it accepted one by one.
-pub(crate) const REFUSED: &str = "the checker refuses the converted file";
+/// How the error begins when a service refuses a file whose entries it accepted one by one.
+pub(crate) const REFUSED: &str = "the converted file is refused";
+
+/// A source with more entries is refused.
+pub(crate) const MAX_ENTRIES: usize = 5_000;
 
 /// The checker's limits.
 const MAX_CHECKS: usize = List::MOST_CHECKS;
@@ -20,31 +22,74 @@ const MAX_NAME: usize = 64;
 /// The path that a trial's errors begin with.
 const TRIAL: &str = "trial";
 
-/// A file of checks that the checker accepts, once it has the variables and files that are named.
+/// What an entry of the source becomes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Kind {
+    /// A table of the checks file.
+    #[default]
+    Check,
+    /// A table of the rules file.
+    Job,
+}
+
+impl Kind {
+    /// The key of its tables.
+    #[must_use]
+    pub const fn key(self) -> &'static str {
+        match self {
+            Self::Check => "check",
+            Self::Job => "job",
+        }
+    }
+}
+
+/// Gets a path and a text, and parses the text as the service of that kind does. Its errors have no secret.
+pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), Failure>;
+
+/// The result of an import. Its notes have no secret.
 #[derive(Debug)]
 pub struct Converted {
-    /// The file, with the notes as comments. It may have secrets.
-    pub toml: String,
-    /// All that was left out or has another meaning now, each as `NAME: REASON`. They have no secret.
-    pub notes: Vec<String>,
     /// The name of the other tool.
     pub tool: &'static str,
-    /// The number of checks in the file.
-    pub written: usize,
-    /// The number of those with `enabled = false`.
-    pub disabled: usize,
-    /// The number of checks of the source that are not in the file.
+    /// The checks file, with the notes as comments. It may have secrets.
+    pub toml: String,
+    /// The jobs, as a part of the rules file. It has their tokens.
+    pub jobs_toml: String,
+    /// The checks and jobs of both files.
+    pub entries: Vec<Entry>,
+    /// What was left out, and what applies to several entries, each as `SUBJECT: TEXT`.
+    pub general_notes: Vec<String>,
+    /// Those, and the notes of all entries and variables.
+    pub notes: Vec<String>,
+    /// The environment variables that the sources of the entries use.
+    pub variables: BTreeSet<String>,
+    /// The number of entries of the source that were not converted.
     pub left_out: usize,
+}
+
+/// One check or job.
+#[derive(Debug)]
+pub struct Entry {
+    /// Which of the two it is.
+    pub kind: Kind,
+    /// No other entry has it.
+    pub name: String,
+    /// Its name in the source.
+    pub title: String,
+    /// Its keys, with their secrets; `None` if one names a file or an environment variable.
+    pub table: Option<serde_json::Value>,
+    /// Whether it has `enabled = false`.
+    pub is_disabled: bool,
+    /// What it lost.
+    pub notes: Vec<String>,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Report {
     tool: &'static str,
     drafts: Vec<Draft>,
-    names: BTreeSet<String>,
-    enabled: usize,
-    left_out: usize,
-    /// The notes that belong to no check of the file.
+    left_out: Vec<String>,
+    /// The notes that belong to no single entry.
     notes: Vec<String>,
 }
 
@@ -61,73 +106,141 @@ impl Report {
     }
 
     pub(crate) fn leave_out(&mut self, title: &str, reason: &str) {
-        self.left_out += 1;
-        self.notes.push(plain_line(&format!("{title}: left out: {reason}")));
+        self.left_out.push(plain_line(&format!("{title}: left out: {reason}")));
     }
 
-    /// Adds the check that `fill` makes of the source's entry `title`, or lists why that is left out.
+    /// Adds what `fill` makes of the source's entry `title`, or lists why that is left out.
     pub(crate) fn add(&mut self, title: &str, fill: impl FnOnce(&mut Draft) -> Result<(), String>) {
-        let mut draft = Draft::named(self.free_name(title));
-        if let Err(reason) = fill(&mut draft).and_then(|()| try_out(&draft.toml(Purpose::Trial))) {
-            return self.leave_out(title, &reason);
+        // `finish` refuses the source then.
+        if self.is_overfull() {
+            return;
         }
-        if draft.name != title && !draft.has("display_name", title) {
-            draft.comments.insert(0, format!("In {}: {title}", self.tool));
+        let mut draft = Draft::titled(title);
+        match fill(&mut draft) {
+            Ok(()) => self.drafts.push(draft),
+            Err(reason) => self.leave_out(title, &reason),
         }
-        if !draft.is_disabled && self.enabled == MAX_CHECKS {
-            draft.disable(&format!("support for more than {MAX_CHECKS} checks"));
-        }
-        self.enabled += usize::from(!draft.is_disabled);
-        self.names.insert(draft.name.clone());
-        self.drafts.push(draft);
     }
 
-    fn free_name(&self, title: &str) -> String {
-        let title = title.to_ascii_lowercase();
-        let words = title.split(|it: char| !it.is_ascii_alphanumeric() && !"_.".contains(it));
-        let words: Vec<_> =
-            words.map(|it| it.trim_matches('.')).filter(|it| !it.is_empty()).collect();
-        let stem = if words.is_empty() { "check".into() } else { words.join("-") };
-        let numbered = |number: usize| {
-            let end = if number == 1 { String::new() } else { format!("-{number}") };
-            format!("{}{end}", &stem[..stem.len().min(MAX_NAME - end.len())])
-        };
-        (1..).map(numbered).find(|name| !self.names.contains(name)).unwrap_or_default()
+    const fn is_overfull(&self) -> bool {
+        self.drafts.len() + self.left_out.len() > MAX_ENTRIES
+    }
+
+    /// The drafts that `parser` accepts, with their names.
+    fn accepted(&mut self, parser: Parser<'_>) -> Vec<Draft> {
+        let (mut drafts, mut names, mut enabled) = (Vec::new(), Names::default(), 0);
+        for mut draft in std::mem::take(&mut self.drafts) {
+            draft.name = TRIAL.into();
+            if let Err(reason) = try_out(parser, draft.kind, &draft.toml(Purpose::Trial)) {
+                self.leave_out(&draft.title, &reason);
+                continue;
+            }
+            draft.take_name(names.next(&draft), self.tool);
+            enabled += usize::from(draft.kind == Kind::Check && !draft.is_disabled);
+            if draft.kind == Kind::Check && !draft.is_disabled && enabled > MAX_CHECKS {
+                draft.disable(&format!("support for more than {MAX_CHECKS} checks"));
+            }
+            drafts.push(draft);
+        }
+        drafts
+    }
+
+    /// One note for each difference, with the entries that have it.
+    fn note_differences(&mut self, drafts: &[Draft]) {
+        let mut names = BTreeMap::<_, Vec<&str>>::new();
+        for draft in drafts {
+            for difference in &draft.differences {
+                names.entry(difference).or_default().push(&draft.name);
+            }
+        }
+        for (difference, names) in names {
+            self.notes.push(format!("{difference}. Applies to {}", names.join(", ")));
+        }
+        if drafts.iter().any(|draft| draft.kind == Kind::Check) {
+            self.note(
+                "all checks",
+                "the checker sends its own User-Agent and Accept, speaks HTTP/1.1 and TLS 1.2 or \
+                 newer, reads at most 1 MiB of a body (max_body), and raises an alert before a \
+                 certificate expires",
+            );
+        }
     }
 
     /// # Errors
-    /// When the checker refuses the result.
-    pub(crate) fn finish(mut self) -> Result<Converted, String> {
-        let enabled = self.drafts.iter().filter(|draft| !draft.is_disabled);
-        let trial: String = enabled.map(|draft| draft.toml(Purpose::Trial)).collect();
-        try_out(&trial).map_err(|reason| format!("{REFUSED}: {reason}"))?;
-        if !self.drafts.is_empty() {
-            self.note(
-                "all checks",
-                "the checker sends its own User-Agent and Accept, speaks HTTP/1.1 and TLS 1.2 or newer, \
-                 uses no proxy, reads at most 1 MiB of a body (max_body), and raises an alert when a \
-                 certificate has a tenth of its lifetime left",
-            );
+    /// When the source is too large, or `parser` refuses the result.
+    pub(crate) fn finish(mut self, parser: Parser<'_>) -> Result<Converted, String> {
+        if self.is_overfull() {
+            return Err(format!("it has more than {MAX_ENTRIES} entries; divide it"));
         }
-        let comment = |line: &String| format!("# {}\n", plain_line(line));
-        let mut toml = format!("# Imported from {}.\n", self.tool);
-        toml.extend(self.notes.iter().map(comment));
-        for draft in &self.drafts {
-            toml.push('\n');
-            toml.extend(draft.comments.iter().chain(&draft.notes).map(comment));
-            toml += &draft.toml(Purpose::Output);
-            let named = |note| plain_line(&format!("{}: {note}", draft.name));
-            self.notes.extend(draft.notes.iter().map(named));
+        let drafts = self.accepted(parser);
+        self.note_differences(&drafts);
+        let Self { tool, left_out, notes, .. } = self;
+        let general_notes = [&*left_out, &notes].concat();
+        let mut notes = general_notes.clone();
+        let variables = drafts.iter().flat_map(|draft| draft.variables.clone()).collect();
+        let needed: BTreeSet<_> =
+            drafts.iter().flat_map(|it| it.needed_variables.clone()).collect();
+        if !needed.is_empty() {
+            let names = Vec::from_iter(needed).join(", ");
+            notes.push(plain_line(&format!("environment variables: set {names}, as for {tool}")));
         }
-        let Self { tool, notes, left_out, .. } = self;
-        let written = self.drafts.len();
-        Ok(Converted { toml, notes, tool, written, disabled: written - self.enabled, left_out })
+        let file = |kind: Kind| {
+            let drafts = || drafts.iter().filter(|draft| draft.kind == kind);
+            let enabled = drafts().filter(|draft| !draft.is_disabled);
+            let trial: String = enabled.map(|draft| draft.toml(Purpose::Trial)).collect();
+            try_out(parser, kind, &trial).map_err(|reason| format!("{REFUSED}: {reason}"))?;
+            let comment = |line: &String| format!("# {}\n", plain_line(line));
+            let mut toml = format!("# Imported from {tool}.\n");
+            toml.extend(notes.iter().map(comment));
+            for draft in drafts() {
+                toml.push('\n');
+                toml.extend(draft.comments.iter().chain(&draft.notes).map(comment));
+                toml += &draft.toml(Purpose::Output);
+            }
+            Ok::<_, String>(toml)
+        };
+        let (toml, jobs_toml) = (file(Kind::Check)?, file(Kind::Job)?);
+        let entries: Vec<_> = drafts.iter().map(Draft::entry).collect();
+        for Entry { name, notes: own, .. } in &entries {
+            notes.extend(own.iter().map(|note| format!("{name}: {note}")));
+        }
+        let left_out = left_out.len();
+        Ok(Converted { tool, toml, jobs_toml, entries, general_notes, notes, variables, left_out })
     }
 }
 
-/// Has the checker read `text`. Its errors have no secret.
-fn try_out(text: &str) -> Result<(), String> {
-    ChecksFile.parse(TRIAL, text).map(drop).map_err(|failure| {
+/// Gives out names. Checks and jobs share them, so that a note names only one entry.
+#[derive(Default)]
+struct Names {
+    taken: BTreeSet<String>,
+    /// The last number of each stem.
+    numbers: BTreeMap<String, usize>,
+}
+
+impl Names {
+    fn next(&mut self, draft: &Draft) -> String {
+        // An emoji would be spelled out.
+        let letters = draft.title.replace(|it: char| !it.is_ascii() && !it.is_alphanumeric(), " ");
+        let title = deunicode::deunicode_with_tofu(&letters, " ").to_ascii_lowercase();
+        let words = title.split(|it: char| !it.is_ascii_alphanumeric() && !"_.".contains(it));
+        let words: Vec<_> =
+            words.map(|it| it.trim_matches('.')).filter(|it| !it.is_empty()).collect();
+        let mut stem = if words.is_empty() { draft.kind.key().into() } else { words.join("-") };
+        stem.truncate(MAX_NAME);
+        let number = self.numbers.entry(stem.clone()).or_default();
+        loop {
+            *number += 1;
+            let end = if *number == 1 { String::new() } else { format!("-{number}") };
+            let name = format!("{}{end}", &stem[..stem.len().min(MAX_NAME - end.len())]);
+            if self.taken.insert(name.clone()) {
+                return name;
+            }
+        }
+    }
+}
+
+fn try_out(parser: Parser<'_>, kind: Kind, text: &str) -> Result<(), String> {
+    parser(kind, TRIAL, text).map_err(|failure| {
         // The line is that of a text which nobody sees.
         let failure = failure.to_string();
         let cause = failure.strip_prefix(TRIAL).and_then(|rest| rest.split_once(": "));

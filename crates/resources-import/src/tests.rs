@@ -1,24 +1,43 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
+use resources_checker::ChecksFile;
+use resources_service::reload::Format as _;
+
 use super::*;
 
+/// The tests of the command cover the parser of jobs.
+pub(crate) fn parser(kind: Kind, path: &str, text: &str) -> Result<(), Failure> {
+    if kind == Kind::Check { ChecksFile.parse(path, text).map(drop) } else { Ok(()) }
+}
+
 impl Converted {
-    /// The keys of the check `name`.
+    /// The keys of the check or job `name`.
     pub(crate) fn table(&self, name: &str) -> &str {
-        let heading = format!("[check.{}]\n", value::key(name));
-        let (_, rest) =
-            self.toml.split_once(&heading).unwrap_or_else(|| panic!("{name}: {self:#?}"));
+        let after = |kind: &str| format!("[{kind}.{}]\n", value::key(name));
+        let found =
+            self.toml.split_once(&after("check")).or(self.jobs_toml.split_once(&after("job")));
+        let (_, rest) = found.unwrap_or_else(|| panic!("{name}: {self:#?}"));
         rest.split("\n\n").next().unwrap().trim_end()
     }
 
     /// Checks that a note about `subject` has `part`, on standard error and in the file.
     #[track_caller]
     pub(crate) fn notes(&self, subject: &str, part: &str) {
-        let is_it =
-            |note: &&String| note.starts_with(&format!("{subject}: ")) && note.contains(part);
-        assert!(self.notes.iter().any(|note| is_it(&note)), "{subject}, {part}: {:#?}", self.notes);
-        assert!(self.toml.lines().any(|line| line.starts_with('#') && line.contains(part)));
+        let is_about = |note: &str| {
+            let names = note.split_once(". Applies to ").map_or("", |it| it.1);
+            note.starts_with(&format!("{subject}: ")) || names.split(", ").any(|it| it == subject)
+        };
+        let is_it = |note: &String| is_about(note) && note.contains(part);
+        assert!(self.notes.iter().any(is_it), "{subject}, {part}: {:#?}", self.notes);
+        let mut lines = self.toml.lines().chain(self.jobs_toml.lines());
+        assert!(lines.any(|line| line.starts_with('#') && line.contains(part)));
+    }
+
+    /// How many entries it has, how many of them are disabled, and how many were left out.
+    pub(crate) fn counts(&self) -> (usize, usize, usize) {
+        let disabled = self.entries.iter().filter(|entry| entry.is_disabled).count();
+        (self.entries.len(), disabled, self.left_out)
     }
 
     /// Each secret of a test has this word.
@@ -28,8 +47,8 @@ impl Converted {
     }
 }
 
-fn of(text: &str) -> Result<Converted, String> {
-    convert_text(text, &Targets::default())
+pub(crate) fn of(text: &str) -> Result<Converted, String> {
+    convert_text(text, Some(&Targets::default()))?.finish(&parser)
 }
 
 #[test]
@@ -41,12 +60,16 @@ fn another_file_is_refused_with_what_to_name_instead() {
         (r#"{"monitorList": []}"#, "kuma.db"),
         ("endpoints:\n  - url: a\n    url: hunter\n", "line 3"),
         ("endpoints:\n  - url: *hunter\n", "line 2"),
+        ("a: b\n---\nendpoints:\n  - url: *hunter\n", "line 4"),
+        (&format!("endpoints: [{}]", "{},".repeat(5_001)), "more than 5000"),
     ] {
         let error = of(text).unwrap_err();
         assert!(error.contains(expected) && !error.contains("hunter"), "{error}");
     }
     let targets = Targets { module: Some("a".into()), ..Targets::default() };
-    assert!(convert_text("endpoints: []", &targets).unwrap_err().contains("only for blackbox"));
+    assert!(
+        convert_text("endpoints: []", Some(&targets)).unwrap_err().contains("only for blackbox")
+    );
 }
 
 #[test]
@@ -55,11 +78,11 @@ fn a_file_is_read_alike_or_refused_with_its_encoding() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("config.yaml");
     std::fs::write(&file, format!("\u{feff}{}", text.replace('\n', "\r\n"))).unwrap();
-    assert_eq!(convert(&file, &Targets::default()).unwrap().toml, of(text).unwrap().toml);
+    assert_eq!(convert(&file, &Targets::default(), &parser).unwrap().toml, of(text).unwrap().toml);
     let wide: Vec<_> =
         format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(&file, wide).unwrap();
-    let error = convert(&file, &Targets::default()).unwrap_err().to_string();
+    let error = convert(&file, &Targets::default(), &parser).unwrap_err().to_string();
     assert!(error.contains("save it as UTF-8"), "{error}");
 }
 
@@ -83,18 +106,77 @@ fn anchors_cannot_fill_the_memory() {
 #[test]
 fn names_are_valid_and_unique_and_the_file_has_room_for_them() {
     let long = "x".repeat(70);
-    let names = ["Shop API", "shop/api", "..", &long, &long].into_iter().chain(["n"; 996]);
+    let names = ["Shop API", "shop/api", "..", "⭐ Büro", "Почта", &long, &long]
+        .into_iter()
+        .chain(["n"; 994]);
     let endpoints: String =
         names.map(|name| format!("- {{name: '{name}', <<: *port}}\n")).collect();
     let converted =
         of(&format!("x: &port {{url: 'tcp://localhost:1'}}\nendpoints:\n{endpoints}")).unwrap();
-    for name in ["shop-api", "shop-api-2", "check", &long[..64], &format!("{}-2", &long[..62])] {
+    for name in [
+        "shop-api",
+        "shop-api-2",
+        "check",
+        "buro",
+        "pochta",
+        &long[..64],
+        &format!("{}-2", &long[..62]),
+    ] {
         assert!(!converted.table(name).contains("enabled"));
     }
     assert!(converted.table("shop-api").contains("display_name = \"Shop API\""));
     assert!(converted.toml.contains(&format!("# In Gatus: {long}\n")));
-    assert_eq!((converted.written, converted.disabled), (1_001, 1));
-    converted.notes("n-996", "more than 1000 checks");
+    assert_eq!(converted.counts(), (1_001, 1, 0));
+    converted.notes("n-994", "more than 1000 checks");
+}
+
+#[test]
+fn the_checks_of_healthchecks_become_jobs() {
+    let converted = of(r#"{"checks": [
+        {"name": "Nightly backup", "slug": "backup", "tags": "prod db", "uuid": "hunter-0123456789",
+         "timeout": 86400, "grace": 3600, "methods": "POST", "status": "up"},
+        {"name": "Report", "slug": "", "ping_url": "https://hc.example.org/ping/hunter-9876543210",
+         "schedule": "0 3 1-7 * */7", "tz": "Europe/Berlin", "grace": 60, "status": "paused",
+         "filter_http_body": true},
+        {"name": "timer", "uuid": "hunter-5555555555", "schedule": "*-*-01 12:00", "grace": 60},
+        {"name": "read-only", "timeout": 60, "grace": 60}]}"#)
+    .unwrap();
+    converted.keeps_secrets();
+    let expected = serde_json::json!({"token": "hunter-0123456789", "every": "24h", "grace": "1h",
+        "post_only": true, "display_name": "Nightly backup", "group": "prod"});
+    assert_eq!(
+        (&*converted.entries[0].name, &converted.entries[0].table),
+        ("backup", &Some(expected))
+    );
+    let report =
+        "token = \"hunter-9876543210\"\ncron = \"0 3 1-7 * */7\"\nzone = \"Europe/Berlin\"";
+    assert!(converted.table("report").starts_with(report) && !converted.toml.contains("hunter"));
+    for (subject, part) in [
+        ("report", "stays paused"),
+        ("report", "keywords"),
+        ("timer", "no cron"),
+        ("read-only", "not read-only"),
+    ] {
+        converted.notes(subject, part);
+    }
+}
+
+#[test]
+fn an_upload_names_no_file_and_no_variable_of_the_hub() {
+    let upload = |text: &str| Upload::new().unwrap().append(text.as_bytes()).unwrap().convert();
+    let converted = upload(
+        "endpoints:
+- { name: a, url: 'https://${HOME}/' }
+- { name: b, url: 'https://b', client: { tls: { certificate-file: /a, private-key-file: /b } } }
+- { name: c, url: 'tcp://c:1', enabled: false }",
+    )
+    .unwrap();
+    let tables: Vec<_> = converted.entries.into_iter().map(|entry| entry.table).collect();
+    let plain = serde_json::json!({"url": "tcp://c:1", "every": "1m", "enabled": false});
+    assert_eq!(tables, [None, None, Some(plain)]);
+    assert!(converted.variables.iter().eq(["HOME"]));
+    assert!(upload("modules: {}").unwrap_err().contains("--targets"));
+    assert!(upload(&"#".repeat(3 << 20)).unwrap_err().contains("2 MiB"));
 }
 
 proptest! {
@@ -102,23 +184,22 @@ proptest! {
 
     #[test]
     fn no_text_gives_a_file_that_the_checker_refuses(
-        text in r#"(endpoints:|modules:|job_name: |targets: |\[BODY\]|\[STATUS\]| == | < |pat\(|any\(|\$\{A\}|[-\[\]{}()*&:,.$'"\\ \n2aé]){0,12}"#,
+        text in r#"(endpoints:|modules:|job_name: |targets: |\[BODY\]|\[STATUS\]|len\(|has\(|\n---\n| != | == | < |pat\(|any\(|\$\{A\}|[-\[\]{}()*&:,.$'"\\ \n2aé]){0,12}"#,
     ) {
-        fuzz(&text);
+        fuzz(&text, &parser);
     }
 
     #[test]
     fn any_text_stays_inside_its_value_or_comment(text in r#"[a'"\\\n\r\x00\x1b\x7f\u{202e}\u{2028}#\[\]=😀]{1,12}"#) {
-        use resources_service::reload::Format as _;
         let endpoint = serde_json::json!({"name": text, "url": "http://localhost", "body": text, &text: "x"});
-        let toml = gatus::convert(serde_json::json!({"endpoints": [endpoint]})).finish().unwrap().toml;
+        let toml = gatus::convert(serde_json::json!({"endpoints": [endpoint]})).finish(&parser).unwrap().toml;
         prop_assert!(!toml.contains(|it: char| it.is_control() && it != '\n'));
-        let mut checks = resources_checker::ChecksFile.parse("checks.toml", &toml).unwrap();
+        let mut checks = ChecksFile.parse("checks.toml", &toml).unwrap();
         let shown = checks[0].display_name.take();
         prop_assert!(shown.is_none_or(|it| resources_model::text::plain_line(&text).contains(it.as_str())));
         let bytes: String = text.chars().map(|it| format!("\\U{:08X}", u32::from(it))).collect();
         let name = &checks[0].name;
         let expected = format!("[check.'{name}']\nurl = 'http://localhost'\nevery = '1m'\nstatus = '100-599'\nbody = \"{bytes}\"");
-        prop_assert_eq!(&checks, &resources_checker::ChecksFile.parse("checks.toml", &expected).unwrap());
+        prop_assert_eq!(&checks, &ChecksFile.parse("checks.toml", &expected).unwrap());
     }
 }

@@ -11,13 +11,11 @@ pub(crate) enum Value {
     Bare(String),
     List(Vec<Value>),
     Table(Vec<(String, Value)>),
-    /// A secret in a variable or a file, which only the checker's machine may have.
+    /// Names files or environment variables, which only the service's host may have.
     Elsewhere {
-        /// `env` or `file`.
-        key: &'static str,
-        name: String,
-        /// A text of the same kind, with which the check is tried.
-        stand_in: String,
+        written: Box<Value>,
+        /// A text of the same kind, with which the entry is tried. Without one, it is tried without the key.
+        stand_in: Option<String>,
     },
 }
 
@@ -30,8 +28,32 @@ pub(crate) enum Purpose {
 }
 
 impl Value {
-    pub(crate) fn in_file(path: String) -> Self {
-        Self::Elsewhere { key: "file", name: path, stand_in: "secret".into() }
+    pub(crate) fn table<const N: usize>(entries: [(&str, Self); N]) -> Self {
+        Self::Table(entries.map(|(key, value)| (key.to_owned(), value)).into())
+    }
+
+    /// A secret whose `parts` are texts, and tables with `env` or `file`.
+    pub(crate) fn secret(mut parts: Vec<Self>, stand_in: &str) -> Self {
+        let written = if parts.len() == 1 { parts.remove(0) } else { Self::List(parts) };
+        Self::Elsewhere { written: written.into(), stand_in: Some(stand_in.into()) }
+    }
+
+    /// `None` if `text` is no number.
+    pub(crate) fn number(text: &str) -> Option<Self> {
+        let fraction =
+            || text.parse::<f64>().ok().filter(|it| it.is_finite()).map(|it| format!("{it:?}"));
+        text.parse::<i64>().ok().map(|whole| whole.to_string()).or_else(fraction).map(Self::Bare)
+    }
+
+    /// `None` if it names a file or an environment variable.
+    pub(crate) fn json(&self) -> Option<serde_json::Value> {
+        match self {
+            Self::Text(text) => Some(text.as_str().into()),
+            Self::Bare(text) => text.parse().ok(),
+            Self::List(items) => items.iter().map(Self::json).collect(),
+            Self::Table(all) => all.iter().map(|(key, value)| Some((key, value.json()?))).collect(),
+            Self::Elsewhere { .. } => None,
+        }
     }
 
     pub(crate) fn toml(&self, purpose: Purpose) -> String {
@@ -48,8 +70,10 @@ impl Value {
                 };
                 format!("{{ {} }}", entries.iter().map(entry).collect::<Vec<_>>().join(", "))
             }
-            Self::Elsewhere { stand_in, .. } if purpose == Purpose::Trial => quoted(stand_in),
-            Self::Elsewhere { key, name, .. } => format!("{{ {key} = {} }}", quoted(name)),
+            Self::Elsewhere { stand_in: Some(text), .. } if purpose == Purpose::Trial => {
+                quoted(text)
+            }
+            Self::Elsewhere { written, .. } => written.toml(purpose),
         }
     }
 }
@@ -99,7 +123,7 @@ pub(crate) fn key(name: &str) -> String {
 }
 
 /// `text` as a string of TOML on one line, which cannot control a terminal.
-pub(crate) fn quoted(text: &str) -> String {
+fn quoted(text: &str) -> String {
     let is_escaped = |character: char| character.is_control() || is_direction_mark(character);
     if text.contains(['"', '\\']) && !text.contains('\'') && !text.contains(is_escaped) {
         return format!("'{text}'");

@@ -11,11 +11,37 @@ use serde::de::{
 use serde_json::{Map, Value};
 use serde_saphyr::{Error, NonFiniteFloatPolicy, Options};
 
+/// How much text a file may have once its anchors are resolved.
+pub(crate) const MAX_BYTES: usize = 8 << 20;
+
+pub(crate) const TOO_LARGE: &str = "the YAML is too large or too deep; divide the file";
+
 /// Resolves anchors and merge keys.
 ///
 /// # Errors
 /// Names only the line: the parser's own words may quote a secret.
 pub(crate) fn parse(text: &str) -> Result<Value, String> {
+    parse_after(0, text)
+}
+
+/// Reads each document of `text`, one at a time.
+pub(crate) fn documents(text: &str) -> impl Iterator<Item = Result<Value, String>> {
+    let (mut starts, mut offset, mut has_content) = (vec![(0, 0)], 0, false);
+    for (index, line) in text.split_inclusive('\n').enumerate() {
+        // Not even a block of text may have such a line.
+        if has_content && line.starts_with("---") && line.split_whitespace().next() == Some("---") {
+            starts.push((index, offset));
+        }
+        has_content |= !line.trim().is_empty() && !line.trim().starts_with(['#', '%']);
+        offset += line.len();
+    }
+    let ends: Vec<_> = starts.iter().skip(1).map(|start| start.1).chain([text.len()]).collect();
+    starts.into_iter().zip(ends).map(|((lines, start), end)| parse_after(lines, &text[start..end]))
+}
+
+/// `text` stands after so many `lines` of its file.
+fn parse_after(lines: usize, text: &str) -> Result<Value, String> {
+    let explain = |error| explain(&error, lines as u64);
     let shape: Value = serde_saphyr::from_str_with_options(text, options()).map_err(explain)?;
     serde_saphyr::with_deserializer_from_str_with_options(text, options(), |yaml| {
         Texts(&shape).deserialize(yaml)
@@ -30,18 +56,18 @@ fn options() -> Options {
     if let Some(budget) = &mut options.budget {
         // Hundreds of endpoints may share one anchor. The other limits still bound the expansion.
         budget.enforce_alias_anchor_ratio = false;
+        budget.max_total_scalar_bytes = MAX_BYTES;
     }
     options
 }
 
-fn explain(error: Error) -> String {
-    let place = error.location().map(|at| format!("line {}: ", at.line())).unwrap_or_default();
+fn explain(error: &Error, lines: u64) -> String {
+    let place =
+        error.location().map(|at| format!("line {}: ", lines + at.line())).unwrap_or_default();
     if error.budget_breach().is_some() {
-        return format!("{place}the YAML is too large or too deep; divide the file");
+        return format!("{place}{TOO_LARGE}");
     }
-    format!(
-        "{place}this is no single, valid document of YAML; check indentation, quotes, anchors and repeated keys"
-    )
+    format!("{place}this is no valid YAML; check indentation, quotes, anchors and repeated keys")
 }
 
 /// Reads a node that has this shape.

@@ -44,3 +44,25 @@ async fn imported_checks_run_and_their_file_is_private_and_never_replaced() {
     assert!(!again.status.success() && errors(&again).contains("is not replaced"));
     assert_eq!(fs::read(file).unwrap(), b"mine");
 }
+
+#[tokio::test]
+async fn jobs_get_a_file_of_their_own_that_the_observer_accepts() {
+    let folder = tempfile::tempdir().unwrap();
+    let [source, jobs] = ["checks.json", "jobs.toml"].map(|name| folder.path().join(name));
+    let list = r#"{"checks": [
+        {"name": "Backup", "uuid": "hunter-0123456789", "timeout": 86400, "grace": 3600},
+        {"name": "Report", "uuid": "hunter-9876543210", "schedule": "0 3 * * *", "tz": "Europe/Berlin", "grace": 60},
+        {"name": "Wrong", "uuid": "hunter-5555555555", "schedule": "0 99 * * *", "grace": 60}]}"#;
+    fs::write(&source, list).unwrap();
+    let [source, file] = [&source, &jobs].map(|path| path.to_str().unwrap());
+
+    let without = run(&["check", "import", source]).await;
+    assert!(!without.status.success() && without.stdout.is_empty());
+    assert!(errors(&without).contains("--jobs"), "{}", errors(&without));
+    let with = run(&["check", "import", source, "--jobs", file]).await;
+    let notes = errors(&with);
+    assert!(with.status.success() && notes.contains("Wrong: left out"), "{notes}");
+    assert!(notes.contains("2 converted") && !notes.contains("hunter"), "{notes}");
+    assert_eq!(fs::metadata(file).unwrap().permissions().mode() & 0o777, 0o600);
+    resources_observer::read_rules(&jobs).unwrap();
+}

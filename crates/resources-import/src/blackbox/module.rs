@@ -12,18 +12,14 @@ use crate::value::Value;
 /// The exporter ends a probe so long before Prometheus would give up.
 const TIMEOUT_OFFSET: Duration = Duration::from_millis(500);
 
-const NEEDED_FOR_REQUEST: [(&str, &str); 7] = [
-    ("proxy_url", "proxy"),
+const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("oauth2", "OAuth 2 authentication"),
-    ("tls_config.cert_file", "client certificate"),
-    ("tls_config.key_file", "client certificate"),
     ("tls_config.ca", "inline CA certificate; save it as a file, and name that in `authority`"),
-    ("bearer_token_file", IN_FILE),
-    ("authorization.credentials_file", IN_FILE),
+    (
+        "tls_config.cert",
+        "inline certificate; save it as a file, and name that in `client_certificate`",
+    ),
 ];
-
-const IN_FILE: &str = "way to put `Bearer` before the token in a file; write the whole header into \
-                       the file, and name that in `headers`";
 
 pub(super) fn fill(draft: &mut Draft, mut module: Fields, target: &Target) -> Result<(), String> {
     let prober = module.text("prober").ok_or("its module has no prober")?;
@@ -46,6 +42,9 @@ pub(super) fn fill(draft: &mut Draft, mut module: Fields, target: &Target) -> Re
             ));
         }
     }
+    if let Some(address) = probe.text("source_ip_address") {
+        draft.set("source", address);
+    }
     let preferred = probe.text("preferred_ip_protocol");
     if probe.switch("ip_protocol_fallback") == Some(false) {
         draft.set("family", if preferred.as_deref() == Some("ip4") { "ipv4" } else { "ipv6" });
@@ -62,6 +61,10 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     draft.set("url", url);
     draft.method(probe.text("method"));
     login(draft, probe);
+    if let Some(proxy) = probe.text("proxy_url") {
+        // Go lets a SOCKS proxy look up the name.
+        draft.set("proxy", proxy.replacen("socks5://", "socks5h://", 1));
+    }
     let mut headers = probe.pairs("headers");
     headers.extend(target.hostname.clone().map(|name| ("Host".into(), name)));
     if !is_https && probe.remove("tls_config.server_name") {
@@ -79,7 +82,7 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
         draft.set("body", body);
     } else if let Some(file) = probe.text("body_file") {
         draft.note("the file of the body is sent without the blanks and quotes around its text");
-        let body = secret_in(draft, file);
+        let body = secret_in(draft, None, file);
         draft.set("body", body);
     }
     let stays =
@@ -145,7 +148,8 @@ fn plain_text(pattern: &str) -> Option<String> {
 fn login(draft: &mut Draft, probe: &mut Fields) {
     if let Some(user) = probe.text("basic_auth.username") {
         draft.set("user", user);
-        let in_file = probe.text("basic_auth.password_file").map(|file| secret_in(draft, file));
+        let in_file =
+            probe.text("basic_auth.password_file").map(|file| secret_in(draft, None, file));
         if let Some(password) = probe.text("basic_auth.password").map(Value::from).or(in_file) {
             draft.set("password", password);
         }
@@ -155,17 +159,18 @@ fn login(draft: &mut Draft, probe: &mut Fields) {
         probe.text("authorization.credentials").or_else(|| probe.text("bearer_token"))
     {
         draft.header("Authorization", format!("{kind} {token}"));
+    } else if let Some(file) =
+        probe.text("authorization.credentials_file").or_else(|| probe.text("bearer_token_file"))
+    {
+        let value = secret_in(draft, Some(format!("{kind} ")), file);
+        draft.header("Authorization", value);
     }
 }
 
-fn secret_in(draft: &mut Draft, file: String) -> Value {
-    note_file(draft, &file);
-    Value::in_file(file)
-}
-
-fn note_file(draft: &mut Draft, file: &str) {
-    let advice = if file.starts_with('/') { "" } else { "; write its whole path" };
-    draft.note(format!("the checker must be able to read {file}{advice}"));
+fn secret_in(draft: &mut Draft, prefix: Option<String>, file: String) -> Value {
+    draft.note_file(&file);
+    let parts = prefix.map(Value::from).into_iter().chain([Value::table([("file", file.into())])]);
+    Value::secret(parts.collect(), "secret")
 }
 
 fn tls(draft: &mut Draft, probe: &mut Fields, host: Option<&str>) {
@@ -174,9 +179,13 @@ fn tls(draft: &mut Draft, probe: &mut Fields, host: Option<&str>) {
         probe.remove("tls_config.ca_file");
     }
     if let Some(file) = probe.text("tls_config.ca_file") {
-        note_file(draft, &file);
         draft.note("the host's certificate authorities are trusted in addition to its ca_file");
-        draft.set("authority", file);
+        draft.file("authority", file);
+    }
+    for (key, setting) in [("client_certificate", "cert_file"), ("client_key", "key_file")] {
+        if let Some(file) = probe.text(&format!("tls_config.{setting}")) {
+            draft.file(key, file);
+        }
     }
     let host = host.and_then(|host| host.split(':').next()).map(str::to_owned);
     if let Some(name) = probe.text("tls_config.server_name").or(host) {
@@ -184,16 +193,35 @@ fn tls(draft: &mut Draft, probe: &mut Fields, host: Option<&str>) {
     }
 }
 
+/// The protocol of a dialogue that switches to TLS, by the command that asks for it.
+fn starttls(steps: &[Node]) -> Option<&'static str> {
+    let switch = steps.iter().position(|step| step["starttls"] == "true")?;
+    let command = steps[..=switch].iter().rev().find_map(|step| step["send"].as_str())?;
+    match command.to_ascii_uppercase().split_whitespace().collect::<Vec<_>>()[..] {
+        ["STARTTLS"] => Some("smtp"),
+        [_, "STARTTLS"] => Some("imap"),
+        ["STLS"] => Some("pop3"),
+        _ => None,
+    }
+}
+
 fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
-    if probe.is_on("tls") {
+    let steps = probe.list("query_response");
+    let protocol = starttls(&steps);
+    if probe.is_on("tls") || protocol.is_some() {
         draft.set("url", format!("tls://{}", target.address));
         tls(draft, probe, target.hostname.as_deref());
     } else {
         draft.set("url", format!("tcp://{}", target.address));
         probe.allow("tls_config.insecure_skip_verify", &["false"]);
     }
+    if let Some(protocol) = protocol {
+        draft.set("starttls", protocol);
+        return draft.differs(
+            "`query_response` with STARTTLS: the checker uses its own dialogue, which ends with the handshake",
+        );
+    }
     // The checker sends once and then reads, so it can follow a dialogue up to its first `expect`.
-    let steps = probe.list("query_response");
     let (mut sent, mut first_lost) = (String::new(), None);
     for (index, step) in steps.iter().enumerate() {
         let mut step = Fields::of(step.clone()).unwrap_or_default();
@@ -217,8 +245,8 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
     }
     if let Some(index) = first_lost.filter(|index| *index < steps.len()) {
         draft.note(format!(
-            "query_response is incomplete from step {} on: the checker sends once, reads the \
-             response, and has no STARTTLS",
+            "query_response is incomplete from step {} on: the checker sends once, and then reads \
+             the response",
             index + 1
         ));
     }

@@ -1,5 +1,6 @@
 use std::fs;
 
+use crate::tests::parser;
 use crate::{Converted, Targets, convert_text};
 
 const MODULES: &str = r#"
@@ -25,14 +26,17 @@ modules:
   token: { prober: http, http: { bearer_token: hunter, proxy_url: "http://hunter@proxy", tls_config: { insecure_skip_verify: true } } }
   imap: { prober: tcp, tcp: { tls: true, query_response: [{ send: a NOOP }, { expect: "^a OK$" }] } }
   smtp: { prober: tcp, tcp: { query_response: [{ expect: ^220 }, { send: STARTTLS }, { starttls: true }] } }
+  chat: { prober: tcp, tcp: { query_response: [{ expect: ^220 }, { send: QUIT }] } }
+  mutual: { prober: http, http: { bearer_token_file: /token, tls_config: { cert_file: /a.pem, key_file: /a.key } } }
   ping: { prober: icmp, icmp: { ttl: 5 } }
+  bound: { prober: icmp, icmp: { source_ip_address: "::1" } }
   name: { prober: dns, dns: { query_name: example.org, valid_rcodes: [NOERROR, NXDOMAIN] } }
   grpc: { prober: grpc }
 "#;
 
 fn of(module: &str, target: &str) -> Converted {
     let targets = Targets { module: Some(module.into()), named: vec![target.into()], file: None };
-    let converted = convert_text(MODULES, &targets).unwrap();
+    let converted = convert_text(MODULES, Some(&targets)).unwrap().finish(&parser).unwrap();
     converted.keeps_secrets();
     converted
 }
@@ -44,7 +48,8 @@ fn with_files(module: Option<&str>, files: &[(&str, &str)]) -> Result<Converted,
         fs::write(folder.path().join(name), text).unwrap();
     }
     let file = Some(folder.path().join(files[0].0));
-    convert_text(MODULES, &Targets { module: module.map(Into::into), file, named: Vec::new() })
+    let targets = Targets { module: module.map(Into::into), file, named: Vec::new() };
+    convert_text(MODULES, Some(&targets))?.finish(&parser)
 }
 
 #[test]
@@ -84,10 +89,25 @@ family = "ipv4""#
 fn each_prober_has_its_kind_or_a_note() {
     for (module, target, name, part, note) in [
         ("http_2xx", "a:81", "a-81", "\"http://a:81\"\nevery = \"1m\"\ntimeout = \"9500ms\"", ""),
-        ("token", "a", "a", "Bearer hunter\" }\nverify = false\nenabled = false", "proxy_url"),
+        (
+            "token",
+            "a",
+            "a",
+            "Bearer hunter\" }\nproxy = \"http://hunter@proxy\"\nverify = false",
+            "",
+        ),
+        (
+            "mutual",
+            "a",
+            "a",
+            "[\"Bearer \", { file = \"/token\" }] }\nclient_certificate = \"/a.pem\"",
+            "/a.key",
+        ),
         ("imap", "a:993", "a-993", "matches = [\"(?mR)^a OK$\"]\nsend = \"a NOOP\\n\"", ""),
-        ("smtp", "a:25", "a-25", "(?mR)^220", "from step 2"),
+        ("chat", "a:25", "a-25", "(?mR)^220", "from step 2"),
+        ("smtp", "a:25", "a-25", "starttls = \"smtp\"", "its own dialogue"),
         ("ping", "::1", "1", "ping://[::1]", "ttl"),
+        ("bound", "::1", "1", "source = \"::1\"", ""),
         ("name", "a:5353", "a-5353", "dns://a:5353/example.org", "only NOERROR"),
     ] {
         let converted = of(module, target);
@@ -103,7 +123,7 @@ fn each_prober_has_its_kind_or_a_note() {
 #[test]
 fn lists_of_targets_are_read_alike() {
     let expected = with_files(Some("imap"), &[("list", "[::1]:1\nb:2\n")]).unwrap();
-    assert_eq!(expected.written, 2);
+    assert_eq!(expected.entries.len(), 2);
     for text in [
         "\u{feff}# Mail\r\n [::1]:1 # old\r\n\r\nb:2",
         "- '[::1]:1'\n- b:2",
@@ -113,7 +133,7 @@ fn lists_of_targets_are_read_alike() {
         assert_eq!(with_files(Some("imap"), &[("list", text)]).unwrap().toml, expected.toml);
     }
     for (module, text, error) in [
-        (None, "a", "--module: api, grpc"),
+        (None, "a", "--module: api, bound"),
         (Some("htp"), "a", "choose one of: api"),
         (Some("api"), "a b", "one target on each line"),
         (Some("api"), "- target: [a]", "entry 1"),
@@ -152,7 +172,7 @@ scrape_configs:
 "#;
     let files = [("prometheus.yml", prometheus), ("a.json", r#"[{"targets": ["switch"]}]"#)];
     let converted = with_files(None, &files).unwrap();
-    assert_eq!((converted.written, converted.left_out), (3, 3));
+    assert_eq!(converted.counts(), (3, 0, 3));
     assert!(converted.table("switch-ping").starts_with("url = \"ping://switch\"\nevery = \"15s\""));
     let shop = "url = \"https://shop/up\"\nevery = \"5s\"\ntimeout = \"4500ms\"";
     assert_eq!(converted.table("shop-http_2xx"), shop);

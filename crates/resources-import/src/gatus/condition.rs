@@ -41,9 +41,19 @@ pub(super) enum Operand<'a> {
     Pattern(&'a str),
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Function {
+    Len,
+    Has,
+}
+
+const FUNCTIONS: [(&str, Function); 2] = [("len", Function::Len), ("has", Function::Has)];
+
 /// A condition with its placeholder on the left.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Condition<'a> {
+    /// Around the placeholder.
+    pub(super) function: Option<Function>,
     /// In capitals, such as `[BODY]`.
     pub(super) placeholder: &'static str,
     /// What follows `[BODY]`, without its first dot.
@@ -63,13 +73,8 @@ impl<'a> Condition<'a> {
         let [left, right] = text.split(sign).map(str::trim).collect::<Vec<_>>()[..] else {
             return Err("it has several comparisons");
         };
-        if [left, right]
-            .into_iter()
-            .any(|side| inside(side, "len").or(inside(side, "has")).is_some())
+        let ((function, placeholder, path), operator, value) = match (subject(left), subject(right))
         {
-            return Err("the checker has no len() and no has()");
-        }
-        let ((placeholder, path), operator, value) = match (placeholder(left), placeholder(right)) {
             (Some(subject), None) => (subject, operator, right),
             (None, Some(subject)) => (subject, operator.mirrored(), left),
             (Some(_), Some(_)) => return Err("it compares two placeholders"),
@@ -80,7 +85,7 @@ impl<'a> Condition<'a> {
             (_, Some(values)) => Operand::OneOf(values.split(',').map(str::trim).collect()),
             _ => Operand::OneOf(vec![value]),
         };
-        Ok(Self { placeholder, path, operator, operand })
+        Ok(Self { function, placeholder, path, operator, operand })
     }
 
     /// The value, unless there are several or a pattern.
@@ -90,6 +95,28 @@ impl<'a> Condition<'a> {
             _ => None,
         }
     }
+
+    /// Whether it expects its subject to be true or false.
+    pub(super) fn truth(&self) -> Option<bool> {
+        let value = self.value()?.parse::<bool>().ok()?;
+        match self.operator {
+            Operator::Equal => Some(value),
+            Operator::Unequal => Some(!value),
+            _ => None,
+        }
+    }
+
+    /// Whether it says only that its subject is not empty.
+    pub(super) fn wants_any(&self) -> bool {
+        use Operator::{Above, AtLeast, Unequal};
+        match (self.function, self.operator, self.value()) {
+            (Some(Function::Has), ..) => self.truth() == Some(true),
+            (Some(Function::Len), Above | Unequal, Some("0"))
+            | (Some(Function::Len), AtLeast, Some("1"))
+            | (None, Unequal, Some("")) => true,
+            _ => false,
+        }
+    }
 }
 
 /// Without the value, which may be a secret.
@@ -97,7 +124,11 @@ impl fmt::Display for Condition<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = OPERATORS.iter().find(|it| it.1 == self.operator).map_or("", |it| it.0);
         let dot = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
-        write!(f, "{}{dot}{}{sign}…", self.placeholder, self.path)
+        let subject = format!("{}{dot}{}", self.placeholder, self.path);
+        match FUNCTIONS.iter().find(|it| Some(it.1) == self.function) {
+            Some((function, _)) => write!(f, "{function}({subject}){sign}…"),
+            None => write!(f, "{subject}{sign}…"),
+        }
     }
 }
 
@@ -114,11 +145,15 @@ impl Operator {
     }
 }
 
-fn placeholder(side: &str) -> Option<(&'static str, &str)> {
+/// The function, the placeholder and the path of one side.
+fn subject(side: &str) -> Option<(Option<Function>, &'static str, &str)> {
+    let wrapped =
+        FUNCTIONS.into_iter().find_map(|(name, it)| Some((Some(it), inside(side, name)?)));
+    let (function, side) = wrapped.unwrap_or((None, side));
     PLACEHOLDERS.into_iter().find_map(|name| {
         let (head, path) = side.split_at_checked(name.len())?;
         let fits = head.eq_ignore_ascii_case(name) && (path.is_empty() || name == "[BODY]");
-        fits.then(|| (name, path.strip_prefix('.').unwrap_or(path)))
+        fits.then(|| (function, name, path.strip_prefix('.').unwrap_or(path)))
     })
 }
 

@@ -7,13 +7,16 @@ use regex_lite::{Regex, escape};
 use resources_model::text::parse_duration;
 
 use super::condition::Operator::{Above, AtLeast, AtMost, Below, Equal, Unequal};
-use super::condition::{Condition, Operand};
+use super::condition::{Condition, Function, Operand};
 use super::variables::has_variable;
 use crate::draft::{Draft, STATUS};
+use crate::value::Value;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Http,
+    WebSocket,
+    Ssh,
     Tcp,
     Tls,
     Ping,
@@ -22,12 +25,25 @@ pub(super) enum Kind {
 
 const NO_SUCH: &str = "the checker has no such comparison";
 
+const NO_REGISTRATIONS: &str = "the checker does not look up when a domain expires";
+
+/// A regular expression counts a body's length, and gets slow beyond this.
+const LONGEST_COUNTED: u32 = 20_000;
+
+const DAY_S: u64 = 86_400;
+
+/// More conditions of one endpoint are refused.
+const MOST_CONDITIONS: usize = 100;
+
 /// What the conditions say together.
+#[derive(Default)]
 struct Expected {
     /// Gatus accepts every status unless a condition says otherwise.
     status: BTreeSet<u64>,
     slowest: Option<Duration>,
+    certificate: Duration,
     has_rcode: bool,
+    needs_record: bool,
 }
 
 /// Returns the longest time that an answer may take, if a condition limits it.
@@ -39,19 +55,28 @@ pub(super) fn add(
     kind: Kind,
     conditions: &[String],
 ) -> Result<Option<Duration>, String> {
-    let mut expected = Expected { status: STATUS.collect(), slowest: None, has_rcode: false };
+    if conditions.len() > MOST_CONDITIONS {
+        return Err(format!("it has more than {MOST_CONDITIONS} conditions"));
+    }
+    // Such a check would be up, and seem to watch the registration.
+    if !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]")) {
+        return Err(NO_REGISTRATIONS.into());
+    }
+    let mut expected = Expected { status: STATUS.collect(), ..Expected::default() };
     let mut lacks_status = false;
     for (number, text) in (1..).zip(conditions) {
-        let condition = match Condition::parse(text) {
+        // Gatus has no such operator, but files do.
+        let pattern = text
+            .strip_prefix("[BODY] contains ")
+            .map(|it| format!("[BODY] == pat(*{}*)", it.trim_matches(['"', '\'', ' '])));
+        let condition = match Condition::parse(pattern.as_ref().unwrap_or(text)) {
             Ok(condition) => condition,
             Err(reason) => {
                 draft.note(format!("condition {number} is not checked: {reason}"));
                 continue;
             }
         };
-        if let ("[CONNECTED]", Equal, Some("false")) | ("[CONNECTED]", Unequal, Some("true")) =
-            (condition.placeholder, condition.operator, condition.value())
-        {
+        if condition.placeholder == "[CONNECTED]" && condition.truth() == Some(false) {
             return Err("it expects that no connection is possible, which no check can".into());
         }
         let taken = match has_variable(text) {
@@ -67,9 +92,12 @@ pub(super) fn add(
         draft.note("it accepts the status 200-299 instead");
     } else if kind == Kind::Http {
         draft.status(&expected.status)?;
-    } else if kind == Kind::Dns && !expected.has_rcode {
-        draft.note("it now needs the code NOERROR, where Gatus accepted others too");
+    } else if kind == Kind::Dns && !expected.has_rcode && !expected.needs_record {
+        draft.differs(
+            "DNS without `[DNS_RCODE]`: the check needs NOERROR, where Gatus accepted any code",
+        );
     }
+    draft.certificate_days(expected.certificate.as_secs().div_ceil(DAY_S));
     Ok(expected.slowest)
 }
 
@@ -80,18 +108,37 @@ impl Expected {
         kind: Kind,
         condition: &Condition<'_>,
     ) -> Result<(), &'static str> {
-        let Condition { placeholder, path, operator, .. } = *condition;
+        let Condition { function, placeholder, path, operator, .. } = *condition;
         match (placeholder, kind, operator, condition.value()) {
-            ("[CONNECTED]", _, Equal, Some("true"))
-            | ("[CONNECTED]", _, Unequal, Some("false")) => {}
+            ("[BODY]", Kind::Dns, ..) if path.is_empty() && condition.wants_any() => {
+                self.needs_record = true;
+            }
+            ("[BODY]", Kind::Http | Kind::Tcp | Kind::Tls, ..) if path.is_empty() => {
+                body(draft, condition)?;
+            }
+            ("[BODY]", Kind::Http, ..) => field(draft, condition)?,
+            ("[BODY]", Kind::WebSocket, ..) => {
+                return Err("the checker reads no WebSocket messages");
+            }
+            _ if function.is_some() => return Err(NO_SUCH),
+            ("[CONNECTED]", ..) if condition.truth() == Some(true) => {}
+            // Without credentials, 0 means that the server greeted.
+            ("[STATUS]", Kind::Ssh, Equal, Some("0")) => {}
             ("[STATUS]", Kind::Http, ..) => self.status = &self.status & &accepted(condition)?,
             ("[RESPONSE_TIME]", _, Below | AtMost, Some(value)) => {
-                let time =
-                    value.parse().map(Duration::from_millis).or_else(|_| parse_duration(value));
-                let time = time.map_err(|_| "its value is no time")?;
+                let time = time(value)?;
                 self.slowest = Some(self.slowest.map_or(time, |known| known.min(time)));
-                draft.note(
-                    "its [RESPONSE_TIME] limits the timeout, so a slow response fails as timed out",
+            }
+            (
+                "[CERTIFICATE_EXPIRATION]",
+                Kind::Http | Kind::WebSocket | Kind::Tls,
+                Above | AtLeast,
+                Some(value),
+            ) => {
+                self.certificate = self.certificate.max(time(value)?);
+                draft.differs(
+                    "`[CERTIFICATE_EXPIRATION]`: became `certificate_days`, rounded up; an expiring \
+                     certificate raises its own alert, and the check stays up",
                 );
             }
             ("[DNS_RCODE]", Kind::Dns, Equal, Some(code)) if !self.has_rcode => {
@@ -102,22 +149,84 @@ impl Expected {
                 if draft.has("type", "MX") || draft.has("type", "SRV") {
                     return Err("`answers` needs whole records, with their priority");
                 }
+                self.needs_record = true;
                 draft.push("answers", answer);
-                draft.note("`answers` must name all records, where Gatus compared only the last");
-            }
-            ("[BODY]", Kind::Http | Kind::Tcp | Kind::Tls, ..) if path.is_empty() => {
-                body(draft, condition)?;
-            }
-            ("[BODY]", Kind::Http, Equal, Some(value)) => draft.json(path, value)?,
-            ("[CERTIFICATE_EXPIRATION]", ..) => {
-                return Err(
-                    "a certificate raises an alert by the share of its lifetime that is left",
+                draft.differs(
+                    "`[BODY]` of DNS: `answers` must name all records, where Gatus compared only the last",
                 );
+            }
+            ("[DOMAIN_EXPIRATION]", ..) => {
+                return Err(NO_REGISTRATIONS);
             }
             _ => return Err(NO_SUCH),
         }
         Ok(())
     }
+}
+
+/// A plain number is in milliseconds.
+fn time(value: &str) -> Result<Duration, &'static str> {
+    let time = value.parse().map(Duration::from_millis).or_else(|_| parse_duration(value));
+    time.map_err(|_| "its value is no time")
+}
+
+fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
+    let (operator, value) = match (condition.function, &condition.operand) {
+        // To Gatus, a field with null does not exist.
+        (Some(Function::Has), _) if condition.wants_any() => ("not", "null".into()),
+        (Some(Function::Has), _) if condition.truth().is_some() => {
+            draft.differs(
+                "`has() == false`: a field with null, or a body that is no JSON, now fails the check",
+            );
+            ("exists", false.into())
+        }
+        (Some(Function::Len), Operand::OneOf(values)) => {
+            let numbers =
+                values.iter().map(|it| it.parse::<u32>().ok().map(|it| u64::from(it).into()));
+            let length =
+                match comparison(condition, numbers.collect::<Option<_>>().ok_or(NO_SUCH)?)? {
+                    ("equals", number) => number,
+                    entry => Value::table([entry]),
+                };
+            draft.differs(
+                "`len()`: `length` counts the keys of an object and the characters of a string, \
+                 where Gatus counted bytes, and a missing field fails the check",
+            );
+            ("length", length)
+        }
+        (None, Operand::Pattern(pattern)) if condition.operator == Equal => {
+            ("matches", regex(pattern)?.as_str().into())
+        }
+        (None, Operand::OneOf(values)) => {
+            if condition.operator != Equal {
+                draft.differs(
+                    "`!=`, `<` and `>` in JSON: a missing field fails the check, and fractions \
+                     count, where Gatus compared whole numbers",
+                );
+            }
+            comparison(condition, values.iter().map(|it| (*it).into()).collect())?
+        }
+        _ => return Err(NO_SUCH),
+    };
+    draft.json(condition.path, operator, value)
+}
+
+/// The checker's operator, and its value.
+fn comparison(
+    condition: &Condition<'_>,
+    mut values: Vec<Value>,
+) -> Result<(&'static str, Value), &'static str> {
+    let number = || condition.value().and_then(Value::number).ok_or("its value is no number");
+    Ok(match (condition.operator, values.len()) {
+        (Equal, 1) => ("equals", values.remove(0)),
+        (Equal, _) => ("one_of", Value::List(values)),
+        (Unequal, 1) => ("not", values.remove(0)),
+        (Unequal, _) => ("not", Value::List(values)),
+        (AtMost, _) => ("at_most", number()?),
+        (AtLeast, _) => ("at_least", number()?),
+        (Above, _) => ("above", number()?),
+        (Below, _) => ("below", number()?),
+    })
 }
 
 /// The codes of HTTP that meet `condition`.
@@ -126,7 +235,7 @@ fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
     let equal: BTreeSet<u64> = match &condition.operand {
         Operand::OneOf(values) => values.iter().map(|it| number(it)).collect::<Result<_, _>>()?,
         Operand::Pattern(pattern) => {
-            let pattern = Regex::new(&regex(pattern)?).map_err(|_| NO_SUCH)?;
+            let pattern = regex(pattern)?;
             STATUS.filter(|code| pattern.is_match(&code.to_string())).collect()
         }
     };
@@ -143,6 +252,23 @@ fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
 
 fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
     match (&condition.operand, condition.operator) {
+        // The length of a list is that of its items.
+        _ if condition.wants_any() && condition.function == Some(Function::Len) => {
+            draft.matches(r"^\s*(?:[^\s\[]|\[\s*[^\s\]])".into())
+        }
+        _ if condition.wants_any() => draft.matches(r"\S".into()),
+        (_, operator @ (Above | AtLeast)) if condition.function == Some(Function::Len) => {
+            let length = condition.value().and_then(|it| it.parse::<u32>().ok());
+            let length = length.filter(|it| *it <= LONGEST_COUNTED).ok_or(NO_SUCH)?;
+            draft.differs(
+                "`len([BODY])`: `matches` counts characters, where Gatus counted bytes or the items \
+                 of a list; for a list, use `length` in `json`",
+            );
+            draft.matches(format!("(?s)^.{{{}}}", length + u32::from(operator == Above)))
+        }
+        _ if condition.function.is_some() => {
+            Err("for a list in JSON, add its `length` at the path $ to `json`")
+        }
         (Operand::Pattern(pattern), operator) => {
             let part = pattern.strip_prefix('*').and_then(|rest| rest.strip_suffix('*'));
             match (
@@ -151,7 +277,7 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
             ) {
                 (Some(part), Equal) => draft.push("contains", part),
                 (Some(part), Unequal) => draft.push("lacks", part),
-                (None, Equal) => draft.matches(regex(pattern)?)?,
+                (None, Equal) => draft.push("matches", regex(pattern)?.as_str()),
                 _ => return Err(NO_SUCH),
             }
             Ok(())
@@ -165,12 +291,20 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
 }
 
 /// A pattern as a regular expression. Gatus trims a body before it compares.
-fn regex(pattern: &str) -> Result<String, &'static str> {
-    let translate = |character| match character {
-        '[' | '\\' => Err("its pattern has brackets or a backslash"),
-        '*' => Ok(".*".into()),
-        '?' => Ok(".".into()),
-        _ => Ok(escape(&character.to_string())),
-    };
-    Ok(format!(r"(?s)^\s*{}\s*$", pattern.chars().map(translate).collect::<Result<String, _>>()?))
+fn regex(pattern: &str) -> Result<Regex, &'static str> {
+    let (mut regex, mut characters, mut is_in_class) = (String::new(), pattern.chars(), false);
+    while let Some(character) = characters.next() {
+        match (character, is_in_class) {
+            ('*', false) => regex += ".*",
+            ('?', false) => regex += ".",
+            ('[', false) | (']', true) => {
+                is_in_class = !is_in_class;
+                regex.push(character);
+            }
+            ('^' | '-', true) => regex.push(character),
+            ('\\', _) => regex += &escape(&characters.next().unwrap_or(character).to_string()),
+            _ => regex += &escape(&character.to_string()),
+        }
+    }
+    Regex::new(&format!(r"(?s)^\s*{regex}\s*$")).map_err(|_| "its pattern is not valid")
 }

@@ -3,10 +3,10 @@ use proptest::test_runner::RngSeed;
 
 use super::condition::{Condition, OPERATORS, Operand, Operator};
 use super::*;
-use crate::{Converted, yaml};
+use crate::Converted;
 
 fn of(text: &str) -> Converted {
-    let converted = convert(yaml::parse(&mark_variables(text)).unwrap()).finish().unwrap();
+    let converted = crate::tests::of(text).unwrap();
     converted.keeps_secrets();
     converted
 }
@@ -36,6 +36,12 @@ endpoints:
   - { name: redis, url: "tcp://localhost:6379", body: "PING\r\n", conditions: ["[BODY] == pat(*PONG*)"] }
   - { <<: *defaults, name: ldap, url: "tls://example.org:636" }
   - { name: router, url: "icmp://fd00::1", client: { network: ip6 } }
+  - { name: mail, url: "starttls://example.org:587", body: "[ENDPOINT_NAME]" }
+  - { name: shell, url: "ssh://example.org", conditions: ["[STATUS] == 0"] }
+  - { name: chat, url: "wss://example.org/live", conditions: ["[CONNECTED] == true"] }
+  - name: inside
+    url: https://example.org
+    client: { proxy-url: "socks5://a:hunter@b:1", tls: { certificate-file: /a, private-key-file: /b } }
   - name: dns
     url: 192.0.2.53
     dns: { query-name: example.org, query-type: A }
@@ -61,6 +67,10 @@ group = "core""#
         ("redis", &[r#"contains = ["PONG"]"#, r#"send = "PING\r\n""#]),
         ("core-ldap", &["tls://example.org:636", "verify = false"]),
         ("router", &["ping://[fd00::1]", "count = 1", r#"family = "ipv6""#]),
+        ("mail", &["tls://example.org:587", r#"starttls = "smtp""#, r#"send = "mail""#]),
+        ("shell", &["tcp://example.org:22", "SSH-"]),
+        ("chat", &["https://example.org/live", r#"Upgrade = "websocket""#, "status = 101"]),
+        ("inside", &["socks5h://a:hunter@b:1", r#"client_key = "/b""#]),
         ("dns", &["dns://192.0.2.53/example.org", r#"answers = ["192.0.2.1"]"#]),
     ] {
         assert!(
@@ -81,7 +91,23 @@ fn conditions_become_keys() {
         (&["[STATUS] == any(200, 429)"], "status = [200, 429]"),
         (&["[STATUS] == pat(4*)"], r#"status = ["400-499"]"#),
         (&["[STATUS] == 301"], "redirects = 10"),
-        (&["[RESPONSE_TIME] < 300"], r#"timeout = "300ms""#),
+        (&["[RESPONSE_TIME] < 300"], r#"slow = "300ms""#),
+        (&["[CERTIFICATE_EXPIRATION] > 50h"], "certificate_days = 3"),
+        (&["has([BODY].id) == true"], r#"[{ path = "id", not = "null" }]"#),
+        (&["has([BODY].errors) != true"], r#"[{ path = "errors", exists = false }]"#),
+        (
+            &["len([BODY].a) == 2", "0 < len([BODY].b)"],
+            r#"length = 2 }, { path = "b", length = { above = 0 } }"#,
+        ),
+        (
+            &["[BODY].a != down", "[BODY].a == any(x, 1)"],
+            r#"not = "down" }, { path = "a", one_of = ["x", "1"] }"#,
+        ),
+        (&["[BODY].load <= 0.5"], "at_most = 0.5"),
+        (&["[BODY].name == pat(j[a-o]*)"], r"matches = '(?s)^\s*j[a-o].*\s*$'"),
+        (&["len([BODY]) > 10000"], r#"matches = ["(?s)^.{10001}"]"#),
+        (&["[BODY] contains OK"], r#"contains = ["OK"]"#),
+        (&["has([BODY]) == true"], r"matches = ['\S']"),
         (&["[BODY] != pat(*error*)"], r#"lacks = ["error"]"#),
         (&["[BODY] == pat(v1.?*)"], r"matches = ['(?s)^\s*v1\...*\s*$']"),
         (&["[BODY] == any(a.b, c)"], r"matches = ['^\s*(?:a\.b|c)\s*$']"),
@@ -95,16 +121,16 @@ fn conditions_become_keys() {
 #[test]
 fn each_other_condition_is_listed_without_its_value() {
     for condition in [
-        "[BODY].token != hunter",
-        "[BODY].token == pat(hunter*)",
+        "[BODY].token < hunter",
+        "[BODY].token != pat(hunter*)",
         "[BODY].items[*].token == hunter",
-        "[BODY] == pat([hunter])",
+        "[BODY] == pat([hunter)",
         "[BODY] == ${HUNTER}",
-        "len([BODY].items) > 2",
+        "len([BODY]) < 2",
         "[STATUS]==hunter",
         "[STATUS] == hunter",
         "[IP] == 192.0.2.1",
-        "[CERTIFICATE_EXPIRATION] > 48h",
+        "[DOMAIN_EXPIRATION] > 48h",
     ] {
         let converted = with("https://localhost", &["[STATUS] == 200", condition]);
         converted.notes("a", "condition 2");
@@ -120,12 +146,13 @@ fn a_check_that_would_mean_something_else_is_left_out() {
     for (url, condition, reason) in [
         ("tcp://localhost:1", "[CONNECTED] == false", "no connection"),
         ("http://localhost", "[STATUS] == 0", "no status"),
-        ("starttls://localhost:25", "[CONNECTED] == true", "starttls"),
+        ("http://localhost", "[DOMAIN_EXPIRATION] > 720h", "domain expires"),
+        ("udp://localhost:25", "[CONNECTED] == true", "udp"),
         ("hunter://localhost", "[CONNECTED] == true", "no known scheme"),
         ("http://anna:hunter@localhost:99999", "[CONNECTED] == true", "port"),
     ] {
         let converted = with(url, &[condition]);
-        assert_eq!((converted.written, converted.left_out), (0, 1));
+        assert_eq!(converted.counts(), (0, 0, 1));
         converted.notes("a", reason);
     }
 }
@@ -134,7 +161,7 @@ fn a_check_that_would_mean_something_else_is_left_out() {
 fn every_other_setting_is_listed() {
     let converted = of("
 alerting: { slack: { webhook-url: hunter } }
-external-endpoints: [{ name: backup, token: hunter }]
+suites: [{ name: backup, context: hunter }]
 endpoints:
   - name: a
     url: http://localhost
@@ -147,7 +174,6 @@ endpoints:
     converted.notes("a", "enabled = false, as the checker has no OAuth 2 authentication");
     converted.notes("backup", "left out");
     converted.notes("`alerting`", "notification channels");
-    converted.notes("`alerts` of all endpoints", "notification channels");
     assert!(converted.table("a").ends_with("enabled = false"));
 }
 
@@ -158,15 +184,69 @@ endpoints:
   - name: a
     url: ${SHOP_URL}
     headers: { Authorization: Bearer ${TOKEN} hunter, Key: $KEY, Price: 5$$ or 5$ }
-  - { name: b, url: 'tcp://${DB}:5432' }
+  - { name: b, url: 'tcp://${DB:-db}:5432' }
 ");
     let table = converted.table("a");
     assert!(table.starts_with(r#"url = { env = "SHOP_URL" }"#));
-    let headers = r#"{ Authorization = { env = "CHECK_A__AUTHORIZATION" }, Key = { env = "KEY" }, Price = "5$ or 5$" }"#;
+    let headers = r#"{ Authorization = ["Bearer ", { env = "TOKEN" }, " hunter"], Key = { env = "KEY" }, Price = "5$ or 5$" }"#;
     assert!(table.ends_with(headers), "{table}");
-    assert!(converted.toml.contains("# CHECK_A__AUTHORIZATION=\"Bearer ${TOKEN} hunter\"\n"));
-    converted.notes("a", "set the environment variable KEY");
-    converted.notes("b", "CHECK_B__URL");
+    assert!(converted.table("b").starts_with(r#"url = ["tcp://", { env = "DB" }, ":5432"]"#));
+    converted.notes("environment variables", "DB, KEY, SHOP_URL, TOKEN");
+}
+
+#[test]
+fn the_lowest_threshold_of_the_enabled_alerts_counts() {
+    let converted = of("
+alerting: { slack: { default-alert: { failure-threshold: 7, success-threshold: 1 } } }
+endpoints:
+  - { name: a, url: 'http://a', alerts: [{ type: slack }, { type: email, enabled: false }] }
+  - { name: b, url: 'http://a', alerts: [{ type: slack, failure-threshold: 5 }, { type: email }] }
+  - { name: c, url: 'http://a', conditions: ['[RESPONSE_TIME] < 10000'] }
+external-endpoints:
+  - { name: a, token: hunter-0123, heartbeat: { interval: 1h }, alerts: [{ type: slack }] }
+");
+    assert!(
+        converted.table("a").ends_with("failures = 7") && converted.entries[0].notes.is_empty()
+    );
+    assert!(
+        converted.table("b").ends_with("failures = 3") && !converted.table("c").contains("slow")
+    );
+    assert!(
+        converted
+            .table("a-2")
+            .starts_with("token = \"hunter-0123\"\nevery = \"1h\"\ngrace = \"6h\"")
+    );
+    for (name, part) in
+        [("b", "several"), ("b", "clear_hold"), ("c", "sent none"), ("a-2", "for 7")]
+    {
+        converted.notes(name, part);
+    }
+}
+
+#[test]
+fn a_directory_helm_values_and_manifests_are_read_alike() {
+    let alerting = "alerting: { slack: { default-alert: { failure-threshold: 7 } } }";
+    let endpoints = "endpoints: [{ url: 'http://a', conditions: ['[STATUS] == 200'], alerts: [{ type: slack }] }]";
+    let expected = of(&format!("{alerting}\n{endpoints}")).toml;
+    let monitor = "apiVersion: v1\nspec: { endpoints: [{ port: http }] }";
+    for text in [
+        format!("gatus:\n  config:\n    {alerting}\n    {endpoints}"),
+        format!(
+            "# Gatus\n---\n{monitor}\n---\ndata:\n  config.yaml: |\n    {alerting}\n    {endpoints}\n---\n"
+        ),
+    ] {
+        assert_eq!(of(&text).toml, expected);
+    }
+    let directory = tempfile::tempdir().unwrap();
+    for (name, text) in [("a.yaml", alerting), ("b/c.yml", endpoints), ("..data/c.yml", endpoints)]
+    {
+        let path = directory.path().join(name);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    }
+    let converted =
+        crate::convert(directory.path(), &crate::Targets::default(), &crate::tests::parser);
+    assert_eq!(converted.unwrap().toml, expected);
 }
 
 proptest! {
@@ -180,7 +260,7 @@ proptest! {
     ) {
         let text = format!(" [BODY].{path}{sign} any({}) ", values.join(" , "));
         let operand = Operand::OneOf(values.iter().map(String::as_str).collect());
-        let expected = Condition { placeholder: "[BODY]", path: &path, operator, operand };
+        let expected = Condition { function: None, placeholder: "[BODY]", path: &path, operator, operand };
         prop_assert_eq!(Condition::parse(&text), Ok(expected));
     }
 
@@ -204,6 +284,6 @@ proptest! {
         let text = if is_swapped { format!("{limit}{sign}[STATUS]") } else { format!("[STATUS]{sign}{limit}") };
         // A check that accepts no status is left out.
         let converted = with("http://localhost", &[&text, &format!("[STATUS] == {code}")]);
-        prop_assert_eq!(converted.written == 1, holds);
+        prop_assert_eq!(converted.left_out == 0, holds);
     }
 }

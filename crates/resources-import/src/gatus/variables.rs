@@ -4,21 +4,27 @@
 //! same step, and the checker reads them when it runs.
 
 use crate::draft::Draft;
-use crate::value::{Value, quoted};
+use crate::value::Value;
 
 /// Characters for private use, which stand around the name of a variable.
 const BEGIN: char = '\u{e000}';
 const END: char = '\u{e001}';
 
-/// Marks `$NAME` and `${NAME}`, and turns `$$` into `$`.
-pub(crate) fn mark(mut text: &str) -> String {
+/// Marks `$NAME`, `${NAME}` and the `${NAME:-default}` of templates, and turns `$$` into `$`.
+pub(super) fn mark(mut text: &str) -> String {
     let is_in_name = |character: char| character.is_ascii_alphanumeric() || character == '_';
     let mut marked = String::with_capacity(text.len());
     while let Some((before, rest)) = text.split_once('$') {
         marked += before;
         let inner = rest.strip_prefix('{').unwrap_or(rest);
         let (name, after) = inner.split_at(inner.find(|it| !is_in_name(it)).unwrap_or(inner.len()));
-        let after = if inner.len() == rest.len() { Some(after) } else { after.strip_prefix('}') };
+        let after = match after.strip_prefix(':') {
+            _ if inner.len() == rest.len() => Some(after),
+            Some(default) => {
+                default.trim_start_matches(|it| !"}\n$".contains(it)).strip_prefix('}')
+            }
+            None => after.strip_prefix('}'),
+        };
         if let Some(after) = after.filter(|_| !name.is_empty()) {
             marked += &format!("{BEGIN}{name}{END}");
             text = after;
@@ -51,31 +57,28 @@ pub(super) fn set_url(draft: &mut Draft, url: &str) {
         Some(("http", _)) => "http://localhost".into(),
         _ => "https://localhost".into(),
     };
-    let url = secret(draft, "url", url, &stand_in);
+    let url = secret(draft, url, &stand_in);
     draft.set("url", url);
 }
 
-/// The value for `text`, which is the `part` of a check. The checker joins no texts, so a text around a
-/// variable needs a new variable.
-pub(super) fn secret(draft: &mut Draft, part: &str, text: &str, stand_in: &str) -> Value {
+/// The names of the variables in `text`.
+pub(super) fn names(text: &str) -> Vec<String> {
+    text.split([BEGIN, END]).skip(1).step_by(2).map(Into::into).collect()
+}
+
+/// The value for `text`, whose variables the service reads when it runs.
+pub(super) fn secret(draft: &mut Draft, text: &str, stand_in: &str) -> Value {
+    if text.contains("${") || text.contains("{{") && text.contains(".Values") {
+        draft.note("a text looks like a template, and is sent as it is written");
+    }
     if !has_variable(text) {
         return text.into();
     }
-    let whole = text.strip_prefix(BEGIN).and_then(|rest| rest.strip_suffix(END));
-    let name = if let Some(name) = whole.filter(|name| !has_variable(name)) {
-        draft.note(format!("set the environment variable {name} for the checker"));
-        name.to_owned()
-    } else {
-        // `a-b` and `a.b` are two checks, and must not share a variable.
-        let check = draft.name.replace('_', "_0_").replace('.', "_DOT_");
-        let name = format!("CHECK_{check}__{part}").to_ascii_uppercase();
-        let name = name.replace(|it: char| !it.is_ascii_alphanumeric(), "_");
-        draft.note(format!(
-            "set the new environment variable {name} to the whole {part}, because the checker \
-             does not expand variables inside a text"
-        ));
-        draft.comments.push(format!("{name}={}", quoted(&shown(text))));
-        name
+    draft.needed_variables.extend(names(text));
+    let parts = text.split([BEGIN, END]).enumerate().filter(|(_, part)| !part.is_empty());
+    let part = |(index, part): (usize, &str)| match index % 2 {
+        0 => part.into(),
+        _ => Value::table([("env", part.into())]),
     };
-    Value::Elsewhere { key: "env", name, stand_in: stand_in.into() }
+    Value::secret(parts.map(part).collect(), stand_in)
 }

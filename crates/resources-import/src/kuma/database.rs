@@ -1,16 +1,25 @@
-//! Reads the database of Uptime Kuma, and leaves its folder as it is.
+//! Reads the database of Uptime Kuma, and leaves its directory as it is.
+//!
+//! The file may be anybody's upload. So only stored columns of plain tables are read: a view, a virtual
+//! table or a generated column would run the file's own SQL.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use rusqlite::config::DbConfig;
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
 use serde_json::{Map, Value};
 use tempfile::TempDir;
 use url::Url;
 
-/// A row of the table `monitor`, with its values as texts. The columns differ between versions.
+use crate::report::MAX_ENTRIES;
+
+/// How much text one table may have.
+const MAX_BYTES: usize = 32 << 20;
+
+/// A row with its values as texts. The columns differ between versions.
 pub(super) type Row = Map<String, Value>;
 
 pub(super) struct Database {
@@ -34,40 +43,59 @@ impl Database {
         let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI;
         let connection = Connection::open_with_flags(url.as_str(), flags).map_err(unreadable)?;
         connection.busy_timeout(Duration::from_secs(5)).map_err(unreadable)?;
+        for (setting, is_on) in [
+            (DbConfig::SQLITE_DBCONFIG_DEFENSIVE, true),
+            (DbConfig::SQLITE_DBCONFIG_TRUSTED_SCHEMA, false),
+            (DbConfig::SQLITE_DBCONFIG_ENABLE_VIEW, false),
+        ] {
+            connection.set_db_config(setting, is_on).map_err(unreadable)?;
+        }
+        connection.pragma_update(None, "cell_size_check", true).map_err(unreadable)?;
         Ok(Self { connection, _copy: copy })
     }
 
-    pub(super) fn monitors(&self) -> Result<Vec<Row>, String> {
-        let columns =
-            "SELECT count(*) FROM pragma_table_info('monitor') WHERE name IN ('type', 'interval')";
-        if self.connection.query_row(columns, [], |row| row.get::<_, u32>(0)).map_err(unreadable)?
-            < 2
-        {
-            return Err("this database has no monitors of Uptime Kuma; name its kuma.db".into());
-        }
-        let mut query =
-            self.connection.prepare("SELECT * FROM monitor ORDER BY id").map_err(unreadable)?;
-        let names: Vec<String> = query.column_names().map(Into::into).collect();
-        let rows = query.query_map([], |row| {
-            let column =
-                |(index, name): (usize, &String)| Ok((name.clone(), text(row.get_ref(index)?)));
-            names.iter().enumerate().map(column).collect()
-        });
-        rows.and_then(Iterator::collect).map_err(unreadable)
-    }
-
-    /// The value that each column has in a new monitor.
-    pub(super) fn defaults(&self) -> Result<Row, String> {
-        let query = "SELECT name, trim(dflt_value, '''\"') FROM pragma_table_info('monitor')";
+    /// Each column of `table` with its value in a new row; none if this version lacks the table.
+    pub(super) fn defaults(&self, table: &'static str) -> Result<Row, String> {
+        let query = "SELECT name, trim(dflt_value, '''\"') FROM pragma_table_info(?1) \
+                     WHERE (SELECT type FROM pragma_table_list(?1)) = 'table'";
         let mut query = self.connection.prepare(query).map_err(unreadable)?;
-        let rows = query.query_map([], |row| Ok((row.get(0)?, text(row.get_ref(1)?))));
+        let rows = query.query_map([table], |row| Ok((row.get(0)?, text(row.get_ref(1)?))));
         rows.and_then(Iterator::collect).map_err(unreadable)
     }
 
-    /// The rows of `table`; none if this version lacks it.
-    pub(super) fn count(&self, table: &'static str) -> u64 {
-        let query = format!("SELECT count(*) FROM {table}");
-        self.connection.query_row(&query, [], |row| row.get(0)).unwrap_or(0)
+    /// The rows of `table`, and one more than an import accepts if it has too many.
+    pub(super) fn rows(&self, table: &'static str) -> Result<Vec<Row>, String> {
+        self.first_rows(table, MAX_ENTRIES + 1)
+    }
+
+    pub(super) fn has_rows(&self, table: &'static str) -> bool {
+        self.first_rows(table, 1).is_ok_and(|rows| !rows.is_empty())
+    }
+
+    fn first_rows(&self, table: &'static str, most: usize) -> Result<Vec<Row>, String> {
+        let names: Vec<String> = self.defaults(table)?.into_iter().map(|(name, _)| name).collect();
+        if names.is_empty() {
+            return Ok(Vec::new());
+        }
+        let columns: Vec<_> =
+            names.iter().map(|it| format!("\"{}\"", it.replace('"', "\"\""))).collect();
+        let query = format!("SELECT {} FROM {table} NOT INDEXED LIMIT {most}", columns.join(", "));
+        let mut query = self.connection.prepare(&query).map_err(unreadable)?;
+        let (mut found, mut rows, mut bytes) =
+            (query.query([]).map_err(unreadable)?, Vec::new(), 0);
+        while let Some(found) = found.next().map_err(unreadable)? {
+            let mut row = Row::new();
+            for (index, name) in names.iter().enumerate() {
+                let value = found.get_ref(index).map_err(unreadable)?;
+                bytes += name.len() + size_of::<Value>() + value.as_bytes().map_or(0, <[u8]>::len);
+                if bytes > MAX_BYTES {
+                    return Err(format!("its table {table} is too large to import"));
+                }
+                row.insert(name.clone(), text(value));
+            }
+            rows.push(row);
+        }
+        Ok(rows)
     }
 }
 
@@ -78,11 +106,7 @@ fn beside(file: &Path, end: &str) -> PathBuf {
 }
 
 fn copied(file: &Path) -> std::io::Result<TempDir> {
-    let mut builder = tempfile::Builder::new();
-    // The database has secrets.
-    #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
-    let folder = builder.prefix("resources-import-").tempdir()?;
+    let folder = crate::private_directory()?;
     for end in ["", "-wal"] {
         fs::copy(beside(file, end), folder.path().join(format!("kuma.db{end}")))?;
     }

@@ -2,13 +2,32 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::Value;
+use regex_lite::escape;
+use serde_json::Value as Json;
+use url::Url;
 
-use crate::draft::{Draft, STATUS};
+use super::database::Row;
+use crate::draft::{Draft, STATUS, in_url};
 use crate::fields::{self, Fields};
+use crate::value::Value;
 
-pub(super) fn fill(draft: &mut Draft, monitor: &mut Fields, kind: &str) -> Result<(), String> {
-    draft.set("url", monitor.text("url").ok_or("it has no URL")?.trim());
+pub(super) fn fill(
+    draft: &mut Draft,
+    monitor: &mut Fields,
+    kind: &str,
+    proxies: &[Row],
+) -> Result<(), String> {
+    let mut url = monitor.text("url").ok_or("it has no URL")?.trim().to_owned();
+    if kind == "websocket-upgrade" {
+        url = url.strip_prefix("ws").map_or(url.clone(), |rest| format!("http{rest}"));
+        draft.websocket();
+        // These are the codes with which a WebSocket closes.
+        monitor.remove("accepted_statuscodes_json");
+        if let Some(protocols) = monitor.text("ws_subprotocol") {
+            draft.header("Sec-WebSocket-Protocol", protocols);
+        }
+    }
+    draft.set("url", &*url);
     draft.method(monitor.text("method"));
     if monitor.is_on("ignore_tls") {
         draft.set("verify", false);
@@ -25,6 +44,12 @@ pub(super) fn fill(draft: &mut Draft, monitor: &mut Fields, kind: &str) -> Resul
         let headers = serde_json::from_str(&headers).ok().and_then(|it| fields::pairs(&it));
         for (name, value) in headers.ok_or("its headers are no object of JSON")? {
             has_authorization |= name.eq_ignore_ascii_case("Authorization");
+            // Node.js also asks for the certificate of this name.
+            let host = value.split(':').next().filter(|_| name.eq_ignore_ascii_case("Host"));
+            if let Some(host) = host.filter(|it| url.starts_with("https:") && !it.starts_with('['))
+            {
+                draft.set("server_name", host);
+            }
             draft.header(&name, value);
         }
     }
@@ -38,8 +63,12 @@ pub(super) fn fill(draft: &mut Draft, monitor: &mut Fields, kind: &str) -> Resul
         };
         draft.header("Content-Type", kind);
     }
-    draft.disable_for(monitor, &[("proxy_id", "proxy")]);
+    if let Some(id) = monitor.text("proxy_id") {
+        let row = proxies.iter().find(|row| row.get("id").is_some_and(|known| *known == id));
+        proxy(draft, row.and_then(|row| Fields::of(row.clone().into())).unwrap_or_default());
+    }
     match kind {
+        "real-browser" => draft.note("its page is requested without a browser, so no script runs"),
         "keyword" => keyword(draft, monitor),
         "json-query" => {
             if let Err(reason) = query(draft, monitor) {
@@ -51,10 +80,38 @@ pub(super) fn fill(draft: &mut Draft, monitor: &mut Fields, kind: &str) -> Resul
     Ok(())
 }
 
+fn proxy(draft: &mut Draft, mut proxy: Fields) {
+    // Kuma ignores a proxy that is turned off.
+    if proxy.switch("active") == Some(false) {
+        return;
+    }
+    let mut url = || {
+        let scheme = match &*proxy.text("protocol")? {
+            "http" => "http",
+            "socks5" => "socks5",
+            "socks" | "socks5h" => "socks5h",
+            _ => return None,
+        };
+        let (host, port) = (in_url(&proxy.text("host")?), proxy.number("port")?);
+        let mut url = Url::parse(&format!("{scheme}://{host}:{port}")).ok()?;
+        if proxy.is_on("auth") {
+            // The setters leave a percent sign as it is.
+            let mut part = |key| proxy.text(key).unwrap_or_default().replace('%', "%25");
+            url.set_username(&part("username")).ok()?;
+            url.set_password(Some(&part("password"))).ok()?;
+        }
+        Some(String::from(url))
+    };
+    match url() {
+        Some(url) => draft.set("proxy", url),
+        None => draft.disable("proxy of this type"),
+    }
+}
+
 /// The codes of a list such as `["200-299", "404"]`.
 fn accepted(list: &str) -> Option<BTreeSet<u64>> {
     let mut codes = BTreeSet::new();
-    for entry in serde_json::from_str::<Vec<Value>>(list).ok()? {
+    for entry in serde_json::from_str::<Vec<Json>>(list).ok()? {
         let entry = fields::text(&entry)?;
         let (first, last) = entry.split_once('-').unwrap_or((&entry, &entry));
         let range = first.trim().parse().ok()?..=last.trim().parse().ok()?;
@@ -84,31 +141,66 @@ fn login(draft: &mut Draft, monitor: &mut Fields, has_authorization: bool) {
             let token = monitor.text("bearer_token").unwrap_or_default();
             draft.header("Authorization", format!("Bearer {token}"));
         }
+        Some("mtls") => {
+            draft.is_disabled = true;
+            draft.note(
+                "written with enabled = false: save its certificate, key and CA from Kuma as files, \
+                 and name them in `client_certificate`, `client_key` and `authority`",
+            );
+        }
         Some(method) => draft.disable(&format!("{method} authentication")),
     }
 }
 
 fn keyword(draft: &mut Draft, monitor: &mut Fields) {
     let Some(keyword) = monitor.text("keyword") else { return };
-    if keyword.contains("\":") || keyword.contains(",\"") {
-        draft.note("Kuma removed the blanks from JSON before it searched, and the checker does not; prefer `json`");
+    // JSON may escape these characters, or have spaces around them.
+    if keyword.contains(|it: char| !it.is_ascii() || "\"\\/<>&'+=:,[]{}".contains(it)) {
+        draft.differs(
+            "keywords in JSON: Kuma searched JSON after decoding escapes such as \\u00f6 and removing \
+             spaces, and the checker searches it as it was sent; use `json` if the response is JSON",
+        );
     }
     draft.push(if monitor.is_on("invert_keyword") { "lacks" } else { "contains" }, keyword);
 }
 
 fn query(draft: &mut Draft, monitor: &mut Fields) -> Result<(), &'static str> {
-    if monitor.text("json_path_operator").is_some_and(|operator| operator != "==") {
-        return Err("the checker compares a field only for equality");
-    }
-    let path = monitor.text("json_path").unwrap_or_default();
-    let path = path.trim();
+    let operator = monitor.text("json_path_operator").unwrap_or("==".into());
+    let expected = monitor.text("expected_value").unwrap_or_default();
+    let query = monitor.text("json_path").unwrap_or("$".into());
+    let counted = query.trim().strip_prefix("$count(").and_then(|rest| rest.strip_suffix(')'));
+    let path = counted.unwrap_or(&query).trim();
     let path = path
         .strip_prefix("$.")
         .or(path.strip_prefix('$').filter(|it| it.starts_with('[')))
         .unwrap_or(path);
-    // In JSONata this is a subtraction.
-    if path.contains('-') {
-        return Err("the checker calculates nothing");
+    if path != "$" && path.contains(|it: char| !it.is_alphanumeric() && !"_.[]".contains(it)) {
+        return Err("the checker evaluates no JSONata, only a path and $count()");
     }
-    draft.json(path, &monitor.text("expected_value").unwrap_or_default())
+    let number = || Value::number(expected.trim()).ok_or("its expected value is no number");
+    let text = || if counted.is_some() { number() } else { Ok(expected.as_str().into()) };
+    // Without a path, the response need not be JSON.
+    let is_whole = path == "$" && counted.is_none();
+    let (operator, value) = match &*operator {
+        "==" if is_whole => return draft.matches(format!(r#"^\s*"?{}"?\s*$"#, escape(&expected))),
+        "contains" if is_whole => return draft.matches(escape(&expected)),
+        "contains" if counted.is_none() => ("matches", escape(&expected).into()),
+        "==" => ("equals", text()?),
+        "!=" => ("not", text()?),
+        "<" => ("below", number()?),
+        "<=" => ("at_most", number()?),
+        ">" => ("above", number()?),
+        ">=" => ("at_least", number()?),
+        _ => return Err("the checker has no such comparison"),
+    };
+    match (counted, operator) {
+        (None, _) => draft.json(path, operator, value)?,
+        (Some(_), "equals") => draft.json(path, "length", value)?,
+        (Some(_), _) => draft.json(path, "length", Value::table([(operator, value)]))?,
+    }
+    draft.differs(
+        "JSON queries: Kuma stepped through a list with one item, and counted a missing list as \
+         empty; the checker needs the position, as in `pools[0].state`, and the field",
+    );
+    Ok(())
 }

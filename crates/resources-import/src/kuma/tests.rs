@@ -3,24 +3,28 @@ use std::fs;
 use rusqlite::Connection;
 use tempfile::TempDir;
 
+use crate::tests::parser;
 use crate::{Converted, Targets};
 
 const VERSION_1: &str = r#"
 PRAGMA journal_mode = WAL;
 CREATE TABLE notification (config); INSERT INTO notification VALUES ('hunter');
+CREATE TABLE proxy (id, protocol, host, port, auth, username, password, active);
+INSERT INTO proxy VALUES (1, 'socks4', 'a', 1, 0, NULL, NULL, 1), (2, 'socks', 'a', 1, 1, 'anna', 'hunter@%', 1);
 CREATE TABLE monitor (
   id INTEGER PRIMARY KEY, name, type, active DEFAULT 1, parent, interval DEFAULT 60, timeout DOUBLE DEFAULT 0,
   url DEFAULT 'https://', hostname, port, keyword, invert_keyword DEFAULT 0, maxretries DEFAULT 0,
   ignore_tls DEFAULT 0, upside_down DEFAULT 0, maxredirects DEFAULT 10, method DEFAULT 'GET', body, headers,
   accepted_statuscodes_json DEFAULT '["200-299"]', auth_method, basic_auth_user, basic_auth_pass, proxy_id,
   dns_resolve_type, dns_resolve_server, push_token, json_path, expected_value, resend_interval DEFAULT 0,
-  mqtt_topic DEFAULT 'x'
+  retry_interval DEFAULT 0, expiry_notification DEFAULT 0, mqtt_topic DEFAULT 'x'
 );"#;
 
 const VERSION_2: &str = "
 ALTER TABLE monitor ADD json_path_operator; ALTER TABLE monitor ADD ping_count DEFAULT 1;
 ALTER TABLE monitor ADD conditions DEFAULT '[]'; ALTER TABLE monitor ADD ip_family;
-ALTER TABLE monitor ADD bearer_token; ALTER TABLE monitor ADD newer_column DEFAULT 'usual';";
+ALTER TABLE monitor ADD bearer_token; ALTER TABLE monitor ADD newer_column DEFAULT 'usual';
+ALTER TABLE monitor ADD smtp_security; ALTER TABLE monitor ADD domain_expiry_notification;";
 
 /// A Kuma that runs, with its monitors still in the log.
 fn running(statements: &[&str]) -> (TempDir, Connection) {
@@ -31,7 +35,8 @@ fn running(statements: &[&str]) -> (TempDir, Connection) {
 }
 
 fn of(folder: &TempDir) -> Converted {
-    let converted = crate::convert(&folder.path().join("kuma.db"), &Targets::default()).unwrap();
+    let converted =
+        crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser).unwrap();
     converted.keeps_secrets();
     converted
 }
@@ -47,7 +52,7 @@ VALUES ('Shop', 'keyword', 'https://shop', 'error', 1, 'POST', '{}', '{"X-Id": 7
   '["200-299", "300-399", "401"]', 0, 1, 3, 5);
 INSERT INTO monitor (name, type, url, json_path, expected_value, timeout, basic_auth_user) VALUES
   ('api', 'json-query', 'http://api', '$.data[0].up', 'true', 2.5, 'unused'),
-  ('sum', 'json-query', 'http://api', '$count(items)', '1', 48, NULL);
+  ('sum', 'json-query', 'http://api', '$sum(items)', '1', 48, NULL);
 INSERT INTO monitor (id, name, type, active, parent, hostname, port, dns_resolve_server, dns_resolve_type) VALUES
   (10, 'Old', 'group', 0, NULL, NULL, NULL, NULL, NULL), (11, 'db', 'port', 1, 10, '::1', 5432, '1.1.1.1', 'A'),
   (12, 'router', 'ping', 0, NULL, 'router', NULL, NULL, NULL), (13, 'ptr', 'dns', 1, 13, '192.0.2.1', 53, '::1', 'PTR');
@@ -71,6 +76,7 @@ body = "{}"
 lacks = ["error"]
 every = "1m"
 timeout = "48s"
+failures = 4
 display_name = "Shop""#
     );
     let end = "every = \"1m\"\nretry = \"off\"";
@@ -83,10 +89,10 @@ display_name = "Shop""#
         assert_eq!(converted.table(name), format!("url = {expected}"));
     }
     for (subject, part) in [
-        ("shop", "not 3 times"),
-        ("shop", "value: resend_interval"),
+        ("shop", "`repeat`"),
+        ("api", "list with one item"),
         ("sum", "JSON query is not checked"),
-        ("backup", "scheduled job"),
+        ("backup", "new token"),
         ("closed", "upside down"),
         ("windows", "ntlm"),
         ("windows", "proxy"),
@@ -95,7 +101,7 @@ display_name = "Shop""#
     ] {
         converted.notes(subject, part);
     }
-    assert_eq!((converted.written, converted.disabled, converted.left_out), (7, 3, 3));
+    assert_eq!(converted.counts(), (8, 3, 2));
 }
 
 #[test]
@@ -104,24 +110,47 @@ fn the_columns_of_version_2_are_converted_or_listed() {
         VERSION_1,
         VERSION_2,
         r#"
-INSERT INTO monitor (name, type, url, json_path, json_path_operator, auth_method, bearer_token, ip_family, newer_column)
-VALUES ('api', 'json-query', 'http://api', 'load', '<', 'bearer', 'hunter', 'ipv6', 'hunter');
+INSERT INTO monitor (name, type, url, json_path, json_path_operator, expected_value, auth_method, bearer_token,
+  ip_family, newer_column)
+VALUES ('api', 'json-query', 'http://api', '$count(jobs)', '<', '5', 'bearer', 'hunter', 'ipv6', 'hunter');
+INSERT INTO monitor (name, type, url, keyword, headers, proxy_id, maxretries, retry_interval)
+VALUES ('origin', 'keyword', 'https://192.0.2.1', 'Störung', '{"host": "shop:8443"}', 2, 5, 20);
+INSERT INTO monitor (name, type, hostname, port, smtp_security, expiry_notification)
+VALUES ('imap', 'port', 'mail', 143, 'starttls', 1), ('smtps', 'smtp', 'mail', 465, 'secure', 0);
+INSERT INTO monitor (name, type, push_token, maxretries, retry_interval) VALUES ('backup', 'push', 'hunter6789', 2, 300);
+CREATE TABLE setting (key, value); INSERT INTO setting VALUES ('tlsExpiryNotifyDays', '[7,30]');
+UPDATE monitor SET domain_expiry_notification = 1;
 INSERT INTO monitor (name, type, hostname, ping_count, timeout) VALUES ('router', 'ping', 'router', 4, 7);
 INSERT INTO monitor (name, type, hostname, port, dns_resolve_server, conditions)
 VALUES ('dns', 'dns', 'example.org', 5353, 'a, b', '[{"value": "x"}]');
 "#,
     ]);
     let converted = of(&folder);
-    let api = converted.table("api");
-    assert!(
-        api.contains("Bearer hunter") && api.contains("ipv6") && !api.contains("json"),
-        "{api}"
-    );
+    for (name, parts) in [
+        (
+            "api",
+            &["Bearer hunter", "ipv6", r#"json = [{ path = "jobs", length = { below = 5 } }]"#][..],
+        ),
+        ("origin", &[r#"server_name = "shop""#, "socks5h://anna:hunter%40%25@a:1", "failures = 3"]),
+        ("imap", &["tls://mail:143", r#"starttls = "imap""#, "certificate_days = 30"]),
+        ("smtps", &["tls://mail:465", "^220"]),
+        ("backup", &["token = \"hunter6789\"\nevery = \"1m\"\ngrace = \"10m\""]),
+    ] {
+        assert!(
+            parts.iter().all(|part| converted.table(name).contains(part)),
+            "{}",
+            converted.table(name)
+        );
+    }
     assert!(converted.table("router").contains("count = 4\nevery = \"1m\"\ntimeout = \"7s\""));
     assert!(converted.table("dns").contains("dns://a:5353/example.org"));
-    for (subject, part) in
-        [("api", "equality"), ("api", "newer_column"), ("dns", "first"), ("dns", "conditions")]
-    {
+    for (subject, part) in [
+        ("origin", "`hold`"),
+        ("origin", "keywords in JSON"),
+        ("api", "newer_column"),
+        ("dns", "first"),
+        ("dns", "conditions"),
+    ] {
         converted.notes(subject, part);
     }
     assert!(!converted.notes.iter().any(|note| note.starts_with("router")));
@@ -144,14 +173,24 @@ fn a_copy_with_its_log_and_a_closed_database_are_read_without_a_change() {
                 .collect::<std::collections::BTreeSet<_>>()
         };
         let before = files();
-        assert_eq!(of(folder).written, 1);
+        assert_eq!(of(folder).entries.len(), 1);
         assert!(files() == before);
     }
 }
 
 #[test]
-fn another_database_is_refused() {
-    let (folder, _other) = running(&["CREATE TABLE samples (value)"]);
-    let error = crate::convert(&folder.path().join("kuma.db"), &Targets::default()).unwrap_err();
-    assert!(error.to_string().contains("no monitors of Uptime Kuma"), "{error}");
+fn another_database_is_refused_and_none_of_its_sql_runs() {
+    let endless = "WITH RECURSIVE n(id) AS (SELECT 1 UNION ALL SELECT id FROM n) \
+                   SELECT id, 'http' AS type, 60 AS interval FROM n WHERE id = 0";
+    for schema in [
+        "CREATE TABLE samples (value)",
+        &format!("CREATE VIEW monitor AS {endless}"),
+        "CREATE TABLE monitor (id, interval, type AS (zeroblob(999999999)))",
+    ] {
+        let (folder, _other) = running(&[schema]);
+        let converted =
+            crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser);
+        let error = converted.unwrap_err().to_string();
+        assert!(error.contains("no monitors of Uptime Kuma"), "{error}");
+    }
 }

@@ -1,24 +1,27 @@
-//! `resources check import`: converts the settings of another monitor into a file of checks.
+//! `resources check import`: converts the settings of another monitor into checks and jobs.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use resources_checker::ChecksFile;
 use resources_core::service::Failure;
-use resources_import::{Converted, Targets};
+use resources_core::service::reload::Format as _;
+use resources_import::{Converted, Kind, Targets};
+use resources_observer::alerts::Rules;
 
 use crate::output::{print, printable};
 
-/// Import checks from Uptime Kuma, Gatus or blackbox_exporter.
+/// Import checks and jobs from Uptime Kuma, Gatus, healthchecks or blackbox_exporter.
 ///
-/// Writes a checks file. Everything that is omitted or changes its meaning is listed, as comments and
-/// on standard error. No target is contacted. The result contains the secrets of FILE. The exit code is
-/// 1 if no check could be converted.
+/// Writes a checks file, and with --jobs the jobs for the rules file. Everything that is omitted or
+/// changes its meaning is listed, as comments and on standard error. No target is contacted. The
+/// results contain the secrets of FILE. The exit code is 1 if nothing was written.
 #[derive(Debug, Args)]
 pub(super) struct ImportArgs {
-    /// The YAML configuration of Gatus or blackbox_exporter, or the kuma.db of Uptime Kuma, which may
-    /// be running.
+    /// The kuma.db of Uptime Kuma, which may be running; the configuration of Gatus, also as a
+    /// directory; the JSON list of healthchecks; or the configuration of blackbox_exporter.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 
@@ -35,9 +38,14 @@ pub(super) struct ImportArgs {
     #[arg(long, value_name = "FILE")]
     targets: Option<PathBuf>,
 
-    /// Write to a new file that only you can read, instead of standard output.
+    /// Write the checks to a new file that only you can read, instead of standard output.
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
+
+    /// Write push monitors and other jobs to a new file that only you can read. Append it to the rules
+    /// file.
+    #[arg(long, value_name = "FILE")]
+    jobs: Option<PathBuf>,
 }
 
 pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
@@ -46,25 +54,48 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         file: args.targets.clone(),
         named: args.target.clone(),
     };
-    let Converted { toml, notes, tool, written, disabled, left_out } =
-        resources_import::convert(&args.file, &targets)?;
-    match &args.output {
-        _ if written == 0 => {}
-        Some(path) => write_new(path, &toml)?,
-        None => print(&toml)?,
+    let Converted { tool, toml, jobs_toml, entries, notes, left_out, .. } =
+        resources_import::convert(&args.file, &targets, &parse)?;
+    let jobs = entries.iter().filter(|entry| entry.kind == Kind::Job).count();
+    let checks = entries.len() - jobs;
+    let jobs_file = args.jobs.as_ref().filter(|_| jobs > 0);
+    if let Some(path) = jobs_file {
+        write_new(path, &jobs_toml)?;
     }
+    let written = match &args.output {
+        _ if checks == 0 => Ok(()),
+        Some(path) => write_new(path, &toml),
+        None => print(&toml),
+    };
+    // So that the corrected command does not find its own file.
+    written.inspect_err(|_| drop(jobs_file.map(std::fs::remove_file)))?;
     let mut lines: String = notes.iter().map(|note| printable(note) + "\n").collect();
-    lines +=
-        &format!("{tool}: {written} converted, {disabled} of them disabled; {left_out} skipped\n");
-    // The file has the notes, too.
+    let disabled = entries.iter().filter(|entry| entry.is_disabled).count();
+    lines += &format!(
+        "{tool}: {} converted, {disabled} of them disabled; {left_out} skipped\n",
+        entries.len()
+    );
+    if jobs > 0 && jobs_file.is_none() {
+        lines += &format!(
+            "Jobs not written: {jobs}. They belong in the rules file; add --jobs jobs.toml to get them.\n"
+        );
+    }
+    // The files have the notes, too.
     io::stderr().write_all(lines.as_bytes()).ok();
-    if written == 0 {
+    if checks == 0 && jobs_file.is_none() {
         return Err(Failure::failed(format_args!(
             "{} has no check that can be converted, so nothing was written",
             args.file.display()
         )));
     }
     Ok(())
+}
+
+fn parse(kind: Kind, path: &str, text: &str) -> Result<(), Failure> {
+    match kind {
+        Kind::Check => ChecksFile.parse(path, text).map(drop),
+        Kind::Job => Rules::parse(path, text).map(drop).map_err(Failure::settings),
+    }
 }
 
 fn write_new(path: &Path, text: &str) -> Result<(), Failure> {

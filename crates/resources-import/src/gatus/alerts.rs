@@ -1,0 +1,69 @@
+//! The thresholds of an endpoint's alerts.
+
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::draft::Draft;
+use crate::fields::Fields;
+use crate::report::Kind;
+
+/// The defaults of Gatus.
+const FAILURES: u64 = 3;
+const SUCCESSES: u64 = 2;
+
+/// `providers` is the table `alerting`, whose `default-alert` fills in what an alert leaves out.
+pub(super) fn add(
+    draft: &mut Draft,
+    alerts: &[Value],
+    providers: &Value,
+    heartbeat: Option<Duration>,
+) {
+    let mut failures = Vec::new();
+    for alert in alerts {
+        let default = &providers[alert["type"].as_str().unwrap_or_default()]["default-alert"];
+        let mut tables = [alert, default].map(|it| Fields::of(it.clone()).unwrap_or_default());
+        if tables.iter_mut().find_map(|table| table.switch("enabled")) == Some(false) {
+            continue;
+        }
+        let mut number = |key| tables.iter_mut().find_map(|it| it.number(key).filter(|it| *it > 0));
+        failures.push(number("failure-threshold").unwrap_or(FAILURES));
+        if number("success-threshold").unwrap_or(SUCCESSES) > 1 && draft.kind == Kind::Check {
+            draft.differs(
+                "`success-threshold`: an alert ends at the first success, unless you set the rule \
+                 `clear_hold`",
+            );
+        }
+        if tables[0].remove("failure-threshold") {
+            draft.note("its failure-threshold is no number; set `failures` by hand");
+        }
+        if tables.iter_mut().any(|table| table.remove("minimum-reminder-interval")) {
+            draft.differs("`minimum-reminder-interval`: set the rule `repeat` for reminders");
+        }
+    }
+    let Some(&first) = failures.iter().min() else {
+        return draft.differs(
+            "no `alerts`: Gatus sent none for these, and Resources alerts on every check and job \
+             unless a rule or a silence says otherwise",
+        );
+    };
+    if draft.kind == Kind::Job {
+        if first > 1 {
+            draft.note(format!(
+                "a reported failure alerts immediately, where Gatus waited for {first}"
+            ));
+            // Each further interval without a report was one more failure.
+            if let Some(every) = heartbeat {
+                draft
+                    .set("grace", every.saturating_mul((first - 1).try_into().unwrap_or(u32::MAX)));
+            }
+        }
+        return;
+    }
+    draft.failures(first);
+    if failures.iter().any(|count| *count != first) {
+        draft.note(format!(
+            "its alerts have several failure thresholds, and the lowest, {first}, counts"
+        ));
+    }
+}
