@@ -2,6 +2,7 @@
 
 mod alerting;
 mod alerts;
+pub(crate) mod check_import;
 mod checks;
 mod diagnosis;
 mod events;

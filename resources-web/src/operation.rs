@@ -24,6 +24,8 @@ pub(crate) struct Operation {
     /// Whether the handler wants a session, although anybody may ask.
     pub(crate) needs_session: bool,
     pub(crate) body: Option<Type>,
+    /// Whether the body is a file instead.
+    pub(crate) is_upload: bool,
     /// By status.
     pub(crate) responses: BTreeMap<u16, Response>,
 }
@@ -75,6 +77,10 @@ impl Operation {
 
     pub(crate) fn body<T: JsonSchema>(self) -> Self {
         Self { body: Some(SchemaGenerator::subschema_for::<T>), ..self }
+    }
+
+    pub(crate) fn upload(self) -> Self {
+        Self { is_upload: true, ..self }
     }
 
     /// A response with a body of JSON.

@@ -93,7 +93,8 @@ pub use resources_model::uptime::{Period, PeriodUptime, Times};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{
-    Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
+    CheckImport, Editing, ImportedEntry, NewChange, NewTrial, PartSettings, SettingsChanges,
+    SettingsOverview, Tried,
 };
 pub use storage::{StorageProblem, StorageProblemKind};
 pub use uptime::{Check, CheckCounts, CheckPlace, CheckResult, Checks, Outage, Uptime};

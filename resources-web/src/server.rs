@@ -63,10 +63,14 @@ fn router(state: Arc<AppState>) -> Router {
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));
     let base_path = &state.settings.args.base_path;
-    let guarded = base_path
+    let served = base_path
         .serve(everything, health)
-        .layer(CompressionLayer::new().quality(CompressionLevel::Fastest))
-        .layer(RequestBodyLimitLayer::new(MAX_BODY_BYTES))
+        .layer(CompressionLayer::new().quality(CompressionLevel::Fastest));
+    let limited = |bytes| served.clone().layer(RequestBodyLimitLayer::new(bytes));
+    let import = format!("{base_path}{}", &api::check_import::PATH[1..]);
+    let guarded = Router::new()
+        .route(&import, axum::routing::any_service(limited(resources_import::Upload::MAX_BYTES)))
+        .fallback_service(limited(MAX_BODY_BYTES))
         .layer(from_fn_with_state(Arc::clone(&state), checks::to_https))
         .layer(from_fn_with_state(Arc::clone(&state), checks::host));
     // Outermost, so that errors have them too.

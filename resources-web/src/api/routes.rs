@@ -13,10 +13,10 @@ use resources_core::bus::RELAY_PATH;
 
 use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
-    alerting, alerts, checks, diagnosis, events, export, history, hosts, items, jobs, limit_replay,
-    machines, metric_names, metrics, page, processes, readiness, relay, rules, runs, second_factor,
-    series, session, settings, silences, socket, socket_problem, sso, status, status_page,
-    thresholds, uptime, usual,
+    alerting, alerts, check_import, checks, diagnosis, events, export, history, hosts, items, jobs,
+    limit_replay, machines, metric_names, metrics, page, processes, readiness, relay, rules, runs,
+    second_factor, series, session, settings, silences, socket, socket_problem, sso, status,
+    status_page, thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -72,6 +72,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::of_check, uptime::describe_of_check;
         GET "/api/v1/jobs/{job}/runs", VIEWER, jobs::runs, jobs::describe_runs;
         GET "/api/v1/next-runs", VIEWER, jobs::next_runs, jobs::describe_next_runs;
+        POST check_import::PATH, ADMIN, check_import::convert, check_import::describe;
         GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
         GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
         GET "/api/v1/machines", ADMIN, machines::machines, machines::describe::machines;

@@ -102,3 +102,36 @@ pub struct SettingsChanges {
     /// Newest first.
     pub changes: Vec<Change>,
 }
+
+/// `POST /api/v1/check-import`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct CheckImport {
+    /// The name of the other tool.
+    pub tool: String,
+    /// The checks and jobs.
+    pub entries: Vec<ImportedEntry>,
+    /// What was left out, and what applies to several entries.
+    pub notes: Vec<String>,
+    /// The environment variables that the file uses. Replace them by their values, and send it again.
+    pub variables: Vec<String>,
+}
+
+/// A converted check or job.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct ImportedEntry {
+    /// `check`, which is saved in the part `checks`, or `job`, which is saved in the part `rules`.
+    #[cfg_attr(test, ts(type = "'check' | 'job'"))]
+    pub kind: String,
+    /// The key of its table. The hub may have it already.
+    pub name: String,
+    /// Its name in the other tool.
+    pub title: String,
+    /// Its settings, with the file's secrets. Absent if they name a file or an environment variable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(type = "Record<string, unknown>", optional))]
+    pub table: Option<Value>,
+    /// The settings that it lost.
+    pub notes: Vec<String>,
+}

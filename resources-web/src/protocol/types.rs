@@ -137,6 +137,7 @@ fn files() -> BTreeMap<String, String> {
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();
     super::Tried::export_all(&config).unwrap();
+    super::CheckImport::export_all(&config).unwrap();
     super::SettingsChanges::export_all(&config).unwrap();
     let mut files = BTreeMap::new();
     for file in fs::read_dir(written.path()).unwrap() {

@@ -7,6 +7,7 @@ mod api;
 mod archive;
 mod assets;
 mod broker;
+mod check_import;
 mod dashboard;
 mod feed;
 mod figures;

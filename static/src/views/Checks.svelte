@@ -34,6 +34,7 @@
   import { exportRequests } from '../lib/host/export';
   import { HOUR_MS } from '../lib/host/range';
   import { manualLink } from '../lib/manual/link';
+  import { openDialog } from '../lib/open-dialog';
   import { link, route } from '../lib/route.svelte';
   import { PARTS } from '../lib/settings/part.svelte';
   import { focusNewView } from '../lib/view-focus';
@@ -135,6 +136,9 @@
     return { name: 'response-times', requests };
   }
 
+  const openImport = async () =>
+    openDialog((await import('../components/checks/ImportDialog.svelte')).default, {});
+
   function showAll() {
     route.change({ state: undefined, find: undefined });
     field?.focus();
@@ -147,6 +151,10 @@
       route.go({ check });
     }}
   />
+{/snippet}
+
+{#snippet importButton()}
+  <button type="button" onclick={openImport}>{words.ALL.import}</button>
 {/snippet}
 
 {#snippet filter(state: (typeof VERDICTS)[number] | undefined, count: number)}
@@ -186,6 +194,7 @@
             <Reports {period} />
           {/if}
         </Menu>
+        {#if mayAdd}<Menu label={words.ALL.more} class="">{@render importButton()}</Menu>{/if}
       </div>
     {/if}
   </div>
@@ -250,7 +259,7 @@
         heading={words.NO_CHECKS.heading}
         {...mayAdd ? { text: words.NO_CHECKS.text } : words.BY_FILE}
       >
-        {#if mayAdd}{@render add()}{/if}
+        {#if mayAdd}{@render add()}{@render importButton()}{/if}
         <a href={manualLink('checks')}>{words.NO_CHECKS.manual}</a>
       </EmptyState>
     {/if}

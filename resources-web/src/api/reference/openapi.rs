@@ -146,6 +146,9 @@ fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
     if let Some(body) = own.body {
         let content = content(&[(JSON, body)], generator);
         described["requestBody"] = json!({"required": true, "content": content});
+    } else if own.is_upload {
+        described["requestBody"] =
+            json!({"required": true, "content": {"application/octet-stream": {}}});
     }
     described
 }

@@ -97,6 +97,8 @@ export const ALL = {
   ungrouped: 'Other',
   download: 'Download',
   list: 'these checks',
+  more: 'More actions',
+  import: 'Import…',
   responseTimes: 'response times',
   listed: (shown: number, total: number) =>
     `${format.count(shown)} of ${format.count(total)} shown`,

@@ -1,0 +1,95 @@
+//! `/api/v1/check-import`: converts the file of another tool, and stores nothing. The dashboard saves the
+//! result as any other setting, so the same restrictions apply.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Json;
+use axum::body::Body;
+use axum::extract::State;
+use axum::http::StatusCode;
+use futures_util::StreamExt as _;
+use resources_import::{Converted, Entry, Upload};
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+use super::off_the_live_path;
+use super::settings::may_edit;
+use crate::error::ApiError;
+use crate::protocol::{CheckImport, ImportedEntry};
+use crate::state::AppState;
+
+pub(crate) const PATH: &str = "/api/v1/check-import";
+
+/// How long an upload may stand still.
+const PAUSE_LIMIT: Duration = Duration::from_secs(30);
+
+/// An upload takes room in the temporary directory, so a second one is refused.
+static UPLOADS: Semaphore = Semaphore::const_new(1);
+
+pub(super) async fn convert(
+    State(state): State<Arc<AppState>>,
+    body: Body,
+) -> Result<Json<CheckImport>, ApiError> {
+    may_edit(&state)?;
+    let busy = |_| ApiError::unavailable("another import is in progress; try again");
+    let permit = UPLOADS.try_acquire().map_err(busy)?;
+    let upload = receive(body).await?;
+    // The conversion goes on if the browser leaves.
+    let converted = off_the_live_path(move || (upload.convert(), permit).0).await?;
+    let Converted { tool, entries, general_notes, variables, .. } =
+        converted.map_err(ApiError::bad_request)?;
+    let entry = |Entry { kind, name, title, table, notes, .. }| ImportedEntry {
+        kind: kind.key().into(),
+        name,
+        title,
+        table,
+        notes,
+    };
+    Ok(Json(CheckImport {
+        tool: tool.into(),
+        entries: entries.into_iter().map(entry).collect(),
+        notes: general_notes,
+        variables: variables.into_iter().collect(),
+    }))
+}
+
+async fn receive(body: Body) -> Result<Upload, ApiError> {
+    let unwritable = |error: io::Error| {
+        ApiError::unavailable(format!(
+            "cannot store the upload in the temporary directory: {error}; use `resources check import`"
+        ))
+    };
+    let stalled =
+        |_| ApiError::new(StatusCode::REQUEST_TIMEOUT, "the upload has stalled; try again");
+    let incomplete = |_| {
+        let sentence =
+            format!("the upload is incomplete, or has over {} MiB", Upload::MAX_BYTES >> 20);
+        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, sentence)
+    };
+    let mut upload = off_the_live_path(Upload::new).await?.map_err(unwritable)?;
+    let mut pieces = body.into_data_stream();
+    while let Some(piece) = timeout(PAUSE_LIMIT, pieces.next()).await.map_err(stalled)? {
+        let piece = piece.map_err(incomplete)?;
+        upload = off_the_live_path(move || upload.append(&piece)).await?.map_err(unwritable)?;
+    }
+    Ok(upload)
+}
+
+#[cfg(test)]
+pub(super) fn describe() -> crate::operation::Operation {
+    crate::operation::Operation::new("Convert the checks and jobs of another tool.")
+        .details(
+            "The body is the file itself: the `kuma.db` of Uptime Kuma, the YAML of Gatus, or the JSON \
+             list of healthchecks. Nothing is stored, and no target is called. Save the tables with \
+             `POST /api/v1/settings/{part}/changes`.",
+        )
+        .upload()
+        .json::<CheckImport>(200, "The checks and jobs, with their notes.")
+        .status(400, "The file has no known format, or is a text of more than 2 MiB.")
+        .status(408, "The upload stood still for 30 s.")
+        .status(413, "The file has more than 256 MiB.")
+        .status(423, "Editing is locked.")
+        .status(503, "Another import is in progress, or the temporary directory is full.")
+}

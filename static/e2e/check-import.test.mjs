@@ -1,0 +1,114 @@
+/** The import in the dashboard. All targets are on loopback. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { before, describe, it } from 'node:test';
+import { overflow, until, useStage } from './harness.mjs';
+import { useHub } from './settings.mjs';
+
+const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
+const HOSTILE = '<img src=x onerror=alert(1)>';
+
+describe('the import of checks and jobs', () => {
+  const stage = useStage();
+  const hub = useHub(stage, () => {
+    const own = hub.file(
+      'checks.toml',
+      '[check.taken]\nurl = "tcp://127.0.0.1:1"\nenabled = false',
+    );
+    return { args: ['--host', 'hub', '--checks', own, ...ONLY_CHECKS] };
+  });
+  /** The header X-Key of the last request for each path. */
+  const keys = new Map();
+  let target;
+
+  before(async () => {
+    const server = createServer(({ url, headers }, response) => {
+      keys.set(url, headers['x-key']);
+      response.end('{"state": "ok"}');
+    });
+    server.on('upgrade', (_, socket) => {
+      socket.on('error', () => socket.destroy());
+      socket.write('HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    stage.keep({ stop: async () => server.close() });
+    target = `127.0.0.1:${server.address().port}`;
+  });
+
+  const button = (name) => stage.page.getByRole('button', { name, exact: true });
+  const row = (name, text) =>
+    stage.page.locator(`[data-entry="${name}"]`).getByText(text).waitFor();
+  const stored = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
+  const isUp = async (name) =>
+    (await hub.api('admin', 'GET', `checks/${name}`)).body.verdict === 'up';
+
+  it('previews a pasted file of Gatus, and saves what the checker accepts', async () => {
+    stage.expect(/status of 400/);
+    await hub.open('admin', '#/checks');
+    await button('Import…').click();
+    await stage.page.getByLabel('Or paste YAML or JSON').fill(`endpoints:
+- name: shop
+  group: "${HOSTILE}"
+  url: http://${target}/shop
+  headers: { X-Key: "Bearer \${KEY}" }
+  conditions: ["[STATUS] == 200", "[BODY].state != down", "[IP] == 127.0.0.1"]
+- { name: live, url: "ws://${target}/" }
+- { name: taken, url: "tcp://${target}" }
+- { name: wrong, url: "tcp://127.0.0.1:99999" }
+- { name: game, url: "udp://127.0.0.1:1" }`);
+    await button('Preview').click();
+    const shop = 'img-src-x-onerror-alert-1-shop';
+    await row(shop, 'It needs an environment variable');
+    await row(shop, 'condition 3');
+    await row('taken', 'add it as taken-2');
+    await stage.page.getByText('game: left out').waitFor();
+    await stage.isAccessible('check-import');
+    await stage.page.getByLabel('KEY').fill('hunter$2');
+    await button('Use these values').click();
+    await button('Import 3').waitFor();
+    assert.deepEqual([await stored('checks'), keys.size], [{}, 0]);
+
+    await button('Import 3').click();
+    await row('wrong', /port/);
+    await row(shop, 'Imported.');
+    assert.deepEqual(Object.keys((await stored('checks')).check).sort(), [shop, 'live']);
+    await until(async () => (await isUp(shop)) && isUp('live'));
+    assert.equal(keys.get('/shop'), 'Bearer hunter$2');
+  });
+
+  it('imports a large database of Uptime Kuma with its push token, on a phone', async () => {
+    const file = join(hub.folder, 'kuma.db');
+    const script = `CREATE TABLE heartbeat (msg); INSERT INTO heartbeat VALUES (zeroblob(5000000));
+      CREATE TABLE monitor (id, name, type, interval, url, push_token);
+      INSERT INTO monitor VALUES (1, 'Büro', 'http', 60, 'http://${target}/office', NULL),
+        (2, 'Backup', 'push', 3600, NULL, 'hunter6789');`;
+    const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
+    execFileSync('python3', ['-c', program, file, script]);
+    await stage.page.setViewportSize({ width: 390, height: 844 });
+    await hub.open('admin', '#/checks');
+    await button('More actions').click();
+    await button('Import…').click();
+    await stage.page.locator('input[type=file]').setInputFiles(file);
+    await row('backup', 'Job');
+    assert.equal(await overflow(stage.page), 0);
+    await button('Import 2').click();
+    await stage.page.getByRole('dialog').waitFor({ state: 'detached' });
+    assert.equal((await stored('checks')).check.buro.display_name, 'Büro');
+    const ping = await fetch(`${hub.url}api/push/hunter6789?status=up`);
+    assert.deepEqual(await ping.json(), { ok: true });
+
+    await button('Undo').click();
+    const isGone = async () =>
+      !(await stored('checks')).check.buro && !(await stored('rules')).job?.backup;
+    await until(isGone);
+  });
+
+  it('is only for admins', async () => {
+    assert.equal((await hub.api('operator', 'POST', 'check-import', { checks: [] })).status, 403);
+    assert.equal((await hub.api('admin', 'POST', 'check-import', { checks: [] })).status, 200);
+  });
+});

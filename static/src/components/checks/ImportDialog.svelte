@@ -1,0 +1,146 @@
+<!-- Imports the checks and jobs of another tool: first the file, then a preview to choose from. -->
+<script lang="ts">
+  import { preview, save, sourceOf, withValues, type Row } from '../../lib/checks/importing';
+  import { manualLink } from '../../lib/manual/link';
+  import { Form, refusal } from '../../lib/settings/form.svelte';
+  import { IMPORT as WORDS } from '../../lib/words/check-import';
+  import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
+
+  const { closed }: { closed: (isDone: boolean) => void } = $props();
+
+  const form = new Form();
+  let input: HTMLInputElement | undefined = $state();
+  let text = $state('');
+  let shown: Awaited<ReturnType<typeof preview>> | undefined = $state();
+  /** Of the environment variables in `text`. */
+  let values: Record<string, string> = $state({});
+
+  const rows = $derived(shown?.rows ?? []);
+  const chosen = $derived(rows.filter((row) => row.isChosen).length);
+  const count = (kind: Row['kind']) => rows.filter((row) => row.kind === kind).length;
+
+  async function convert(source: File | string) {
+    if (typeof source === 'string') text = source;
+    if (source === '') throw refusal([], WORDS.empty);
+    const result = await preview(typeof source === 'string' ? withValues(source, values) : source);
+    values = { ...Object.fromEntries(result.variables.map((name) => [name, ''])), ...values };
+    shown = result;
+  }
+
+  function pick({ currentTarget }: { currentTarget: HTMLInputElement }) {
+    const files = [...(currentTarget.files ?? [])];
+    // So that the same file can be picked again.
+    currentTarget.value = '';
+    void form.run(async () => convert(await sourceOf(files)));
+  }
+
+  async function submit() {
+    if (shown === undefined) return convert(text).then(() => false);
+    const tried = rows.filter((row) => row.isChosen);
+    if (tried.length === 0) throw refusal([], WORDS.nothing);
+    await save(tried);
+    if (tried.some((row) => !row.isSaved)) throw refusal([], WORDS.someRefused);
+    return true;
+  }
+
+  /** Without the credentials and the query of a URL. */
+  function about({ kind, table = {} }: Row): string {
+    const url = typeof table.url === 'string' ? table.url : '';
+    const target = url.replace(/\/\/.*@/, '//').replace(/[?#].*/, '');
+    const parts = [WORDS.kinds[kind], target, table.every, table.cron];
+    return [...parts, table.enabled === false && WORDS.paused].filter(Boolean).join(' · ');
+  }
+</script>
+
+<Dialog
+  heading={WORDS.heading}
+  submitLabel={shown ? WORDS.submit(chosen) : WORDS.preview}
+  {form}
+  {submit}
+  {closed}
+>
+  {#if shown === undefined}
+    <p>
+      {WORDS.text}
+      <a href={manualLink('check-import')} target="_blank">{WORDS.manual}</a>
+    </p>
+    <div class="cluster">
+      <input type="file" multiple hidden bind:this={input} onchange={pick} />
+      <button type="button" onclick={() => input?.click()}>{WORDS.choose}</button>
+      <span class="soft" role="status">{form.isBusy ? WORDS.reading : ''}</span>
+    </div>
+    <Field label={WORDS.paste}>
+      {#snippet children(attributes)}
+        <textarea rows="6" spellcheck="false" {...attributes} bind:value={text}></textarea>
+      {/snippet}
+    </Field>
+  {:else}
+    <p tabindex="-1" {@attach (summary: HTMLElement) => summary.focus()}>
+      <b>{WORDS.found(shown.tool, count('check'), count('job'))}</b>
+    </p>
+    {#if Object.keys(values).length > 0}
+      <p>{WORDS.variables}</p>
+      {#each Object.keys(values) as name (name)}
+        <Field
+          label={name}
+          bind:value={() => values[name] ?? '', (value) => (values[name] = value)}
+        />
+      {/each}
+      <div class="cluster">
+        <button type="button" onclick={() => form.run(() => convert(text))}
+          >{WORDS.useValues}</button
+        >
+      </div>
+    {/if}
+    <ul class="card entries">
+      {#each rows as row (row.name)}
+        <li data-entry={row.name}>
+          <div>
+            <label class="form-choice">
+              <input
+                type="checkbox"
+                disabled={row.table === undefined || row.isSaved || row.problem !== ''}
+                bind:checked={row.isChosen}
+              /><b><bdi>{row.title}</bdi></b>
+            </label>
+            <p class="soft small">{about(row)}</p>
+            {#if row.isSaved}
+              <p>{WORDS.saved}</p>
+            {:else if row.problem}
+              <p class="form-problem">{row.problem}</p>
+            {:else if row.table === undefined}
+              <p class="callout small">{WORDS.outside}</p>
+            {:else if row.freeName !== row.name}
+              <p class="callout small">{WORDS.conflict(row.name, row.freeName)}</p>
+            {/if}
+            {#each row.notes as note, index (index)}<p class="callout small">{note}</p>{/each}
+          </div>
+        </li>
+      {/each}
+    </ul>
+    <details open>
+      <summary>{WORDS.notes}</summary>
+      <ul class="notes small">
+        {#each shown.notes as note, index (index)}<li>{note}</li>{/each}
+      </ul>
+    </details>
+  {/if}
+  {#snippet actions()}
+    {#if shown}
+      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}>{WORDS.back}</button
+      >
+    {/if}
+  {/snippet}
+</Dialog>
+
+<style>
+  .entries p {
+    margin-block: var(--gap-small) 0;
+  }
+
+  .notes {
+    padding-left: var(--padding);
+    overflow-wrap: anywhere;
+  }
+</style>

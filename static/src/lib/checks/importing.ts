@@ -1,0 +1,117 @@
+/** Has the server convert the file of another tool, and saves the chosen checks and jobs. */
+
+import type { CheckImport } from '../generated/CheckImport';
+import type { Checks } from '../generated/Checks';
+import type { ImportedEntry } from '../generated/ImportedEntry';
+import { apiAddress, request, RequestError } from '../request';
+import { send } from '../settings/api';
+import { refusal } from '../settings/form.svelte';
+import { PARTS } from '../settings/part.svelte';
+import { announce } from '../settings/saved';
+import { tableAt } from '../settings/values';
+import { IMPORT } from '../words/check-import';
+import { failure } from '../words/settings';
+
+/** The server's limits. */
+const MAX_BYTES = 256 << 20;
+const MAX_TEXT_BYTES = 2 << 20;
+const LONGEST_NAME = 64;
+
+const UPLOAD_TIMEOUT_MS = 30 * 60_000;
+
+export interface Row extends ImportedEntry {
+  /** The name under which it is saved; not its own if the hub has that. */
+  readonly freeName: string;
+  isChosen: boolean;
+  isSaved: boolean;
+  /** Why its service refused it. */
+  problem: string;
+}
+
+/** A database stays a file. Texts are joined as the documents of one YAML file. */
+export async function sourceOf(files: readonly File[]): Promise<File | string> {
+  for (const file of files) {
+    const isDatabase = (await file.slice(0, 15).text()) === 'SQLite format 3';
+    if (file.size > (isDatabase ? MAX_BYTES : MAX_TEXT_BYTES))
+      throw refusal([], IMPORT.tooLarge(file.name));
+    if (isDatabase && files.length > 1) throw refusal([], IMPORT.oneDatabase);
+    if (isDatabase) return file;
+  }
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const decoded = async (file: File) => {
+    try {
+      return decoder.decode(await file.arrayBuffer());
+    } catch {
+      throw refusal([], IMPORT.unreadable(file.name));
+    }
+  };
+  return (await Promise.all(files.map(decoded))).join('\n---\n');
+}
+
+/** Replaces environment variables as Gatus does. Those without a value stay. */
+export const withValues = (text: string, values: Readonly<Record<string, string>>): string =>
+  text.replace(/\$\$|\$(\w+)|\$\{(\w+)(?::[^}\n$]*)?\}/g, (found, bare?: string, name = bare) => {
+    const value = typeof name === 'string' && Object.hasOwn(values, name) ? values[name] : '';
+    return value ? value.split('$').join('$$') : found;
+  });
+
+/** As the list of checks names it. */
+const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : name);
+
+/** An entry never replaces a check or job of the hub: it gets another name, and is not chosen. */
+export function rowsOf(entries: readonly ImportedEntry[], existing: readonly string[]): Row[] {
+  const ofHub = new Set(existing.map((name) => name.toLowerCase()));
+  const taken = new Set([...ofHub, ...entries.map(({ kind, name }) => idOf(kind, name))]);
+  const rows = entries.map((entry): Row => {
+    const isFree = !ofHub.has(idOf(entry.kind, entry.name));
+    let freeName = entry.name;
+    for (let count = 2; !isFree && taken.has(idOf(entry.kind, freeName)); count += 1)
+      freeName = `${entry.name.slice(0, LONGEST_NAME - 1 - String(count).length)}-${count}`;
+    taken.add(idOf(entry.kind, freeName));
+    const isChosen = isFree && entry.table !== undefined;
+    return { ...entry, freeName, isChosen, isSaved: false, problem: '' };
+  });
+  const isPlain = (row: Row) => Number(row.isChosen && row.notes.length === 0);
+  return rows.sort((a, b) => isPlain(a) - isPlain(b));
+}
+
+/** Throws `RequestError`. */
+export async function preview(body: File | string): Promise<CheckImport & { rows: Row[] }> {
+  const options = { method: 'POST', body, headers: { 'content-type': 'application/octet-stream' } };
+  const address = apiAddress('check-import');
+  const converted = (await request(address, options, fetch, UPLOAD_TIMEOUT_MS)) as CheckImport;
+  const [{ checks }] = await Promise.all([
+    send<Checks>('GET', 'checks'),
+    PARTS.checks.load(),
+    PARTS.rules.load(),
+  ]);
+  const stored = (['page', 'own'] as const).flatMap((file) => [
+    ...Object.keys(tableAt(PARTS.checks.state?.[file], ['check'])),
+    ...Object.keys(tableAt(PARTS.rules.state?.[file], ['job'])).map((name) => idOf('job', name)),
+  ]);
+  const existing = [...stored, ...checks.map(({ name }) => name)];
+  return { ...converted, rows: rowsOf(converted.entries, existing) };
+}
+
+/** Saves the chosen rows. At a refusal that names one of them, it goes on without that row. */
+export async function save(rows: readonly Row[]): Promise<void> {
+  const undos: (() => Promise<unknown>)[] = [];
+  for (const kind of ['check', 'job']) {
+    const part = kind === 'check' ? PARTS.checks : PARTS.rules;
+    const waiting = () => rows.filter((row) => row.kind === kind && row.isChosen);
+    for (let chosen = waiting(); chosen.length > 0; chosen = waiting()) {
+      try {
+        const edits = chosen.map((row) => ({ path: [kind, row.freeName], value: row.table }));
+        const { id, warnings } = await part.change(edits);
+        undos.push(() => part.undo(id));
+        announce(() => Promise.all(undos.map((undo) => undo())), warnings);
+        for (const row of chosen) Object.assign(row, { isChosen: false, isSaved: true });
+      } catch (error) {
+        if (!(error instanceof RequestError)) throw error;
+        const refused = chosen.find((row) => row.freeName === error.field[1]);
+        if (refused === undefined) throw error;
+        Object.assign(refused, { isChosen: false, problem: failure(error) });
+      }
+    }
+  }
+}

@@ -1,0 +1,33 @@
+/** The words of the dialog that imports checks and jobs. */
+
+const counted = (count: number, one: string) => `${count} ${one}${count === 1 ? '' : 's'}`;
+
+export const IMPORT = {
+  heading: 'Import checks and jobs',
+  text: 'Choose the kuma.db of Uptime Kuma, the YAML files of Gatus, or the JSON list of healthchecks. You see a preview before anything is saved.',
+  manual: 'Where to find these files',
+  choose: 'Choose files…',
+  paste: 'Or paste YAML or JSON',
+  preview: 'Preview',
+  reading: 'Reading the file…',
+  back: 'Back',
+  empty: 'Choose a file, or paste its text.',
+  oneDatabase: 'Choose kuma.db alone. Stop Uptime Kuma before you copy it, so that it is complete.',
+  tooLarge: (name: string) => `${name} is too large to upload; the manual shows how to import it.`,
+  unreadable: (name: string) => `${name} is neither a database nor a text in UTF-8.`,
+  found: (tool: string, checks: number, jobs: number) =>
+    `${tool}: ${counted(checks, 'check')} and ${counted(jobs, 'job')}.`,
+  notes: 'What is left out or works differently',
+  variables: 'The file uses environment variables. Enter their values to import what needs them.',
+  useValues: 'Use these values',
+  kinds: { check: 'Check', job: 'Job' },
+  paused: 'paused',
+  saved: 'Imported.',
+  conflict: (name: string, free: string) =>
+    `The name ${name} is taken. Select this entry to add it as ${free}.`,
+  outside:
+    'It needs an environment variable or a file. Enter the value above, or use “resources check import”.',
+  nothing: 'Select at least one check or job.',
+  someRefused: 'The entries with an error were not imported.',
+  submit: (count: number) => `Import ${count}`,
+} as const;
