@@ -183,7 +183,7 @@ const SERVERS: &[(&str, &str, &str)] = &[
     ("client", "", "fails: certificate is not for servers"),
     ("rsa", "-tls1 -cipher ALL:@SECLEVEL=0", "fails: TLS older than 1.2"),
     ("rsa", "-tls1_1 -cipher ECDHE:@SECLEVEL=0", "fails: TLS older than 1.2"),
-    ("small", "-cipher ALL:@SECLEVEL=0", "fails: certificate has a wrong or weak"),
+    ("small", "-cipher ALL:@SECLEVEL=0", "fails: the server's key is too weak"),
     ("sha1", "-cipher ALL:@SECLEVEL=0", "fails: certificate has a wrong or weak"),
 ];
 

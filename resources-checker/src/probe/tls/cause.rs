@@ -90,6 +90,10 @@ fn of_certificate(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
             "certificate is for another name",
             Some("use a name of the certificate in the URL, or as `server_name`"),
         ),
+        // The chain is trusted, but the signature of the handshake is not valid.
+        Flaw::ApplicationVerificationFailure => {
+            ("the server's key is too weak, or not that of its certificate", None)
+        }
         _ if seen.is_self_signed => {
             ("certificate is self-signed", Some("to trust it, set `authority` to a copy of it"))
         }

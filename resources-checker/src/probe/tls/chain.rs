@@ -159,7 +159,9 @@ fn reconsider(
     let unsupported = |need: &str| Error::General(need.to_owned());
     Err(match path {
         None if leaf.has_weak_signature() => CertificateError::BadSignature.into(),
-        None if leaf.is_home_made() => CertificateError::UnknownIssuer.into(),
+        None if leaf.is_home_made() || leaf.has_critical_policy() => {
+            CertificateError::UnknownIssuer.into()
+        }
         None => error,
         Some(path) if until_ms.min(path.first_to_expire.validity.until_ms) < now_ms => {
             CertificateError::Expired.into()

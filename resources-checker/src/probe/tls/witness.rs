@@ -61,7 +61,7 @@ impl Witness {
                 ));
             }
             if !is_valid(&leaf) {
-                return Err(CertificateError::BadSignature.into());
+                return Err(CertificateError::ApplicationVerificationFailure.into());
             }
         }
         Ok(HandshakeSignatureValid::assertion())
