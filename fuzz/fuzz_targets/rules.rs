@@ -10,7 +10,8 @@ fuzz_target!(|text: &str| {
     for (key, limit) in ["raise", "clear", "raise_below", "clear_above"].into_iter().zip(lines) {
         rule += &format!("{key} = '{limit}'\n");
     }
-    for file in [text, &rule] {
+    let job = format!("[job.a]\ntoken = 'a'\ncron = '{}'", text.lines().next().unwrap_or_default());
+    for file in [text, &rule, &job] {
         drop(Rules::parse("rules.toml", file).map(|rules| rules.explain()));
     }
 });

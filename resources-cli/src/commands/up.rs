@@ -133,7 +133,8 @@ fn state_as_history(state: Arg) -> Arg {
             ("broker_url", ArgPredicate::Equals("memory:".into()), AUTO),
             ("broker_url", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
         ])
-        .help(format!(
+        .help("Where to keep alert state across restarts: a file, `memory` or `auto`")
+        .long_help(format!(
             "Where to keep alert state across restarts: a file, which is created if it does not \
              exist, or `memory` (lost on exit). With `auto` it is next to the --history file, if \
              there is one. With --broker-url the default is {}, because that broker's alerts \
