@@ -30,6 +30,11 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
     {
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
+    if check.failures > 1 {
+        // Halfway between the longest outage without an alert and the shortest one with an alert.
+        let hold = check.every * u32::from(check.failures) - check.every / 2;
+        item = item.with_fact(checks::HOLD_MS, &hold.as_millis().to_string());
+    }
     let Some(counted @ Counted { outcome, since_ms, read_ms, .. }) = counted else {
         return item.with_state(ItemState::Unknown).with_text("no result yet");
     };
@@ -76,7 +81,7 @@ pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
 }
 
 fn decides_alerts(fact: &str) -> bool {
-    [checks::FAILURES, checks::RENEW_DAYS].contains(&fact)
+    [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS].contains(&fact)
 }
 
 impl Outcome {
@@ -173,11 +178,12 @@ mod tests {
             let text = format!("[check.a]\nurl = 'https://h'\n{keys}");
             let check = &crate::ChecksFile.parse("checks.toml", &text).unwrap()[0];
             let item = item(check, Some(&counted(Status::Failed("x".into()))), START_MS);
-            [checks::FAILURES, checks::RENEW_DAYS].map(|it| item.facts.get(it).cloned())
+            [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS]
+                .map(|it| item.facts.get(it).cloned())
         };
-        let set = facts("failures = 2\ncertificate_days = 3");
-        assert_eq!(set, [Some("1 of 2".into()), Some("3".into())]);
-        assert_eq!(facts("certificate_days = 4"), [None, None], "its lifetime is four days");
+        let set = facts("every = '1m'\nfailures = 2\ncertificate_days = 3");
+        assert_eq!(set, [Some("1 of 2".into()), Some("90000".into()), Some("3".into())]);
+        assert_eq!(facts("certificate_days = 4"), [None, None, None], "its lifetime is four days");
     }
 
     #[test]

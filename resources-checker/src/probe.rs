@@ -15,6 +15,7 @@ pub(crate) mod stream;
 pub(crate) mod tls;
 mod tls_error;
 mod trace;
+mod uplink;
 
 use std::fmt;
 use std::time::Duration;
@@ -66,7 +67,8 @@ impl Probe {
             Ok(result) => result.err().unwrap_or(Status::Passed),
             Err(_) => trace.timed_out(),
         };
-        trace.finish(status)
+        let called = std::mem::take(&mut trace.called);
+        uplink::excuse(trace.finish(status), &called)
     }
 
     pub(crate) fn describe(&self) -> String {

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_model::checks::host_of_target;
+use resources_model::checks::{DISCONNECTED, host_of_target};
 use resources_model::fingerprint;
 
 use crate::check::Check;
@@ -28,6 +28,9 @@ const OFTEN: Duration = Duration::from_secs(60);
 
 /// The longest that a result waits for other checks. All have failed after three timeouts.
 const LONGEST_HOLD_MS: u64 = 60_000;
+
+/// How often a check is tried while this host has no network connection, so that its return is seen soon.
+const DISCONNECTED_EVERY_MS: u64 = 5_000;
 
 /// All checks of this place. Times are milliseconds on a steady clock.
 #[derive(Debug, Default)]
@@ -187,6 +190,9 @@ impl Schedule {
             return;
         };
         outcome.steps = Vec::new();
+        if outcome.status.cause() == Some(DISCONNECTED) {
+            slot.due_ms = slot.due_ms.min(now_ms + DISCONNECTED_EVERY_MS);
+        }
         let mut new =
             Counted { outcome, since_ms: read_ms, reach_since_ms: read_ms, read_ms, failures: 0 };
         let before = slot.doubt.take().filter(|_| new.vote() == Some(false));

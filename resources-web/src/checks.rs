@@ -9,7 +9,8 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 
 use resources_core::checks::{
-    DISPLAY_NAME, GROUP, Number, Quorums, Reach, TARGET, Verdict, Vote, agree,
+    DISCONNECTED, DISPLAY_NAME, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET, Verdict, Vote,
+    agree,
 };
 use resources_core::contract::{DisplayName, Item, ItemState, List};
 use resources_model::jobs::PREFIX;
@@ -104,6 +105,14 @@ impl Places {
         self.join(|other| other == name).pop()
     }
 
+    /// How long the check `name` must be down before it raises an alert; `None` when no location lists it.
+    pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
+        let items = self.all.iter().flat_map(|place| &place.held.list.items);
+        let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
+        let own_ms = items.filter(|item| &*item.name == name).map(own_ms).max()?;
+        Some(self.quorums.hold_ms(name).max(own_ms.unwrap_or(0)))
+    }
+
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {
         let mut by_name: BTreeMap<&str, (Vec<CheckPlace>, Vec<&Item>)> = BTreeMap::new();
         for place in &self.all {
@@ -180,11 +189,24 @@ fn joined(
         cause,
         in_maintenance: false,
         places_needed: needed.map(NonZeroU16::get),
-        places,
+        places: as_shown(places),
         uptime: None,
         results: None,
         job: None,
     }
+}
+
+/// Calls a location cut off only on evidence: its own report, or another location that reaches the target.
+fn as_shown(mut places: Vec<CheckPlace>) -> Vec<CheckPlace> {
+    let passes = places.iter().any(|place| place.vote == Vote::Up);
+    for place in &mut places {
+        place.vote = match place.vote {
+            Vote::CutOff if !passes => Vote::Down,
+            Vote::Unknown if place.text.as_deref() == Some(DISCONNECTED) => Vote::CutOff,
+            vote => vote,
+        };
+    }
+    places
 }
 
 pub(crate) const fn is_failure(vote: Vote) -> bool {
@@ -199,15 +221,10 @@ fn cause(places: &[CheckPlace], verdict: Verdict, needed: Option<NonZeroU16>) ->
         (Verdict::Up, _) => None,
         (Verdict::Down, _) => first.map(text),
         (_, None) => places.iter().find_map(|place| place.text.clone()),
-        (_, Some(place)) => Some(
-            match needed.filter(|_| place.vote == Vote::Down) {
-                Some(needed) => {
-                    format!("{}, but fewer than {needed} locations are reporting", text(place))
-                }
-                None => "the location is cut off: all of its checks fail".to_owned(),
-            }
-            .into(),
-        ),
+        (_, Some(place)) => {
+            let needed = needed.map_or(1, NonZeroU16::get);
+            Some(format!("{}, but fewer than {needed} locations are reporting", text(place)).into())
+        }
     }
 }
 

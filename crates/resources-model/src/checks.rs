@@ -34,6 +34,12 @@ pub const RENEW_DAYS: &str = "renew_days";
 /// The text of a check whose connection was refused. That is an answer of the target, too.
 pub const REFUSED: &str = "refused";
 
+/// The fact of an item whose short outages raise no alert: the milliseconds from which they do.
+pub const HOLD_MS: &str = "hold_ms";
+
+/// The text of an unknown check whose location has lost its own link or routes, as its kernel reports.
+pub const DISCONNECTED: &str = "this host has no network connection";
+
 /// A certificate needs attention when less than this percentage of its lifetime is left. Renewal is usual
 /// with a third left.
 pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;
@@ -162,6 +168,12 @@ pub fn host_of_target(target: &str) -> &str {
     }
 }
 
+/// Whether the check of `item` could not run because its location is [`DISCONNECTED`].
+#[must_use]
+pub fn is_disconnected(item: &Item) -> bool {
+    item.state == Some(ItemState::Unknown) && item.text.as_deref() == Some(DISCONNECTED)
+}
+
 /// What the checks of one place say about the place itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -171,14 +183,20 @@ pub enum Reach {
     Works,
     /// All fail, but the targets may be the cause: they are on one host, or one of them answered.
     AllFail,
-    /// All fail, on several hosts, and none of those answered.
+    /// All fail, on several hosts, and none of those answered. The targets may still share a fate: only
+    /// another location that reaches them shows that this one is cut off.
     CutOff,
+    /// A check says that the location is [`DISCONNECTED`].
+    Disconnected,
 }
 
 impl Reach {
     /// The reach of the place that sent `list`. Checks that cannot be made do not count.
     #[must_use]
     pub fn of(list: &List) -> Self {
+        if list.items.iter().any(is_disconnected) {
+            return Self::Disconnected;
+        }
         let passes = |item: &Item| matches!(item.state, Some(ItemState::Ok | ItemState::Warning));
         let failed = || list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
         if !list.is_whole() || list.items.iter().any(passes) || failed().count() < 2 {
@@ -206,7 +224,7 @@ pub enum Vote {
     Up,
     /// The check fails there.
     Down,
-    /// The check fails there, as do all others.
+    /// The location has no connectivity.
     CutOff,
     /// The place is silent, or cannot make the check.
     Unknown,
@@ -242,8 +260,8 @@ pub enum Verdict {
 
 /// Joins the votes on one check. It is down from `needed` failures, by default from more than half.
 ///
-/// A place that is cut off has no vote, unless no place reaches the target and another one is heard:
-/// then all of its targets may really be down.
+/// [`Vote::CutOff`] counts as a failure unless another location reaches the target: missing responses
+/// alone say nothing about the location.
 #[must_use]
 pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) -> Verdict {
     let (mut up, mut down, mut cut_off) = (0, 0, 0);
@@ -255,7 +273,7 @@ pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) 
             Vote::Unknown => {}
         }
     }
-    if up == 0 && down + cut_off >= 2 {
+    if up == 0 {
         down += cut_off;
     }
     let needed = needed.map_or((up + down) / 2 + 1, |needed| usize::from(needed.get()));
@@ -266,22 +284,32 @@ pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) 
     }
 }
 
-/// How many places must agree on each check.
+/// How many places must agree on each check, and for how long.
 #[derive(Debug, Clone, Default)]
-pub struct Quorums(Vec<(Glob, Option<NonZeroU16>)>);
+pub struct Quorums(Vec<(Glob, CheckRule)>);
 
 impl Quorums {
     /// Reads the observer's `rules`. A rule whose pattern cannot be read matches nothing.
     #[must_use]
     pub fn new(rules: &[CheckRule]) -> Self {
-        let read = |rule: &CheckRule| Some((Glob::new(&rule.checks).ok()?, rule.places));
+        let read = |rule: &CheckRule| Some((Glob::new(&rule.checks).ok()?, rule.clone()));
         Self(rules.iter().filter_map(read).collect())
     }
 
     /// The `needed` of [`agree`] for `check`. The last rule that matches counts.
     #[must_use]
     pub fn needed(&self, check: &str) -> Option<NonZeroU16> {
-        self.0.iter().rev().find(|(pattern, _)| pattern.matches(check))?.1
+        self.matching(check).find(|rule| !rule.only_hold)?.places
+    }
+
+    /// How long `check` must be down before its alert is raised.
+    #[must_use]
+    pub fn hold_ms(&self, check: &str) -> u64 {
+        self.matching(check).find_map(|rule| rule.hold_ms).unwrap_or(0)
+    }
+
+    fn matching(&self, check: &str) -> impl Iterator<Item = &CheckRule> {
+        self.0.iter().rev().filter(|(pattern, _)| pattern.matches(check)).map(|(_, rule)| rule)
     }
 }
 

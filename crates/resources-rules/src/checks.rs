@@ -235,11 +235,14 @@ impl Rules {
         rule
     }
 
-    /// How many places must agree on which checks, for the web server.
+    /// How many places must agree on which checks, and for how long, for the web server.
     #[doc(hidden)]
     pub fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
-            Some(contract::CheckRule::new(pattern.as_str(), table.places?.0))
+            let places = table.places.and_then(|places| places.0);
+            let mut rule = contract::CheckRule::new(pattern.as_str(), places);
+            (rule.hold_ms, rule.only_hold) = (table.hold.map(|it| it.0), table.places.is_none());
+            (table.places.is_some() || table.hold.is_some()).then_some(rule)
         };
         self.file.checks.0.iter().filter_map(quorum).collect()
     }

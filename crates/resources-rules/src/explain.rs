@@ -225,7 +225,7 @@ impl HostRules {
     fn line_of_cut_off(&self) -> RuleText {
         let rule = &self.cut_off;
         let text = format!(
-            "raised when all checks from it fail {}, unless all of them are down{}",
+            "raised when it loses its network connection, or alone fails all of its checks, {}{}",
             held(rule.hold_ms),
             repeated(rule.repeat_ms)
         );

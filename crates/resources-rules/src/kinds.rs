@@ -104,7 +104,7 @@ rule! {
 }
 
 rule! {
-    /// When all checks of a place fail.
+    /// When a location has lost its own connection.
     CutOffRule, CutOffTable, enabled = true {
         hold: Time => hold_ms: u64 = defaults::CHECK_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::CHECK_CLEAR_HOLD_MS,

@@ -163,6 +163,7 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     trace: &mut Trace,
     call: impl Fn(SocketAddr) -> F,
 ) -> Result<(SocketAddr, T), Status> {
+    trace.called = addresses.iter().map(SocketAddr::ip).collect();
     let head_start = HEAD_START.min(trace.time_left() / (addresses.len() as u32 + 1));
     let (mut waiting, mut running) = (addresses.iter().copied(), FuturesUnordered::new());
     let mut worst = None;
@@ -194,8 +195,8 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     }
 }
 
-/// Many machines have no route for IPv6, which says nothing about a target. Without a route for IPv4 the
-/// machine is cut off, and that counts as a failure.
+/// Many machines have no route for IPv6, which says nothing about a target. A missing route for IPv4 is
+/// left to `uplink`.
 fn blame_missing_ipv6(address: SocketAddr, status: Status) -> Status {
     let has_route = || {
         // Connecting a datagram socket sends nothing.

@@ -1,6 +1,7 @@
 //! What an attempt has seen so far. It outlives the attempt, so a timeout loses none of it.
 
 use std::io::{self, ErrorKind};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -27,6 +28,8 @@ pub(crate) struct Trace {
     /// The cause of a timeout in this phase, where that is more than its name.
     pub(super) awaited: Option<Status>,
     pub(super) certificate_days: Option<u16>,
+    /// The addresses that were tried last.
+    pub(super) called: Vec<IpAddr>,
     /// Set while a server of TLS 1.2 waits for a renegotiation, which explains any failure.
     pub(super) is_stalled: Option<Arc<AtomicBool>>,
     phase: Phase,
@@ -42,6 +45,7 @@ impl Trace {
             outcome,
             awaited: None,
             certificate_days: None,
+            called: Vec::new(),
             is_stalled: None,
             phase,
             phase_began: now,

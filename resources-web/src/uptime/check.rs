@@ -15,37 +15,46 @@ use crate::checks::{NO_CAUSE, is_failure};
 pub(super) struct Voting<'a> {
     time: Range<u64>,
     vote: Vote,
+    /// Whether it counts only beside the vote of another location.
+    only_confirms: bool,
     span: &'a CheckSpan,
 }
 
-/// A time in which a place was cut off.
+/// A time in which no target responded to a location.
 #[derive(Debug, Clone)]
 pub(super) struct Cut {
     time: Range<u64>,
     /// The time of the first list that said so.
     first_ms: u64,
+    /// Whether an earlier version stored it, for which a lone location without responses had no vote.
+    only_confirms: bool,
 }
 
 /// The times in which a place was cut off, in order, from its own `spans`.
 pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<Cut> {
     spans.sort_unstable_by_key(|span| (span.since_ms, span.first_ms));
     let mut cuts: Vec<Cut> = Vec::new();
-    let mut add = |time: Range<u64>, first_ms| {
+    let mut add = |time: Range<u64>, first_ms, cut: &CheckSpan| {
+        let only_confirms = cut.cause.is_none();
         let start = time.start.max(cuts.last().map_or(0, |last| last.time.end));
-        cuts.extend((start <= time.end).then_some(Cut { time: start..time.end, first_ms }));
+        cuts.extend((start <= time.end).then_some(Cut {
+            time: start..time.end,
+            first_ms,
+            only_confirms,
+        }));
     };
     // The same failures may have been with and without an answer, one after the other.
     for same in spans.chunk_by(|one, other| one.since_ms == other.since_ms) {
         let of = |vote| same.iter().find(|span| span.vote == vote);
         let Some(cut) = of(Vote::CutOff) else { continue };
         match of(Vote::Down) {
-            None => add(cut.from_ms..cut.last_ms, cut.first_ms),
+            None => add(cut.from_ms..cut.last_ms, cut.first_ms, cut),
             Some(answered) if answered.first_ms < cut.first_ms => {
-                add(cut.first_ms..cut.last_ms, cut.first_ms);
+                add(cut.first_ms..cut.last_ms, cut.first_ms, cut);
             }
             Some(answered) => {
-                add(cut.from_ms..answered.first_ms, cut.first_ms);
-                add(answered.last_ms..cut.last_ms, answered.last_ms);
+                add(cut.from_ms..answered.first_ms, cut.first_ms, cut);
+                add(answered.last_ms..cut.last_ms, answered.last_ms, cut);
             }
         }
     }
@@ -67,7 +76,12 @@ pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[Cut]) -> Vec<Voting<'a>>
         if span.from_ms <= span.last_ms
             && parts.last().is_none_or(|it| span.from_ms < it.time.start)
         {
-            parts.push(Voting { time: span.from_ms..until_ms, vote: span.vote, span });
+            parts.push(Voting {
+                time: span.from_ms..until_ms,
+                vote: span.vote,
+                only_confirms: false,
+                span,
+            });
         }
     }
     let mut votes = Vec::with_capacity(parts.len());
@@ -100,11 +114,16 @@ fn add_failure<'a>(
         let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
         let ended_with_it = span.last_ms <= cut.time.end;
         let until_ms = if ended_with_it { time.end } else { cut.time.end.clamp(from_ms, time.end) };
-        votes.push(Voting { time: done_ms..from_ms, vote: Vote::Down, span });
-        votes.push(Voting { time: from_ms..until_ms, vote: Vote::CutOff, span });
+        votes.push(Voting { time: done_ms..from_ms, ..*failure });
+        votes.push(Voting {
+            time: from_ms..until_ms,
+            vote: Vote::CutOff,
+            only_confirms: cut.only_confirms,
+            span,
+        });
         done_ms = until_ms;
     }
-    votes.push(Voting { time: done_ms..time.end, vote: Vote::Down, span });
+    votes.push(Voting { time: done_ms..time.end, ..*failure });
 }
 
 /// What `places`, which are sorted by name, agreed on at each time.
@@ -125,7 +144,10 @@ pub(super) fn pieces(
     for pair in changes.windows(2) {
         let [(from_ms, at, voting), (until_ms, ..)] = *pair else { continue };
         now[at] = voting;
-        if from_ms == until_ms {
+        let mut known = now.iter().flatten().filter(|voting| voting.vote != Vote::Unknown);
+        let is_unconfirmed =
+            known.next().is_some_and(|it| it.only_confirms) && known.next().is_none();
+        if from_ms == until_ms || is_unconfirmed {
             continue;
         }
         let failure = match agree(now.iter().flatten().map(|voting| voting.vote), needed) {

@@ -15,6 +15,10 @@ use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 /// item has this name.
 pub const PLACE: &str = "";
 
+/// The cause of a [`PLACE`] span with `CutOff`. Earlier versions stored none, and took such a time as
+/// unknown when no other location had a vote. Their spans keep that meaning.
+const NO_RESPONSE: &str = "no target responds";
+
 /// Spans that are read beyond the beginning of a period. After a clock was set back, the one that reaches
 /// into the period is not the last to begin before it.
 const EARLIER_SPANS: usize = 8;
@@ -138,7 +142,7 @@ pub fn each_span<'a>(
         each(&item.name, span(since_ms, vote, is_failed.then(|| item.text.clone()).flatten()));
     }
     match Reach::of(list) {
-        Reach::CutOff => each(PLACE, span(all_fail_ms, Vote::CutOff, None)),
+        Reach::CutOff => each(PLACE, span(all_fail_ms, Vote::CutOff, Some(NO_RESPONSE.into()))),
         Reach::AllFail => each(PLACE, span(all_fail_ms, Vote::Down, None)),
         _ => {}
     }

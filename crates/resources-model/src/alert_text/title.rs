@@ -75,7 +75,7 @@ impl<'a> Words<'a> {
             (AlertKind::Restarted, _) => format!("{host} restarted"),
             (AlertKind::Clock, _) => format!("{thing} is wrong"),
             (_, Subject::SharedName) => format!("two hosts use the name {host}"),
-            (_, Subject::CutOff) => format!("all checks from {host} fail"),
+            (_, Subject::CutOff) => format!("{host} is cut off"),
             (_, subject) if subject.is_of_host() => match self.trouble() {
                 "failed" => format!("{name} failed on {host}"),
                 trouble => format!("{thing} {trouble}"),

@@ -25,10 +25,10 @@ fn most_places_that_are_heard_decide() {
 }
 
 #[test]
-fn a_place_that_is_cut_off_only_confirms_others() {
+fn a_location_without_responses_loses_its_vote_only_if_another_reaches_the_target() {
     for (votes, expected) in [
-        (&[CutOff][..], Verdict::Unknown),
-        (&[CutOff, Unknown], Verdict::Unknown),
+        (&[CutOff][..], Verdict::Down),
+        (&[CutOff, Unknown], Verdict::Down),
         (&[CutOff, CutOff, Up], Verdict::Up),
         (&[CutOff, Down, Up], Verdict::Up),
         (&[CutOff, Down], Verdict::Down),
@@ -46,7 +46,7 @@ fn too_few_places_for_a_rule_are_unknown_and_not_up() {
 }
 
 #[test]
-fn a_place_is_cut_off_when_several_hosts_do_not_answer() {
+fn a_location_may_be_cut_off_when_several_hosts_do_not_answer() {
     use ItemState::{Failed, Ok, Unknown};
     let (a, a_ssh, b) = ("https://a", "tcp://a:22", "dns://b/a");
     assert_eq!(Reach::of(&list(&[(a, Failed), (b, Failed), (b, Unknown)])), Reach::CutOff);
@@ -58,6 +58,8 @@ fn a_place_is_cut_off_when_several_hosts_do_not_answer() {
     assert_eq!(Reach::of(&answered), Reach::AllFail);
     answered.items[0] = Item::new("c0").with_state(Failed).with_text(REFUSED);
     assert_eq!(Reach::of(&answered), Reach::AllFail);
+    answered.items[0] = Item::new("c0").with_state(Unknown).with_text(DISCONNECTED);
+    assert_eq!(Reach::of(&answered), Reach::Disconnected);
 }
 
 #[test]

@@ -54,13 +54,19 @@ pub struct CheckRule {
     /// Absent for most of the places that are heard.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places: Option<NonZeroU16>,
+    /// How long they must be down before an alert; absent if the rule leaves that to earlier ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold_ms: Option<u64>,
+    /// Whether the rule leaves `places` to earlier ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_hold: bool,
 }
 
 impl CheckRule {
     /// The rule for the pattern `checks`.
     #[must_use]
     pub fn new(checks: &str, places: Option<NonZeroU16>) -> Self {
-        Self { checks: checks.into(), places }
+        Self { checks: checks.into(), places, hold_ms: None, only_hold: false }
     }
 }
 

@@ -14,6 +14,8 @@ const RULES: &str = r#"
     [check."*"]
     places = 2
     certificate = "25%"
+    [check.db]
+    hold = "1s"
 "#;
 
 #[test]
@@ -21,11 +23,12 @@ fn the_more_exact_table_wins_here_and_at_the_web_server() {
     let rules = Rules::parse("r.toml", RULES).unwrap();
     let quorums = Quorums::new(&rules.quorums());
     for (name, places, hold_ms, certificate) in
-        [("shop", 0, 120_000, None), ("shed", 1, 120_000, Some(25.0)), ("db", 2, 0, Some(25.0))]
+        [("shop", 0, 120_000, None), ("shed", 1, 120_000, Some(25.0)), ("db", 2, 1_000, Some(25.0))]
     {
         let (rule, places) = (rules.for_check(name), NonZeroU16::new(places));
         assert_eq!((rule.places, rule.hold_ms, rule.certificate), (places, hold_ms, certificate));
         assert_eq!((quorums.needed(name), rule.repeat_ms), (places, Some(4 * 3_600_000)));
+        assert_eq!(quorums.hold_ms(name), hold_ms);
     }
 }
 

@@ -3,6 +3,7 @@
 use std::process::Command;
 use std::time::Duration;
 
+use resources_model::checks::DISCONNECTED;
 use rustix::process::{Resource, Rlimit, setrlimit};
 
 use super::tls::Party;
@@ -108,7 +109,7 @@ async fn a_missing_name_a_missing_server_and_a_missing_route_have_their_own_caus
     }
     assert_eq!(attempt("http://none.test", "").await.status, failed("name not found"));
     assert_eq!(attempt("dns://127.0.0.1/a.test", "").await.status, failed("refused"));
-    assert_eq!(attempt("tcp://192.0.2.1:1", "").await.status, failed("network unreachable"));
+    assert_unknown(&attempt("tcp://192.0.2.1:1", "").await, DISCONNECTED);
     assert_unknown(&attempt("tcp://[2001:db8::1]:1", "").await, "no IPv6 route");
     run("echo 1 >/proc/sys/net/ipv6/conf/lo/disable_ipv6");
     assert_unknown(&attempt("tcp://both.test:1", "family = 'ipv6'").await, "this host has no");
@@ -142,4 +143,36 @@ async fn the_authorities_of_the_system_count_beside_an_own_one_and_their_lack_is
     let check = check(&url, "authority = '/dev/shm/own.pem'");
     let passes = || async { check.attempt().await.status == Status::Passed };
     resources_service::test_support::eventually("the authorities are read again", passes).await;
+}
+
+#[tokio::test]
+async fn only_a_lost_link_or_default_route_excuses_a_target() {
+    if !is_isolated(&[]) {
+        return;
+    }
+    // Within the test's own network, nothing is behind these links.
+    run("set -e; for n in 1 2; do ip link add near$n type veth peer name far$n
+           ip address add 10.0.$n.1/24 dev near$n; ip link set near$n up; ip link set far$n up; done");
+    let urls = ["tcp://10.0.1.2:1", "tcp://10.0.2.2:1", "tcp://10.9.9.9:1", "tcp://none.test:1"];
+    for (change, running, excused) in [
+        ("true", 2, [false; 4]),
+        ("ip route add default via 10.0.1.2; ip link set far2 down", 1, [false; 4]),
+        ("ip link set far2 up; ip link set far1 down", 1, [true, false, true, true]),
+        ("ip link set far1 up; ip route delete default", 2, [false, false, true, true]),
+    ] {
+        run(change);
+        // The kernel reports a change of the carrier up to a second later.
+        run(&format!(
+            "timeout 30 sh -c 'until [ $(ip link | grep -c \": near.*state UP\") = {running} ]; do sleep 0.1; done'"
+        ));
+        for (url, is_excused) in urls.into_iter().zip(excused) {
+            let status = attempt(url, "timeout = '200ms'").await.status;
+            let is_right = match &status {
+                Status::Unknown(cause) => is_excused && cause == DISCONNECTED,
+                status => !is_excused && matches!(status, Status::Failed(_)),
+            };
+            assert!(is_right, "{change}: {url} {status}");
+        }
+        assert_eq!(attempt("tcp://127.0.0.1:1", "").await.status, failed("refused"));
+    }
 }

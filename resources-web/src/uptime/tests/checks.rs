@@ -24,7 +24,7 @@ fn a_late_place_corrects_the_past() {
 }
 
 #[test]
-fn a_place_that_is_cut_off_makes_no_outage() {
+fn targets_that_fail_together_are_down_unless_another_location_reaches_them() {
     let mut stored = Stored::new(200);
     let cut_off = [("a", "failed", 25), ("b", "failed", 45)];
     stored.write([
@@ -33,8 +33,12 @@ fn a_place_that_is_cut_off_makes_no_outage() {
         listing("p", 98, &cut_off),
         listing("p", 120, &[("a", "ok", 100), ("b", "ok", 110)]),
     ]);
+    assert_eq!(stored.check("a"), (45, 75, "25-100 timed out @p".into()));
+    stored.write([listing("q", 120, &[("b", "ok", 0)])]);
+    assert_eq!(stored.check("b"), (120, 0, String::new()));
+    // As an earlier version stored it.
+    stored.connect().execute("UPDATE check_span SET cause = NULL WHERE name = ''", []).unwrap();
     assert_eq!(stored.check("a"), (45, 0, String::new()));
-    assert_eq!(stored.check("b"), (55, 0, String::new()));
 }
 
 #[test]
@@ -46,6 +50,8 @@ fn being_cut_off_does_not_hide_an_earlier_outage() {
         listing("p", 70, &[("a", "failed", 0), ("b", "failed", 50)]),
         listing("p", 90, &[("a", "failed", 0), ("b", "ok", 70)]),
     ]);
+    assert_eq!(stored.check("a"), (0, 90, "0-90 timed out @p".into()));
+    stored.connect().execute("UPDATE check_span SET cause = NULL WHERE name = ''", []).unwrap();
     assert_eq!(stored.check("a"), (0, 70, "0-90 timed out @p".into()));
 }
 
@@ -57,6 +63,8 @@ fn a_change_of_reach_alone_counts_from_its_list() {
         listing("p", 40, &[("a", "failed", 0), ("b", "failed", 0)]),
         listing("p", 90, &[("a", "failed", 0), ("b", "failed", 0)]),
     ]);
+    assert_eq!(stored.check("a"), (0, 90, "0-90 status 503 @p".into()));
+    stored.connect().execute("UPDATE check_span SET cause = NULL WHERE name = ''", []).unwrap();
     assert_eq!(stored.check("a"), (0, 40, "0-40 status 503 @p".into()));
 }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::checks::{DISPLAY_NAME, Number, Reach, Verdict, Vote, agree};
+use resources_core::checks::{DISPLAY_NAME, Number, Reach, Verdict, Vote, agree, is_disconnected};
 use resources_core::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
 use resources_rules::condition::Condition;
@@ -50,6 +50,9 @@ pub(super) struct Reading {
     /// The failure from before its return. It counts when no newer result comes, as for a rare check.
     #[serde(skip)]
     old_failure: Option<Vote>,
+    /// Whether its location had no network connection in two attempts, the last one since its return.
+    #[serde(skip)]
+    pub(super) is_disconnected: bool,
     /// Until when that result is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
@@ -82,6 +85,9 @@ impl Reading {
     pub(super) fn new(list: &List, item: &Item, reach: Reach, place: &Place, by: Delivery) -> Self {
         let (vote, read_ms) = (Vote::of(item, reach), item.read_ms.unwrap_or(by.sampled_ms));
         let is_owed = match vote {
+            _ if is_disconnected(item) => {
+                read_ms < place.returned_ms || item.since_ms == Some(read_ms)
+            }
             Vote::Unknown => item.read_ms.is_none(),
             _ => is_failure(vote) && read_ms < place.returned_ms,
         };
@@ -90,6 +96,7 @@ impl Reading {
             list: place.lists,
             vote: (!is_owed).then_some(vote),
             old_failure: (is_owed && is_failure(vote)).then_some(vote),
+            is_disconnected: is_disconnected(item) && !is_owed,
             awaited_until_ms: by.now_ms + CHECK_RESULT_WAIT_MS,
             since_ms: item.since_ms.or(is_failure(vote).then_some(read_ms)).map_or(0, our_time),
             read_ms: our_time(read_ms),

@@ -1,7 +1,7 @@
-//! The one alert of a place whose checks all fail.
+//! The one alert of a location that is cut off.
 //!
-//! Its targets may be dead instead, which other places notice a moment later. So the alert waits for
-//! their results.
+//! It needs evidence: the location reports that it has no network connection, or all of its checks fail
+//! while another location reaches one of the targets. Otherwise the targets are down.
 
 use resources_core::checks::{Reach, Verdict, Vote};
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
@@ -58,6 +58,10 @@ impl Engine {
         let own = self.checks.all().filter_map(|it| Some((it, it.1.readings.get(name)?)));
         let own = own.filter(|(_, reading)| reading.list == place.lists);
         let readings = own.clone().map(|(_, reading)| reading);
+        // Checks of the location's own services still pass then.
+        if place.reach == Some(Reach::Disconnected) {
+            return self.finding_of_disconnected(name, place, readings, now_ms);
+        }
         if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
             return Finding::Over;
         }
@@ -72,7 +76,7 @@ impl Engine {
         let is_owed = readings.clone().any(|reading| reading.is_awaited(now_ms));
         let Some(since_ms) = since_ms.filter(|_| !is_owed) else { return Finding::Unknown };
 
-        let (mut passes_elsewhere, mut is_any_not_down, mut is_any_open) = (false, false, false);
+        let (mut passes_elsewhere, mut is_any_not_down) = (false, false);
         let mut parents_explain_all = true;
         for ((check_name, check), reading) in failing {
             let tally = self.checks.tally(check, now_ms);
@@ -85,12 +89,11 @@ impl Engine {
                     .is_none_or(|back_ms| reading.read_ms < back_ms);
             let tally = after_failure(tally, reading, now_ms);
             passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
-            is_any_open |= tally.awaited > 0;
         }
         if !is_any_not_down {
             return Finding::End(EndReason::Replaced);
         }
-        if is_any_open && !passes_elsewhere && !place.cut_off.alert.is_raised() {
+        if !passes_elsewhere && !place.cut_off.alert.is_raised() {
             return Finding::Unknown;
         }
         let is_held = !place.cut_off.alert.is_raised()
@@ -98,6 +101,24 @@ impl Engine {
                 || (self.parents_say(Node::Host(name), since_ms, now_ms))
                     .is_none_or(|back_ms| failures.iter().all(|it| it.read_ms < back_ms)));
         Finding::Holds { since_ms, note: notes::of_failures(&failures), severity: 0.0, is_held }
+    }
+
+    fn finding_of_disconnected<'a>(
+        &self,
+        name: &HostName,
+        place: &Place,
+        readings: impl Iterator<Item = &'a Reading> + Clone,
+        now_ms: u64,
+    ) -> Finding {
+        let disconnected = readings.filter(|reading| reading.is_disconnected);
+        let Some(since_ms) = disconnected.clone().map(|reading| reading.since_ms).min() else {
+            return Finding::Unknown;
+        };
+        let is_held = !place.cut_off.alert.is_raised()
+            && (self.parents_say(Node::Host(name), since_ms, now_ms))
+                .is_none_or(|back_ms| disconnected.clone().all(|it| it.read_ms < back_ms));
+        let note = "it has lost its network link or route, so its checks cannot run".to_owned();
+        Finding::Holds { since_ms, note, severity: 0.0, is_held }
     }
 }
 

@@ -8,6 +8,7 @@ use resources_core::text::{number, plain_line};
 use resources_rules::Rules;
 
 use super::check::{Certificate, Reading, Tally, is_failure};
+use crate::defaults::CLOCK_MARGIN_MS;
 
 /// Most characters of the causes, and of the places of one.
 const CAUSES_ROOM: usize = 240;
@@ -21,11 +22,21 @@ pub(super) fn of_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         .iter()
         .map(|(cause, places)| format!("{cause} from {}", listing(places, ", ", PLACES_ROOM)));
     let causes = listing(&causes.collect::<Vec<_>>(), "; ", CAUSES_ROOM);
-    let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);
-    match &*passing.map(|(place, ..)| rules.title(place)).collect::<Vec<_>>() {
-        [] => causes,
-        places => format!("{causes}; passes from {}", listing(places, ", ", PLACES_ROOM)),
+    // A pass from before the outage would send the reader looking for a network problem.
+    let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
+    let passing = |is_current: bool| -> Vec<&str> {
+        let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);
+        let chosen = passing.filter(|(_, reading, _)| (reading.read_ms > failed_ms) == is_current);
+        chosen.map(|(place, ..)| rules.title(place)).collect()
+    };
+    let (current, stale, mut note) = (passing(true), passing(false), causes);
+    let room = if current.is_empty() || stale.is_empty() { PLACES_ROOM } else { PLACES_ROOM / 3 };
+    for (words, places) in [("passes from", current), ("not yet rechecked from", stale)] {
+        if !places.is_empty() {
+            note += &format!("; {words} {}", listing(&places, ", ", room));
+        }
     }
+    note
 }
 
 /// `all 12 checks fail: timed out (10), name not found (2)`.

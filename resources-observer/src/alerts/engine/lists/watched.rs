@@ -3,6 +3,7 @@
 //! They share the alert of their list: when an engine hangs, a hundred containers are one problem. An item
 //! that was never readable, such as a virtual drive without SMART, is none.
 
+use resources_core::checks::is_disconnected;
 use resources_core::contract::{AlertItem, Analysis, Item, ItemState, List};
 use resources_model::alert_text::item_name;
 use resources_model::fingerprint;
@@ -86,6 +87,8 @@ impl Watched {
         let watched = list.items.iter().filter(is_watched);
         let mut unknown: Vec<&Item> = watched
             .clone()
+            // The alert `cut-off` reports these.
+            .filter(|item| !(&*list.kind == List::CHECKS && is_disconnected(item)))
             .filter(|item| is_unknown(item) && rules.watches_item(&list.kind, &item.name))
             .collect();
         let known =

@@ -1,5 +1,7 @@
 //! Places that are heard late, or one by one, raise no false alert.
 
+use resources_core::checks::DISCONNECTED;
+
 use super::checks::{ALL, NONE, THREE};
 use super::world::World;
 
@@ -112,10 +114,11 @@ fn an_outage_that_goes_on_is_raised_after_the_backlog_with_its_true_beginning() 
 
 #[test]
 fn a_place_that_was_silent_is_cut_off_only_by_results_after_its_return() {
-    for stays_cut_off in [false, true] {
+    for (stays_cut_off, cause) in [(false, "timed out"), (true, "timed out"), (false, DISCONNECTED)]
+    {
         let mut world = World::new("", THREE);
         world.set_away("paris", true);
-        world.fail("paris", "*", "timed out");
+        world.fail("paris", "*", cause);
         assert_eq!(world.run(100), ["+paris silent"]);
         world.at("paris").is_stuck = true;
         world.set_away("paris", false);
@@ -141,9 +144,9 @@ fn raised_alerts_survive_a_restart_and_a_lost_state() {
     for has_state in [true, false] {
         let mut world = World::new("", &[THREE, &["rome: a b"]].concat());
         world.fail("paris tokyo", "shop", "refused");
-        world.fail("rome", "*", "timed out");
+        world.fail("rome", "*", DISCONNECTED);
         world.at("hub").certificate = Some(5.0);
-        assert_eq!(world.run(20).len(), 4);
+        assert_eq!(world.run(30).len(), 4);
         if has_state {
             world.restart();
         } else {

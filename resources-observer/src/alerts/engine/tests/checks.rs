@@ -1,5 +1,7 @@
 //! Places agree on checks.
 
+use resources_core::checks::DISCONNECTED;
+
 use super::world::World;
 use super::*;
 
@@ -15,11 +17,19 @@ fn a_dead_target_is_one_alert_on_the_sample_that_completes_the_agreement() {
     let samples = world.step();
     world.receive(samples);
     assert_eq!(world.take(), ["+check:shop"]);
-    assert_eq!(world.note(), "status 503 from hub, paris; passes from tokyo");
+    assert_eq!(world.note(), "status 503 from hub, paris; not yet rechecked from tokyo");
     assert_eq!((world.published[0].host.as_str(), world.published[0].level), (Alert::CHECKS, None));
     assert_eq!(world.run(200), NONE);
     world.fail(ALL, "shop", "");
     assert_eq!(world.run(10), ["-check:shop"]);
+}
+
+#[test]
+fn a_note_says_that_a_location_passes_once_it_has_checked_again() {
+    let mut world = World::new("", THREE);
+    world.fail("hub paris", "shop", "refused");
+    assert_eq!(world.run(60), ["+check:shop"]);
+    assert_eq!(world.note(), "refused from hub, paris; passes from tokyo");
 }
 
 #[test]
@@ -188,16 +198,30 @@ fn a_place_that_is_cut_off_gets_one_alert_whatever_the_clocks_say() {
 }
 
 #[test]
-fn the_only_place_is_cut_off_unless_a_target_answers() {
+fn the_only_location_is_cut_off_only_when_it_reports_that_itself() {
     for (rules, cause, expected) in [
-        ("", "timed out", &["+hub cut-off"][..]),
+        ("", "timed out", &["+check:mail", "+check:shop"][..]),
+        ("", "name lookup failed", &["+check:mail", "+check:shop"]),
         ("", "status 503", &["+check:mail", "+check:shop"]),
-        ("host.hub.cut_off.enabled = false", "timed out", &[]),
+        ("check.'*'.places = 2", "timed out", &[]),
+        ("", DISCONNECTED, &["+hub cut-off"]),
+        ("host.hub.cut_off.enabled = false", DISCONNECTED, &[]),
     ] {
         let mut world = World::new(rules, &["hub: shop mail"]);
         world.fail("hub", "*", cause);
-        assert_eq!(world.run(1), expected);
+        assert_eq!(world.run(400), expected, "{rules} {cause}");
     }
+}
+
+#[test]
+fn a_lost_link_is_confirmed_and_raises_its_alert_although_a_local_check_passes() {
+    let mut world = World::new("", &["hub: shop local"]);
+    world.fail("hub", "shop", DISCONNECTED);
+    assert_eq!((world.run(10), world.run(10)), (vec![], vec!["+hub cut-off".into()]));
+    world.restart();
+    assert_eq!(world.run(100), NONE);
+    world.fail("hub", "shop", "");
+    assert_eq!(world.run(20), ["-hub cut-off"]);
 }
 
 #[test]

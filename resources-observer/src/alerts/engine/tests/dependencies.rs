@@ -1,5 +1,7 @@
 //! One alert for a parent that is down, instead of one for each dependent.
 
+use resources_core::checks::DISCONNECTED;
+
 use super::checks::NONE;
 use super::world::World;
 use super::*;
@@ -78,9 +80,9 @@ fn a_dependent_that_fails_first_waits_for_a_slow_parent_with_a_bound() {
 fn a_parent_check_counts_as_down_while_its_only_place_is_cut_off() {
     let mut world = World::new("host.db.depends_on = { check = 'uplink' }", SITE);
     world.set_away("db", true);
-    world.fail("hub", "*", "timed out");
+    world.fail("hub", "*", DISCONNECTED);
     assert_eq!(world.run(400), ["+hub cut-off"]);
-    assert_eq!(world.note(), "all 3 checks fail: timed out; 1 host depends on it: db");
+    assert!(world.note().ends_with("its checks cannot run; 1 host depends on it: db"));
 }
 
 #[test]
@@ -90,7 +92,7 @@ fn stopped_missing_and_cut_off_are_held_back_too() {
     let mut world = World::new(rules, SITE);
     world.stage.engine.events_link(true, world.now_ms());
     (world.at("gw").is_stopping, world.at("db").is_stopping) = (true, true);
-    world.fail("hub", "*", "timed out");
+    world.fail("hub", "*", DISCONNECTED);
     assert_eq!(world.run(400), ["+gw stopped"]);
     world.set_away("gw", false);
     assert_eq!(world.run(30), ["-gw stopped", "+hub cut-off"]);

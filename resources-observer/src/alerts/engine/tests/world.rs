@@ -45,7 +45,7 @@ impl Machine {
             let cause = self.failing.get(&**name).or(self.failing.get("*"));
             let state = match cause {
                 None => ItemState::Ok,
-                Some(&"cannot check") => ItemState::Unknown,
+                Some(&("cannot check" | checks::DISCONNECTED)) => ItemState::Unknown,
                 Some(_) => ItemState::Failed,
             };
             let same = item.as_ref().filter(|item| item.state == Some(state));

@@ -1,0 +1,69 @@
+//! Whether this host has lost its own network connection.
+//!
+//! Only the kernel's links and routes are evidence. Targets that do not respond are none: they may share a
+//! server, a router or a name server.
+
+use std::io::ErrorKind;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use if_addrs::Interface;
+use resources_model::checks::DISCONNECTED;
+
+use super::trace::unknown;
+use crate::outcome::Outcome;
+
+/// Addresses that are reserved for documentation, so only a default route leads to them.
+const ANYWHERE: [IpAddr; 2] = [
+    IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)),
+    IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),
+];
+
+/// A host in an isolated network never has a default route, and lacks nothing without it.
+static HAD_DEFAULT_ROUTE: AtomicBool = AtomicBool::new(false);
+
+/// Makes a failure unknown if this host had no way to the `called` addresses, and has lost its uplink.
+/// Without addresses, the lookup has failed.
+pub(super) fn excuse(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
+    if !HAD_DEFAULT_ROUTE.load(Ordering::Relaxed)
+        && ANYWHERE.iter().any(|it| source_for(*it).is_ok())
+    {
+        HAD_DEFAULT_ROUTE.store(true, Ordering::Relaxed);
+    }
+    if outcome.reaches() == Some(false) && is_disconnected(called) {
+        (outcome.status, outcome.loss) = (unknown(DISCONNECTED), None);
+    }
+    outcome
+}
+
+fn is_disconnected(called: &[IpAddr]) -> bool {
+    let Ok(mut links) = if_addrs::get_if_addrs() else { return false };
+    links.retain(|link| !link.is_loopback());
+    let has_no_way = |target: &IpAddr| match source_for(*target) {
+        // A route that was configured by hand outlasts the carrier of its link.
+        Ok(source) => {
+            source != *target && links.iter().any(|link| link.ip() == source && !link.is_oper_up())
+        }
+        Err(kind) => target.is_ipv6() || kind == ErrorKind::NetworkUnreachable,
+    };
+    let has_lost_uplink = if HAD_DEFAULT_ROUTE.load(Ordering::Relaxed) {
+        ANYWHERE.iter().all(has_no_way)
+    } else if links.is_empty() {
+        // Its name server can only be on the host itself.
+        !called.is_empty()
+    } else {
+        !links.iter().any(Interface::is_oper_up)
+    };
+    has_lost_uplink && called.iter().all(has_no_way)
+}
+
+/// The address from which the kernel would call `target`. Connecting a datagram socket sends nothing.
+fn source_for(target: IpAddr) -> Result<IpAddr, ErrorKind> {
+    let any: IpAddr =
+        if target.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let source = UdpSocket::bind((any, 0)).and_then(|socket| {
+        socket.connect((target, 9))?;
+        socket.local_addr()
+    });
+    source.map(|source| source.ip()).map_err(|error| error.kind())
+}
