@@ -4,17 +4,21 @@
 //! renders only when that differs, or when time has passed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
-use resources_status::{Followed, News, Observed, Rendered, Shown, StatusFile, Window};
+use resources_model::jobs;
+use resources_service::atomic_file;
+use resources_status::{Followed, News, Observed, Published, Rendered, Shown, StatusFile, Window};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::defaults::{OUTAGES_OF_REPORT, STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
+use crate::defaults::{STATUS_DISTANCE, STATUS_EVERY, STATUS_PLANNED_MS};
 use crate::error::ApiError;
 use crate::protocol::{Period, PeriodUptime};
 use crate::seldom_log::SeldomLog;
@@ -27,6 +31,9 @@ const READ_LIMIT: Duration = Duration::from_secs(15);
 /// The pause after a rendering is at least this many times as long as the rendering, so that a large page
 /// with a flapping check takes a bounded share of a core.
 const PAUSE_FACTOR: u32 = 4;
+
+/// A host's outage that raised no alert, such as a quick reboot, is an incident only from this length on.
+const HOST_HOLD_MS: u64 = 5 * 60_000;
 
 /// What a rendering shows, apart from history.
 #[derive(Debug, Clone, PartialEq)]
@@ -49,12 +56,24 @@ struct Feed {
     /// leaves the page and returns as news.
     planned: Planned,
     outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
+    published: Published,
+    /// Where that is stored; `None` without a history file.
+    published_file: Option<PathBuf>,
+    /// Its revision there.
+    stored: Option<u64>,
 }
 
 /// Renders until `stop`.
 pub(crate) async fn run(state: Arc<AppState>, files: Followed, stop: CancellationToken) {
     let (failures, missing, planned, outages) = Default::default();
-    let feed = Feed { state, failures, missing, planned, outages };
+    let history_file = state.settings.args.history.file().ok().flatten();
+    let published_file = history_file.map(|file| file.with_extension("status.json"));
+    let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
+    let published: Published =
+        json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
+    let stored = published.revision();
+    let feed =
+        Feed { state, failures, missing, planned, outages, published, published_file, stored };
     stop.run_until_cancelled(feed.follow(files)).await;
 }
 
@@ -118,10 +137,20 @@ impl Feed {
                 self.failures.warn("the status page lacks new maintenance", &error.to_string());
             }
         }
+        let places = self.state.live.places(now_ms);
+        let is_held = |name: &str| {
+            let since_ms = places.check(name).and_then(|check| check.since_ms);
+            // The clock of its location may be ahead.
+            let down_ms = since_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms));
+            Some(down_ms) < places.hold_ms(name)
+        };
         let observe = |shown| {
             let subject = subject(shown);
+            let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
-                verdict: uptime::current(&self.state, &subject, now_ms),
+                verdict,
+                is_held: verdict == Verdict::Down
+                    && matches!(&subject, Subject::Check(name) if is_held(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }
@@ -149,11 +178,35 @@ impl Feed {
                 uptime.get(&subject).cloned().unwrap_or_default();
             observed.outages = self.outages.get(&subject).cloned().unwrap_or_default();
         }
-        match spawn_blocking(move || Rendered::new(&file, &observed, news, now_ms())).await {
-            Ok(rendered) => self.state.status_page.set(Some(rendered)),
+        let mut published = self.published.clone();
+        let render =
+            move || (Rendered::new(&mut published, &file, &observed, news, now_ms()), published);
+        match spawn_blocking(render).await {
+            Ok((rendered, published)) => {
+                self.published = published;
+                self.store().await;
+                self.state.status_page.set(Some(rendered));
+            }
             Err(error) => self.failures.warn("cannot render the status page", &error.to_string()),
         }
         present
+    }
+
+    /// Stores what is published if that has changed. The next rendering retries a failure.
+    async fn store(&mut self) {
+        let revision = self.published.revision();
+        let Some(file) = self.published_file.clone().filter(|_| revision != self.stored) else {
+            return;
+        };
+        let published = self.published.clone();
+        let write =
+            move || atomic_file::write(&file, &serde_json::to_vec(&published)?, Some(0o600));
+        match spawn_blocking(write).await.unwrap_or_else(|error| Err(error.into())) {
+            Ok(()) => self.stored = revision,
+            Err(error) => self
+                .failures
+                .warn("cannot store the IDs of the status page's incidents", &error.to_string()),
+        }
     }
 
     /// Returns the uptime of each known check and host, and keeps their outages.
@@ -163,18 +216,23 @@ impl Feed {
     ) -> Result<BTreeMap<Subject, Uptimes>, ApiError> {
         let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
         let mut pages = Pages::new(&self.state, distinct, Period::Year, now_ms()).await?;
-        let numbers = |timeline: &Timeline| {
-            let outages = timeline.outages(Period::Year).into_iter().take(OUTAGES_OF_REPORT);
-            let mut outages: Vec<_> = outages.map(|one| (one.from_ms, one.until_ms)).collect();
-            // Visitors would read an end as a recovery.
-            if let Some((_, until_ms)) = outages.first_mut().filter(|_| timeline.was_last_down()) {
-                *until_ms = None;
-            }
+        let places = self.state.live.places(now_ms());
+        let listed = file.shown().filter_map(|shown| match shown {
+            Shown::Check(name) => Some((&**name, places.hold_ms(name))),
+            Shown::Host(_) => None,
+        });
+        let (holds, quorums) = (self.published.follow_holds(listed), places.quorums);
+        let numbers = move |subject: &Subject, timeline: &Timeline| {
+            let hold_ms = match subject {
+                Subject::Host(_) => HOST_HOLD_MS,
+                Subject::Check(name) if name.starts_with(jobs::PREFIX) => 0,
+                Subject::Check(name) => holds.get(name).copied().unwrap_or(quorums.hold_ms(name)),
+            };
             let periods = Period::ALL.map(|period| timeline.uptime(period)).to_vec();
-            ((periods, timeline.uptime_since_first()), outages)
+            ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms))
         };
         let (mut uptime, mut all_outages) = (BTreeMap::new(), BTreeMap::new());
-        while let Some(page) = pages.next(numbers).await? {
+        while let Some(page) = pages.next_with_subject(numbers.clone()).await? {
             for (subject, (uptimes, outages)) in page {
                 uptime.insert(subject.clone(), uptimes);
                 all_outages.insert(subject, outages);

@@ -151,6 +151,13 @@ impl<'a> Pages<'a> {
         &mut self,
         make: impl Fn(&Timeline) -> T + Send + 'static,
     ) -> Result<Option<Vec<(Subject, T)>>, ApiError> {
+        self.next_with_subject(move |_, timeline| make(timeline)).await
+    }
+
+    pub(crate) async fn next_with_subject<T: Send + 'static>(
+        &mut self,
+        make: impl Fn(&Subject, &Timeline) -> T + Send + 'static,
+    ) -> Result<Option<Vec<(Subject, T)>>, ApiError> {
         let Self { state, from_ms, now_ms, .. } = *self;
         let ask = |subject: Subject| {
             let (is_shown, live) = match &subject {
@@ -180,7 +187,10 @@ impl<'a> Pages<'a> {
         let (asked, sources) = (asked.await?, Arc::clone(&self.sources));
         let page = self.reader.read(move |connection| {
             let mut page = Vec::with_capacity(asked.len());
-            let add = |subject, timeline: &Timeline| page.push((subject, make(timeline)));
+            let add = |subject, timeline: &Timeline| {
+                let made = make(&subject, timeline);
+                page.push((subject, made));
+            };
             sources.each_timeline(connection, asked, add)?;
             Ok(page)
         });

@@ -208,6 +208,30 @@ describe('checks and the status page in the settings', () => {
     assert.equal(await stage.page.getByRole('checkbox').count(), 0);
   });
 
+  it('withdraws an incident with its notes, and restores it', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    const { id } = (await published()).incidents.find((one) => one.notes.length > 0);
+    const mentions = async () => {
+      const texts = ['', 'status.json', 'feed.atom'].map(async (path) =>
+        (await fetch(`${hub.url}status/${path}`)).text(),
+      );
+      return (await Promise.all(texts)).filter((it) => it.includes(id) || it.includes('by mouse'));
+    };
+    const row = page.locator(`[data-incident="${id}"]`);
+    await hub.open('operator', '#/settings?tab=status');
+    await row.getByRole('button', { name: /^Withdraw Shop: down since/ }).click();
+    await row.locator('button:focus', { hasText: 'Restore' }).waitFor();
+    await until(async () => (await mentions()).length === 0);
+    assert.equal((await published()).state, 'down');
+    await stage.isAccessible('withdrawn-incident-phone');
+    assert.ok((await overflow(page)) <= 0);
+    assert.equal((await hub.change('viewer', 'status', ['withdrawn'], null)).status, 403);
+
+    await page.reload();
+    await row.getByRole('button', { name: /^Restore Incident at/ }).click();
+    await until(async () => (await mentions()).length === 3);
+  });
+
   it('moves notes with a renamed entry, and refuses a name twice at its field', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(REFUSED);

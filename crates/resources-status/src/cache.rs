@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 
 use axum::http::header::{
     ACCEPT_ENCODING, ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, CONNECTION, CONTENT_ENCODING,
@@ -16,10 +16,12 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use resources_model::uptime::Period;
 use ring::digest::{SHA256, digest};
+use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::file::StatusFile;
 use super::model::{News, Observed, StatusPage};
+use super::published::Published;
 use super::render::{badge, feed, html};
 use crate::defaults::STATUS_OUTDATED_AFTER;
 use crate::etag::{entity_tag, is_unchanged};
@@ -70,11 +72,11 @@ impl Body {
 
 type Bodies = BTreeMap<Document, Body>;
 
-fn bodies(page: &StatusPage) -> Bodies {
+fn bodies(page: &StatusPage, feed: String) -> Bodies {
     let json = serde_json::to_string(page).expect("the model has only texts as keys");
     let mut all = vec![
         (Document::Json, json),
-        (Document::Feed, feed::atom(page)),
+        (Document::Feed, feed),
         (Document::Badge, badge::overall(page)),
     ];
     all.extend(Period::ALL.map(|period| (Document::Page(period), html::page(page, period))));
@@ -96,12 +98,21 @@ pub struct Rendered {
     outdated: Bodies,
     outdated_at: Instant,
     policy: HeaderValue,
+    /// Whether it was made before history was read.
+    is_provisional: bool,
 }
 
 impl Rendered {
     /// `observed` has one element for each entry of `file`.
-    pub fn new(file: &StatusFile, observed: &[Observed], news: News, now_ms: u64) -> Self {
-        let page = StatusPage::new(file, observed, news, now_ms);
+    pub fn new(
+        published: &mut Published,
+        file: &StatusFile,
+        observed: &[Observed],
+        news: News,
+        now_ms: u64,
+    ) -> Self {
+        let page = StatusPage::following(published, file, observed, news, now_ms);
+        let feed = feed::atom(&page, published);
         let sites = file.frame_sites.join(" ");
         let policy = format!(
             "default-src 'none'; style-src 'sha256-{}'; img-src data:; base-uri 'none'; \
@@ -111,15 +122,18 @@ impl Rendered {
         );
         Self {
             outdated_at: Instant::now() + STATUS_OUTDATED_AFTER,
-            fresh: bodies(&page),
-            outdated: bodies(&page.outdated()),
+            fresh: bodies(&page, feed.clone()),
+            outdated: bodies(&page.outdated(), feed),
+            is_provisional: false,
             policy: policy.try_into().expect("the file allows only ASCII in a site"),
         }
     }
 
     /// The page of a hub that knows nothing yet.
     pub fn without_news(file: &StatusFile, now_ms: u64) -> Self {
-        Self::new(file, &vec![Observed::UNKNOWN; file.entries.len()], News::Away, now_ms)
+        let observed = vec![Observed::UNKNOWN; file.entries.len()];
+        let rendered = Self::new(&mut Published::default(), file, &observed, News::Away, now_ms);
+        Self { is_provisional: true, ..rendered }
     }
 
     /// The answer to a request with these headers; `None` for a badge of no entry.
@@ -159,18 +173,22 @@ fn accepts_gzip(request: &HeaderMap) -> bool {
 
 /// The newest rendering; none while the page is off.
 #[derive(Debug, Default)]
-pub struct Cache(Mutex<Option<Arc<Rendered>>>);
+pub struct Cache(watch::Sender<Option<Arc<Rendered>>>);
 
 impl Cache {
     pub fn get(&self) -> Option<Arc<Rendered>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.borrow().clone()
     }
 
     pub fn set(&self, rendered: Option<Rendered>) {
-        let new = rendered.map(Arc::new);
-        // The old one is freed after the lock is released.
-        let _old =
-            std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), new);
+        self.0.send_replace(rendered.map(Arc::new));
+    }
+
+    /// Waits until the rendering of a start, which lacks all incidents, is replaced.
+    pub async fn settled(&self) {
+        let is_settled =
+            |it: &Option<Arc<Rendered>>| it.as_ref().is_none_or(|it| !it.is_provisional);
+        self.0.subscribe().wait_for(is_settled).await.ok();
     }
 }
 

@@ -11,6 +11,9 @@ pub(crate) const MAX_STATUS_NOTES: usize = 1_000;
 /// Most past incidents that are shown; likewise past announcements, and maintenance.
 pub(crate) const MAX_STATUS_EVENTS: usize = 50;
 
+/// Most withdrawn incidents in the file, and most incidents whose ids are kept. The oldest are forgotten.
+pub(crate) const MAX_REMEMBERED_INCIDENTS: usize = 1_000;
+
 /// Incidents and announcements are shown for this long after their end.
 pub(crate) const STATUS_PAST_MS: u64 = 90 * 24 * 3_600_000;
 

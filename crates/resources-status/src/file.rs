@@ -14,7 +14,7 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use toml::{Spanned, Value};
 
-use crate::defaults::{MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
+use crate::defaults::{MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
 pub use logo::logo_file;
 pub use page::follow;
 pub use values::slug;
@@ -42,6 +42,8 @@ pub struct StatusFile {
     pub(super) frame_sites: Vec<String>,
     pub(super) entries: Vec<Entry>,
     pub(super) notes: Vec<Note>,
+    /// The ids of the incidents that are not shown.
+    pub(super) withdrawn: Vec<String>,
 }
 
 /// The check or host behind an entry. Its name is never shown.
@@ -83,6 +85,14 @@ struct WrittenFile {
     show: Vec<Spanned<WrittenEntry>>,
     #[serde(default)]
     note: Vec<Spanned<WrittenNote>>,
+    #[serde(default)]
+    withdrawn: Vec<WrittenWithdrawal>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table [[withdrawn]] with the key `incident`")]
+struct WrittenWithdrawal {
+    incident: Text,
 }
 
 #[derive(Deserialize)]
@@ -128,6 +138,12 @@ impl WrittenFile {
             let reason = format!("a file has at most {MAX_STATUS_NOTES} notes; remove old ones");
             return Err(Mistake::of(extra, reason));
         }
+        if let Some(extra) = self.withdrawn.get(MAX_REMEMBERED_INCIDENTS) {
+            let most = MAX_REMEMBERED_INCIDENTS;
+            let reason = format!("at most {most} incidents can be withdrawn; remove old ones");
+            return Err(Mistake::of(&extra.incident, reason));
+        }
+        let withdrawn = self.withdrawn.iter().map(|written| values::incident(&written.incident));
         let title = self.title.map(|title| values::line("title", &title)).transpose()?;
         let description = self.description.map(|text| values::lines("description", &text));
         let zone = self.time_zone.as_ref().map(values::zone).transpose()?.unwrap_or_default();
@@ -147,6 +163,7 @@ impl WrittenFile {
             url: self.url.as_ref().map(values::address).transpose()?,
             frame_sites: sites.iter().map(values::site).collect::<Result<_, _>>()?,
             notes: notes.collect::<Result<_, _>>()?,
+            withdrawn: withdrawn.collect::<Result<_, _>>()?,
             zone,
             entries,
         };

@@ -3,7 +3,7 @@
 //! `file` says what is shown. `model` joins that with the state of the hub into a page that holds only
 //! chosen texts and numbers. `render` sees nothing but that model, so no internal name can reach a
 //! visitor. `cache` holds the result, and is all that a request touches. The web server decides
-//! when to render.
+//! when to render, and stores what was `published`.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -14,12 +14,14 @@ pub mod defaults;
 pub mod etag;
 mod file;
 mod model;
+mod published;
 mod render;
 
 pub use cache::{Cache, Document, Rendered};
 pub use file::{Followed, Shown, StatusFile, follow, logo_file, slug};
 pub use model::StatusPage;
 pub use model::{News, Observed, Window};
+pub use published::Published;
 pub use render::DEFAULT_PERIOD;
 
 /// Reads the file of a status page, and renders the page if the file has one. Returns whether it has.
@@ -27,6 +29,7 @@ pub fn render_any(text: &str) -> bool {
     let Ok(Some(file)) = StatusFile::parse("status.toml", text) else {
         return false;
     };
-    Rendered::without_news(&file, 1_800_000_000_000);
+    let observed = vec![Observed::UNKNOWN; file.entries.len()];
+    Rendered::new(&mut Published::default(), &file, &observed, News::Away, 1_800_000_000_000);
     true
 }

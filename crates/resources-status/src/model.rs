@@ -10,6 +10,7 @@ use resources_model::zone::Zone;
 use serde::Serialize;
 
 use super::file::{Entry, Shown, StatusFile};
+use super::published::Published;
 pub(super) use events::{StatusIncident, StatusMaintenance, StatusNote};
 
 /// Whether results reach the hub.
@@ -25,19 +26,22 @@ pub enum News {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Observed {
     pub verdict: Verdict,
+    /// Whether it is down, but not yet for as long as its alert waits.
+    pub is_held: bool,
     /// Running and planned maintenance.
     pub maintenance: Vec<Window>,
     /// Empty without history.
     pub periods: Vec<PeriodUptime>,
     /// The uptime since its first result. The page shows it instead of a longer period.
     pub since_first: Option<PeriodUptime>,
-    /// The start of each outage, and its end unless it lasts.
+    /// The start of each outage that is long enough for an incident, and its end unless it lasts.
     pub outages: Vec<(u64, Option<u64>)>,
 }
 
 impl Observed {
     pub const UNKNOWN: Self = Self {
         verdict: Verdict::Unknown,
+        is_held: false,
         maintenance: Vec::new(),
         periods: Vec::new(),
         since_first: None,
@@ -141,8 +145,19 @@ pub(super) struct StatusUptime {
 }
 
 impl StatusPage {
-    /// `observed` has one element for each entry of `file`.
+    #[cfg(test)]
     pub(super) fn new(file: &StatusFile, observed: &[Observed], news: News, now_ms: u64) -> Self {
+        Self::following(&mut Published::default(), file, observed, news, now_ms)
+    }
+
+    /// The page that follows what was `published`. `observed` has one element for each entry of `file`.
+    pub(super) fn following(
+        published: &mut Published,
+        file: &StatusFile,
+        observed: &[Observed],
+        news: News,
+        now_ms: u64,
+    ) -> Self {
         let both = || file.entries.iter().zip(observed);
         let has_news = observed
             .iter()
@@ -154,6 +169,9 @@ impl StatusPage {
             group: entry.group.clone(),
             state: if has_news && is_maintained(observed, now_ms) {
                 StatusState::Maintenance
+            } else if observed.is_held && observed.outages.iter().all(|(_, end)| end.is_some()) {
+                // No outage yet, and not healthy either.
+                StatusState::Unknown
             } else {
                 state_of(observed.verdict, news)
             },
@@ -163,7 +181,7 @@ impl StatusPage {
         };
         let entries: Vec<StatusEntry> = both().map(entry).collect();
         let named = || both().map(|(entry, observed)| (entry.name.as_str(), observed));
-        let (incidents, announcements) = events::incidents(named(), &file.notes, now_ms);
+        let (incidents, announcements) = events::incidents(named(), file, published, now_ms);
         Self {
             title: file.title.clone(),
             description: file.description.clone(),

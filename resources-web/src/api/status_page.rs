@@ -1,11 +1,13 @@
 //! `/status` and what is below it. The handlers read only the cache of the status page.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::{Path, RawQuery, State};
 use axum::http::header::REFRESH;
 use axum::http::{HeaderMap, HeaderValue};
 use axum::response::{Redirect, Response};
+use tokio::time::timeout;
 
 use crate::error::ApiError;
 #[cfg(test)]
@@ -16,6 +18,9 @@ use resources_status::{DEFAULT_PERIOD, Document, Rendered};
 
 /// The path that all routes of the status page begin with.
 pub(super) const PATH: &str = "/status";
+
+/// How long a request for the feed waits for the first rendering.
+const FEED_WAIT: Duration = Duration::from_secs(10);
 
 type App = State<Arc<AppState>>;
 type Answer = Result<Response, ApiError>;
@@ -41,6 +46,9 @@ pub(super) async fn json(State(state): App, headers: HeaderMap) -> Answer {
 }
 
 pub(super) async fn feed(State(state): App, headers: HeaderMap) -> Answer {
+    // A feed reader would keep the notes of missing incidents as announcements.
+    let starting = |_| ApiError::unavailable("the status page is starting; try again");
+    timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
     answer(&*rendered(&state)?, &Document::Feed, &headers)
 }
 
@@ -141,6 +149,7 @@ pub(super) fn describe_json() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_feed() -> Operation {
     text("Incidents, maintenance and announcements of the status page.", "application/atom+xml")
+        .status(503, "The server has just started, and is still reading history.")
 }
 
 #[cfg(test)]

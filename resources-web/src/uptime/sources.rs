@@ -157,6 +157,8 @@ impl Sources {
     ) -> rusqlite::Result<()> {
         let mut cuts = HashMap::new();
         for Asked { subject, is_shown, live, absences, job } in asked {
+            let alerted = absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
+            let alerted = alerted.collect();
             let pieces = match &subject {
                 Subject::Check(_) if !job.is_empty() => Some(job::pieces(&job)),
                 Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
@@ -168,7 +170,8 @@ impl Sources {
                 }
             };
             if let Some(pieces) = pieces {
-                let timeline = Timeline::new(pieces, self.planned.of(&subject), self.time.end);
+                let mut timeline = Timeline::new(pieces, self.planned.of(&subject), self.time.end);
+                timeline.alerted = alerted;
                 each(subject, &timeline);
             }
         }

@@ -198,3 +198,16 @@ fn only_a_short_unknown_time_does_not_split_an_outage() {
     let found = summary((timeline.total(Period::Day), timeline.outages(Period::Day)));
     assert_eq!(found, (1, 129, "0-50 refused; 51-60 status 503; 400- refused".into()));
 }
+
+#[test]
+fn an_incident_needs_an_alert_or_its_whole_hold() {
+    let pieces =
+        [(0, 5), (20, 25), (40, 70), (90, 95)].into_iter().flat_map(|(from_s, until_s)| {
+            [piece(from_s..until_s, Some("refused")), piece(until_s..until_s + 1, None)]
+        });
+    // Nothing is known after the last failure.
+    let mut timeline = Timeline::new(pieces.take(7).collect(), Vec::new(), at(500));
+    timeline.alerted.push(at(22)..at(26));
+    assert_eq!(timeline.incidents(30_000), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
+    assert_eq!(timeline.incidents(0)[0], (at(90), None));
+}

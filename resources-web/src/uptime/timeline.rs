@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use resources_core::contract::HostName;
 
-use crate::defaults::OUTAGE_BRIDGE_MS;
+use crate::defaults::{OUTAGE_BRIDGE_MS, OUTAGES_OF_REPORT};
 use crate::protocol::{Outage, Period, PeriodUptime, Times};
 
 /// A time in which a check or host was up, or down.
@@ -31,6 +31,8 @@ pub(crate) struct Timeline {
     maintenance: Vec<Range<u64>>,
     /// When its first piece began, also if that was in maintenance.
     pub(super) first_ms: Option<u64>,
+    /// When a host had an alert that it is offline.
+    pub(super) alerted: Vec<Range<u64>>,
     now_ms: u64,
 }
 
@@ -57,7 +59,7 @@ impl Timeline {
             outside.push(Piece { time: from_ms..until_ms, failure });
         }
         outside.retain(|piece| !piece.time.is_empty());
-        Self { pieces: outside, maintenance, first_ms, now_ms }
+        Self { pieces: outside, maintenance, first_ms, alerted: Vec::new(), now_ms }
     }
 
     pub(crate) fn uptime(&self, period: Period) -> PeriodUptime {
@@ -101,9 +103,23 @@ impl Timeline {
     }
 
     /// Whether it was down when it was last known, with no maintenance since.
-    pub(crate) fn was_last_down(&self) -> bool {
+    fn was_last_down(&self) -> bool {
         let last = self.pieces.last().filter(|piece| piece.failure.is_some());
         last.is_some_and(|piece| self.times(piece.time.end..self.now_ms).maintenance_ms == 0)
+    }
+
+    /// The start and end of the outages that were down for `hold_ms` or had an alert, the newest first.
+    pub(crate) fn incidents(&self, hold_ms: u64) -> Vec<(u64, Option<u64>)> {
+        let incident = |(at, Outage { from_ms, until_ms, .. })| {
+            let time = from_ms..until_ms.unwrap_or(self.now_ms);
+            let had_alert =
+                self.alerted.iter().any(|it| it.start < time.end && time.start < it.end);
+            // Visitors would read an end as a recovery.
+            let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
+            (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
+        };
+        let outages = self.outages(Period::Year).into_iter().enumerate();
+        outages.filter_map(incident).take(OUTAGES_OF_REPORT).collect()
     }
 
     /// The outages in `period`, the newest first. One that began earlier is cut at its start.

@@ -7,7 +7,13 @@ use super::*;
 use crate::model::tests::{NOW, file, observed};
 
 fn all_up() -> Rendered {
-    Rendered::new(&file(""), &[observed(Verdict::Up), observed(Verdict::Up)], News::Arriving, NOW)
+    Rendered::new(
+        &mut Published::default(),
+        &file(""),
+        &[observed(Verdict::Up), observed(Verdict::Up)],
+        News::Arriving,
+        NOW,
+    )
 }
 
 fn ask(rendered: &Rendered, document: &Document, headers: &[(&'static str, &str)]) -> Response {

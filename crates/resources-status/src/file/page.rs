@@ -39,7 +39,8 @@ impl Editable for StatusFormat {
     fn join(&self, mut own: Table, mut page: Table) -> Result<Table, Refusal> {
         // An empty list would replace the operator's entries or notes.
         page.retain(|key, value| {
-            !(matches!(key, "show" | "note") && value.as_array().is_some_and(Vec::is_empty))
+            !(matches!(key, "show" | "note" | "withdrawn")
+                && value.as_array().is_some_and(Vec::is_empty))
         });
         overlay(&mut own, page);
         Ok(own)

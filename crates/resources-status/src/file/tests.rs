@@ -95,6 +95,7 @@ fn a_mistake_has_its_line_and_a_remedy() {
         ("frame_sites = ['https://*.acme.example']".to_owned(), 1, "whole name"),
         ("frame_sites = ['https://a;script-src']".to_owned(), 1, "whole name"),
         ("frame_sites = true".to_owned(), 1, "a list"),
+        ("[[withdrawn]]\nincident = 'note-1'".to_owned(), 2, "status.json"),
         (note(""), 4, "`at`"),
         (note("at = 2026-01-31"), 6, "time of day"),
         (note("at = 18:00:00"), 6, "time of day"),
@@ -117,6 +118,7 @@ fn any_value() -> impl Strategy<Value = String> {
         "'\\PC{0,12}'",
         "'https://[a-c;,*:\\[\\]. /%-]{1,8}'",
         "(0000|1969|2026|9999)-(01|03|12)-(01|29|31)[T ](00|02|23):59(:60|:00\\.5)?(Z|[+-]23:59)?",
+        "'incident-[0-9+-]{0,22}'",
         "\\PC{0,8}",
     ]
 }
@@ -126,11 +128,12 @@ proptest! {
 
     #[test]
     fn any_value_is_rendered_or_refused_with_a_line(
-        key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until"][..]),
+        key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until", "incident"][..]),
         value in any_value(),
     ) {
         let text = match key {
             "name" => format!("[[show]]\ncheck = 'a'\nname = {value}"),
+            "incident" => format!("{SHOP}[[withdrawn]]\nincident = {value}"),
             "at" => format!("{SHOP}[[note]]\ntext = 'a'\nat = {value}"),
             "until" => format!("{SHOP}[[note]]\ntext = 'a'\nat = 2026-01-01 00:00\nuntil = {value}"),
             _ => format!("{key} = {value}\n{SHOP}"),

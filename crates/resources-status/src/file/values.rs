@@ -62,6 +62,17 @@ pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
     Err(Mistake::of(written, reason))
 }
 
+pub(super) fn incident(written: &Text) -> Result<String, Mistake> {
+    let id = written.get_ref().trim();
+    let is_number = |part: &str| part.parse::<u64>().is_ok();
+    if id.strip_prefix("incident-").is_some_and(|rest| rest.split('-').all(is_number)) {
+        return Ok(id.to_owned());
+    }
+    let reason = "this is not an incident's ID; copy its `id` from /status/status.json, such as \
+                  \"incident-1769882700000\"";
+    Err(Mistake::of(written, reason))
+}
+
 pub(super) fn zone(written: &Text) -> Result<Zone, Mistake> {
     Zone::try_from(written.get_ref().trim().to_owned())
         .map_err(|reason| Mistake::of(written, reason))

@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::{Observed, Window};
 use crate::defaults::{MAX_STATUS_EVENTS, STATUS_NOTE_ON_TOP_MS, STATUS_PAST_MS};
-use crate::file::Note;
+use crate::file::{Note, StatusFile};
+use crate::published::Published;
 
 /// Outages that overlap and begin within this time are one incident. Without the bound, one long
 /// outage would swallow all later ones, and the feed would announce none of them.
@@ -18,7 +19,7 @@ const MINUTE_MS: u64 = 60_000;
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct StatusIncident {
-    /// Stays the same while the incident goes on and gets notes.
+    /// Stays the same while the incident goes on, gets notes, or is corrected by late results.
     pub(crate) id: String,
     /// When the first outage began.
     pub(crate) from_ms: u64,
@@ -29,6 +30,9 @@ pub(crate) struct StatusIncident {
     pub(crate) about: Vec<String>,
     /// The operator's notes, the newest first.
     pub(crate) notes: Vec<StatusNote>,
+    /// All the time that it was ever shown to cover, so that a correction does not detach its notes.
+    #[serde(skip)]
+    pub(crate) covered_ms: (u64, u64),
 }
 
 /// A note of the operator.
@@ -74,8 +78,8 @@ impl StatusNote {
 
 impl StatusIncident {
     /// The page shows whole minutes, and people copy their times from it.
-    fn takes(&self, note: &StatusNote, now_ms: u64) -> bool {
-        let minutes = self.from_ms / MINUTE_MS..=self.until_ms.unwrap_or(now_ms) / MINUTE_MS;
+    fn takes(&self, note: &StatusNote) -> bool {
+        let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
         minutes.contains(&(note.at_ms / MINUTE_MS))
             && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))
     }
@@ -84,18 +88,24 @@ impl StatusIncident {
 /// The incidents with their notes, and the other notes.
 pub(super) fn incidents<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
-    notes: &[Note],
+    file: &StatusFile,
+    published: &mut Published,
     now_ms: u64,
 ) -> (Vec<StatusIncident>, Vec<StatusNote>) {
-    let mut incidents = join_outages(entries);
+    let mut incidents = join_outages(entries, now_ms);
+    let is_withdrawn = |id: &str| file.withdrawn.iter().any(|withdrawn| withdrawn == id);
+    published.recognise(&mut incidents, is_withdrawn);
     let mut announcements = Vec::new();
-    for note in newest_first(notes) {
-        match incidents.iter_mut().find(|incident| incident.takes(&note, now_ms)) {
+    for note in newest_first(&file.notes) {
+        match incidents.iter_mut().find(|incident| incident.takes(&note)) {
             Some(incident) => incident.notes.push(note),
             None => announcements.push(note),
         }
     }
+    let withdrawn: Vec<_> = incidents.extract_if(.., |one| is_withdrawn(&one.id)).collect();
     keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
+    published.remember(&withdrawn, now_ms);
+    published.remember(&incidents, now_ms);
     keep_recent(&mut announcements, now_ms, |note| {
         (!note.is_current(now_ms)).then(|| note.until_ms.unwrap_or(note.at_ms))
     });
@@ -115,7 +125,10 @@ fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u
 }
 
 /// The newest first.
-fn join_outages<'a>(entries: impl Iterator<Item = (&'a str, &'a Observed)>) -> Vec<StatusIncident> {
+fn join_outages<'a>(
+    entries: impl Iterator<Item = (&'a str, &'a Observed)>,
+    now_ms: u64,
+) -> Vec<StatusIncident> {
     let mut outages = Vec::new();
     for (name, observed) in entries {
         outages
@@ -127,14 +140,23 @@ fn join_outages<'a>(entries: impl Iterator<Item = (&'a str, &'a Observed)>) -> V
         let is_together = |last: &&mut StatusIncident| {
             from_ms <= last.from_ms + TOGETHER_MS && last.until_ms.is_none_or(|end| from_ms <= end)
         };
+        let covered_ms = (from_ms, until_ms.unwrap_or(now_ms).max(from_ms));
         if let Some(last) = incidents.last_mut().filter(is_together) {
+            last.covered_ms.1 = last.covered_ms.1.max(covered_ms.1);
             last.until_ms = last.until_ms.zip(until_ms).map(|(one, other)| one.max(other));
             if !last.about.iter().any(|known| known == name) {
                 last.about.push(name.to_owned());
             }
         } else {
             let (id, about) = (format!("incident-{from_ms}"), vec![name.to_owned()]);
-            incidents.push(StatusIncident { id, from_ms, until_ms, about, notes: Vec::new() });
+            incidents.push(StatusIncident {
+                id,
+                from_ms,
+                until_ms,
+                about,
+                notes: Vec::new(),
+                covered_ms,
+            });
         }
     }
     incidents.reverse();

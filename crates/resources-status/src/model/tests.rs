@@ -22,13 +22,13 @@ pub(crate) fn observed(verdict: Verdict) -> Observed {
 }
 
 /// Outages by the minutes before now.
-fn down(outages: &[(u64, Option<u64>)]) -> Observed {
+pub(crate) fn down(outages: &[(u64, Option<u64>)]) -> Observed {
     let ago = |minutes| NOW - minutes * MINUTE;
     let outages = outages.iter().map(|&(from, until)| (ago(from), until.map(ago))).collect();
     Observed { outages, ..observed(Verdict::Up) }
 }
 
-fn maintained(verdict: Verdict, starts_ms: &[u64]) -> Observed {
+pub(crate) fn maintained(verdict: Verdict, starts_ms: &[u64]) -> Observed {
     let window = |&from_ms: &u64| Window {
         from_ms,
         until_ms: from_ms + MINUTE,
@@ -59,6 +59,15 @@ fn nothing_is_operational_without_news() {
         let page = StatusPage::new(&file(""), &[one.clone(), other.clone()], news, NOW);
         let states = [page.entries[0].state, page.entries[1].state];
         assert_eq!((page.has_news, page.state, states), expected, "{news:?} {one:?} {other:?}");
+    }
+}
+
+#[test]
+fn a_failure_within_its_hold_is_neither_up_nor_down() {
+    for (outages, expected) in [(&[(9, Some(8))], Unknown), (&[(9, None)], Down)] {
+        let held = Observed { verdict: Verdict::Down, is_held: true, ..down(outages) };
+        let page = page("", &[held, Observed::UNKNOWN]);
+        assert_eq!((page.has_news, page.entries[0].state), (true, expected));
     }
 }
 

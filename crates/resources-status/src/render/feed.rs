@@ -5,25 +5,32 @@ use std::cmp::Reverse;
 use super::{Escaped, words};
 use crate::file::slug;
 use crate::model::{StatusIncident, StatusMaintenance, StatusNote, StatusPage};
-
-const DAY_MS: u64 = 86_400_000;
+use crate::published::{Draft, Published};
 
 struct Item<'a> {
     id: &'a str,
     title: String,
-    published_ms: u64,
-    updated_ms: u64,
+    /// When its event began, and when that last changed.
+    times_ms: (u64, u64),
     paragraphs: Vec<String>,
 }
 
 /// Has no time of rendering in it, so readers get 304 until something happens.
-pub(crate) fn atom(page: &StatusPage) -> String {
+pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let mut items: Vec<Item<'_>> = page.incidents.iter().map(|one| incident(page, one)).collect();
     items.extend(page.maintenance.iter().map(|one| maintenance(page, one)));
     items.extend(page.announcements.iter().map(announcement));
-    items.sort_by_key(|item| Reverse(item.updated_ms));
-    let latest_ms = items.iter().map(|item| item.updated_ms).find(|ms| *ms <= page.made_ms);
-    let updated = words::timestamp(latest_ms.unwrap_or(page.made_ms / DAY_MS * DAY_MS));
+    let drafts = items.iter().map(|Item { id, title, times_ms, paragraphs }| Draft {
+        id,
+        text: title.clone() + &paragraphs.concat(),
+        times_ms: *times_ms,
+    });
+    let head = [Some(&page.title), page.description.as_ref(), page.url.as_ref()];
+    let head: String = head.into_iter().flatten().map(String::as_str).collect();
+    let (dates, updated_ms) = published.date(&head, &drafts.collect::<Vec<_>>(), page.made_ms);
+    let mut items: Vec<_> = items.into_iter().zip(dates).collect();
+    items.sort_by_key(|(_, dates)| Reverse(dates.updated_ms));
+    let updated = words::timestamp(updated_ms);
     let id =
         page.url.clone().unwrap_or_else(|| format!("urn:resources:status:{}", slug(&page.title)));
     // Without a public address, a reader resolves links against that of the feed.
@@ -43,7 +50,7 @@ pub(crate) fn atom(page: &StatusPage) -> String {
     if let Some(description) = &page.description {
         feed += &format!("<subtitle>{}</subtitle>\n", Escaped(description));
     }
-    for item in items {
+    for (item, dates) in items {
         feed += &format!(
             r#"<entry>
 <id>{id}#{anchor}</id>
@@ -55,8 +62,8 @@ pub(crate) fn atom(page: &StatusPage) -> String {
 </entry>
 "#,
             Escaped(&item.title),
-            words::timestamp(item.published_ms),
-            words::timestamp(item.updated_ms),
+            words::timestamp(dates.published_ms),
+            words::timestamp(dates.updated_ms),
             Escaped(&item.paragraphs.join("\n\n")),
             anchor = item.id,
         );
@@ -75,8 +82,7 @@ fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
     Item {
         id: &incident.id,
         title: format!("{kind} of {}", words::names(&incident.about)),
-        published_ms: incident.from_ms,
-        updated_ms: changes.fold(incident.from_ms, u64::max),
+        times_ms: (incident.from_ms, changes.fold(incident.from_ms, u64::max)),
         paragraphs,
     }
 }
@@ -87,8 +93,7 @@ fn maintenance<'a>(page: &StatusPage, maintenance: &'a StatusMaintenance) -> Ite
     Item {
         id,
         title: format!("Maintenance of {}", words::names(about)),
-        published_ms: *from_ms,
-        updated_ms: *from_ms,
+        times_ms: (*from_ms, *from_ms),
         paragraphs: [time]
             .into_iter()
             .chain(words::all_names(about))
@@ -101,8 +106,7 @@ fn announcement(note: &StatusNote) -> Item<'_> {
     Item {
         id: &note.id,
         title: words::announcement_title(&note.about),
-        published_ms: note.at_ms,
-        updated_ms: note.at_ms,
+        times_ms: (note.at_ms, note.at_ms),
         paragraphs: words::all_names(&note.about).into_iter().chain([note.text.clone()]).collect(),
     }
 }

@@ -5,12 +5,13 @@ use super::*;
 use crate::file::StatusFile;
 use crate::model::tests::{MINUTE, NOW, file, observed};
 use crate::model::{News, Observed, StatusPage, Window};
+use crate::published::Published;
 
 /// The page, the feed and all badges of the first entry.
 fn documents(page: &StatusPage) -> [String; 5] {
     [
         html::page(page, Period::Day),
-        feed::atom(page),
+        feed::atom(page, &mut Published::default()),
         badge::overall(page),
         badge::state(page, &page.entries[0]),
         badge::uptime(page, &page.entries[0], Period::Day),
@@ -120,12 +121,9 @@ fn a_bar_is_full_and_has_exactly_the_parts_that_are_not_zero() {
 fn the_feed_changes_only_when_something_happens() {
     let feed = |until_ms, now_ms| {
         let shop = Observed { outages: vec![(NOW - MINUTE, until_ms)], ..observed(Verdict::Down) };
-        feed::atom(&StatusPage::new(
-            &file(""),
-            &[shop, observed(Verdict::Up)],
-            News::Arriving,
-            now_ms,
-        ))
+        let page =
+            StatusPage::new(&file(""), &[shop, observed(Verdict::Up)], News::Arriving, now_ms);
+        feed::atom(&page, &mut Published::default())
     };
     assert_eq!(feed(None, NOW), feed(None, NOW + 2_000 * MINUTE));
     let id = "<id>urn:resources:status:status#incident-1769882340000</id>";

@@ -12,7 +12,7 @@ fn to_change(part: Part, key: &str) -> Role {
     match (part, key) {
         (Part::Rules, "default" | "group" | "host" | "check")
         | (Part::Levels | Part::Hosts, _)
-        | (Part::Status, "note") => Role::Operator,
+        | (Part::Status, "note" | "withdrawn") => Role::Operator,
         _ => Role::Admin,
     }
 }

@@ -1,4 +1,4 @@
-<!-- The public status page: admins choose what it shows, and operators post its notes. -->
+<!-- The public status page: admins choose what it shows, and operators post notes and withdraw incidents. -->
 <script lang="ts">
   import { manualLink } from '../../lib/manual/link';
   import { settingsOf } from '../../lib/settings/part.svelte';
@@ -7,6 +7,7 @@
   import { visitor } from '../../lib/visitor.svelte';
   import { ENTRIES, NOTES, STATUS_PAGE as WORDS } from '../../lib/words/status-page';
   import EntriesForm from '../status-page/EntriesForm.svelte';
+  import IncidentList from '../status-page/IncidentList.svelte';
   import NoteDialog from '../status-page/NoteDialog.svelte';
   import NoteList from '../status-page/NoteList.svelte';
   import Origin from './Origin.svelte';
@@ -62,5 +63,6 @@
   {/snippet}
   {#if mayChoose}<EntriesForm {part} children={entries} />{:else}{@render entries()}{/if}
   <NoteList {part} removed={() => head?.focus()} />
+  {#if isOn}<IncidentList {part} />{/if}
 {/if}
 {#if isPosting}<NoteDialog {part} closed={() => (isPosting = false)} />{/if}

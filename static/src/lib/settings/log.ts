@@ -46,11 +46,13 @@ function entriesOf(
     by,
     lines: part_of?.is_rename ? [] : sentences(part, edits),
     followed: part_of?.is_rename ? sentences(part, edits) : [],
-    // Operators see the entries of the status page, and change only its notes.
+    // Operators see the entries of the status page, and change only its notes and incidents.
     canUndo:
       !undone.has(id) &&
       !part_of?.is_rename &&
-      (isAdmin || part !== 'status' || edits.every(({ path }) => path[0] === 'note')),
+      (isAdmin ||
+        part !== 'status' ||
+        edits.every(({ path }) => ['note', 'withdrawn'].includes(path[0] ?? ''))),
   }));
 }
 

@@ -18,6 +18,11 @@ export interface Note {
   readonly until?: string;
 }
 
+export interface Withdrawal {
+  /** The incident's id. */
+  readonly incident: string;
+}
+
 /** An entry in the form. */
 export interface Row {
   readonly kind: 'check' | 'host';
@@ -39,6 +44,9 @@ function listAt(file: unknown, key: string, needed: string): unknown[] {
 export const entriesOf = (file: unknown) => listAt(file, 'show', 'name') as Entry[];
 
 export const notesOf = (file: unknown) => listAt(file, 'note', 'text') as Note[];
+
+export const withdrawalsOf = (file: unknown) =>
+  listAt(file, 'withdrawn', 'incident') as Withdrawal[];
 
 export const aboutOf = ({ about }: Note): string[] => (about === undefined ? [] : [about].flat());
 

@@ -47,6 +47,7 @@ function entryName(part: SettingsPart, key: string, entry: unknown): string {
   if (key === 'route') return `the route to ${at('to')}`;
   if (key === 'show') return `the status page entry “${at('name')}”`;
   if (key === 'note') return 'a status page note';
+  if (key === 'withdrawn') return 'the withdrawal of a status page incident';
   const labels = labelsOf(valueAt(entry, ['labels']));
   return `the ${partName(part)} of ${[at('hosts'), ...labels].filter(Boolean).join(', ')}`;
 }

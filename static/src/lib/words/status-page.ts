@@ -50,6 +50,16 @@ export const LOGO = {
     `“${file}” is not a readable image. Choose a PNG, JPEG, WebP or SVG file.`,
 } as const;
 
+export const INCIDENTS = {
+  heading: 'Incidents',
+  help: 'A withdrawn incident leaves the status page and its feed, along with its notes. Uptime still counts it.',
+  withdraw: 'Withdraw',
+  restore: 'Restore',
+  withdrawn: 'Withdrawn',
+  unnamed: ({ from_ms }: Incident, nowMs: number) =>
+    `Incident at ${format.recentTime(from_ms, nowMs)}`,
+} as const;
+
 export const NOTES = {
   heading: 'Notes',
   post: 'Post a note',

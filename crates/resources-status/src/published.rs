@@ -1,0 +1,188 @@
+//! What visitors and feed readers were already told. Pure.
+//!
+//! Incidents are computed from uptime, which late results correct. This record gives a corrected incident
+//! its former id, and dates each change of the feed. It has no names.
+
+use std::collections::BTreeMap;
+
+use resources_model::fingerprint;
+use serde::{Deserialize, Serialize};
+
+use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_PAST_MS};
+use crate::model::StatusIncident;
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Published {
+    /// In the order of their publication. They stay when late results refute them, as further results may
+    /// bring them back.
+    incidents: Vec<Known>,
+    /// By the ids of the feed's entries.
+    entries: BTreeMap<String, Dates>,
+    feed: Option<Dates>,
+    /// The last known hold of each check, by the fingerprint of its name.
+    holds_ms: BTreeMap<u64, u64>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Known {
+    id: String,
+    /// Its start as last shown.
+    from_ms: u64,
+    /// All the time that it was ever shown to cover.
+    covered_ms: (u64, u64),
+    /// Fingerprints of the names of its entries.
+    about: Vec<u64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Dates {
+    pub(crate) published_ms: u64,
+    pub(crate) updated_ms: u64,
+    /// The fingerprint of the text.
+    text: u64,
+}
+
+/// An entry of the feed.
+pub(crate) struct Draft<'a> {
+    pub(crate) id: &'a str,
+    pub(crate) text: String,
+    /// When its event began and last changed, which may be in the future.
+    pub(crate) times_ms: (u64, u64),
+}
+
+impl Known {
+    fn overlaps(&self, incident: &StatusIncident) -> bool {
+        let (from_ms, until_ms) = self.covered_ms;
+        incident.from_ms <= until_ms
+            && incident.until_ms.is_none_or(|end_ms| from_ms <= end_ms)
+            && incident.about.iter().any(|name| self.about.contains(&fingerprint(name.as_bytes())))
+    }
+}
+
+impl Published {
+    /// Changes whenever there is something new to store.
+    pub fn revision(&self) -> Option<u64> {
+        let holds = self.holds_ms.iter().flat_map(|(key, ms)| [key, ms].map(|it| it.to_le_bytes()));
+        Some(self.feed?.text ^ fingerprint(&holds.flatten().collect::<Vec<u8>>()))
+    }
+
+    /// The hold of each of `checks`. One that no location lists keeps its last hold, or its short outages
+    /// would become incidents whenever its checker stops.
+    pub fn follow_holds<'a>(
+        &mut self,
+        checks: impl Iterator<Item = (&'a str, Option<u64>)>,
+    ) -> BTreeMap<Box<str>, u64> {
+        let known = std::mem::take(&mut self.holds_ms);
+        let follow = |(name, hold_ms): (&str, Option<u64>)| {
+            let key = fingerprint(name.as_bytes());
+            let hold_ms = hold_ms.or(known.get(&key).copied())?;
+            self.holds_ms.insert(key, hold_ms);
+            Some((name.into(), hold_ms))
+        };
+        checks.filter_map(follow).collect()
+    }
+
+    /// Gives `incidents`, the newest first, the ids under which they were published. All parts of one that
+    /// was split get its id if it `is_withdrawn`.
+    pub(crate) fn recognise(
+        &self,
+        incidents: &mut [StatusIncident],
+        is_withdrawn: impl Fn(&str) -> bool,
+    ) {
+        let mut found: Vec<Option<&Known>> = vec![None; incidents.len()];
+        let mut moved = Vec::new();
+        for known in &self.incidents {
+            match incidents.iter().position(|one| one.from_ms == known.from_ms) {
+                Some(at) if found[at].is_none() => found[at] = Some(known),
+                _ => moved.push(known),
+            }
+        }
+        for known in moved {
+            let mut oldest_first = incidents.iter().zip(&mut found).rev();
+            if let Some((_, free)) =
+                oldest_first.find(|(one, it)| it.is_none() && known.overlaps(one))
+            {
+                *free = Some(known);
+            }
+        }
+        let withdrawn: Vec<&Known> =
+            self.incidents.iter().filter(|it| is_withdrawn(&it.id)).collect();
+        for (incident, known) in incidents.iter_mut().zip(found) {
+            let whole = || withdrawn.iter().copied().find(|known| known.overlaps(incident));
+            if let Some(known) = known.or_else(whole) {
+                let (from_ms, until_ms) = incident.covered_ms;
+                incident.covered_ms =
+                    (from_ms.min(known.covered_ms.0), until_ms.max(known.covered_ms.1));
+                incident.id.clone_from(&known.id);
+            } else {
+                // Another incident may once have begun at the same time.
+                while self.incidents.iter().any(|known| known.id == incident.id) {
+                    incident.id += "-2";
+                }
+            }
+        }
+    }
+
+    /// Notes the incidents that are shown, the newest first.
+    pub(crate) fn remember(&mut self, incidents: &[StatusIncident], now_ms: u64) {
+        for StatusIncident { id, from_ms, covered_ms, about, .. } in incidents.iter().rev() {
+            let about = about.iter().map(|name| fingerprint(name.as_bytes())).collect();
+            let new = Known { id: id.clone(), from_ms: *from_ms, covered_ms: *covered_ms, about };
+            match self.incidents.iter_mut().find(|known| known.id == *id) {
+                Some(known) => *known = new,
+                None => self.incidents.push(new),
+            }
+        }
+        self.incidents.retain(|known| known.covered_ms.1 + STATUS_PAST_MS > now_ms);
+        self.incidents.drain(..self.incidents.len().saturating_sub(MAX_REMEMBERED_INCIDENTS));
+    }
+
+    /// The dates of each of the feed's `entries`, and when the feed last changed. `head` is its other text.
+    pub(crate) fn date(
+        &mut self,
+        head: &str,
+        entries: &[Draft<'_>],
+        now_ms: u64,
+    ) -> (Vec<Dates>, u64) {
+        let is_first = self.feed.is_none();
+        let date = |entry: &Draft<'_>| {
+            let (began_ms, changed_ms) = entry.times_ms;
+            // Without a record, as after an upgrade, past events are no news.
+            let updated_ms = if is_first { changed_ms.min(now_ms) } else { now_ms };
+            Dates::of(&entry.text, self.entries.get(entry.id), (began_ms, updated_ms), now_ms)
+        };
+        let dates: Vec<Dates> = entries.iter().map(date).collect();
+        let shown = |id: &str| entries.iter().any(|entry| entry.id == id);
+        self.entries
+            .retain(|id, _| shown(id) || self.incidents.iter().any(|known| known.id == *id));
+        self.entries.extend(entries.iter().map(|entry| entry.id.to_owned()).zip(dates.clone()));
+        let texts = entries.iter().flat_map(|entry| [entry.id, &entry.text]);
+        let whole: String = texts.chain([head]).collect();
+        let newest_ms = dates.iter().map(|it| it.updated_ms).max().filter(|_| is_first);
+        let feed = Dates::of(&whole, self.feed.as_ref(), (0, newest_ms.unwrap_or(now_ms)), now_ms);
+        self.feed = Some(feed);
+        (dates, feed.updated_ms)
+    }
+}
+
+impl Dates {
+    /// No date is after `now_ms`, also when the clock was set back.
+    fn of(
+        text: &str,
+        known: Option<&Self>,
+        (began_ms, changed_ms): (u64, u64),
+        now_ms: u64,
+    ) -> Self {
+        let text = fingerprint(text.as_bytes());
+        let same = known.filter(|known| known.text == text);
+        Self {
+            published_ms: known.map_or(began_ms, |known| known.published_ms).min(now_ms),
+            updated_ms: same.map_or(changed_ms, |same| same.updated_ms).min(now_ms),
+            text,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

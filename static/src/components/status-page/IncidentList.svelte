@@ -1,0 +1,70 @@
+<!-- The incidents of the status page, which an operator can withdraw and restore. -->
+<script lang="ts">
+  import { clock } from '../../lib/clock.svelte';
+  import { Loader } from '../../lib/loader.svelte';
+  import { Form } from '../../lib/settings/form.svelte';
+  import type { Part } from '../../lib/settings/part.svelte';
+  import { withdrawalsOf } from '../../lib/status-page/entries';
+  import { allIncidents, withWithdrawn, type Incident } from '../../lib/status-page/incidents';
+  import { INCIDENTS as WORDS, NOTES } from '../../lib/words/status-page';
+  import Badge from '../../ui/Badge.svelte';
+  import FormProblem from '../../ui/FormProblem.svelte';
+  import Origin from '../settings/Origin.svelte';
+
+  const { part }: { part: Part } = $props();
+
+  const RELOAD_MS = 10_000;
+
+  const form = new Form();
+  const published = new Loader<Incident[]>(() => 'incidents', {
+    read: allIncidents,
+    version: () => Math.floor(clock.serverNowMs / RELOAD_MS),
+    // The page appears a moment after its first entry is saved.
+    isTemporary: () => true,
+  });
+  /** They keep their rows, and so the focus, while the status page catches up. */
+  let changed: readonly Incident[] = $state.raw([]);
+
+  const ofFile = $derived(withdrawalsOf(part.state?.own));
+  const all = $derived([...ofFile, ...withdrawalsOf(part.state?.page)]);
+  const rows = $derived(withWithdrawn([...changed, ...(published.answer ?? [])], all));
+
+  async function toggle(incident: Incident) {
+    const stored = all.find((one) => one.incident === incident.id);
+    const value = stored ? null : { incident: incident.id };
+    changed = [...changed, incident];
+    await form.run(() => part.change([{ path: ['withdrawn'], entry: stored ?? {}, value }]));
+  }
+</script>
+
+{#if rows.length > 0}
+  <h4>{WORDS.heading}</h4>
+  <p class="soft">{WORDS.help}</p>
+{/if}
+<FormProblem {form} />
+<ul class="card entries">
+  {#each rows as incident (incident.id)}
+    {@const isWithdrawn = all.some((one) => one.incident === incident.id)}
+    {@const action = isWithdrawn ? WORDS.restore : WORDS.withdraw}
+    {@const title =
+      incident.about.length > 0
+        ? NOTES.incident(incident, clock.serverNowMs)
+        : WORDS.unnamed(incident, clock.serverNowMs)}
+    <li data-incident={incident.id}>
+      <span>
+        <bdi>{title}</bdi>
+        {#if isWithdrawn}<Badge>{WORDS.withdrawn}</Badge>{/if}
+      </span>
+      {#if ofFile.some((one) => one.incident === incident.id)}
+        <Origin {part} source="file" />
+      {:else if !part.isLocked}
+        <button
+          type="button"
+          class="small"
+          aria-label="{action} {title}"
+          onclick={() => toggle(incident)}>{action}</button
+        >
+      {/if}
+    </li>
+  {/each}
+</ul>
