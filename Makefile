@@ -57,7 +57,7 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 
 # Apart from `make test`, as it needs root and 20 minutes.
 .PHONY: test-checks
-test-checks: build ## Check real servers from three places, and break targets, paths and the hub
+test-checks: build ## Check real servers from one and three locations, and break targets, paths and the hub
 	scripts/test-checks.py $(TARGET_DIR)/release
 
 .PHONY: test-arm64

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Checks real nginx and dnsmasq from three places, and breaks targets, paths and the hub.
+"""Checks real nginx and dnsmasq from one and three locations, and breaks targets, paths and the hub.
 
-    sudo scripts/test-checks.py FOLDER_OF_PROGRAMS [SECONDS_WITHOUT_HUB]
-
-Everything runs in network namespaces of its own, which reach nothing else. Needs nginx, dnsmasq,
-nats-server, openssl, nft and ip. The folder with the logs stays after a failure.
+Each scenario runs in network namespaces of its own, which reach nothing else, so they run side by side.
+Needs root, nginx, dnsmasq, nats-server, openssl, nft and ip. The directory with the logs stays after a
+failure.
 """
 
+import argparse
 import http.server
 import json
 import os
@@ -24,6 +24,7 @@ NET = "10.77.0"
 HUB = f"{NET}.1"
 PLACES = {"lima": 21, "paris": 22, "tokyo": 23}
 TARGETS = {"shop": 10, "blog": 11, "names": 12}
+NAMES = ("shop", "blog", "names", "line")
 # Longer than the 30 s for which a notification may wait for others.
 QUIET = 45
 
@@ -74,7 +75,7 @@ class Hook(http.server.BaseHTTPRequestHandler):
 
 
 def say(text):
-    print(time.strftime("%H:%M:%S"), text, flush=True)
+    print(time.strftime("%H:%M:%S"), f"[{os.environ.get('ISOLATED_SCENARIO', 'all')}]", text, flush=True)
 
 
 def sh(command):
@@ -115,8 +116,8 @@ def votes(check):
     return [place["vote"] for place in get(f"/api/v1/checks/{check}")["places"]]
 
 
-def all_pass():
-    return all(votes(check) == ["up"] * 3 for check in ("shop", "blog", "names", "line"))
+def all_pass(count=3):
+    return all(votes(check) == ["up"] * count for check in NAMES)
 
 
 def expect(*alerts):
@@ -124,7 +125,7 @@ def expect(*alerts):
     wait_for(f"the notifications {alerts}", lambda: len(notified) >= len(alerts))
     came = time.time()
     time.sleep(QUIET)
-    if notified != list(alerts):
+    if sorted(notified) != sorted(alerts):
         sys.exit(f"FAILED: expected {alerts}, and got {notified}")
     notified.clear()
     return came
@@ -183,19 +184,50 @@ def start_checker(place):
     start(f"checker-{place}", f"{nobody} resources-checker --checks checks.toml --output-dir /run/{place}", place)
 
 
-def test(hub_away):
+def start_all(places, on_hub=False):
     records = " ".join(f"--host-record={name}.test,{NET}.{number}" for name, number in TARGETS.items())
     start("names", f"dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --local=/test/ {records}", "names")
     start_nginx("shop")
     start_nginx("blog")
     start_hub()
-    for place in PLACES:
+    for place in places:
         start_checker(place)
         os.mkdir(f"spool-{place}")
         flags = f"--host {place} --checker-dir /run/{place} --spool-dir spool-{place}"
-        start(f"tracker-{place}", f"resources-tracker {flags}", place)
-    wait_for("all checks pass at three places", all_pass)
+        start(f"tracker-{place}", f"resources-tracker {flags}", None if on_hub else place)
+    wait_for("all checks pass", lambda: all_pass(len(places)))
     expect()
+
+
+def one(_):
+    """The hub is the only location, so its samples arrive whatever happens to the checker's network."""
+    start_all(["lima"], on_hub=True)
+
+    say("targets that share a fate are down")
+    drop("lima", *TARGETS)
+    died = time.time()
+    expect(*[("raised", "resources.checks", f"check:{name}") for name in NAMES])
+    page = get("/status/status.json")
+    if votes("shop") != ["down"] or page["state"] != "down" or len(page["incidents"]) != 1:
+        sys.exit(f"FAILED: the votes are {votes('shop')}, and the status page has {page}")
+    mend("lima")
+    record = [(died, time.time())]
+    expect(*[("cleared", "resources.checks", f"check:{name}") for name in NAMES])
+
+    say("a location without a link gives one alert, and no outage")
+    sh("ip link set lima down")
+    expect(("raised", "lima", "cut-off"))
+    if votes("shop") != ["cut_off"] or get("/status/status.json")["state"] != "unknown":
+        sys.exit(f"FAILED: the votes are {votes('shop')}, or the status page knows a state")
+    sh("ip link set lima up")
+    expect(("cleared", "lima", "cut-off"))
+    check_errors(edges(record))
+    if [it["id"] for it in get("/status/status.json")["incidents"]] != [page["incidents"][0]["id"]]:
+        sys.exit("FAILED: the status page has other incidents than the first")
+
+
+def paths(_):
+    start_all(PLACES)
 
     say("a dead target gives one alert")
     kill("shop")
@@ -208,20 +240,25 @@ def test(hub_away):
     record = [(died, time.time())]
     expect(("cleared", "resources.checks", "check:shop"))
 
-    say("a path that is cut from one place gives none")
+    say("a path that is cut from one location gives none")
     drop("paris", "blog")
     wait_for("paris votes against blog", lambda: votes("blog") == ["up", "down", "up"])
     expect()
     mend("paris")
     wait_for("all checks pass", all_pass)
 
-    say("a place that is cut off from its targets gives one")
+    say("a location that is cut off from its targets gives one")
     drop("tokyo", *TARGETS)
     expect(("raised", "tokyo", "cut-off"))
     mend("tokyo")
     expect(("cleared", "tokyo", "cut-off"))
+    check_errors(edges(record))
 
-    say("a place that is cut off from everything gives one")
+
+def locations(_):
+    start_all(PLACES)
+
+    say("a location that is cut off from everything gives one")
     sh("ip link set lima nomaster")
     expect(("raised", "lima", "silent"))
     sh("ip link set lima master br0")
@@ -233,6 +270,11 @@ def test(hub_away):
     wait_for("paris has no vote", lambda: votes("shop") == ["up", "unknown", "up"])
     start_checker("paris")
     expect(("cleared", "paris", "list:check"))
+    check_errors(edges([]))
+
+
+def hub(hub_away):
+    start_all(PLACES)
 
     say(f"the hub is dead for {hub_away} s, and a target for a fifth of them")
     before = totals()
@@ -242,7 +284,7 @@ def test(hub_away):
     died = time.time()
     time.sleep(hub_away / 5)
     start_nginx("shop")
-    record.append((died, time.time()))
+    record = [(died, time.time())]
     time.sleep(hub_away * 2 / 5)
     start_hub()
     wait_for("all checks pass", all_pass)
@@ -265,8 +307,8 @@ def totals():
     return found
 
 
-def compare(before, record):
-    """The edges of all outages, and the totals since the hub died. Each outage may be an interval off."""
+def edges(record):
+    """By how many seconds the start and end of each outage of the shop differ from the record."""
     uptime = get("/api/v1/checks/shop/uptime")
     outages = [(it["from_ms"] / 1000, it["until_ms"] / 1000) for it in reversed(uptime["outages"])]
     if len(outages) != len(record):
@@ -275,29 +317,55 @@ def compare(before, record):
     for number, (seen, real) in enumerate(zip(outages, record), 1):
         errors[f"the start of outage {number}"] = seen[0] - real[0]
         errors[f"the end of outage {number}"] = seen[1] - real[1]
+    return errors
+
+
+def compare(before, record):
+    """The edges of the outage, and the totals since the hub died."""
+    errors = edges(record)
     for name, after in totals().items():
         passed, up, down = (now - then for now, then in zip(after, before[name]))
         really_down = record[-1][1] - record[-1][0] if name == "shop" else 0
         errors[f"the downtime of {name}"] = down - really_down
         errors[f"the uptime of {name}"] = up - (passed - really_down)
+    check_errors(errors)
+
+
+def check_errors(errors):
+    """Each outage may be an interval off."""
     for what, error in errors.items():
         say(f"  {what} differs from the record by {error:+.1f} s")
-    if max(map(abs, errors.values())) > EVERY:
+    if max(map(abs, errors.values()), default=0) > EVERY:
         sys.exit(f"FAILED: more than the interval of {EVERY} s")
-    say(f"  the status page has {json.dumps(get('/status/status.json'))[:300]}")
+
+
+SCENARIOS = {it.__name__: it for it in (one, paths, locations, hub)}
 
 
 def main():
-    if len(sys.argv) not in (2, 3):
-        sys.exit(__doc__)
-    if not os.environ.get("IS_ISOLATED"):
-        command = ["unshare", "--net", "--mount", sys.executable, *sys.argv]
-        os.execvpe("unshare", command, os.environ | {"IS_ISOLATED": "1"})
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("programs", help="the directory with the programs")
+    parser.add_argument("--only", action="append", choices=SCENARIOS, help="a scenario; by default all")
+    parser.add_argument("--hub-away", type=int, default=600, metavar="SECONDS", help="how long the hub is dead")
+    args = parser.parse_args()
+    if scenario := os.environ.get("ISOLATED_SCENARIO"):
+        run(SCENARIOS[scenario], args)
+        return
+    command = ["unshare", "--net", "--mount", sys.executable, *sys.argv]
+    started = {
+        name: subprocess.Popen(command, env=os.environ | {"ISOLATED_SCENARIO": name}) for name in set(args.only or SCENARIOS)
+    }
+    if failed := [name for name, process in started.items() if process.wait()]:
+        sys.exit(f"FAILED: {', '.join(failed)}")
+    say("passed")
+
+
+def run(scenario, args):
     folder = Path(tempfile.mkdtemp(prefix="test-checks-"))
     folder.chmod(0o755)
     # The checkers' user may have no way to the folder of the programs.
-    shutil.copy(Path(sys.argv[1], "resources-checker"), folder)
-    os.environ["PATH"] = f"{folder}:{Path(sys.argv[1]).resolve()}:{os.environ['PATH']}:/usr/sbin"
+    shutil.copy(Path(args.programs, "resources-checker"), folder)
+    os.environ["PATH"] = f"{folder}:{Path(args.programs).resolve()}:{os.environ['PATH']}:/usr/sbin"
     os.environ["RESOURCES_BROKER_URL"] = f"nats://{HUB}:4222"
     os.chdir(folder)
     say(f"logs are in {folder}")
@@ -305,7 +373,7 @@ def main():
     hook = http.server.HTTPServer(("127.0.0.1", 9000), Hook)
     threading.Thread(target=hook.serve_forever, daemon=True).start()
     try:
-        test(int(sys.argv[2]) if len(sys.argv) == 3 else 600)
+        scenario(args.hub_away)
     finally:
         kill(*list(running))
     shutil.rmtree(folder)
