@@ -62,7 +62,7 @@ describe('settings on the page', () => {
     await stage.isAccessible('files');
     assert.ok((await overflow(page)) <= 0);
     const download = page.waitForEvent('download');
-    await page.getByRole('link', { name: 'Download: Thresholds and notifications' }).click();
+    await page.getByRole('link', { name: 'Download: Thresholds, notifications and jobs' }).click();
     await (await download).saveAs(join(hub.folder, 'download'));
     const text = readFileSync(join(hub.folder, 'download'), 'utf8');
     assert.match(text, /type = "ntfy"/);

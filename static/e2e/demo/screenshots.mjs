@@ -17,7 +17,7 @@ const QUIET_MS = 900;
 const ACTIVE_ALERTS = 6;
 
 /**
- * `click` names buttons or links; if they open a dialog, the screenshot shows only that. `shows` is
+ * `click` names buttons, links or choices; if they open a dialog, the screenshot shows only that. `shows` is
  * a text to wait for.
  */
 const SHOTS = {
@@ -30,6 +30,7 @@ const SHOTS = {
   checks: { path: '#/checks', height: 800 },
   check: { path: '#/checks/shop' },
   'add-check': { path: '#/checks', click: [/^Add check/] },
+  'add-job': { path: '#/checks', click: [/^Add job/, /^Cron expression/], shows: /, 03:00/ },
   'add-host': { path: '#/', click: [/^Add host/], shows: /sudo sh/ },
   alerts: { path: '#/alerts', height: 600 },
   alert: { path: '#/alerts?show=history', click: [/^CPU/], height: 760 },
@@ -78,10 +79,10 @@ async function take(context, url, { path, click = [], shows, width = 1100, heigh
   const loaded = watchRequests(page);
   await page.goto(url + path);
   for (const name of click) {
-    const [button, link, item] = ['button', 'link', 'menuitem'].map((role) =>
+    const [button, link, item, choice] = ['button', 'link', 'menuitem', 'radio'].map((role) =>
       page.getByRole(role, { name }),
     );
-    await button.or(link).or(item).first().click();
+    await button.or(link).or(item).or(choice).first().click();
   }
   await page.mouse.move(0, 0);
   if (shows) await page.getByText(shows).first().waitFor();

@@ -1,13 +1,14 @@
 /** What the demo's admin has set up in the dashboard. */
 
 import { readFileSync } from 'node:fs';
+import { until } from '../programs.mjs';
 
 const LOGO = readFileSync(new URL('logo.png', import.meta.url), 'base64');
 
 export const PASSWORD = 'correct horse';
 export const USERS = { admin: 'ada', operator: 'oscar', viewer: 'vera' };
 
-export async function configure({ api, receiverUrl }, fleet) {
+export async function configure({ api, url, receiverUrl }, fleet) {
   const set = (part, ...edits) =>
     api('POST', `settings/${part}/changes`, {
       edits: edits.map(([path, value]) => ({ path: path.split('.'), value })),
@@ -29,6 +30,7 @@ export async function configure({ api, receiverUrl }, fleet) {
   );
   if (fleet.length === 1) return;
 
+  const token = crypto.randomUUID();
   await set(
     'rules',
     ['reaction.phone', { type: 'ntfy', url: `${receiverUrl}alerts` }],
@@ -36,6 +38,11 @@ export async function configure({ api, receiverUrl }, fleet) {
     ['host.nas.display_name', 'Büro NAS'],
     ['host.kiosk.display_name', 'Shop kiosk'],
     ['host.db.memory', { raise: 95 }],
+    ['job.nightly-backup', { token, display_name: 'Nightly backup', cron: '0 3 * * *' }],
   );
+  const ping = async (signal, body) =>
+    (await fetch(`${url}ping/${token}/${signal}`, { method: 'POST', body })).ok;
+  await until(() => ping('start'));
+  await ping('0', 'Files: 48 new, 112 changed\nAdded to the repository: 310 MiB');
   await set('hosts', ['host.nas.note', 'In the office cupboard. Spare drives are in the drawer.']);
 }

@@ -1,5 +1,6 @@
 /** What hosts and checks are called on the screen. Addresses and filters use their names. */
 
+import { jobOf } from './alerts/kinds';
 import { connection } from './connection.svelte';
 import { fleet } from './fleet.svelte';
 import type { Checks } from './generated/Checks';
@@ -25,4 +26,4 @@ export function hostTitle(name: string): string {
 
 /** The check's display name, or else its name. Reactive. */
 export const checkTitle = (name: string): string =>
-  (fingerprint === undefined ? undefined : checkNames.get(name)) ?? name;
+  (fingerprint === undefined ? undefined : checkNames.get(name)) ?? jobOf(name) ?? name;

@@ -4,9 +4,10 @@
   import CheckTable from '../components/checks/CheckTable.svelte';
   import CsvButton from '../components/CsvButton.svelte';
   import HistoryNotice from '../components/host/HistoryNotice.svelte';
+  import AddJob from '../components/jobs/AddJob.svelte';
   import OrderNote from '../components/OrderNote.svelte';
   import Reports from '../components/uptime/Reports.svelte';
-  import { CHECK } from '../lib/alerts/kinds';
+  import { CHECK, jobOf } from '../lib/alerts/kinds';
   import {
     found,
     lastKnown,
@@ -128,9 +129,11 @@
     rows: listed.map(({ name }) => name),
   });
 
+  const timed = $derived(names.filter((name) => jobOf(name) === undefined));
+
   /** The last day of the checks that are drawn; the page of a check has other ranges. */
   function responseTimes(): CsvFile {
-    const metrics = names.map((name) => `${CHECK}:${name}:duration`);
+    const metrics = timed.map((name) => `${CHECK}:${name}:duration`);
     const span = { fromMs: clock.serverNowMs - 24 * HOUR_MS, toMs: clock.serverNowMs };
     const requests = exportRequests(undefined, metrics, span, { tier: '1m', stepMs: 60_000 });
     return { name: 'response-times', requests };
@@ -139,19 +142,15 @@
   const openImport = async () =>
     openDialog((await import('../components/checks/ImportDialog.svelte')).default, {});
 
+  function added(check: string) {
+    route.go({ check });
+  }
+
   function showAll() {
     route.change({ state: undefined, find: undefined });
     field?.focus();
   }
 </script>
-
-{#snippet add()}
-  <AddCheck
-    added={(check: string) => {
-      route.go({ check });
-    }}
-  />
-{/snippet}
 
 {#snippet importButton()}
   <button type="button" onclick={openImport}>{words.ALL.import}</button>
@@ -179,20 +178,20 @@
     <span class="not-on-phone"><OrderNote isHeld={hold.isHeld} /></span>
     {#if all.length > 0}
       <div class="cluster end">
-        {#if isAdmin}{@render add()}{/if}
+        {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
         <Menu label={words.ALL.download} class="">
           {#snippet button()}
             <Icon name="download" /><span class="not-on-phone">{words.ALL.download}</span>
           {/snippet}
           <CsvButton what={words.ALL.list} text={CSV.label(words.ALL.list)} {file} />
-          {#if period}
+          {#if period && timed.length > 0}
             <CsvButton
               what={words.ALL.responseTimes}
               text={CSV.label(words.ALL.responseTimes)}
               file={responseTimes}
             />
-            <Reports {period} />
           {/if}
+          {#if period}<Reports {period} />{/if}
         </Menu>
         {#if mayAdd}<Menu label={words.ALL.more} class="">{@render importButton()}</Menu>{/if}
       </div>
@@ -259,7 +258,9 @@
         heading={words.NO_CHECKS.heading}
         {...mayAdd ? { text: words.NO_CHECKS.text } : words.BY_FILE}
       >
-        {#if mayAdd}{@render add()}{@render importButton()}{/if}
+        {#if mayAdd}<AddCheck {added} />{/if}
+        {#if isAdmin}<AddJob {added} />{/if}
+        {#if mayAdd}{@render importButton()}{/if}
         <a href={manualLink('checks')}>{words.NO_CHECKS.manual}</a>
       </EmptyState>
     {/if}

@@ -3,7 +3,7 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertPath } from '../../lib/alerts/api';
   import { changesSpan, rangeAround } from '../../lib/alerts/diagnosis';
-  import { checkOf, isMachine } from '../../lib/alerts/kinds';
+  import { checkOf, isMachine, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
@@ -96,7 +96,9 @@
       <CheckCharts name={checkName} {places} hasPhases={false} {home} />
     {/if}
     <p class="cluster screen-only">
-      {#if subjectLink(alert)}
+      {#if jobOf(checkName ?? '') !== undefined}
+        <a class="button" href={subjectLink(alert)}>{ALERT.runs}</a>
+      {:else if subjectLink(alert)}
         <a class="button" href={chartLink(alert, clock.serverNowMs)}>{ALERT.allCharts}</a>
       {/if}
       <a class="button" href={historyLink(alert)}>{ROW.earlier}</a>
@@ -127,12 +129,6 @@
 </article>
 
 <style>
-  pre {
-    margin: 0;
-    font-size: var(--text-small);
-    white-space: pre-wrap;
-  }
-
   .episodes div {
     columns: 17rem;
     line-height: 1.8;

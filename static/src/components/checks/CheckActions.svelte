@@ -1,15 +1,17 @@
-<!-- The menu of everything that this visitor may do with a check. -->
+<!-- The menu of everything that this visitor may do with a check or a job. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { CHECK, CHECKS_HOST } from '../../lib/alerts/kinds';
+  import { CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import type { HubCheck } from '../../lib/checks/saving';
+  import { homeOf } from '../../lib/jobs/saving';
   import type { Form } from '../../lib/settings/form.svelte';
-  import { PARTS } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import { CHECK_ACTIONS as WORDS } from '../../lib/words/check-form';
+  import { REPLACE_URL } from '../../lib/words/jobs';
   import { ACTIONS } from '../../lib/words/machines';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
+  import { openJob, openReplaceUrl } from '../jobs/dialogs';
   import { openSilence } from '../machines/dialogs';
   import CheckDialog from './CheckDialog.svelte';
 
@@ -27,12 +29,13 @@
   }
   const { name, title, ofHub, form, removed, isRow = false, children }: Props = $props();
 
-  const part = PARTS.checks;
+  const { part, path } = $derived(homeOf(name));
+  const isJob = $derived(jobOf(name) !== undefined);
   let isEdited = $state(false);
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
 
   const set = (keys: readonly string[], value: unknown) =>
-    form.run(() => part.change([{ path: ['check', name, ...keys], value }]));
+    form.run(() => part.change([{ path: [...path, ...keys], value }]));
 
   async function remove() {
     const done = removed;
@@ -46,7 +49,12 @@
   {/snippet}
   {@const isEditable = ofHub?.source === 'page' && !part.isLocked}
   {#if isEditable}
-    <button type="button" onclick={() => (isEdited = true)}>{WORDS.edit}</button>
+    <button type="button" onclick={() => (isJob ? openJob(ofHub) : (isEdited = true))}
+      >{WORDS.edit}</button
+    >
+    {#if isJob}
+      <button type="button" onclick={() => openReplaceUrl(ofHub)}>{REPLACE_URL.action}</button>
+    {/if}
     <button type="button" onclick={() => set(['enabled'], ofHub.isPaused ? null : false)}
       >{ofHub.isPaused ? WORDS.resume : WORDS.pause}</button
     >

@@ -1,7 +1,7 @@
-<!-- The page of one check: state, alerts, response time, uptime, outages and locations. -->
+<!-- The page of one check or job: state, alerts, response time or runs, uptime, outages and locations. -->
 <script lang="ts">
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
-  import { CERTIFICATE, CHECK, CHECKS_HOST } from '../../lib/alerts/kinds';
+  import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import { lastKnown, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
   import { checksVersion, Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
@@ -11,14 +11,15 @@
   import { hostTitle } from '../../lib/display-names.svelte';
   import type { Check } from '../../lib/generated/Check';
   import { MAX_CHECK_RESULTS } from '../../lib/generated/constants';
+  import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
-  import { PARTS } from '../../lib/settings/part.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import { visitor } from '../../lib/visitor.svelte';
   import { HUB_CHECKS } from '../../lib/words/check-form';
   import * as words from '../../lib/words/checks';
   import { CSV } from '../../lib/words/common';
+  import { JOB_PAGE, scheduleOf } from '../../lib/words/jobs';
   import { LOADING, NO_SERVER } from '../../lib/words/page';
   import Badge from '../../ui/Badge.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
@@ -28,6 +29,7 @@
   import CsvButton from '../CsvButton.svelte';
   import HistoryNotice from '../host/HistoryNotice.svelte';
   import HostAlerts from '../host/HostAlerts.svelte';
+  import JobRuns from '../jobs/JobRuns.svelte';
   import Origin from '../settings/Origin.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
   import UptimeReport from '../uptime/UptimeReport.svelte';
@@ -39,7 +41,8 @@
 
   const { name }: { name: string } = $props();
 
-  const part = PARTS.checks;
+  const job = $derived(jobOf(name));
+  const { part } = $derived(homeOf(name));
   const form = new Form();
   let heading: HTMLElement;
 
@@ -55,14 +58,17 @@
   const cause = $derived(check && words.causeOf(check));
 
   const isAdmin = $derived(visitor.may('admin'));
-  const ofHub = $derived(isAdmin ? hubChecks(part).find((one) => one.name === name) : undefined);
-  const title = $derived(check?.display_name ?? ofHub?.title ?? name);
+  const defined = $derived(job === undefined ? hubChecks(part) : hubJobs());
+  const ofHub = $derived(isAdmin ? defined.find((one) => one.name === name) : undefined);
+  const title = $derived(check?.display_name ?? ofHub?.title ?? job ?? name);
   const target = $derived(ofHub ? targetOf(ofHub.table) : check && targetsOf(check)[0]);
 
   const notice = $derived.by(() => {
-    if (ofHub?.isPaused) return HUB_CHECKS.isPaused;
+    if (check?.job?.is_paused) return JOB_PAGE.isPaused;
+    if (ofHub?.isPaused && job === undefined) return HUB_CHECKS.isPaused;
     if (newest.isMissing && ofHub) return part.state?.is_present ? HUB_CHECKS.isWaiting : '';
-    if (newest.isMissing) return isAdmin && !part.state && !part.problem ? '' : words.ONE.gone;
+    if (newest.isMissing && isAdmin && !part.state && !part.problem) return '';
+    if (newest.isMissing) return job === undefined ? words.ONE.gone : JOB_PAGE.gone;
     if (newest.problem) return words.failed(newest.problem.sentence);
     return check && !isLive ? words.NOT_LIVE : '';
   });
@@ -101,7 +107,8 @@
     <div class="head cluster" data-verdict={check?.verdict}>
       <h2 class="view" tabindex="-1" bind:this={heading}><bdi>{title}</bdi></h2>
       {#if check}
-        <span role="status"><VoteBadge vote={check.verdict} /></span>
+        <span role="status"><VoteBadge vote={check.verdict} isPaused={check.job?.is_paused} /></span
+        >
         {#if check.in_maintenance}<Badge tone="warning">{words.IN_MAINTENANCE}</Badge>{/if}
       {/if}
     </div>
@@ -124,16 +131,16 @@
       </CheckActions>
     </div>
     <p class="cluster soft">
-      {#if check?.since_ms !== undefined}
+      {#if check?.since_ms !== undefined && !check.job?.is_paused}
         <b>{words.VOTE_WORDS[check.verdict]} {words.since(check.since_ms, clock.serverNowMs)}</b>
       {/if}
-      {target}
+      {check?.job ? scheduleOf(check.job) : target}
       {#if places.length === 1}
         {@const [host = ''] = places}
         <span>{words.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
       {/if}
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
-      {#if title !== name}<small>{words.ONE.id(name)}</small>{/if}
+      {#if title !== (job ?? name)}<small>{words.ONE.id(name)}</small>{/if}
       {#if ofHub?.source === 'file'}<Origin {part} source="file" />{/if}
     </p>
   </header>
@@ -158,7 +165,9 @@
 
   {#if check}<CheckSummary {check} slots={MAX_CHECK_RESULTS} {isLive} />{/if}
   <Silences {...subject} ended={focusHeading} />
-  {#if check && places.length > 0}
+  {#if check && job !== undefined}
+    <JobRuns {job} condition={JSON.stringify([check.job, check.results?.at(-1)])} />
+  {:else if check && places.length > 0}
     <CheckCharts
       {name}
       {places}

@@ -1,21 +1,24 @@
 <!-- The top of a check's page: its current figures beside its latest results. -->
 <script lang="ts">
   import { certificateOf, responseMs, titleOf } from '../../lib/checks/checks';
+  import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import type { Check } from '../../lib/generated/Check';
   import { HEADINGS, placesPassing, responseTime } from '../../lib/words/checks';
+  import { figuresOf } from '../../lib/words/jobs';
   import Certificate from './Certificate.svelte';
   import Results from './Results.svelte';
 
   const { check, slots, isLive }: { check: Check; slots: number; isLive: boolean } = $props();
 
-  const { places, results = [] } = $derived(check);
+  const { job, places, results = [] } = $derived(check);
   const loss = $derived(Math.max(...places.map((place) => place.loss ?? -1)));
   const figures = $derived(
     [
       [HEADINGS.response, responseTime(responseMs(check))],
       [HEADINGS.loss, loss >= 0 ? format.wholePercentage(loss) : ''],
       [HEADINGS.places, places.length > 1 ? placesPassing(check) : ''],
+      ...(job ? figuresOf(job, clock.serverNowMs) : []),
     ].filter(([, value]) => value),
   );
 </script>

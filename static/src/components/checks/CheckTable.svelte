@@ -6,6 +6,7 @@
   import type { Period } from '../../lib/generated/Period';
   import { link } from '../../lib/route.svelte';
   import * as words from '../../lib/words/checks';
+  import { activity, scheduleOf } from '../../lib/words/jobs';
   import * as uptimeWords from '../../lib/words/uptime';
   import Badge from '../../ui/Badge.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -28,6 +29,7 @@
   const { HEADINGS } = words;
   const isShown: Partial<Record<string, boolean>> = $derived({
     uptime: period !== undefined,
+    response: checks.some(({ job }) => !job),
     certificate: checks.some(({ places }) => certificateOf(places)),
     places: checks.some(({ places }) => places.length > 1),
   });
@@ -61,15 +63,19 @@
   hasCards
 >
   {#snippet cell(check: Check, column: string)}
-    {@const { name, verdict, group, places, uptime, since_ms } = check}
+    {@const { name, verdict, group, job, places, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={verdict} />
+      <VoteBadge vote={verdict} isPaused={job?.is_paused} />
     {:else if column === 'name'}
       {@const cause = words.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
       {#if group !== undefined && group !== groupOf?.(check)}<Badge><bdi>{group}</bdi></Badge>{/if}
       {#if check.in_maintenance}<Badge tone="warning">{words.IN_MAINTENANCE}</Badge>{/if}
-      <p><small>{targetsOf(check)[0]}</small></p>
+      {#if job}
+        <p><small>{scheduleOf(job)} · {activity(job, clock.serverNowMs)}</small></p>
+      {:else}
+        <p><small>{targetsOf(check)[0]}</small></p>
+      {/if}
       {#if cause}
         <p class:form-problem={verdict === 'down'}>
           {cause}

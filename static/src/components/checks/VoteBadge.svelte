@@ -3,9 +3,10 @@
   import { VOTE_TONES } from '../../lib/checks/checks';
   import type { Vote } from '../../lib/generated/Vote';
   import { VOTE_WORDS } from '../../lib/words/checks';
+  import { PAUSED } from '../../lib/words/common';
   import Badge from '../../ui/Badge.svelte';
 
-  const { vote }: { vote: Vote } = $props();
+  const { vote, isPaused }: { vote: Vote; isPaused?: boolean | undefined } = $props();
 </script>
 
-<Badge tone={VOTE_TONES[vote]}>{VOTE_WORDS[vote]}</Badge>
+<Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_WORDS[vote]}</Badge>

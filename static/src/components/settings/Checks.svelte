@@ -1,21 +1,24 @@
-<!-- The checks that the hub runs, from the operator's file and from the dashboard. -->
+<!-- The checks that the hub runs and its jobs, from the operator's file and from the dashboard. -->
 <script lang="ts">
   import { targetOf } from '../../lib/checks/draft';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { connection } from '../../lib/connection.svelte';
   import type { Checks } from '../../lib/generated/Checks';
+  import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { manualLink } from '../../lib/manual/link';
   import { link } from '../../lib/route.svelte';
   import { Form } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { HUB_CHECKS as WORDS } from '../../lib/words/check-form';
   import { PAUSED } from '../../lib/words/common';
+  import { scheduleOf } from '../../lib/words/jobs';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import AddCheck from '../checks/AddCheck.svelte';
   import CheckActions from '../checks/CheckActions.svelte';
   import VoteBadge from '../checks/VoteBadge.svelte';
+  import AddJob from '../jobs/AddJob.svelte';
   import Origin from './Origin.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
@@ -26,23 +29,23 @@
 
   let head: { focus: () => void } | undefined = $state();
 
-  const checks = $derived(hubChecks(part));
+  const checks = $derived([...hubChecks(part), ...hubJobs()]);
   const isLive = $derived(connection.isLive && results.problem === undefined);
-  const verdicts = $derived(new Map(results.answer?.checks.map((one) => [one.name, one.verdict])));
+  const byName = $derived(new Map(results.answer?.checks.map((one) => [one.name, one])));
 </script>
 
 <SectionHead
   heading={WORDS.heading}
   help={part.state?.is_present && checks.length === 0 ? WORDS.none : WORDS.text}
   manual={manualLink('checks', 'check-from-several-locations')}
-  bind:this={head}><AddCheck /></SectionHead
+  bind:this={head}><AddCheck /><AddJob /></SectionHead
 >
 <PartNotice {part} />
 <FormProblem {form} />
 <ul class="card entries">
   {#each checks as check (`${check.source} ${check.name}`)}
     {@const { name, title, source, isPaused } = check}
-    {@const verdict = verdicts.get(name)}
+    {@const { verdict, job } = byName.get(name) ?? {}}
     <li data-check={name}>
       <div class="cluster">
         {#if isPaused || verdict === undefined}
@@ -51,8 +54,8 @@
           <VoteBadge vote={isLive ? verdict : 'unknown'} />
         {/if}
         <a href={link({ check: name })}><b><bdi>{title}</bdi></b></a>
-        <small>{targetOf(check.table)}</small>
-        {#if source === 'file'}<Origin {part} {source} />{/if}
+        <small>{job ? scheduleOf(job) : targetOf(check.table)}</small>
+        {#if source === 'file'}<Origin part={homeOf(name).part} {source} />{/if}
       </div>
       <CheckActions {name} {title} ofHub={check} {form} removed={() => head?.focus()} isRow />
     </li>

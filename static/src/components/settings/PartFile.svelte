@@ -45,9 +45,6 @@
 
 <style>
   pre {
-    margin: 0;
-    font-size: var(--text-small);
-    white-space: pre-wrap;
     background: var(--surface-raised);
   }
 </style>

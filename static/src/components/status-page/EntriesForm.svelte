@@ -1,6 +1,7 @@
 <!-- Chooses the checks and hosts that the status page shows, their public names, and its title and logo. -->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
+  import { jobOf } from '../../lib/alerts/kinds';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { checksVersion, Followed } from '../../lib/checks/followed.svelte';
   import { checkTitle, hostTitle } from '../../lib/display-names.svelte';
@@ -158,7 +159,7 @@
             }}
           />
           <bdi>{title}</bdi>
-          <small>{WORDS.kinds[row.kind]}</small>
+          <small>{WORDS.kinds[jobOf(row.subject) ? 'job' : row.kind]}</small>
         </label>
         {#if row.isShown}
           <div class="form-row" role="group" aria-label={title}>

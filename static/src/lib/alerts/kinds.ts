@@ -34,6 +34,13 @@ export const isMachine = (host: string): boolean => host !== PIPELINE_HOST && ho
 /** The kind of the list of a place, and the family of the resource of a check that is down. */
 export const CHECK = 'check';
 
+/** A job is the check with this before its name. */
+export const JOB = 'job:';
+
+/** The name of the job, if `check` is one. */
+export const jobOf = (check: string): string | undefined =>
+  check.startsWith(JOB) ? check.slice(JOB.length) : undefined;
+
 /** The family of the resource of the alert about the certificate of a check. */
 export const CERTIFICATE = 'certificate';
 
@@ -54,6 +61,9 @@ export const SHARED_NAME = 'host-name';
 
 /** The resource of the `failed` alert about the hub's own disk. */
 export const HUB_DISK = 'hub-disk';
+
+/** The resource of the `failed` alert while no web server receives the pings of jobs. */
+export const HUB_PINGS = 'hub-pings';
 
 /** The family of the resource of the `failed` alert about a notification target. */
 export const NOTIFICATION = 'notification';

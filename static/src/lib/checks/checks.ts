@@ -69,20 +69,21 @@ export function certificateOf(places: readonly CheckPlace[]): Certificate | unde
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
 }
 
-const HEALTHY = 5;
+const UNTROUBLED = 5;
 
 function rank(check: Check): number {
   if (check.verdict === 'down') return check.in_maintenance ? 1 : 0;
+  if (check.job?.is_paused) return UNTROUBLED;
   if (check.verdict !== 'up') return 2;
   if (troubled(check).length > 0) return 3;
-  return certificateOf(check.places)?.needsRenewal ? 4 : HEALTHY;
+  return certificateOf(check.places)?.needsRenewal ? 4 : UNTROUBLED;
 }
 
-export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY;
+export const needsAttention = (check: Check): boolean => rank(check) < UNTROUBLED;
 
 /**
- * Down, unknown, up with a troubled location, and up with a certificate to renew. The healthy checks
- * follow by group, those without a group last.
+ * Down, unknown, up with a troubled location, and up with a certificate to renew. Healthy checks and
+ * paused jobs follow by group, those without a group last.
  */
 export function worstFirst(checks: readonly Check[]): Check[] {
   const groups = sortByName([...new Set(checks.flatMap(({ group }) => group ?? []))], String);
@@ -95,12 +96,12 @@ export function worstFirst(checks: readonly Check[]): Check[] {
     .map(({ check }) => check);
 }
 
-/** The checks that match `text` by their names, group, cause, locations or targets. */
+/** The checks that match `text` by their names, group, cause, schedule, locations or targets. */
 export function found(checks: readonly Check[], text: string): Check[] {
   const matches = wordsTest(text);
-  return checks.filter(({ name, display_name, group, cause, places }) => {
+  return checks.filter(({ name, display_name, group, cause, job, places }) => {
     const ofPlaces = places.flatMap(({ host, target, text }) => [host, target, text]);
-    return matches([name, display_name, group, cause, ...ofPlaces]);
+    return matches([name, display_name, group, cause, job?.schedule, ...ofPlaces]);
   });
 }
 

@@ -8,7 +8,7 @@ import { tableAt, type Table } from '../settings/values';
 import { MISTAKES } from '../words/check-form';
 import { isName, mistakeIn, nameFor, tableOf, urlOf, type Draft } from './draft';
 
-/** A check of the hub, and the file that has it. */
+/** A check or a job of the hub, and the file that has it. */
 export interface HubCheck {
   readonly name: string;
   readonly title: string;
@@ -18,10 +18,10 @@ export interface HubCheck {
 }
 
 /** Sorted by title. Of two with the same title the dashboard's comes first. */
-export function hubChecks({ state }: Part): HubCheck[] {
+export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubCheck[] {
   const of = (file: unknown, source: HubCheck['source']) =>
-    Object.keys(tableAt(file, ['check'])).map((name) => {
-      const table = tableAt(file, ['check', name]);
+    Object.keys(tableAt(file, [key])).map((name) => {
+      const table = tableAt(file, [key, name]);
       const title = typeof table.display_name === 'string' ? table.display_name : name;
       return { name, title, table, source, isPaused: table.enabled === false };
     });

@@ -2,12 +2,17 @@ import { expect, it } from 'vitest';
 import { sentences } from '../words/change-sentences';
 import { merged } from './log';
 
+const token = { hidden: true };
 const group = (raise: number) => ({ labels: { role: 'db' }, rules: { cpu: { raise } } });
 
 it.each([
   ['checks', 'check.shop.enabled', null, false, 'Paused the check shop.'],
   ['rules', 'host.db.paused', true, null, 'Resumed the host db.'],
   ['rules', 'host.db.dismissed.smart:A1', true, null, 'Stopped dismissing A1 on db.'],
+  ['rules', 'job.a.enabled', false, null, 'Resumed the job a.'],
+  ['rules', 'job', null, { a: { token, every: '24h' } }, 'Added the job a (every 24h).'],
+  ['rules', 'job.a.token', token, token, 'Replaced the ping URL of the job a.'],
+  ['rules', 'job.a', { token }, { token, grace: '5m' }, 'Set the grace time of the job a to “5m”.'],
   ['hosts', 'host.db.note', null, 'Rack 2', 'Set the note of the host db to “Rack 2”.'],
   ['rules', 'host.db.display_name', null, 'Büro', 'Set the display name of the host db to “Büro”.'],
   ['checks', 'check.a.group', 'A', 'B', 'Changed the group of the check a from “A” to “B”.'],

@@ -10,6 +10,9 @@ describe('an alert in words', () => {
   it.each([
     [alertOf(), 'CPU: threshold crossed'],
     [alertOf({ resource: 'disk:/var' }), 'Disk /var: threshold crossed'],
+    [alertOf({ kind: 'failed', resource: 'check:job:backup' }), 'Job backup: down or failed'],
+    [alertOf({ resource: 'check:job:duration' }), 'Check job duration: threshold crossed'],
+    [alertOf({ kind: 'failed', resource: 'hub-pings' }), 'Pings of jobs: down or failed'],
     [{ ...ofHost, kind: 'silent' as const }, 'Host offline'],
     [{ ...ofHost, kind: 'smoke' as never }, 'smoke'],
   ])('%#: names the rule', (alert, rule) => {

@@ -7,6 +7,8 @@ import {
   CHECKS_HOST,
   CUT_OFF,
   HUB_DISK,
+  HUB_PINGS,
+  jobOf,
   LIST,
   NOTIFICATION,
   partsOf,
@@ -41,9 +43,13 @@ export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
+  if (resource === HUB_PINGS) return 'Pings of jobs';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
   if (family === CERTIFICATE) return `Certificate of ${checkTitle(part)}`;
+  // `check:job:duration` can also be a metric of a check that is called job.
+  if (family === CHECK && jobOf(part) && (kind ?? 'failed') === 'failed')
+    return itemName('job', checkTitle(part));
   if (family === CHECK && !part.includes(':')) return itemName(family, checkTitle(part));
   if (family === NOTIFICATION) return `Notifications to ${part}`;
   if (family === LIST) return `Monitoring of “${part}”`;

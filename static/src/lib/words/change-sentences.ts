@@ -13,13 +13,16 @@ const spaced = (keys: Path) => keys.join(' ').replace(/^(rules )?(metrics )?/, '
 
 /** Keys that read as ordinary nouns. */
 const KEY_NAMES = new Map([
+  ['cron', 'cron expression'],
   ['display_name', 'display name'],
+  ['grace', 'grace time'],
   ['group', 'group'],
   ['labels', 'labels'],
   ['logo', 'logo'],
   ['note', 'note'],
   ['title', 'title'],
   ['url', 'URL'],
+  ['zone', 'time zone'],
 ]);
 
 const partName = (part: SettingsPart) => (part === 'rules' ? 'alert rules' : part);
@@ -95,6 +98,7 @@ function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
   const [first, name = '', ...keys] = path;
   if (first === 'default') return [`the ${partName(part)} of all hosts`, path.slice(1)];
   if (first === 'reaction') return [`the notification channel ${name}`, keys];
+  if (first === 'job') return [`the job ${name}`, keys];
   if (first === 'host') {
     const isOfHost = part === 'hosts' || keys[0] === 'display_name';
     return [isOfHost ? `the host ${name}` : `the ${partName(part)} of ${name}`, keys];
@@ -103,6 +107,10 @@ function thingAt(part: SettingsPart, path: Path): [thing: string, keys: Path] {
     return [`${part === 'rules' ? 'the alert rules of ' : ''}the check ${name}`, keys];
   return [part === 'status' ? 'the status page' : `the ${partName(part)}`, path];
 }
+
+/** Every job has one, so it is no news. */
+const withoutToken = (job: unknown) =>
+  isTable(job) ? Object.fromEntries(Object.entries(job).filter(([key]) => key !== 'token')) : job;
 
 function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] {
   const [first = '', name, key, subject] = path;
@@ -118,9 +126,13 @@ function ofEdit(part: SettingsPart, { path, before, after }: Changed): string[] 
       }),
     );
   }
-  if (key === (part === 'checks' ? 'enabled' : 'paused')) {
+  if (key === (part === 'checks' || first === 'job' ? 'enabled' : 'paused')) {
     return [`${after === (key === 'paused') ? 'Paused' : 'Resumed'} the ${first} ${name ?? ''}.`];
   }
+  if (first === 'job' && key === 'token')
+    return [`Replaced the ping URL of the job ${name ?? ''}.`];
+  if (first === 'job')
+    return ofThing(...thingAt(part, path), withoutToken(before), withoutToken(after));
   if (first === 'host' && path.length === 4) {
     const on = `on ${name ?? ''}`;
     if (key === 'dismissed') {

@@ -3,7 +3,7 @@
 import type { SettingsPart } from '../generated/SettingsPart';
 
 export const PART_WORDS: Readonly<Record<SettingsPart, string>> = {
-  rules: 'Thresholds and notifications',
+  rules: 'Thresholds, notifications and jobs',
   levels: 'Usage levels',
   checks: 'Checks',
   hosts: 'Labels and notes',

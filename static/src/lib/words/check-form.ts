@@ -72,8 +72,8 @@ export const CHECK_ACTIONS = {
 
 export const HUB_CHECKS = {
   heading: 'Checks',
-  text: 'The checks that the hub runs. Other hosts run those in their own checks file.',
-  none: 'The hub runs no checks yet.',
+  text: 'Jobs, and the checks that the hub runs. Other hosts run the checks in their own checks file.',
+  none: 'The hub has no checks or jobs yet.',
   waiting: 'No result yet',
   isPaused: 'This check is paused on the hub.',
   isWaiting: 'Waiting for the first result…',

@@ -45,11 +45,17 @@ function atPlace({ host, vote, text }: CheckPlace): string {
 export const responseTime = (timeMs: number | undefined): string =>
   timeMs === undefined ? '' : format.milliseconds(timeMs);
 
+/** The run of a job can take hours: `42 ms`, `3.5 s`, `25 min`. */
+export function runTime(timeMs: number | undefined): string {
+  if (timeMs === undefined || timeMs < 1_000) return responseTime(timeMs);
+  return timeMs < 60_000 ? format.duration(timeMs) : format.seconds(timeMs / 1_000);
+}
+
 export const RESULTS = {
   label: (check: string) => `Latest results of ${check}`,
   /** `Up, 42 ms` */
   one: ({ verdict, duration_ms }: CheckResult) =>
-    [VOTE_WORDS[verdict], responseTime(duration_ms)].filter(Boolean).join(', '),
+    [VOTE_WORDS[verdict], runTime(duration_ms)].filter(Boolean).join(', '),
   /** `2 down, 28 up` */
   all: (results: readonly CheckResult[]) =>
     VERDICTS.map((one) => [results.filter(({ verdict }) => verdict === one).length, one] as const)
@@ -59,6 +65,7 @@ export const RESULTS = {
 
 /** Why a check is not up, or else the worst of its locations; empty when all pass. */
 export function causeOf(check: Check): string {
+  if (check.job?.is_paused) return '';
   if (check.cause !== undefined) return check.cause;
   const [worst, ...others] = troubled(check);
   if (worst === undefined || (check.verdict !== 'up' && worst.text === undefined)) return '';
@@ -115,7 +122,7 @@ export const failed = (sentence: string | undefined) =>
 
 export const NO_CHECKS = {
   heading: 'No checks yet',
-  text: 'A check watches a website, port, DNS record or ping, and alerts you when it goes down.',
+  text: 'A check watches a website, port, DNS record or ping, and alerts you when it goes down. A job, such as a backup, alerts you when it fails or is late.',
   manual: 'Read about checks',
 } as const;
 

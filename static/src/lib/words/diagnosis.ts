@@ -25,6 +25,7 @@ export const ALERT = {
   logLinesTopic: 'log lines',
   backToStart: 'Back to the start of the alert',
   allCharts: 'All charts at that time',
+  runs: 'Last runs of the job',
   episodes: 'Earlier occurrences',
   chart: 'Open the charts at that time',
   notified: 'Notified',

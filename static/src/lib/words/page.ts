@@ -1,5 +1,6 @@
 /** The words of the navigation, and of views without content. */
 
+import { isLoopback } from '../address';
 import * as format from '../format';
 import type { Counts } from '../levels';
 import { checks } from './common';
@@ -112,14 +113,12 @@ export const NO_HOST = {
   after: 'The host appears here about a second later.',
 };
 
-const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
-
 /**
  * How to start a tracker on another host. The broker often runs on the dashboard's host, but a
  * loopback address would lead that host to itself.
  */
 export function startTracker(pageHost: string): { command: string; fillIn: string } {
-  const isUsable = pageHost !== '' && !LOOPBACK.test(pageHost);
+  const isUsable = pageHost !== '' && !isLoopback(pageHost);
   const broker = isUsable ? pageHost : 'BROKER';
   const urls = `amqp://USER:PASSWORD@${broker} for RabbitMQ and nats://USER:PASSWORD@${broker} for NATS`;
   const replace = isUsable

@@ -5,7 +5,7 @@ import type { Incident } from '../status-page/incidents';
 
 export const STATUS_PAGE = {
   heading: 'Status page',
-  help: 'A public page with the state and uptime of the checks and hosts that you select.',
+  help: 'A public page with the state and uptime of the checks, jobs and hosts that you select.',
   on: 'It is public at',
   off: 'The status page is off. It turns on when you publish its first entry.',
   needsAdmin: 'An admin chooses what it shows.',
@@ -15,7 +15,7 @@ export const ENTRIES = {
   heading: 'Entries',
   warning:
     'Selected entries become public: anyone who can reach this server sees their name, state and uptime without signing in.',
-  kinds: { check: 'Check', host: 'Host' },
+  kinds: { check: 'Check', job: 'Job', host: 'Host' },
   name: 'Public name',
   group: 'Group',
   optional: 'Optional',

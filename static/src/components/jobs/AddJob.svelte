@@ -1,0 +1,22 @@
+<!-- The button that adds a job, for admins. -->
+<script lang="ts">
+  import { settingsOf } from '../../lib/settings/part.svelte';
+  import { JOB_FORM } from '../../lib/words/jobs';
+  import Icon from '../../ui/Icon.svelte';
+  import { openNewJob } from './dialogs';
+
+  /** Called with the name of the job's check, unless the user has left the view meanwhile. */
+  const { added }: { added?: (name: string) => void } = $props();
+
+  const part = settingsOf('rules');
+
+  async function add() {
+    const [done, view] = [added, location.hash];
+    const name = await openNewJob();
+    if (name !== undefined && location.hash === view) done?.(name);
+  }
+</script>
+
+{#if part.state !== undefined && !part.isLocked}
+  <button type="button" class="screen-only" onclick={add}><Icon name="add" />{JOB_FORM.add}</button>
+{/if}

@@ -1,0 +1,132 @@
+<!-- Adds a job, or edits one that was added in the dashboard. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { localZone } from '../../lib/alerts/plan';
+  import type { HubCheck } from '../../lib/checks/saving';
+  import type { Checks } from '../../lib/generated/Checks';
+  import type { NextRuns } from '../../lib/generated/NextRuns';
+  import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
+  import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
+  import { whileTyping } from '../../lib/limits/asked';
+  import { Loader } from '../../lib/loader.svelte';
+  import { Form } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
+  import { CHECK_FORM } from '../../lib/words/check-form';
+  import { EXAMPLES, JOB_FORM as WORDS, timeIn } from '../../lib/words/jobs';
+  import { failure } from '../../lib/words/settings';
+  import Dialog from '../../ui/Dialog.svelte';
+  import Field from '../../ui/Field.svelte';
+
+  interface Props {
+    job?: HubCheck;
+    /** Gets the URL of a new job. */
+    stored?: (url: NewUrl) => void;
+    closed: () => void;
+  }
+  const { job, stored, closed }: Props = $props();
+
+  const id = $props.id();
+  const form = new Form();
+  const edited = untrack(() => job);
+  const draft = $state(draftOf({ display_name: edited?.title, ...edited?.table }, localZone()));
+  const at = (key: string) => ['job', '*', key];
+
+  const listed = new Loader<Checks>(() => 'checks');
+  const groups = $derived(new Set(listed.answer?.checks.flatMap(({ group }) => group ?? [])));
+
+  const fileZone = PARTS.rules.value(['time_zone']);
+  const defaultZone = typeof fileZone === 'string' ? fileZone : 'UTC';
+  const zone = $derived(draft.zone.trim() || defaultZone);
+  const hasCron = $derived(draft.schedule === 'cron' && draft.cron.trim() !== '');
+  const next = whileTyping<NextRuns>('next-runs', () => hasCron && { cron: draft.cron, zone });
+
+  async function submit() {
+    if (edited) await editJob(edited, draft);
+    else stored?.(await addJob(draft));
+  }
+</script>
+
+<Dialog heading={edited ? CHECK_FORM.edit(edited.title) : WORDS.add} {form} {submit} {closed}>
+  {#if !edited}<p class="soft">{WORDS.text}</p>{/if}
+  <Field
+    label={CHECK_FORM.display_name}
+    path={at('display_name')}
+    placeholder={WORDS.nameExample}
+    dir="auto"
+    bind:value={draft.display_name}
+  />
+  <fieldset>
+    <legend>{WORDS.schedule}</legend>
+    {#each SCHEDULES as value (value)}
+      <label class="form-choice">
+        <input type="radio" name={id} {value} bind:group={draft.schedule} />
+        {WORDS[value]}
+      </label>
+    {/each}
+  </fieldset>
+  <div class="form-row">
+    <Field
+      label={WORDS[draft.schedule]}
+      path={at(draft.schedule)}
+      hint={draft.schedule === 'every' ? WORDS.everyHint : undefined}
+      required
+      bind:value={draft[draft.schedule]}
+    />
+    {#if draft.schedule === 'cron'}
+      <Field
+        label={WORDS.zone}
+        path={at('zone')}
+        placeholder={defaultZone}
+        list="{id}-zones"
+        bind:value={draft.zone}
+      />
+      <datalist id="{id}-zones">
+        {#each Intl.supportedValuesOf('timeZone') as value (value)}<option {value}></option>{/each}
+      </datalist>
+    {/if}
+  </div>
+  <div class="cluster" role="group" aria-label={WORDS.examples}>
+    {#each Object.entries(EXAMPLES[draft.schedule]) as [value, label] (value)}
+      <button type="button" class="small" onclick={() => (draft[draft.schedule] = value)}
+        >{label}</button
+      >
+    {/each}
+  </div>
+  {#if hasCron}
+    <div role="status" data-next-runs>
+      {#if !next.problem}
+        <b>{WORDS.nextRuns}</b>
+        {#each next.latest?.times_ms ?? [] as atMs (atMs)}
+          <p class="soft">{timeIn(zone, atMs)}</p>
+        {/each}
+      {:else if form.error?.field.at(-1) !== next.problem.field[0] || !form.error}
+        <p class="form-problem">{failure(next.problem)}</p>
+      {/if}
+    </div>
+  {/if}
+  <Field
+    label={WORDS.grace}
+    path={at('grace')}
+    placeholder={WORDS.graceDefault[draft.schedule]}
+    hint={WORDS.graceHint}
+    bind:value={draft.grace}
+  />
+  <details>
+    <summary>{CHECK_FORM.options}</summary>
+    <Field
+      label={CHECK_FORM.group}
+      path={at('group')}
+      placeholder={CHECK_FORM.optional}
+      dir="auto"
+      list="{id}-groups"
+      bind:value={draft.group}
+    />
+    <datalist id="{id}-groups">
+      {#each groups as value (value)}<option {value}></option>{/each}
+    </datalist>
+    <label class="form-choice">
+      <input type="checkbox" bind:checked={draft.post_only} />
+      {WORDS.postOnly}
+    </label>
+  </details>
+</Dialog>

@@ -1,0 +1,110 @@
+<!-- The last runs of a job, newest first. Operators can open their output. -->
+<script lang="ts">
+  import { SvelteSet } from 'svelte/reactivity';
+  import { Followed, RESULTS_EVERY_MS } from '../../lib/checks/followed.svelte';
+  import type { JobRun } from '../../lib/generated/JobRun';
+  import type { JobRuns } from '../../lib/generated/JobRuns';
+  import type { RunOutcome } from '../../lib/generated/RunOutcome';
+  import { runTime } from '../../lib/words/checks';
+  import { OUTCOME_WORDS, RUNS } from '../../lib/words/jobs';
+  import { failure } from '../../lib/words/settings';
+  import Badge from '../../ui/Badge.svelte';
+  import Icon from '../../ui/Icon.svelte';
+  import Table, { type Column } from '../../ui/Table.svelte';
+  import type { Tone } from '../../ui/tone';
+  import HistoryNotice from '../host/HistoryNotice.svelte';
+  import Instant from '../host/Instant.svelte';
+
+  interface Props {
+    job: string;
+    /** The runs are reloaded at once when this changes. */
+    condition: unknown;
+  }
+  const { job, condition }: Props = $props();
+
+  const FIRST_ROWS = 10;
+  const TONES: Readonly<Record<Exclude<RunOutcome, 'log'>, Tone>> = {
+    running: 'unknown',
+    success: 'good',
+    failure: 'bad',
+    unfinished: 'bad',
+    missed: 'bad',
+    unknown: 'unknown',
+  };
+  /** A column that is empty in every row is left out. */
+  const DETAILS = [
+    { id: 'duration_ms', heading: RUNS.duration, text: (run: JobRun) => runTime(run.duration_ms) },
+    {
+      id: 'exit_status',
+      heading: RUNS.exitStatus,
+      text: (run: JobRun) => String(run.exit_status ?? ''),
+    },
+    { id: 'output', heading: RUNS.output, kind: 'state' },
+  ] as const;
+
+  const loader = new Followed<JobRuns>(
+    () => `jobs/${encodeURIComponent(job)}/runs`,
+    () => condition,
+    RESULTS_EVERY_MS,
+  );
+  const opened = new SvelteSet<number>();
+  let showsAll = $state(false);
+  let heading: HTMLElement;
+
+  // A ping to /log has nothing but its output, which viewers do not get.
+  const runs = $derived(loader.answer?.runs.filter((run) => run.outcome !== 'log' || run.output));
+  const rows = $derived(runs?.slice(0, showsAll ? undefined : FIRST_ROWS) ?? []);
+  const columns: Column<JobRun>[] = $derived([
+    { id: 'outcome', heading: RUNS.outcome, kind: 'state' },
+    { id: 'time', heading: RUNS.time, kind: 'name' },
+    ...DETAILS.filter(({ id }) => rows.some((run) => run[id] !== undefined)),
+  ]);
+
+  function showAll() {
+    showsAll = true;
+    // The button is gone now.
+    heading.focus({ preventScroll: true });
+  }
+</script>
+
+<section class="card">
+  <h3 tabindex="-1" bind:this={heading}>{RUNS.heading}</h3>
+  {#if loader.problem && !loader.isMissing}<HistoryNotice sentence={failure(loader.problem)} />{/if}
+  {#if runs?.length === 0}
+    <p class="soft">{RUNS.none}</p>
+  {:else if runs}
+    <Table
+      caption={RUNS.heading}
+      {columns}
+      {rows}
+      key={({ at_ms }: JobRun) => at_ms}
+      attributes={({ outcome }: JobRun) => ({ 'data-run': outcome })}
+      isOpen={({ at_ms }: JobRun) => opened.has(at_ms)}
+      hasCards
+    >
+      {#snippet cell({ at_ms, outcome, output }: JobRun, column: string)}
+        {#if column === 'outcome' && outcome === 'log'}
+          <small>{OUTCOME_WORDS.log}</small>
+        {:else if column === 'outcome' && outcome !== 'log'}
+          <Badge tone={TONES[outcome]}>{OUTCOME_WORDS[outcome]}</Badge>
+        {:else if column === 'time'}
+          <span class:soft={outcome === 'log'}><Instant atMs={at_ms} /></span>
+          {#if outcome === 'unknown'}<small>{RUNS.notReceived}</small>{/if}
+        {:else if output}
+          <button
+            type="button"
+            class="link"
+            aria-label={RUNS.outputAt(at_ms)}
+            aria-expanded={opened.has(at_ms)}
+            onclick={() => opened.delete(at_ms) || opened.add(at_ms)}
+            >{RUNS.output}<Icon name={opened.has(at_ms) ? 'up' : 'down'} /></button
+          >
+        {/if}
+      {/snippet}
+      {#snippet details({ output }: JobRun)}<pre><code>{output}</code></pre>{/snippet}
+    </Table>
+    {#if rows.length < runs.length}
+      <button type="button" class="link" onclick={showAll}>{RUNS.showAll(runs.length)}</button>
+    {/if}
+  {/if}
+</section>

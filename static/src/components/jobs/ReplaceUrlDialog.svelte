@@ -1,0 +1,22 @@
+<!-- Asks before the ping URL of a job is replaced. -->
+<script lang="ts">
+  import type { HubCheck } from '../../lib/checks/saving';
+  import { replaceUrl, type NewUrl } from '../../lib/jobs/saving';
+  import { REPLACE_URL as WORDS } from '../../lib/words/jobs';
+  import Dialog from '../../ui/Dialog.svelte';
+
+  interface Props {
+    job: HubCheck;
+    stored: (url: NewUrl) => void;
+    closed: () => void;
+  }
+  const { job, stored, closed }: Props = $props();
+
+  async function submit() {
+    stored(await replaceUrl(job.name));
+  }
+</script>
+
+<Dialog heading={WORDS.heading(job.title)} submitLabel={WORDS.submit} {submit} {closed}>
+  <p>{WORDS.text}</p>
+</Dialog>

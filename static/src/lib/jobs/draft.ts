@@ -1,0 +1,55 @@
+/** A job as it stands in its form, its table of settings, and its ping URL. Pure. */
+
+import type { Table } from '../settings/values';
+
+export const SCHEDULES = ['every', 'cron'] as const;
+
+const TEXTS = ['display_name', 'group', 'every', 'cron', 'zone', 'grace'] as const;
+
+export interface Draft extends Record<(typeof TEXTS)[number], string> {
+  schedule: (typeof SCHEDULES)[number];
+  post_only: boolean;
+}
+
+/** The form of a `stored` job, or of a new one. Both kinds of schedule begin as daily. */
+export function draftOf(stored: Table, localZone: string): Draft {
+  const text = (key: string, otherwise = '') => {
+    const value = stored[key];
+    return typeof value === 'string' || typeof value === 'number' ? String(value) : otherwise;
+  };
+  const hasCron = stored.cron !== undefined;
+  return {
+    display_name: text('display_name'),
+    group: text('group'),
+    schedule: hasCron ? 'cron' : 'every',
+    every: text('every', '24h'),
+    cron: text('cron', '0 3 * * *'),
+    // A stored expression without a zone follows the rules file, and must not move when it is edited.
+    zone: text('zone', hasCron ? '' : localZone),
+    grace: text('grace'),
+    post_only: stored.post_only === true,
+  };
+}
+
+/** Keys of `stored` that have no field, such as the token, stay as they are. */
+export function tableOf(draft: Draft, stored: Table): Table {
+  const unused = draft.schedule === 'cron' ? ['every'] : ['cron', 'zone'];
+  const table: Record<string, unknown> = { ...stored, post_only: draft.post_only || undefined };
+  for (const key of TEXTS) table[key] = (!unused.includes(key) && draft[key].trim()) || undefined;
+  return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
+}
+
+/** A random UUID, as clients of healthchecks expect one. `crypto.randomUUID` needs HTTPS. */
+export function newToken(): string {
+  const digit = (values: number) => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % values;
+  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) =>
+    (place === 'x' ? digit(16) : 8 + digit(4)).toString(16),
+  );
+}
+
+/** Beside the dashboard, so that a base path stays. */
+export const pingUrl = (token: string, baseUri: string): URL => new URL(`ping/${token}`, baseUri);
+
+/** Appended to a line of a crontab, it reports the exit status of the command before it. */
+export const cronSuffix = (url: URL): string =>
+  `; curl -fsS -m 10 --retry 5 -o /dev/null ${url.href}/$?`;

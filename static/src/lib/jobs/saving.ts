@@ -1,0 +1,51 @@
+/** Jobs in the dashboard's settings. */
+
+import { JOB, jobOf } from '../alerts/kinds';
+import { nameFor } from '../checks/draft';
+import { hubChecks, type HubCheck } from '../checks/saving';
+import { refusal } from '../settings/form.svelte';
+import { PARTS } from '../settings/part.svelte';
+import type { Path } from '../settings/values';
+import { JOB_FORM } from '../words/jobs';
+import { newToken, tableOf, type Draft } from './draft';
+
+/** A token that was just stored. The server never returns it. */
+export interface NewUrl {
+  /** The name of the job's check. */
+  readonly name: string;
+  readonly token: string;
+  readonly sinceMs: number;
+}
+
+/** By the names of their checks. */
+export const hubJobs = (): HubCheck[] =>
+  hubChecks(PARTS.rules, 'job').map((job) => ({ ...job, name: JOB + job.name }));
+
+/** Where the settings of the check or job `name` are. */
+export function homeOf(name: string) {
+  const job = jobOf(name);
+  const path: Path = job === undefined ? ['check', name] : ['job', job];
+  return { part: job === undefined ? PARTS.checks : PARTS.rules, path };
+}
+
+function store(name: string, draft: Draft, stored: HubCheck['table']) {
+  const value = { ...tableOf(draft, stored) };
+  if (value.display_name === jobOf(name)) delete value.display_name;
+  return PARTS.rules.change([{ path: [...homeOf(name).path], value }]);
+}
+
+/** This and the following throw `RequestError`. */
+export async function addJob(draft: Draft): Promise<NewUrl> {
+  const title = draft.display_name.trim();
+  if (title === '') throw refusal(['job', '', 'display_name'], JOB_FORM.noName);
+  const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
+  const [name, token] = [JOB + nameFor('job', taken, title), newToken()];
+  return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };
+}
+
+export const editJob = ({ name, table }: HubCheck, draft: Draft) => store(name, draft, table);
+
+export async function replaceUrl(name: string): Promise<NewUrl> {
+  const [token, path] = [newToken(), [...homeOf(name).path, 'token']];
+  return { name, token, sinceMs: (await PARTS.rules.change([{ path, value: token }])).at_ms };
+}
