@@ -193,7 +193,7 @@
           {/if}
           {#if period}<Reports {period} />{/if}
         </Menu>
-        {#if mayAdd}<Menu label={words.ALL.more} class="">{@render importButton()}</Menu>{/if}
+        {#if mayAdd}<Menu label={words.ALL.moreActions} class="">{@render importButton()}</Menu>{/if}
       </div>
     {/if}
   </div>

@@ -104,7 +104,7 @@ export const ALL = {
   ungrouped: 'Other',
   download: 'Download',
   list: 'these checks',
-  more: 'More actions',
+  moreActions: 'More actions',
   import: 'Import…',
   responseTimes: 'response times',
   listed: (shown: number, total: number) =>
