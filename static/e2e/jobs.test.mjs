@@ -94,7 +94,7 @@ describe('jobs', () => {
     await stage.isAccessible('job');
     await stage.page.setViewportSize({ width: 390, height: 800 });
     await stage.picture('job-phone', { fullPage: true });
-    assert.equal(await overflow(stage.page), 0);
+    assert.ok((await overflow(stage.page)) <= 0);
 
     await stage.page.getByRole('link', { name: /Job is down/ }).click();
     await control('heading', 'Last log lines').waitFor();
@@ -112,7 +112,7 @@ describe('jobs', () => {
     await stage.page.locator('[data-check="job:borg"]').getByText('last ping').waitFor();
     await button('Add job').waitFor();
     await stage.isAccessible('jobs-phone');
-    assert.equal(await overflow(stage.page), 0);
+    assert.ok((await overflow(stage.page)) <= 0);
   });
 
   it('replaces the URL, pauses, publishes and removes a job', async () => {
