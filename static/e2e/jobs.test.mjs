@@ -10,7 +10,7 @@ const HOSTILE = '<img src=x onerror=alert(1)>';
 
 describe('jobs', () => {
   const stage = useStage();
-  const hub = useHub(stage);
+  const hub = useHub(stage, () => ({ rules: hub.file('rules.toml', '') }));
 
   const control = (role, name) => stage.page.getByRole(role, { name, exact: true });
   const button = (name) => control('button', name);
@@ -75,6 +75,7 @@ describe('jobs', () => {
     await button('First Saturday').click();
     await control('combobox', 'Time zone').fill('America/New_York');
     await until(async () => (await page.getByText(/^Sat,? [1-7] .* 03:00$/).count()) === 5);
+    assert.equal(await page.locator('[aria-invalid="true"]').count(), 0);
     await stage.isAccessible('job-form-phone');
     await button('Save').click();
     await shows('0 3 * * SAT#1 (America/New_York)');
@@ -117,13 +118,14 @@ describe('jobs', () => {
 
   it('replaces the URL, pauses, publishes and removes a job', async () => {
     stage.expect(/status of 404/);
-    const first = await addJob('sync');
+    const first = await addJob('sync', { post_only: true });
     await ping(first);
     await hub.open('admin', '#/checks/job:sync');
     await choose('sync', 'Replace URL…');
     await button('Replace URL').click();
     const second = await shownUrl();
     await shows('Waiting for the first ping');
+    await shows(`-X POST ${second}/$?`);
     await ping(second);
     await shows('The first ping has arrived');
     assert.equal(await statusOf(first), 404);
@@ -146,10 +148,21 @@ describe('jobs', () => {
     await until(async () => /sync/.test(await (await fetch(`${hub.url}status/`)).text()));
     await control('link', 'Change log').click();
     await shows('Replaced the ping URL of the job sync.');
-    await shows('Removed the job sync (every 24h).');
+    await shows('Removed the job sync (every 24h, post_only on).');
     await stage.picture('job-changes');
     await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
     await button('Actions for sync').waitFor();
     await stage.isAccessible('job-settings');
+  });
+
+  it('shows a late job from the rules file, and offers no way to change it', async () => {
+    hub.file('rules.toml', `[job.cleanup]\ntoken = "${crypto.randomUUID()}"\nevery = "2s"`);
+    await hub.open('admin', '#/checks?state=down');
+    await control('link', 'cleanup').click();
+    await run('missed').waitFor();
+    await shows('from rules.toml');
+    await button('Actions for cleanup').click();
+    await button('Plan maintenance…').waitFor();
+    assert.equal(await button('Replace URL…').or(button('Remove')).count(), 0);
   });
 });

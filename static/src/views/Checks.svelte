@@ -193,7 +193,8 @@
           {/if}
           {#if period}<Reports {period} />{/if}
         </Menu>
-        {#if mayAdd}<Menu label={words.ALL.moreActions} class="">{@render importButton()}</Menu>{/if}
+        {#if mayAdd}<Menu label={words.ALL.moreActions} class="">{@render importButton()}</Menu
+          >{/if}
       </div>
     {/if}
   </div>
@@ -289,6 +290,16 @@
 </div>
 
 <style>
+  @media (width <= 40rem) {
+    .segmented {
+      flex-wrap: wrap;
+    }
+
+    .segmented button {
+      padding-inline: 0.4rem;
+    }
+  }
+
   .finder {
     flex: 1 1 18rem;
   }

@@ -12,7 +12,7 @@
 
 {#if PARTS.checks.state !== undefined && !PARTS.checks.isLocked}
   <button type="button" class="primary screen-only" onclick={() => (isOpen = true)}>
-    <Icon name="add" />{CHECK_FORM.add}
+    <span class="cluster not-on-phone"><Icon name="add" /></span>{CHECK_FORM.add}
   </button>
 {/if}
 {#if isOpen}

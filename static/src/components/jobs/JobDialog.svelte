@@ -40,6 +40,11 @@
   const hasCron = $derived(draft.schedule === 'cron' && draft.cron.trim() !== '');
   const next = whileTyping<NextRuns>('next-runs', () => hasCron && { cron: draft.cron, zone });
 
+  // An error of the last save must not stand beside the preview of a corrected schedule.
+  $effect(() => {
+    if (JSON.stringify(draft)) form.error = undefined;
+  });
+
   async function submit() {
     if (edited) await editJob(edited, draft);
     else stored?.(await addJob(draft));
@@ -99,7 +104,7 @@
         {#each next.latest?.times_ms ?? [] as atMs (atMs)}
           <p class="soft">{timeIn(zone, atMs)}</p>
         {/each}
-      {:else if form.error?.field.at(-1) !== next.problem.field[0] || !form.error}
+      {:else if !form.error}
         <p class="form-problem">{failure(next.problem)}</p>
       {/if}
     </div>
@@ -130,3 +135,9 @@
     </label>
   </details>
 </Dialog>
+
+<style>
+  .form-row {
+    grid-template-columns: repeat(auto-fit, minmax(12rem, 1fr));
+  }
+</style>

@@ -13,15 +13,15 @@
   const { name, token, sinceMs, closed }: NewUrl & { closed: () => void } = $props();
 
   const url = $derived(pingUrl(token, document.baseURI));
-  const title = $derived(hubJobs().find((job) => job.name === name)?.title ?? name);
+  const job = $derived(hubJobs().find((one) => one.name === name));
   const listed = new Followed<Checks>(() => `checks?only=${name}`, checksVersion);
   const hasPing = $derived((listed.answer?.checks[0]?.job?.pinged_ms ?? 0) >= sinceMs);
 </script>
 
-<Dialog heading={WORDS.heading(title)} closeLabel={WORDS.done} {closed}>
+<Dialog heading={WORDS.heading(job?.title ?? name)} closeLabel={WORDS.done} {closed}>
   <p><b>{WORDS.once}</b></p>
   <p>{WORDS.cron}</p>
-  <Command command={cronSuffix(url)} />
+  <Command command={cronSuffix(url, job?.table.post_only === true)} />
   <p>{WORDS.url}</p>
   <Command command={url.href} />
   {#if isLoopback(url.hostname)}<p class="callout">{WORDS.loopback(url.hostname)}</p>{/if}

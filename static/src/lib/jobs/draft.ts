@@ -51,5 +51,5 @@ export function newToken(): string {
 export const pingUrl = (token: string, baseUri: string): URL => new URL(`ping/${token}`, baseUri);
 
 /** Appended to a line of a crontab, it reports the exit status of the command before it. */
-export const cronSuffix = (url: URL): string =>
-  `; curl -fsS -m 10 --retry 5 -o /dev/null ${url.href}/$?`;
+export const cronSuffix = (url: URL, isPostOnly: boolean): string =>
+  `; curl -fsS -m 10 --retry 5 -o /dev/null ${isPostOnly ? '-X POST ' : ''}${url.href}/$?`;

@@ -20,7 +20,7 @@ export const JOB_FORM = {
   graceDefault: { every: 'A tenth of the period, at most 1h', cron: '1h' },
   graceHint: 'How late a ping may be. Allow for the time that a run takes.',
   nextRuns: 'Next runs',
-  postOnly: 'Accept only POST requests, so that link previews cannot send a ping',
+  postOnly: 'Accept only POST (curl -X POST), so that link previews cannot send a ping',
 } as const;
 
 export const EXAMPLES = {
