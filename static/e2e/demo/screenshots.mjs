@@ -41,7 +41,7 @@ const SHOTS = {
   'status-page': { path: 'status/', width: 800, height: 720 },
 };
 
-/** Shows the addresses of a real hub in place of this host's. Runs in the browser. */
+/** Shows the addresses and time zone of a real hub in place of this host's. Runs in the browser. */
 function replaceAddresses() {
   const replaced = (text) =>
     text
@@ -52,6 +52,8 @@ function replaceAddresses() {
       .replace(/127\.0\.0\.1/g, 'hub.example.com');
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) texts.currentNode.data = replaced(texts.currentNode.data);
+  for (const input of document.querySelectorAll('input'))
+    if (input.value.startsWith('Etc/GMT')) input.value = 'Europe/Berlin';
 }
 
 /** Returns a function that waits until `page` is idle and has its data. Polling does not count. */
