@@ -95,6 +95,7 @@ describe('the import of checks and jobs', () => {
     await stage.page.locator('input[type=file]').setInputFiles(file);
     await row('backup', 'Job');
     assert.equal(await overflow(stage.page), 0);
+    await stage.isAccessible('check-import-phone');
     await button('Import 2').click();
     await stage.page.getByRole('dialog').waitFor({ state: 'detached' });
     assert.equal((await stored('checks')).check.buro.display_name, 'Büro');
