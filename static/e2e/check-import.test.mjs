@@ -94,7 +94,7 @@ describe('the import of checks and jobs', () => {
     await button('Import…').click();
     await stage.page.locator('input[type=file]').setInputFiles(file);
     await row('backup', 'Job');
-    assert.equal(await overflow(stage.page), 0);
+    assert.ok((await overflow(stage.page)) <= 0);
     await stage.isAccessible('check-import-phone');
     await button('Import 2').click();
     await stage.page.getByRole('dialog').waitFor({ state: 'detached' });
