@@ -64,7 +64,7 @@ describe('the import of checks and jobs', () => {
     const shop = 'img-src-x-onerror-alert-1-shop';
     await row(shop, 'It needs an environment variable');
     await row(shop, 'condition 3');
-    await row('taken', 'add it as taken-2');
+    await row('taken', 'add it as “taken-2”');
     await stage.page.getByText('game: left out').waitFor();
     await stage.isAccessible('check-import');
     await stage.page.getByLabel('KEY').fill('hunter$2');

@@ -15,6 +15,8 @@
   let shown: Awaited<ReturnType<typeof preview>> | undefined = $state();
   /** Of the environment variables in `text`. */
   let values: Record<string, string> = $state({});
+  /** The values that the preview shows. */
+  let used = '';
 
   const rows = $derived(shown?.rows ?? []);
   const chosen = $derived(rows.filter((row) => row.isChosen).length);
@@ -26,6 +28,7 @@
     const result = await preview(typeof source === 'string' ? withValues(source, values) : source);
     values = { ...Object.fromEntries(result.variables.map((name) => [name, ''])), ...values };
     shown = result;
+    used = JSON.stringify(values);
   }
 
   function pick({ currentTarget }: { currentTarget: HTMLInputElement }) {
@@ -36,7 +39,8 @@
   }
 
   async function submit() {
-    if (shown === undefined) return convert(text).then(() => false);
+    if (shown === undefined || used !== JSON.stringify(values))
+      return convert(text).then(() => false);
     const tried = rows.filter((row) => row.isChosen);
     if (tried.length === 0) throw refusal([], WORDS.nothing);
     await save(tried);

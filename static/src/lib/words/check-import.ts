@@ -24,7 +24,7 @@ export const IMPORT = {
   paused: 'paused',
   saved: 'Imported.',
   conflict: (name: string, free: string) =>
-    `The name ${name} is taken. Select this entry to add it as ${free}.`,
+    `The name “${name}” is in use. Select this entry to add it as “${free}”.`,
   outside:
     'It needs an environment variable or a file. Enter the value above, or use “resources check import”.',
   nothing: 'Select at least one check or job.',
