@@ -108,7 +108,6 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             report.note(subject, &format!("not imported; {advice}"));
         }
     }
-    report.note("all checks", "ports and DNS have a timeout of 10s, and so has ping from Kuma 1");
     Ok(report)
 }
 
@@ -168,6 +167,9 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
                 "the checker has no check of {kind}; tcp:// can check a port of TCP"
             ));
         }
+    }
+    if matches!(&*kind, "port" | "smtp" | "dns") {
+        draft.differs("port, SMTP and DNS monitors: the timeout is at most 10s");
     }
     draft.schedule(every, timeout);
     // The checker repeats at the interval, so the same time takes another number of attempts.
