@@ -17,8 +17,10 @@ use crate::value::{self, Purpose, Value};
 /// All codes of HTTP.
 pub(crate) const STATUS: RangeInclusive<u64> = 100..=599;
 
-/// The checker's defaults, which need no line.
+/// The checker's default, which needs no line.
 const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The other tools' default, which gives way to the checker's.
 const REDIRECTS: u64 = 10;
 
 /// The checker's limits.

@@ -144,7 +144,7 @@ const GROUPS: &[Group] = &[
             .field(OPTIONS, ["list", "Accepted status codes", ""]),
         key("secret_path", "`true`; the dashboard's form sets `false`", "Whether the URL's path is hidden from admins and in downloads.")
             .address(),
-        key("redirects", "`10`; `0` if `status` has only 3xx codes", "How many redirects are followed, up to 30. With `0`, the redirect itself is the response."),
+        key("redirects", "`20`; `0` if `status` has only 3xx codes", "How many redirects are followed, up to 30. With `0`, the redirect itself is the response."),
         key("json", "", "[Conditions](#json-conditions) on the fields of a JSON body.")
             .field(OPTIONS, ["conditions", "JSON conditions", ""]),
     ] },

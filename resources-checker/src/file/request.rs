@@ -16,7 +16,8 @@ use crate::probe::content::Content;
 use crate::probe::http::{self, Http};
 use crate::probe::tls::Tls;
 
-const REDIRECTS: u8 = 10;
+/// As many as browsers follow.
+const REDIRECTS: u8 = 20;
 const MOST_REDIRECTS: u8 = 30;
 
 const METHODS: [&str; 9] =

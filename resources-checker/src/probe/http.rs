@@ -281,8 +281,8 @@ fn bad_redirect() -> Status {
 
 /// Whether a server of only HTTP/2 fails with this `cause`, if it `has_agreed` to HTTP/1.1 or not.
 fn may_need_http2(cause: &str, has_agreed: bool) -> bool {
-    let refusals = [NO_PROTOCOL, NOT_HTTP, "status 426", "status 464", "status 505"];
-    // Older versions of Node.js respond with 403.
-    refusals.contains(&cause)
-        || (!has_agreed && [CLOSED, "connection reset", "status 403"].contains(&cause))
+    // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any version.
+    let ambiguous = [CLOSED, "connection reset", "status 403", "status 426"];
+    [NO_PROTOCOL, NOT_HTTP, "status 464", "status 505"].contains(&cause)
+        || (!has_agreed && ambiguous.contains(&cause))
 }

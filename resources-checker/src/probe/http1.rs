@@ -113,10 +113,8 @@ impl Head {
             return Err(failed("the response has conflicting Content-Length headers"));
         }
         match (body.read(from, length.unwrap_or(u64::MAX)).await, length) {
-            // A server that has not read the whole request closes with a reset.
-            (Ok(()), _) | (Err(ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset), None) => {
-                Ok(())
-            }
+            // A reset may have cut the body, so only an orderly close ends one without a length.
+            (Ok(()), _) | (Err(ErrorKind::UnexpectedEof), None) => Ok(()),
             (Err(_), _) => Err(incomplete()),
         }
     }

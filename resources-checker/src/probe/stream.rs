@@ -11,6 +11,7 @@ use tokio::time::timeout;
 use tokio_rustls::client::TlsStream;
 
 use super::content::Content;
+use super::http1::CLOSED;
 use super::route::Route;
 use super::starttls::StartTls;
 use super::tls::{Tls, Watched};
@@ -94,7 +95,7 @@ impl Stream {
             };
             if is_first {
                 if count == 0 {
-                    return Err(failed("connection closed without a response"));
+                    return Err(failed(CLOSED));
                 }
                 trace.end();
                 trace.begin(Phase::Transfer);

@@ -98,7 +98,7 @@ impl Tunnel<'_> {
             };
             addresses.iter().map(|it| host(it.ip())).collect()
         };
-        let mut last = failed("name not found");
+        let mut worst = None;
         for host in &hosts {
             let mut stream = self.connect_to_proxy(trace).await?;
             let asked = match self.proxy.protocol {
@@ -113,10 +113,12 @@ impl Tunnel<'_> {
                     trace.step(format!("the proxy connected to {host}:{}", self.route.port));
                     return Ok(stream);
                 }
-                Err(status) => last = status,
+                // A target's failure says more than an address family that the proxy refuses.
+                Err(_) if matches!(worst, Some(Status::Failed(_))) => {}
+                Err(status) => worst = Some(status),
             }
         }
-        Err(last)
+        Err(worst.unwrap_or_else(|| failed("name not found")))
     }
 
     async fn ask_http(

@@ -59,12 +59,42 @@ async fn a_broken_answer_has_its_own_cause() {
         ("SSH-2.0-OpenSSH\r\n", "", "the response is not HTTP/1"),
         ("", "", "connection closed without a response"),
         (&huge, "", "headers too large"),
+        (&format!("HTTP/1.1 200 OK\n{}\n", "server:\n".repeat(38_000)), "", ""),
         (&redirect(302, "/"), "", "too many redirects"),
         (&redirect(302, "/"), "redirects = 0", "status 302"),
         (&redirect(302, "/"), "status = 302", ""),
         (&redirect(302, "file:///a"), "", "redirect to an invalid URL"),
     ] {
         assert_cause(answer, keys, cause).await;
+    }
+}
+
+#[tokio::test]
+async fn a_body_that_ends_with_a_reset_is_incomplete() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let crash = async {
+        let (mut stream, _) = listener.accept().await.unwrap();
+        stream.read_u8().await.unwrap();
+        stream.write_all(b"HTTP/1.1 200 OK\r\n\r\nan err").await.unwrap();
+        socket2::SockRef::from(&stream).set_linger(Some(std::time::Duration::ZERO)).unwrap();
+    };
+    let outcome = tokio::join!(crash, attempt(&url, "lacks = 'error'")).1;
+    assert_eq!(outcome.status, failed("body incomplete"));
+}
+
+#[tokio::test]
+async fn twenty_redirects_are_followed_unless_the_check_says_otherwise() {
+    let server = Server::start(None, |request| {
+        match request.split(['/', ' ']).nth(2).unwrap().parse::<u8>().unwrap() {
+            0 => ok(""),
+            left => redirect(302, &format!("/{}", left - 1)),
+        }
+    })
+    .await;
+    for (length, keys, passes) in [(20, "", true), (21, "", false), (11, "redirects = 10", false)] {
+        let status = attempt(&format!("{}/{length}", server.url("http")), keys).await.status;
+        assert_eq!(status, if passes { Status::Passed } else { failed("too many redirects") });
     }
 }
 
@@ -146,6 +176,9 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
         "body larger than 2.0 KiB",
     )
     .await;
+    let mut deflated = b"HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n".to_vec();
+    deflated.extend(&gzip(&long)[10..30]);
+    assert_cause(deflated, "lacks = 'x'", "body is no valid deflate").await;
     let outcome = attempt(&Server::saying(answer("br", "")).await.url("http"), "lacks = 'x'").await;
     assert!(matches!(outcome.status, Status::Unknown(_)), "{outcome:?}");
 }

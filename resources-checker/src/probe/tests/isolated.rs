@@ -117,6 +117,25 @@ async fn a_missing_name_a_missing_server_and_a_missing_route_have_their_own_caus
 }
 
 #[tokio::test]
+async fn a_target_is_down_although_the_proxy_refuses_its_other_family() {
+    if !is_isolated(&[]) {
+        return;
+    }
+    let listener = TcpListener::bind("127.0.0.1:1080").await.unwrap();
+    let refuse = async {
+        for code in [5, 8] {
+            let (mut client, _) = listener.accept().await.unwrap();
+            for reply in [&[5, 0][..], &[5, code, 0, 1, 0]] {
+                assert_ne!(client.read(&mut [0; 64]).await.unwrap(), 0);
+                client.write_all(reply).await.unwrap();
+            }
+        }
+    };
+    let attempt = attempt("tcp://both.test:1", "proxy = 'socks5://127.0.0.1'");
+    assert_eq!(tokio::join!(refuse, attempt).1.status, failed("refused"));
+}
+
+#[tokio::test]
 async fn a_machine_without_free_descriptors_knows_nothing() {
     if !is_isolated(&[]) {
         return;
@@ -143,6 +162,10 @@ async fn the_authorities_of_the_system_count_beside_an_own_one_and_their_lack_is
     let check = check(&url, "authority = '/dev/shm/own.pem'");
     let passes = || async { check.attempt().await.status == Status::Passed };
     resources_service::test_support::eventually("the authorities are read again", passes).await;
+    let [middle, old] = [3000, 2010].map(|year| Party::new("ca-middle", year, Some(&root)));
+    let server = Party::new("127.0.0.1", 3000, Some(&middle)).serve(&[&old, &middle], ok("")).await;
+    let outcome = attempt(&server.url("https"), "authority = '/dev/shm/own.pem'").await;
+    assert_eq!(outcome.status, Status::Passed, "a spare expired intermediate does no harm");
 }
 
 #[tokio::test]

@@ -20,6 +20,15 @@ pub(super) struct Party {
 impl Party {
     /// A name that begins with `ca` is an authority.
     pub(super) fn new(name: &str, until_year: i32, issuer: Option<&Self>) -> Self {
+        Self::changed(name, until_year, issuer, |_| {})
+    }
+
+    fn changed(
+        name: &str,
+        until_year: i32,
+        issuer: Option<&Self>,
+        change: impl FnOnce(&mut CertificateParams),
+    ) -> Self {
         let mut params = CertificateParams::new([name.to_owned()]).unwrap();
         params.distinguished_name.push(DnType::CommonName, name);
         params.not_before = date_time_ymd(2000, 1, 1);
@@ -27,6 +36,7 @@ impl Party {
         if name.starts_with("ca") {
             params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         }
+        change(&mut params);
         let key = KeyPair::generate().unwrap();
         let certificate = match issuer {
             Some(it) => params.signed_by(&key, &Issuer::from_params(&it.params, &it.key)),
@@ -131,6 +141,56 @@ async fn each_flaw_of_a_certificate_is_named_and_its_date_is_known() {
 }
 
 #[tokio::test]
+async fn a_home_made_certificate_is_valid_only_for_its_names_and_from_an_issuer_that_is_a_ca() {
+    let bare = |name, issuer: Option<&Party>| {
+        Party::changed(name, 3000, issuer, |it| it.subject_alt_names.clear())
+    };
+    let (root, wildcard) = (Party::new("ca-root", 3000, None), bare("*.home.test", None));
+    let damaged = |extension: u64| {
+        Party::changed("nas.home.test", 3000, Some(&root), |it| {
+            it.subject_alt_names.clear();
+            // A list with a DNS name that is not ASCII.
+            let (id, value) = ([2, 5, 29, extension], vec![0x30, 3, 0x82, 1, 0xff]);
+            it.custom_extensions.push(rcgen::CustomExtension::from_oid_content(&id, value));
+        })
+    };
+    let server = Party::new("printer.test", 3000, None);
+    let marked = Party::changed("printer.test", 3000, None, |it| {
+        it.subject_alt_names.clear();
+        it.is_ca = IsCa::ExplicitNoCa;
+    });
+    let issued = bare("printer.test", Some(&root));
+    let constrained = Party::changed("ca-other", 3000, None, |it| {
+        let permitted_subtrees = vec![rcgen::GeneralSubtree::DnsName("other.test".into())];
+        it.name_constraints =
+            Some(rcgen::NameConstraints { permitted_subtrees, excluded_subtrees: Vec::new() });
+    });
+    let status = async |leaf: &Party, trusted: &Party| {
+        let (url, file) = (leaf.serve(&[], ok("")).await.url("https"), trusted.file());
+        attempt(&url, &(trusting(&file) + "server_name = 'nas.home.test'")).await.status
+    };
+    let other_name = failed("certificate is for another name");
+    assert_eq!(status(&wildcard, &wildcard).await, Status::Passed);
+    assert_eq!(status(&marked, &marked).await, other_name);
+    assert_eq!(status(&damaged(17), &root).await, other_name);
+    assert_eq!(status(&damaged(37), &root).await, failed("certificate is not for servers"));
+    for (issuer, is_ca) in [
+        (&root, true),
+        (&bare("old", None), true),
+        (&server, false),
+        (&marked, false),
+        (&issued, false),
+        (&constrained, false),
+    ] {
+        let name = "nas.home.test";
+        for leaf in [Party::new(name, 3000, Some(issuer)), bare(name, Some(issuer))] {
+            let status = status(&leaf, issuer).await;
+            assert_eq!(status == Status::Passed, is_ca, "{:?}: {status}", issuer.params);
+        }
+    }
+}
+
+#[tokio::test]
 async fn the_earliest_expiry_on_the_longest_lasting_path_counts() {
     let [root, former] = ["ca-root", "ca-former"].map(|name| Party::new(name, 5000, None));
     let middle = Party::new("ca-middle", 5000, Some(&root));
@@ -184,6 +244,7 @@ async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
             "cannot be made: the server speaks only HTTP/2",
         ),
         (&["h2", "http/1.1"], "", "fails: connection closed without a response"),
+        (&["h2", "http/1.1"], "HTTP/1.1 426 WebSocket\r\n\r\n", "fails: status 426"),
         (&[], "", "fails: connection closed without a response"),
         (&["imap"], "", "fails: the server does not offer HTTP"),
     ] {

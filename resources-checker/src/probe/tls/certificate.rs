@@ -126,6 +126,23 @@ impl<'a> Fields<'a> {
         T::from_der(found.extn_value.as_bytes()).ok()
     }
 
+    /// Whether it has the extension `T`, but in a form that cannot be read.
+    fn has_damaged<T: AssociatedOid + DecodeOwned>(&self) -> bool {
+        self.extension::<T>().is_none()
+            && self.extensions().iter().flatten().any(|it| it.extn_id == T::OID)
+    }
+
+    /// Whether trusting it extends to what it signed. A trusted server must not vouch for other names.
+    pub(super) fn may_issue(&self) -> bool {
+        match (self.extension::<BasicConstraints>(), self.extension::<KeyUsage>()) {
+            (_, Some(usage)) if !usage.key_cert_sign() => false,
+            (Some(constraints), _) => constraints.ca,
+            (None, Some(_)) => true,
+            // Old and home-made CAs have neither extension.
+            (None, None) => self.issuer == self.subject && self.alternative_names().is_empty(),
+        }
+    }
+
     pub(super) fn is_authority(&self) -> bool {
         self.extension::<BasicConstraints>().is_some_and(|it| it.ca)
     }
@@ -134,7 +151,8 @@ impl<'a> Fields<'a> {
         let signs =
             |it: KeyUsage| it.digital_signature() || it.key_encipherment() || it.key_agreement();
         let serves = |it: ExtendedKeyUsage| it.0.contains(&rfc5280::ID_KP_SERVER_AUTH);
-        self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
+        let is_damaged = self.has_damaged::<KeyUsage>() || self.has_damaged::<ExtendedKeyUsage>();
+        !is_damaged && self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
     }
 
     /// Whether no extension restricts it in a way that this module does not evaluate.
@@ -180,7 +198,7 @@ impl<'a> Fields<'a> {
             _ => pattern.eq_ignore_ascii_case(text.as_bytes()),
         };
         let names = self.alternative_names();
-        if names.is_empty() {
+        if names.is_empty() && !self.has_damaged::<SubjectAltName>() {
             let subject = Name::from_der(self.subject).unwrap_or_default();
             let mut attributes = subject.0.iter().flat_map(|names| names.0.iter());
             return attributes.any(|it| it.oid == rfc4519::COMMON_NAME && fits(it.value.value()));

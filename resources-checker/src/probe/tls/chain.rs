@@ -84,7 +84,7 @@ impl Authority {
     }
 
     pub(super) fn verify(
-        &self,
+        authorities: &[&Self],
         leaf: &Fields<'_>,
         intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
@@ -92,11 +92,12 @@ impl Authority {
     ) -> Verified {
         let now_ms = now.as_secs() * 1000;
         let sent: Vec<_> = intermediates.iter().filter_map(|it| Fields::of(it)).collect();
-        let related = self.0.iter().filter(|(subject, der)| {
+        let related = authorities.iter().flat_map(|it| &it.0).filter(|(subject, der)| {
             **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
         });
-        let trusted: Vec<_> = related.filter_map(|(_, der)| Fields::of(der)).collect();
-        // The usual verifier ignores the dates of trusted issuers. curl does not.
+        // The usual verifier ignores the purpose and the dates of trusted issuers. curl does not.
+        let trusted = related.filter_map(|(_, der)| Fields::of(der));
+        let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || it.may_issue()).collect();
         let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
         let trust = Trust::new(current.map(|it| it.der.to_vec().into()).collect());
         let result =
@@ -104,7 +105,18 @@ impl Authority {
         let rest_of_leaf = now_ms..leaf.validity.until_ms;
         let may_expire_earlier =
             sent.iter().chain(&trusted).any(|it| rest_of_leaf.contains(&it.validity.until_ms));
-        if (result.is_ok() && !may_expire_earlier) || trusted.iter().any(|it| it.der == leaf.der) {
+        if trusted.iter().any(|it| it.der == leaf.der) {
+            let first_to_expire = Link { validity: leaf.validity, is_trusted: true };
+            let path = Path {
+                first_to_expire,
+                is_proven: true,
+                is_direct: true,
+                has_critical_policy: false,
+            };
+            let result = result.or_else(|error| reconsider(error, leaf, Some(path), name, now_ms));
+            return Verified { result, earlier: None };
+        }
+        if result.is_ok() && !may_expire_earlier {
             return Verified { result, earlier: None };
         }
         let issuers = trusted.iter().map(|it| (it, true));

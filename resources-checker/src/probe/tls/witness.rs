@@ -82,18 +82,18 @@ impl ServerCertVerifier for Witness {
             None if self.verifies => return Err(CertificateError::BadEncoding.into()),
             None => return Ok(ServerCertVerified::assertion()),
         };
-        let verify = |authority: &Authority| authority.verify(&leaf, intermediates, name, now);
-        let mut lacks_authorities = false;
-        let Verified { result, earlier } =
-            match self.authority.as_deref().filter(|_| self.verifies).map(verify) {
-                _ if !self.verifies => Verified { result: Ok(()), earlier: None },
-                Some(own) if own.result != Err(CertificateError::UnknownIssuer.into()) => own,
-                own => {
-                    let system = Authority::of_system();
-                    lacks_authorities = own.is_none() && system.is_empty();
-                    verify(&system)
-                }
-            };
+        let verify = |all: &[&Authority]| Authority::verify(all, &leaf, intermediates, name, now);
+        let (own, mut lacks_authorities) = (self.authority.as_deref(), false);
+        let Verified { result, earlier } = if !self.verifies {
+            Verified { result: Ok(()), earlier: None }
+        } else {
+            // The system's authorities take memory, so they are read only if they are needed.
+            own.map(|own| verify(&[own])).filter(|it| it.result.is_ok()).unwrap_or_else(|| {
+                let system = Authority::of_system();
+                lacks_authorities = own.is_none() && system.is_empty();
+                verify(&own.into_iter().chain([&*system]).collect::<Vec<_>>())
+            })
+        };
         self.seen.get_or_init(|| Seen {
             leaf: leaf.validity,
             earlier,
