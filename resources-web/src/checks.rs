@@ -9,8 +9,8 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 
 use resources_core::checks::{
-    DISCONNECTED, DISPLAY_NAME, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET, Verdict, Vote,
-    agree,
+    DISCONNECTED, DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET,
+    Verdict, Vote, agree,
 };
 use resources_core::contract::{DisplayName, Item, ItemState, List};
 use resources_model::jobs::PREFIX;
@@ -146,10 +146,16 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
     let list: &List = &place.held.list;
     let known = no_vote.is_none().then_some(item);
     let number = |number: Number| number.of(list, known?);
+    let text = match (&item.text, item.facts.get(FAILURES)) {
+        (Some(text), Some(count)) => {
+            Some(format!("{text} (failure {count} before an alert)").into())
+        }
+        (text, _) => text.clone(),
+    };
     CheckPlace {
         host: place.host.clone(),
         vote: known.map_or(Vote::Unknown, |item| Vote::of(item, reach)),
-        text: no_vote.map(Into::into).or_else(|| item.text.clone()),
+        text: no_vote.map(Into::into).or(text),
         target: item.facts.get(TARGET).cloned(),
         since_ms: known.and_then(|item| item.since_ms),
         // A script need not say when it read its result.
@@ -159,6 +165,7 @@ fn result(place: &Place, item: &Item, reach: Reach, no_vote: Option<&str>) -> Ch
         }),
         duration_ms: number(Number::Duration),
         loss: number(Number::Loss),
+        expiry: known.and_then(|item| Expiry::of(list, item)),
         needs_renewal: None,
         certificate_left: number(Number::CertificateLeft),
         certificate_days: number(Number::CertificateDays),

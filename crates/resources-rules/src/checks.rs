@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 
-use resources_model::checks::CERTIFICATE_LEFT_PERCENT;
+use resources_model::checks::{CERTIFICATE_LEFT_PERCENT, Expiry};
 use resources_model::contract::{self, RuleText};
 use resources_model::glob::Glob;
 use resources_model::text::{Word, number};
@@ -34,7 +34,8 @@ const KEYS: [&str; 8] = [
 /// The keys of the checker's file, whose tables have the same name.
 const KEYS_OF_CHECKER: &str = "url every timeout retry address family authority verify server_name \
     method headers body user password status redirects max_body contains lacks matches send json \
-    count type answers rcode display_name group";
+    count type answers rcode display_name group secret_path slow failures certificate_days proxy source \
+    starttls client_certificate client_key";
 
 /// When one check raises alerts. Times are in milliseconds.
 #[derive(Debug, Clone)]
@@ -121,7 +122,7 @@ impl TryFrom<Value> for Share {
         };
         percent.filter(|it| (0.0..100.0).contains(it)).map(|it| Self(Some(it))).ok_or(
             "certificate is \"off\", or the percentage of its lifetime that must be left, from 0 to \
-             below 100, such as 10; days do not fit certificates of all lifetimes",
+             below 100, such as 10; for days, set certificate_days in the checks file",
         )
     }
 }
@@ -178,9 +179,9 @@ impl CheckTables {
 }
 
 impl CheckRule {
-    /// Whether a certificate with this share of its lifetime left must be renewed.
-    pub fn needs_renewal(&self, percent_left: f64) -> bool {
-        self.certificate.is_some_and(|least| percent_left < least)
+    /// Whether a certificate must be renewed.
+    pub fn needs_renewal(&self, left: &Expiry) -> bool {
+        self.certificate.is_some_and(|least| left.margin(least) < 1.0)
     }
 
     fn apply(&mut self, table: &CheckTable) {

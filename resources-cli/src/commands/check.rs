@@ -151,7 +151,8 @@ fn explain(check: &Check, outcome: &Outcome, in_detail: bool) -> String {
         lines.extend((!times.is_empty()).then(|| format!("  {}", times.join(", "))));
     }
     if let Some((left, days)) = value(Number::CertificateLeft).zip(value(Number::CertificateDays)) {
-        let ends_soon = left < CERTIFICATE_LEFT_PERCENT;
+        let expiry = check.expiry(outcome, now_ms());
+        let ends_soon = expiry.is_some_and(|it| it.margin(CERTIFICATE_LEFT_PERCENT) < 1.0);
         let (share, days) = (number(left, 0), number(days.abs(), 0));
         if left < 0.0 {
             lines.push(format!("  the certificate expired {days} days ago"));

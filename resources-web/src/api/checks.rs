@@ -87,7 +87,7 @@ async fn judge_certificates(state: &AppState, checks: &mut [Check]) {
     for check in checks {
         let rule = rules.for_check(&check.name);
         for place in &mut check.places {
-            place.needs_renewal = place.certificate_left.map(|left| rule.needs_renewal(left));
+            place.needs_renewal = place.expiry.map(|left| rule.needs_renewal(&left));
         }
     }
 }

@@ -5,7 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::checks::{DISPLAY_NAME, Number, Reach, Verdict, Vote, agree, is_disconnected};
+use resources_core::checks::{
+    DISPLAY_NAME, Expiry, FAILURES, Reach, Verdict, Vote, agree, is_disconnected,
+};
 use resources_core::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
 use resources_rules::condition::Condition;
@@ -66,6 +68,9 @@ pub(super) struct Reading {
     pub(super) period_ms: u64,
     #[serde(skip)]
     pub(super) cause: Option<Box<str>>,
+    /// Whether it has failed fewer times in a row than the check allows.
+    #[serde(skip)]
+    pub(super) is_pending: bool,
     #[serde(skip)]
     display_name: Option<DisplayName>,
     /// The last certificate that the place saw, until the check passes without one.
@@ -75,8 +80,7 @@ pub(super) struct Reading {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Certificate {
-    pub(super) percent_left: f64,
-    pub(super) days_left: Option<f64>,
+    pub(super) left: Expiry,
     /// Whether the newest result has it.
     pub(super) is_current: bool,
 }
@@ -102,12 +106,9 @@ impl Reading {
             read_ms: our_time(read_ms),
             period_ms: 0,
             cause: item.text.clone().filter(|_| is_failure(vote)),
+            is_pending: item.facts.contains_key(FAILURES),
             display_name: item.facts.get(DISPLAY_NAME).and_then(|name| name.parse().ok()),
-            certificate: Number::CertificateLeft.of(list, item).map(|percent_left| Certificate {
-                percent_left,
-                days_left: Number::CertificateDays.of(list, item),
-                is_current: true,
-            }),
+            certificate: Expiry::of(list, item).map(|left| Certificate { left, is_current: true }),
         }
     }
 
@@ -170,7 +171,7 @@ impl Check {
     }
 
     pub(super) fn is_expiring(&self, certificate: &Certificate) -> bool {
-        self.rule.needs_renewal(certificate.percent_left)
+        self.rule.needs_renewal(&certificate.left)
     }
 
     /// The days that its certificate has left, if that is under a month and an automatic renewal is overdue.
@@ -178,7 +179,7 @@ impl Check {
         let overdue = self
             .readings
             .values()
-            .filter_map(|it| it.certificate)
+            .filter_map(|it| Some(it.certificate?.left))
             .filter(|it| it.percent_left < 30.0);
         overdue.filter_map(|it| it.days_left).reduce(f64::min).filter(|days| *days < 30.0)
     }
@@ -200,7 +201,7 @@ impl Check {
 }
 
 /// The votes on one check.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Tally<'a> {
     pub(super) check: &'a Check,
     /// Of the places that are heard and have a result.

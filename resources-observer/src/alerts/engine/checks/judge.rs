@@ -6,7 +6,7 @@ use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{Rules, severity};
 
-use super::check::{Check, Reading, Tally, is_failure};
+use super::check::{Certificate, Check, Reading, Tally, is_failure};
 use super::notes;
 use crate::alerts::engine::Engine;
 use crate::alerts::engine::node::Node;
@@ -19,7 +19,7 @@ pub(super) enum Finding {
         since_ms: u64,
         note: String,
         severity: f64,
-        /// Whether its alert waits, as a parent may be the cause.
+        /// Whether its alert waits, for further failures or as a parent may be the cause.
         is_held: bool,
     },
     Over,
@@ -168,40 +168,43 @@ impl Engine {
             Some(true) => {
                 let since_ms = tally.failed_ms().unwrap_or(now_ms);
                 let note = notes::of_votes(&tally, &self.rules);
+                let is_pending =
+                    tally.clone().without(|it, _| it.is_pending).is_down() != Some(true);
                 let is_held = !check.down.alert.is_raised()
-                    && self.parents_say(Node::Check(name), since_ms, now_ms).is_none_or(
-                        |back_ms| {
-                            let is_old =
-                                |it: &Reading, vote| is_failure(vote) && it.read_ms < back_ms;
-                            tally.without(is_old).is_down() != Some(true)
-                        },
-                    );
+                    && (is_pending
+                        || self.parents_say(Node::Check(name), since_ms, now_ms).is_none_or(
+                            |back_ms| {
+                                let is_old =
+                                    |it: &Reading, vote| is_failure(vote) && it.read_ms < back_ms;
+                                tally.without(is_old).is_down() != Some(true)
+                            },
+                        ));
                 Finding::Holds { since_ms, note, severity: 0.0, is_held }
             }
         }
     }
 }
 
-/// What follows from the certificate with the least of its lifetime left.
+/// What follows from the certificate that is closest to its threshold.
 fn certificate_of(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Finding {
     let check = tally.check;
-    if check.rule.certificate.is_none() {
+    let Some(threshold) = check.rule.certificate else {
         return Finding::End(EndReason::RuleRemoved);
-    }
+    };
+    let margin = |it: &Certificate| it.left.margin(threshold);
     let seen = tally.votes.iter().filter_map(|(place, it, _)| Some((*place, it.certificate?)));
     let current = seen.filter(|(_, it)| it.is_current);
     // Also by places without a vote: each may be sent another certificate.
     let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
     let mut last_seen = recent.filter_map(|reading| reading.certificate);
-    match current.min_by(|one, other| one.1.percent_left.total_cmp(&other.1.percent_left)) {
+    match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
         Some((place, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::of_certificate(&lowest, rules.title(place));
             // It notifies again with a third of the time left, and when the certificate has expired.
-            let threshold = check.rule.certificate.unwrap_or_default();
-            let severity = if lowest.percent_left <= 0.0 {
+            let severity = if margin(&lowest) <= 0.0 {
                 3.0
             } else {
-                severity::of_ratio(threshold / lowest.percent_left).floor().min(1.0)
+                severity::of_ratio(margin(&lowest).recip()).floor().min(1.0)
             };
             Finding::Holds { since_ms: now_ms, note, severity, is_held: false }
         }

@@ -56,8 +56,8 @@ pub(super) fn of_certificate(certificate: &Certificate, place: &str) -> String {
         hours @ 2.0.. => format!("{} hours", hours.floor()),
         hours => format!("{} min", (hours * 60.0).floor()),
     };
-    let share = number(certificate.percent_left.floor(), 0);
-    let state = match certificate.days_left {
+    let share = number(certificate.left.percent_left.floor(), 0);
+    let state = match certificate.left.days_left {
         Some(days) if days < 0.0 => format!("expired {} ago", time(-days)),
         Some(days) => format!("{} left, {share}% of its lifetime", time(days)),
         None => format!("{share}% of its lifetime left"),

@@ -164,6 +164,32 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
 }
 
 #[test]
+fn days_of_a_check_replace_the_share_of_the_rule() {
+    for (days, percent, expected) in [("30", 30.0, &["+certificate:shop"][..]), ("3", 5.0, &[])] {
+        let mut world = World::new("check.mail.certificate = 'off'", &["hub: shop mail"]);
+        world.at("hub").facts = vec![(resources_core::checks::RENEW_DAYS, days)];
+        world.at("hub").certificate = Some(percent);
+        assert_eq!(world.run(20), expected);
+    }
+}
+
+#[test]
+fn an_alert_waits_for_enough_failures_and_outlasts_a_new_count() {
+    let pending = || vec![(resources_core::checks::FAILURES, "1 of 3")];
+    let mut world = World::new("", &["hub: shop"]);
+    world.at("hub").facts = pending();
+    for cause in ["status 503", "", "status 503"] {
+        world.fail("hub", "shop", cause);
+        assert_eq!(world.run(60), NONE);
+    }
+    world.at("hub").facts.clear();
+    assert_eq!(world.run(10), ["+check:shop"]);
+    // As after a restart of the checker.
+    world.at("hub").facts = pending();
+    assert_eq!(world.run(60), NONE);
+}
+
+#[test]
 fn a_check_that_passes_without_a_certificate_has_no_alert_about_one() {
     let mut world = World::new("", &["hub: shop"]);
     world.at("hub").certificate = Some(-2.0);

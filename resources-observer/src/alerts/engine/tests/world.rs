@@ -15,6 +15,8 @@ pub(super) struct Machine {
     /// The causes of the checks that fail here; `*` stands for all.
     pub(super) failing: BTreeMap<&'static str, &'static str>,
     pub(super) certificate: Option<f64>,
+    /// Further facts of every check.
+    pub(super) facts: Vec<(&'static str, &'static str)>,
     pub(super) error: Option<&'static str>,
     pub(super) labels: Vec<&'static str>,
     pub(super) clock_ms: i64,
@@ -61,7 +63,9 @@ impl Machine {
                 "since_ms": same.and_then(|item| item.since_ms).unwrap_or(time_ms),
                 "values": Number::ALL.map(value), "facts": {"target": format!("https://{name}.test")},
             });
-            *item = Some(serde_json::from_value(new).unwrap());
+            let new: Item = serde_json::from_value(new).unwrap();
+            *item =
+                Some(self.facts.iter().fold(new, |new, (fact, text)| new.with_fact(fact, text)));
         }
     }
 
