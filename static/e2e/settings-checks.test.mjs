@@ -29,6 +29,7 @@ describe('checks and the status page in the settings', () => {
   before(async () => {
     const server = createServer(({ url, headers }, response) => {
       keys.set(url, headers['x-key']);
+      if (url === '/slow') return void setTimeout(() => response.end('{"jobs": [1, 2]}'), 50);
       response.writeHead(url === '/down' ? 503 : 200).end('private text');
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -84,7 +85,7 @@ describe('checks and the status page in the settings', () => {
     await stage.isAccessible('check-setup');
 
     await choose('api', 'Edit…');
-    await page.getByRole('dialog').getByText('Options').click();
+    await page.getByRole('dialog').getByText('Request and connection').click();
     assert.doesNotMatch(await page.content(), /hunter2/);
     await field('Address').fill(`http://${target}/down`);
     await button('Save').click();
@@ -133,6 +134,66 @@ describe('checks and the status page in the settings', () => {
     await control('link', 'All checks').click();
     await page.locator('tr.group:has-text("Shops") + [data-check="buro-nas"]').waitFor();
     assert.equal(await since(), sinceMs);
+  });
+
+  it('sets thresholds, JSON conditions and a proxy in the form', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    stage.expect(NO_RESULT);
+    stage.expect(REFUSED);
+    const open = (section) => page.getByRole('dialog').getByText(section).click();
+    await hub.open('admin', '#/checks');
+    await button('Add check').click();
+    await field('Address').fill(`http://${target}/slow`);
+    await field('Name').fill('queue');
+    await open('Options');
+    await field('Slow above').fill('10ms');
+    await field('Failures before an alert').fill('50');
+    await field('Certificate alert (days left)').fill('14');
+    await button('Add JSON condition').click();
+    await field('JSON field').fill('jobs');
+    await control('combobox', 'Condition').selectOption('is longer than');
+    await field('Value').fill('many');
+    await button('Save').click();
+    await shows('write a whole number');
+    assert.equal(await field('JSON field').getAttribute('aria-invalid'), 'true');
+    await field('Value').fill('1');
+    await stage.isAccessible('check-options-phone');
+    await button('Save').click();
+    await page.locator('.head[data-verdict="up"]').getByText('Slow', { exact: true }).waitFor();
+    await shows('slower than 10ms');
+    await page.setViewportSize({ width: 1280, height: 1100 });
+    await stage.picture('check-slow');
+
+    await choose('queue', 'Edit…');
+    await open('Options');
+    await stage.picture('check-options');
+    await field('Value').fill('2');
+    await button('Save').click();
+    await verdict('down');
+    await shows(/JSON field jobs has the wrong length \(failure \d of 50 before an alert\)/);
+
+    await choose('queue', 'Edit…');
+    await open('Request and connection');
+    await field('Proxy').fill(`http://ada:hunter2@${target}`);
+    await stage.picture('check-request');
+    await button('Save').click();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    const { proxy, json } = (await stored('checks')).check.queue;
+    assert.deepEqual(proxy, { hidden: true, hint: `http://…@${target}` });
+    assert.deepEqual(json, [{ path: 'jobs', length: { above: '2' } }]);
+
+    await choose('queue', 'Edit…');
+    await control('radio', 'TLS').check();
+    await field('Address').fill(target);
+    await open('Options');
+    await control('combobox', 'STARTTLS').selectOption('IMAP');
+    await button('Save').click();
+    await shows('Enter this again');
+    await page.getByRole('button', { name: /: Proxy$/ }).click();
+    await button('Save').click();
+    await until(async () => (await stored('checks')).check.queue.starttls === 'imap');
+    await set('checks', ['check', 'queue'], null);
+    await stage.useNewPage();
   });
 
   it('runs a check of the page with `resources check`', async () => {

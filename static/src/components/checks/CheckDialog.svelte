@@ -1,16 +1,8 @@
 <!-- Adds a check on the hub, or edits one that was added in the dashboard. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import {
-    draftOf,
-    fits,
-    kindOf,
-    KINDS,
-    targetOf,
-    withoutScheme,
-    type Kind,
-    type TextKey,
-  } from '../../lib/checks/draft';
+  import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
+  import { fieldsOf, KINDS, type Kind } from '../../lib/checks/fields';
   import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated/Checks';
   import { Loader } from '../../lib/loader.svelte';
@@ -18,7 +10,7 @@
   import { CHECK_FORM as WORDS, KIND_WORDS } from '../../lib/words/check-form';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
-  import SecretField from '../settings/SecretField.svelte';
+  import CheckField from './CheckField.svelte';
 
   interface Props {
     check?: HubCheck | undefined;
@@ -30,7 +22,7 @@
   const id = $props.id();
   const part = PARTS.checks;
   const edited = untrack(() => check);
-  const draft = $state(draftOf(edited?.table));
+  let draft = $state(draftOf(edited?.table));
   let saved: string | undefined;
 
   const running = new Loader<Checks>(() => 'checks');
@@ -39,17 +31,12 @@
   const groups = $derived(
     new Set([...others, ...own.map(({ table }) => table)].flatMap(({ group }) => group ?? [])),
   );
-  const isTyped = ({ name }: { name: string }) => name === draft.texts.display_name.trim();
+  const isTyped = ({ name }: { name: string }) => name === draft.texts.display_name?.trim();
   const joins = $derived(!edited && others.some(isTyped) && !own.some(isTyped));
 
   const target = targetOf(edited?.table ?? {});
   const isKept = $derived(target.includes('…') && draft.kind === kindOf(target));
   const at = (key: string) => ['check', '*', key];
-
-  function byDefault(key: string, otherwise: string): string {
-    const value = part.value(['default', key]);
-    return typeof value === 'string' ? value : otherwise;
-  }
 
   function type(address: string) {
     draft.address = address;
@@ -66,12 +53,6 @@
     draft.address = kindOf(typed) === kind && withoutScheme(typed) === rest ? typed : rest;
   }
 </script>
-
-{#snippet text(key: TextKey, placeholder: string)}
-  {#if fits(key, draft.kind)}
-    <Field label={WORDS[key]} path={at(key)} {placeholder} bind:value={draft.texts[key]} />
-  {/if}
-{/snippet}
 
 <Dialog
   heading={edited ? WORDS.edit(edited.title) : WORDS.add}
@@ -110,75 +91,38 @@
     {/each}
   </fieldset>
   <div class="form-row">
-    <Field
-      label={WORDS.display_name}
-      path={at('display_name')}
-      placeholder={edited?.name ?? WORDS.optional}
-      dir="auto"
-      bind:value={draft.texts.display_name}
-    />
-    <Field
-      label={WORDS.group}
-      path={at('group')}
-      placeholder={WORDS.optional}
-      dir="auto"
-      list="{id}-groups"
-      bind:value={draft.texts.group}
-    />
+    {#each fieldsOf('top', draft.kind) as { key, label } (key)}
+      <Field
+        {label}
+        path={at(key)}
+        placeholder={key === 'group' ? WORDS.optional : (edited?.name ?? WORDS.optional)}
+        dir="auto"
+        list={key === 'group' ? `${id}-groups` : undefined}
+        bind:value={() => draft.texts[key] ?? '', (text) => (draft.texts[key] = text)}
+      />
+    {/each}
   </div>
   <datalist id="{id}-groups">
     {#each groups as group (group)}<option value={group}></option>{/each}
   </datalist>
   {#if joins}<p class="callout">{WORDS.joins}</p>{/if}
-  <details>
-    <summary>{WORDS.options}</summary>
-    <div class="form-row">
-      {@render text('every', byDefault('every', '30s'))}
-      {@render text('timeout', byDefault('timeout', '10s'))}
-    </div>
-    {@render text('contains', '')}
-    {#if draft.kind === 'http'}
-      <div class="form-row">
-        {@render text('status', '200-299')}
-        {@render text('method', 'GET')}
-      </div>
-      {@render text('user', '')}
-      <SecretField
-        label={WORDS.password}
-        path={at('password')}
-        bind:value={draft.secrets.password}
-      />
-      <SecretField
-        label={WORDS.headers}
-        path={at('headers')}
-        hint={WORDS.headersHint}
-        placeholder="X-Api-Key: …"
-        hasLines
-        bind:value={draft.secrets.headers}
-      />
-      <SecretField label={WORDS.body} path={at('body')} hasLines bind:value={draft.secrets.body} />
-    {:else if draft.kind === 'dns'}
-      {@render text('type', 'A')}
-      <Field label={WORDS.answers} path={at('answers')} hint={WORDS.answersHint}>
-        {#snippet children(attributes)}
-          <textarea rows="2" spellcheck="false" {...attributes} bind:value={draft.texts.answers}
-          ></textarea>
-        {/snippet}
-      </Field>
-    {:else if fits('send', draft.kind)}
-      <SecretField
-        label={WORDS.send}
-        path={at('send')}
-        hint={WORDS.sendHint}
-        isPlain
-        bind:value={draft.secrets.send}
-      />
+  {#each ['options', 'request'] as const as section (section)}
+    {@const fields = fieldsOf(section, draft.kind)}
+    {#if fields.length > 0}
+      <details>
+        <summary>{WORDS[section]}</summary>
+        <div class="fields">
+          {#each fields as field (field.key)}<CheckField {field} bind:draft />{/each}
+        </div>
+      </details>
     {/if}
-    {#if fits('verify', draft.kind)}
-      <label class="form-choice">
-        <input type="checkbox" bind:checked={draft.verify} />
-        {WORDS.verify}
-      </label>
-    {/if}
-  </details>
+  {/each}
 </Dialog>
+
+<style>
+  .fields {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: var(--gap-small) var(--gap);
+  }
+</style>

@@ -107,7 +107,12 @@
     <div class="head cluster" data-verdict={check?.verdict}>
       <h2 class="view" tabindex="-1" bind:this={heading}><bdi>{title}</bdi></h2>
       {#if check}
-        <span role="status"><VoteBadge vote={check.verdict} isPaused={check.job?.is_paused} /></span
+        <span role="status"
+          ><VoteBadge
+            vote={check.verdict}
+            places={check.places}
+            isPaused={check.job?.is_paused}
+          /></span
         >
         {#if check.in_maintenance}<Badge tone="warning">{words.IN_MAINTENANCE}</Badge>{/if}
       {/if}

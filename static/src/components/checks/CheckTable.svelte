@@ -65,7 +65,7 @@
   {#snippet cell(check: Check, column: string)}
     {@const { name, verdict, group, job, places, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={verdict} isPaused={job?.is_paused} />
+      <VoteBadge vote={verdict} {places} isPaused={job?.is_paused} />
     {:else if column === 'name'}
       {@const cause = words.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>

@@ -40,7 +40,7 @@
 >
   {#snippet cell(place: CheckPlace, column: string)}
     {#if column === 'state'}
-      <VoteBadge vote={place.vote} />
+      <VoteBadge vote={place.vote} places={[place]} />
     {:else if column === 'place'}
       <a href={link({ host: place.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
         ><bdi>{hostTitle(place.host)}</bdi></a

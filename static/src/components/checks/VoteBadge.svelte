@@ -1,12 +1,23 @@
 <!-- The verdict of a check, or the vote of a location, as word, shape and colour. -->
 <script lang="ts">
-  import { VOTE_TONES } from '../../lib/checks/checks';
+  import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
+  import type { CheckPlace } from '../../lib/generated/CheckPlace';
   import type { Vote } from '../../lib/generated/Vote';
-  import { VOTE_WORDS } from '../../lib/words/checks';
+  import { SLOW, VOTE_WORDS } from '../../lib/words/checks';
   import { PAUSED } from '../../lib/words/common';
   import Badge from '../../ui/Badge.svelte';
 
-  const { vote, isPaused }: { vote: Vote; isPaused?: boolean | undefined } = $props();
+  interface Props {
+    vote: Vote;
+    /** The locations behind `vote`, which may be slow. */
+    places?: readonly CheckPlace[];
+    isPaused?: boolean | undefined;
+  }
+  const { vote, places = [], isPaused }: Props = $props();
 </script>
 
-<Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_WORDS[vote]}</Badge>
+{#if vote === 'up' && isSlow(places)}
+  <Badge tone="warning">{SLOW}</Badge>
+{:else}
+  <Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_WORDS[vote]}</Badge>
+{/if}

@@ -48,6 +48,13 @@ export function troubled({ places }: Check): CheckPlace[] {
     .sort((a, b) => order.indexOf(a.vote) - order.indexOf(b.vote));
 }
 
+/** Whether at least half of the passing places are slow. The checker begins that warning with these words. */
+export function isSlow(places: readonly CheckPlace[]): boolean {
+  const up = places.filter(({ vote }) => vote === 'up');
+  const slow = up.filter(({ text }) => text?.startsWith('slower than ')).length;
+  return slow > 0 && 2 * slow >= up.length;
+}
+
 /** The median of the places that pass. The time of a failure is that of a refusal or a deadline. */
 export function responseMs(check: Check): number | undefined {
   const times = passing(check)

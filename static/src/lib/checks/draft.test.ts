@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Table } from '../settings/values';
 import { draftOf, isName, mistakeIn, nameFor, tableOf, urlOf, type Draft } from './draft';
 
 const HIDDEN = { hidden: true };
@@ -11,6 +12,12 @@ const STORED = {
 };
 
 const typed = (changes: Partial<Draft>): Draft => ({ ...draftOf(), ...changes });
+
+function withText(stored: Table, key: string, text: string): Draft {
+  const draft = draftOf(stored);
+  draft.texts[key] = text;
+  return draft;
+}
 
 describe('the form of a check', () => {
   it('takes the scheme from the kind, unless the address has one', () => {
@@ -63,8 +70,43 @@ describe('the form of a check', () => {
   it('sends an address that it shows whole again when its secret would be refused', () => {
     const stored = { url: { hidden: true, hint: 'tls://a.test:1' } };
     expect(tableOf(draftOf(stored), stored)).toEqual(stored);
-    const table = tableOf({ ...draftOf(stored), verify: false }, stored);
+    const table = tableOf(withText(stored, 'verify', 'false'), stored);
     expect(table).toEqual({ url: 'tls://a.test:1', verify: false });
+  });
+
+  it('shows a proxy without credentials, and sends the address again when it changes', () => {
+    const url = { hidden: true, hint: 'https://a.test' };
+    const stored = { url, proxy: { hidden: true, hint: 'http://p:1' } };
+    const draft = draftOf(stored);
+    expect(tableOf(draft, stored)).toEqual({ url, proxy: 'http://p:1' });
+    draft.secrets.proxy = undefined;
+    expect(tableOf(draft, stored)).toEqual({ url: 'https://a.test' });
+    const secret = { url, proxy: { hidden: true, hint: 'http://…@p:1' } };
+    expect(tableOf(draftOf(secret), secret)).toEqual(secret);
+  });
+
+  it('keeps the meaning of JSON conditions when a row is added', () => {
+    const added = { path: 'mode', operator: 'one_of', value: 'a, "b, c" ,' };
+    const withRow = (json: unknown) => {
+      const stored = { ...STORED, json };
+      const draft = draftOf(stored);
+      expect(tableOf(draft, stored).json).toEqual(json);
+      draft.conditions.push(added, { path: '', operator: 'equals', value: '' });
+      return tableOf(draft, stored).json;
+    };
+    const last = { path: 'mode', one_of: ['a', 'b, c'] };
+    expect(withRow({ a: { length: 3 } })).toEqual([{ path: 'a.length', equals: 3 }, last]);
+    const list = [
+      { path: '$', length: 2, not: [1, ' '] },
+      { path: 'e', exists: false },
+    ];
+    expect(withRow(list)).toEqual([
+      { path: '$', length: { equals: 2 } },
+      { path: '$', not: 1 },
+      { path: '$', not: ' ' },
+      { path: 'e', exists: false },
+      last,
+    ]);
   });
 
   it('reads headers and line ends, and refuses a header that would be lost', () => {

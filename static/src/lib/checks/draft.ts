@@ -1,48 +1,8 @@
 /** A check as it stands in its form, and the table of settings that the form makes of it. */
 
 import { isHidden, isMissing, type Hidden, type Table } from '../settings/values';
-
-export const KINDS = ['http', 'tls', 'tcp', 'ping', 'dns'] as const;
-export type Kind = (typeof KINDS)[number];
-
-/** The keys of the form, with the kinds that they fit. */
-const FITTING = {
-  display_name: KINDS,
-  group: KINDS,
-  every: KINDS,
-  timeout: KINDS,
-  status: ['http'],
-  method: ['http'],
-  user: ['http'],
-  contains: ['http', 'tls', 'tcp'],
-  type: ['dns'],
-  answers: ['dns'],
-  password: ['http'],
-  headers: ['http'],
-  body: ['http'],
-  send: ['tls', 'tcp'],
-  verify: ['http', 'tls'],
-} as const satisfies Record<string, readonly Kind[]>;
-
-const SECRETS = ['password', 'headers', 'body', 'send'] as const;
-const TEXTS = [
-  'display_name',
-  'group',
-  'every',
-  'timeout',
-  'status',
-  'method',
-  'user',
-  'contains',
-  'type',
-  'answers',
-] as const;
-
-type SecretKey = (typeof SECRETS)[number];
-export type TextKey = (typeof TEXTS)[number];
-
-/** Keys without a field that fit every kind. */
-const OF_ALL_KINDS = ['enabled', 'retry', 'address', 'family'];
+import { conditionsOf, jsonOf, type Condition } from './conditions';
+import { FIELDS, fits, KINDS, type FormField, type Kind } from './fields';
 
 const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const LONGEST_NAME = 64;
@@ -51,17 +11,15 @@ export interface Draft {
   /** Empty while a stored address with a hidden part is kept. */
   address: string;
   kind: Kind;
-  texts: Record<TextKey, string>;
-  secrets: Record<SecretKey, string | Hidden | undefined>;
-  verify: boolean;
+  /** By the key of their field. A switch is `true` or `false`. */
+  texts: Record<string, string>;
+  secrets: Record<string, string | Hidden | undefined>;
+  conditions: Condition[];
   hasSecretPath: boolean;
 }
 
 /** What is wrong at a key, where the checker would not see what was typed. */
 export type Mistake = { readonly key: 'url' } | { readonly key: 'headers'; readonly line: number };
-
-export const fits = (key: keyof typeof FITTING, kind: Kind): boolean =>
-  (FITTING[key] as readonly Kind[]).includes(kind);
 
 /** The kind that the scheme of `address` names. */
 export function kindOf(address: string): Kind | undefined {
@@ -110,23 +68,36 @@ export function nameFor(url: string, taken: readonly string[], title = ''): stri
   }
 }
 
-function shown(key: string, value: unknown): string {
+function shown({ input, default: byDefault }: FormField, value: unknown): string {
   const values: unknown[] = value === undefined ? [] : [value].flat();
-  return values.map(String).join(key === 'answers' ? '\n' : ', ');
+  const text = values.map(String).join(input === 'lines' ? '\n' : ', ');
+  if (input === 'switch') return String(!/^(false|off|no|0)$/i.test(text || byDefault));
+  return input === 'choice' ? text.toLowerCase() : text;
+}
+
+/** A hint without an omission is the value itself. */
+function shownSecret(value: unknown): string | Hidden | undefined {
+  if (!isHidden(value)) return undefined;
+  return value.hint?.includes('…') === false ? value.hint : value;
 }
 
 /** The form of a `stored` check, or an empty one. */
 export function draftOf(stored: Table = {}): Draft {
   const target = targetOf(stored);
-  const secret = (key: string) => (isHidden(stored[key]) ? stored[key] : undefined);
-  return {
+  const draft: Draft = {
     address: target.includes('…') ? '' : target,
     hasSecretPath: stored.secret_path !== false && (target.includes('…') || isMissing(stored.url)),
     kind: kindOf(target) ?? 'http',
-    texts: Object.fromEntries(TEXTS.map((key) => [key, shown(key, stored[key])])) as Draft['texts'],
-    secrets: Object.fromEntries(SECRETS.map((key) => [key, secret(key)])) as Draft['secrets'],
-    verify: !/^(false|off|no|0)$/i.test(JSON.stringify(stored.verify ?? true).replaceAll('"', '')),
+    texts: {},
+    secrets: {},
+    conditions: conditionsOf(stored.json),
   };
+  for (const field of FIELDS) {
+    const { key } = field;
+    if (field.is_secret) draft.secrets[key] = shownSecret(stored[key]);
+    else if (field.input !== 'conditions') draft.texts[key] = shown(field, stored[key]);
+  }
+  return draft;
 }
 
 const parts = (text: string, separator: string): string[] =>
@@ -134,12 +105,6 @@ const parts = (text: string, separator: string): string[] =>
     .split(separator)
     .map((part) => part.trim())
     .filter((part) => part !== '');
-
-function textValue(key: TextKey, text: string): unknown {
-  if (key === 'status') return parts(text, ',');
-  if (key === 'answers') return parts(text, '\n');
-  return key === 'contains' ? text : text.trim();
-}
 
 /** A header's name and value; `undefined` for a line without a colon. */
 function header(line: string): [string, string] | undefined {
@@ -149,13 +114,26 @@ function header(line: string): [string, string] | undefined {
 
 const ESCAPES: Readonly<Record<string, string>> = { r: '\r', n: '\n', '\\': '\\' };
 
-function secretValue(key: SecretKey, text: string): unknown {
-  if (key === 'headers') {
-    const headers = parts(text, '\n').map(header);
-    return Object.fromEntries(headers.filter((one) => one !== undefined));
+/** The value of a text that was typed into a field. */
+function valueOf({ input }: FormField, text: string): unknown {
+  switch (input) {
+    case 'list':
+      return parts(text, ',');
+    case 'lines':
+      return parts(text, '\n');
+    case 'switch':
+      return text === 'true';
+    case 'headers':
+      return Object.fromEntries(
+        parts(text, '\n')
+          .map(header)
+          .filter((one) => one !== undefined),
+      );
+    case 'escaped':
+      return text.replace(/\\([rn\\])/g, (all, letter: string) => ESCAPES[letter] ?? all);
+    default:
+      return ['keyword', 'password', 'body'].includes(input) ? text : text.trim();
   }
-  if (key !== 'send') return text;
-  return text.replace(/\\([rn\\])/g, (all, letter: string) => ESCAPES[letter] ?? all);
 }
 
 export function mistakeIn(draft: Draft, stored: Table = {}): Mistake | undefined {
@@ -172,26 +150,23 @@ export function mistakeIn(draft: Draft, stored: Table = {}): Mistake | undefined
 export function tableOf(draft: Draft, stored: Table = {}): Table {
   const before = draftOf(stored);
   const { kind } = draft;
-  const isKept = (key: string) =>
-    !(key in FITTING) && (kind === before.kind || OF_ALL_KINDS.includes(key));
-  const table = Object.fromEntries(Object.entries(stored).filter(([key]) => isKept(key)));
+  const table = Object.fromEntries(Object.entries(stored).filter(([key]) => fits(key, kind)));
+  let isMoved = urlOf(draft) !== before.address;
+  for (const field of FIELDS.filter(({ key }) => fits(key, kind))) {
+    const { key } = field;
+    const [typed, old] = [draft, before].map(
+      (it) => (field.is_secret ? it.secrets : it.texts)[key],
+    );
+    if (field.input === 'conditions') table[key] = jsonOf(draft.conditions, stored[key]);
+    else if (typeof typed !== 'string') table[key] = typed;
+    else if (field.is_secret) table[key] = valueOf(field, typed);
+    else if (typed !== old) table[key] = typed.trim() === '' ? undefined : valueOf(field, typed);
+    isMoved ||= field.is_address && JSON.stringify(typed) !== JSON.stringify(old);
+  }
   const url = urlOf(draft);
-  const isSame = url === before.address && draft.verify === before.verify;
   const isMarked = draft.hasSecretPath !== before.hasSecretPath;
-  table.url = url === '' || (isSame && !isMarked) ? stored.url : url;
-  const hasNewPath = !isSame && /\/./.test(withoutScheme(url));
+  table.url = url === '' || (!isMoved && !isMarked) ? stored.url : url;
+  const hasNewPath = isMoved && /\/./.test(withoutScheme(url));
   if (kind === 'http' && (isMarked || hasNewPath)) table.secret_path = draft.hasSecretPath;
-  for (const key of TEXTS) {
-    const text = draft.texts[key];
-    if (!fits(key, kind)) continue;
-    if (text === before.texts[key]) table[key] = stored[key];
-    else if (text.trim() !== '') table[key] = textValue(key, text);
-  }
-  for (const key of SECRETS.filter((one) => fits(one, kind))) {
-    const secret = draft.secrets[key];
-    table[key] = typeof secret === 'string' ? secretValue(key, secret) : secret;
-  }
-  if (fits('verify', kind))
-    table.verify = draft.verify === before.verify ? stored.verify : draft.verify;
   return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
 }

@@ -31,7 +31,7 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
 
 /** A typed name that is valid stays as it is, so that it can join the check of other locations. */
 async function newName(part: Part, draft: Draft): Promise<string> {
-  const typed = draft.texts.display_name.trim();
+  const typed = draft.texts.display_name?.trim() ?? '';
   const own = hubChecks(part).map(({ name }) => name);
   if (isName(typed) && !own.some((name) => name.toLowerCase() === typed.toLowerCase()))
     return typed;

@@ -1,6 +1,6 @@
 /** The words with which checks are added and changed. */
 
-import type { Kind } from '../checks/draft';
+import type { Kind } from '../checks/fields';
 
 export const KIND_WORDS: Readonly<Record<Kind, { word: string; example: string; hint: string }>> = {
   http: {
@@ -33,28 +33,41 @@ export const CHECK_FORM = {
   hiddenAddress: 'Part of the address is stored as a secret. Leave this empty to keep it.',
   kind: 'Type',
   display_name: 'Name',
-  joins: 'Another location runs a check with this name. The hub becomes one more of its locations.',
   group: 'Group',
+  joins: 'Another location runs a check with this name. The hub becomes one more of its locations.',
   optional: 'Optional',
   options: 'Options',
-  every: 'Interval',
-  timeout: 'Timeout',
-  status: 'Accepted status codes',
-  method: 'Method',
-  contains: 'Response must contain',
-  user: 'Username',
-  password: 'Password',
-  headers: 'Headers',
-  headersHint: 'One per line.',
-  body: 'Request body',
-  send: 'Text to send first',
-  sendHint: 'Write a line break as \\r\\n.',
-  type: 'Record type',
-  answers: 'Expected records',
-  answersHint: 'One per line. Leave this empty to accept any record.',
+  request: 'Request and connection',
   secretPath: 'The path is a secret',
-  verify: 'Verify the certificate',
+  none: 'None',
 } as const;
+
+export const CONDITIONS = {
+  add: 'Add JSON condition',
+  one: (number: number) => `JSON condition ${number}`,
+  path: 'JSON field',
+  operator: 'Condition',
+  value: 'Value',
+  remove: 'Remove',
+} as const;
+
+export const OPERATORS: Readonly<Record<string, string>> = {
+  equals: 'equals',
+  not: 'is not',
+  one_of: 'is one of',
+  above: 'is above',
+  at_least: 'is at least',
+  below: 'is below',
+  at_most: 'is at most',
+  exists: 'is present',
+  absent: 'is absent',
+  'length.equals': 'has length',
+  'length.above': 'is longer than',
+  'length.below': 'is shorter than',
+  'length.at_least': 'has length at least',
+  'length.at_most': 'has length at most',
+  matches: 'matches regex',
+};
 
 export const MISTAKES = {
   noAddress: 'Enter the address to check.',

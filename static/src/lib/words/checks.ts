@@ -16,6 +16,8 @@ export const VOTE_WORDS: Readonly<Record<Vote, string>> = {
   unknown: 'Unknown',
 };
 
+export const SLOW = 'Slow';
+
 export const IN_MAINTENANCE = 'In maintenance';
 
 export const HEADINGS = {

@@ -1,0 +1,69 @@
+<!-- The field of one key in the form of a check. -->
+<script lang="ts">
+  import type { Draft } from '../../lib/checks/draft';
+  import { isNarrow, type FormField } from '../../lib/checks/fields';
+  import { PARTS } from '../../lib/settings/part.svelte';
+  import { isHidden } from '../../lib/settings/values';
+  import { CHECK_FORM } from '../../lib/words/check-form';
+  import Field from '../../ui/Field.svelte';
+  import SecretField from '../settings/SecretField.svelte';
+  import JsonConditions from './JsonConditions.svelte';
+
+  let { field, draft = $bindable() }: { field: FormField; draft: Draft } = $props();
+
+  const { key, input, label } = $derived(field);
+  const common = $derived({ label, hint: field.hint, path: ['check', '*', key] });
+  const placeholder = $derived.by(() => {
+    const inherited = PARTS.checks.value(['default', key]);
+    if (isHidden(inherited)) return inherited.hint;
+    const isShown = typeof inherited === 'string' || typeof inherited === 'number';
+    return isShown ? String(inherited) : field.default;
+  });
+
+  const text = () => draft.texts[key] ?? '';
+  const type = (typed: string) => (draft.texts[key] = typed);
+</script>
+
+<div class:wide={!isNarrow(field)}>
+  {#if field.is_secret}
+    <SecretField
+      {...common}
+      {placeholder}
+      isPlain={input !== 'password'}
+      hasLines={input === 'headers' || input === 'body'}
+      bind:value={draft.secrets[key]}
+    />
+  {:else if input === 'conditions'}
+    <JsonConditions path={common.path} bind:rows={draft.conditions} />
+  {:else if input === 'switch'}
+    <label class="form-choice">
+      <input type="checkbox" bind:checked={() => text() === 'true', (isOn) => type(String(isOn))} />
+      {label}
+    </label>
+  {:else if input === 'choice'}
+    <Field {...common}>
+      {#snippet children(attributes)}
+        <select {...attributes} bind:value={text, type}>
+          <option value="">{CHECK_FORM.none}</option>
+          {#each field.choices ?? [] as value (value)}
+            <option {value}>{value.toUpperCase()}</option>
+          {/each}
+        </select>
+      {/snippet}
+    </Field>
+  {:else if input === 'lines'}
+    <Field {...common}>
+      {#snippet children(attributes)}
+        <textarea rows="2" spellcheck="false" {...attributes} bind:value={text, type}></textarea>
+      {/snippet}
+    </Field>
+  {:else}
+    <Field {...common} {placeholder} bind:value={text, type} />
+  {/if}
+</div>
+
+<style>
+  .wide {
+    grid-column: 1 / -1;
+  }
+</style>

@@ -1,0 +1,70 @@
+<!-- The conditions of a check on a JSON response, one in each row. -->
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { isFilled, needsValue, type Condition } from '../../lib/checks/conditions';
+  import type { Path } from '../../lib/settings/values';
+  import { CONDITIONS as WORDS, OPERATORS } from '../../lib/words/check-form';
+  import Field from '../../ui/Field.svelte';
+
+  let { path, rows = $bindable() }: { path: Path; rows: Condition[] } = $props();
+
+  let adder: HTMLElement | undefined = $state();
+
+  async function add() {
+    rows.push({ path: '', operator: 'equals', value: '' });
+    await tick();
+    adder?.previousElementSibling?.querySelector('input')?.focus();
+  }
+
+  function remove(at: number) {
+    rows.splice(at, 1);
+    adder?.focus();
+  }
+</script>
+
+{#each rows as row, at (row)}
+  <fieldset class="form-row" aria-label={WORDS.one(at + 1)}>
+    <Field
+      label={WORDS.path}
+      path={[...path, String(rows.filter(isFilled).indexOf(row))]}
+      placeholder="data.status"
+      bind:value={row.path}
+    />
+    <Field label={WORDS.operator}>
+      {#snippet children(attributes)}
+        <select {...attributes} bind:value={row.operator}>
+          {#each new Set([...Object.keys(OPERATORS), row.operator]) as value (value)}
+            <option {value}>{OPERATORS[value] ?? value}</option>
+          {/each}
+        </select>
+      {/snippet}
+    </Field>
+    {#if needsValue(row.operator)}
+      <Field
+        label={WORDS.value}
+        placeholder={row.operator === 'one_of' ? 'ok, idle' : ''}
+        bind:value={row.value}
+      />
+    {/if}
+    <button
+      type="button"
+      class="link"
+      aria-label="{WORDS.remove} {WORDS.one(at + 1)}"
+      onclick={() => {
+        remove(at);
+      }}>{WORDS.remove}</button
+    >
+  </fieldset>
+{/each}
+<button type="button" class="small" onclick={add} bind:this={adder}>{WORDS.add}</button>
+
+<style>
+  fieldset {
+    row-gap: var(--gap-small);
+    margin-bottom: var(--gap);
+  }
+
+  .link {
+    place-self: end start;
+  }
+</style>

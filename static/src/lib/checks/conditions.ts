@@ -1,0 +1,88 @@
+/** The key `json` of a check as rows of its form, each with one operator. */
+
+import { isTable, type Table } from '../settings/values';
+
+export interface Condition {
+  path: string;
+  /** An operator of the checks file, `absent`, or one on the length such as `length.above`. */
+  operator: string;
+  value: string;
+}
+
+export const needsValue = (operator: string): boolean => !['exists', 'absent'].includes(operator);
+
+export const isFilled = ({ path, value }: Condition): boolean => (path + value).trim() !== '';
+
+/** Quotes keep the spaces and commas of a value. */
+const shown = (value: unknown): string =>
+  typeof value === 'string' && /^$|^\s|\s$|[",]/.test(value)
+    ? JSON.stringify(value)
+    : String(value);
+
+function typed(text: string): string {
+  try {
+    return text.trim().startsWith('"') ? (JSON.parse(text) as string) : text.trim();
+  } catch {
+    return text.trim();
+  }
+}
+
+function entryOf(path: string, operator: string, value: unknown): Table {
+  const [outer = '', inner] = operator.split('.');
+  if (!needsValue(operator)) return { path, exists: operator === 'exists' };
+  return { path, [outer]: inner === undefined ? value : { [inner]: value } };
+}
+
+type Part = [path: string, operator: string, value: unknown];
+
+function ofOperator(path: string, operator: string, value: unknown): Part[] {
+  if (operator === 'exists')
+    return [[path, /^(false|off|no|0)$/i.test(String(value)) ? 'absent' : 'exists', '']];
+  if (operator === 'length')
+    return Object.entries(isTable(value) ? value : { equals: value }).flatMap(([inner, one]) =>
+      ofOperator(path, `length.${inner}`, one),
+    );
+  const values: unknown[] = operator.endsWith('not') ? [value].flat() : [value];
+  return values.map((one) => [path, operator, one]);
+}
+
+function partsOf(json: unknown, path = ''): Part[] {
+  if (Array.isArray(json))
+    return json
+      .filter(isTable)
+      .flatMap(({ path: own, ...operators }) =>
+        Object.entries(operators).flatMap(([name, value]) => ofOperator(String(own), name, value)),
+      );
+  if (!isTable(json)) return path === '' ? [] : [[path, 'equals', json]];
+  return Object.entries(json).flatMap(([key, one]) => partsOf(one, path ? `${path}.${key}` : key));
+}
+
+function rowOf([path, operator, value]: Part): Condition {
+  const isVerbatim = operator === 'matches' || !needsValue(operator);
+  return {
+    path,
+    operator,
+    value: isVerbatim ? String(value) : [value].flat().map(shown).join(', '),
+  };
+}
+
+export const conditionsOf = (json: unknown): Condition[] => partsOf(json).map(rowOf);
+
+function valueOf({ operator, value }: Condition): unknown {
+  if (operator === 'matches') return value;
+  if (!operator.endsWith('one_of')) return typed(value);
+  const items = value.match(/\s*"(?:[^"\\]|\\.)*"\s*(?=,|$)|[^,]+/g) ?? [];
+  return items.filter((item) => item.trim() !== '').map(typed);
+}
+
+/** Typed values are strings, which also match numbers and booleans. Unchanged rows keep their type. */
+export function jsonOf(conditions: readonly Condition[], stored: unknown): unknown {
+  const [rows, parts] = [conditions.filter(isFilled), partsOf(stored)];
+  const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+  if (isSame(rows, parts.map(rowOf))) return stored;
+  const entries = rows.map((row) => {
+    const kept = parts.find((part) => isSame(rowOf(part), row));
+    return entryOf(row.path.trim(), row.operator, kept ? kept[2] : valueOf(row));
+  });
+  return entries.length > 0 ? entries : undefined;
+}
