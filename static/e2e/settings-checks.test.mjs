@@ -146,7 +146,7 @@ describe('checks and the status page in the settings', () => {
     await field('Address').fill(`http://${target}/slow`);
     await field('Name').fill('queue');
     await open('Options');
-    await field('Slow above').fill('10ms');
+    await field('Slow response threshold').fill('10ms');
     await field('Failures before an alert').fill('50');
     await field('Certificate alert (days left)').fill('14');
     await button('Add JSON condition').click();

@@ -113,7 +113,7 @@ const GROUPS: &[Group] = &[
         key("timeout", "`\"10s\"`, at most `every`", "The deadline of one attempt, including lookups and redirects, up to `5m`.")
             .inherited().field(OPTIONS, ["text", "Timeout", ""]),
         key("slow", "`\"off\"`", "The response time above which a passing check is [slow](#slow-checks), such as `\"500ms\"`.")
-            .inherited().field(OPTIONS, ["text", "Slow above", "Such as 500ms. A slow check is still up."]),
+            .inherited().field(OPTIONS, ["text", "Slow response threshold", "Such as 500ms. A slow check is still up."]),
         key("failures", "`1`", "How many [failures in a row](#failures-before-an-alert) raise the alert, up to 100.")
             .inherited().field(OPTIONS, ["text", "Failures before an alert", "In a row, one per interval."]),
         key("retry", "`\"3s\"`, at most `every`", "The time within which a first failure is confirmed. With `\"off\"`, it counts immediately.")
