@@ -217,6 +217,8 @@ impl Job {
         let mut run = JobRun { duration_ms, output, ..JobRun::new(at_ms, RunOutcome::Log) };
         self.pinged_ms = Some(at_ms);
         match signal {
+            // borgmatic sends one with each run, also if it is told to send no logs.
+            Signal::Log if lines.is_empty() => return,
             Signal::Log => self.logged = lines,
             Signal::Start => {
                 let same = self.open.iter().position(|open| open.id == run_id);
