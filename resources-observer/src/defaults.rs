@@ -47,6 +47,8 @@ pub(crate) const PINGS_UNHEARD_MS: u64 = 300 * SECOND_MS;
 /// Runs of one job that are under way at a time. The oldest then counts as unfinished.
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
 /// A job is down when this many outages of the hub have each hidden a run, with no ping between them.
-pub(crate) const MAX_UNKNOWN_RUNS: u8 = 3;
-/// How far the web server's clock may be ahead of ours.
+pub(crate) const MAX_UNKNOWN_RUNS: usize = 3;
+/// The last pings of a job whose times are kept, to recognise one that is delivered twice.
+pub(crate) const KNOWN_PINGS: usize = 16;
+/// How far the web server's clock may differ from ours.
 pub(crate) const JOB_CLOCK_ERROR_MS: u64 = 60 * SECOND_MS;

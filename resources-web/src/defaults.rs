@@ -213,6 +213,9 @@ pub(crate) const MAX_CHECKS_WITH_RESULTS: usize = 10_000;
 /// A job may send this many pings at once, and then one in each period.
 pub(crate) const PING_BURST: u32 = 60;
 pub(crate) const PING_PERIOD: Duration = Duration::from_secs(1);
+/// A job may send this much output at once, and then 10 kB a minute.
+pub(crate) const OUTPUT_BURST_BYTES: u32 = 1_000_000;
+pub(crate) const OUTPUT_TIME_PER_BYTE: Duration = Duration::from_millis(6);
 /// How much of a ping's body is read, and for how long.
 pub(crate) const MAX_PING_BYTES: usize = 16 << 20;
 pub(crate) const PING_BODY_LIMIT: Duration = Duration::from_secs(10);

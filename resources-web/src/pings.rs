@@ -12,12 +12,14 @@ use std::time::Duration;
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
-use resources_model::jobs::{HEARTBEAT_MS, PING_KEY, Ping, PingMessage};
+use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage};
 use resources_service::lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
-use crate::defaults::{PING_BURST, PING_PERIOD, PING_STORE_LIMIT};
+use crate::defaults::{
+    OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_LIMIT,
+};
 use crate::protocol::AlertsStatus;
 use crate::seldom_log::SeldomLog;
 use crate::state::AppState;
@@ -27,8 +29,26 @@ pub(crate) struct Pings {
     /// Isolated, as the credentials may lack the permission for pings. A hub without jobs has none.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
-    /// By job: when its whole burst of pings is allowed again.
-    rested: Mutex<HashMap<Box<str>, Instant>>,
+    requests: Allowances,
+    output: Allowances,
+}
+
+/// By job: when its whole burst is allowed again.
+#[derive(Debug, Default)]
+struct Allowances(Mutex<HashMap<Box<str>, Instant>>);
+
+impl Allowances {
+    /// Takes `cost` from what `job` has saved, which is at most `burst`.
+    fn take(&self, job: &str, cost: Duration, burst: Duration) -> bool {
+        let (now, mut all) = (Instant::now(), lock(&self.0));
+        all.retain(|_, rested| *rested > now);
+        let rested = all.entry(job.into()).or_insert(now);
+        let is_allowed = *rested + cost <= now + burst;
+        if is_allowed {
+            *rested += cost;
+        }
+        is_allowed
+    }
 }
 
 /// Since when every ping could be stored. Pure.
@@ -54,14 +74,16 @@ impl Receiving {
 impl Pings {
     /// Counts a ping of `job`, unless that has had too many.
     pub(crate) fn admit(&self, job: &str) -> bool {
-        let (now, mut all) = (Instant::now(), lock(&self.rested));
-        all.retain(|_, rested| *rested > now);
-        let rested = all.entry(job.into()).or_insert(now);
-        let is_allowed = *rested < now + PING_PERIOD * PING_BURST;
-        if is_allowed {
-            *rested += PING_PERIOD;
+        self.requests.take(job, PING_PERIOD, PING_PERIOD * PING_BURST)
+    }
+
+    /// Replaces the output of a job that has sent too much, as that would push alerts out of their stream.
+    pub(crate) fn limit_output(&self, ping: &mut Ping) {
+        let Some(Output(text)) = &mut ping.output else { return };
+        let cost = OUTPUT_TIME_PER_BYTE * u32::try_from(text.len()).unwrap_or(u32::MAX);
+        if !self.output.take(&ping.job, cost, OUTPUT_TIME_PER_BYTE * OUTPUT_BURST_BYTES) {
+            *text = "(left out, as this job sends too much output)".into();
         }
-        is_allowed
     }
 }
 
@@ -155,5 +177,12 @@ mod tests {
         assert_eq!([admitted("a"), admitted("b")], [PING_BURST as usize; 2]);
         tokio::time::advance(PING_PERIOD * 2).await;
         assert_eq!(admitted("a"), 2);
+        let sent = serde_json::json!({"job": "a", "signal": "log", "output": "x".repeat(10_000)});
+        let is_kept = |_: &u32| {
+            let mut ping = serde_json::from_value(sent.clone()).unwrap();
+            pings.limit_output(&mut ping);
+            ping.output.is_some_and(|output| output.0.len() == 10_000)
+        };
+        assert_eq!((0..1_000).filter(is_kept).count(), 100);
     }
 }

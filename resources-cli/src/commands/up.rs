@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
+use futures_util::FutureExt as _;
 use resources_analyzer::AnalyzerArgs;
 use resources_checker::Checker;
 use resources_core::bus::{BrokerUrl, BusArgs};
@@ -17,9 +18,11 @@ use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, GRACE};
 use resources_core::telemetry::TelemetryArgs;
 use resources_observer::ObserverArgs;
+use resources_store::Location;
 use resources_tracker::{SendEvery, TrackerArgs};
 use resources_web::{Server, WebArgs};
 use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use self::folders::Folders;
@@ -33,6 +36,10 @@ const ANY_CHECKER: &str = "auto";
 
 /// The default of `--state` without a broker.
 const AUTO: &str = "auto";
+
+/// How long the tracker's last sample gets to reach an observer whose state lasts. Without a broker it would be
+/// lost, and the next start would look like one after a crash.
+const LAST_SAMPLE: Duration = Duration::from_millis(250);
 
 /// Monitor this host and serve the dashboard, all in one process.
 ///
@@ -166,6 +173,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         args.observer.state =
             history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
     }
+    let needs_last_sample = is_alone && args.observer.location()? != Location::Memory;
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
     let checker = open_checker(&args, &folders, Path::new(checks::DEFAULT_FOLDER))?;
@@ -188,7 +196,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         None => format!("The status page is at {page}status/\n"),
     });
 
-    let stop_parts = stop.child_token();
+    let stop_parts = CancellationToken::new();
     let mut parts = JoinSet::new();
     parts.spawn(named("web", server.run(stop_parts.clone())));
     parts.spawn(named(
@@ -210,7 +218,10 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         tracker.collect.checker_dir = Some(results.to_owned());
         parts.spawn(named("checker", checker.run(stop_parts.clone())));
     }
-    parts.spawn(named("tracker", resources_tracker::run(tracker, bus.clone(), stop_parts.clone())));
+    let (tracker_ended, stop_tracker) = (CancellationToken::new(), stop.child_token());
+    let tracking = resources_tracker::run(tracker, bus.clone(), stop_tracker.clone());
+    let ends = tracker_ended.clone().drop_guard();
+    parts.spawn(named("tracker", tracking.inspect(move |_| drop(ends))));
     if let Some(hosts) = args.simulate_hosts {
         let fleet = SimulatedFleet::new(&plan(hosts), bus.link())?;
         let simulation = fleet::run(fleet, bus.clone(), stop_parts.clone());
@@ -228,6 +239,11 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         },
         failure = broker.refused() => Err(failure),
     };
+    stop_tracker.cancel();
+    if needs_last_sample {
+        timeout(LAST_SAMPLE * 4, tracker_ended.cancelled()).await.ok();
+        sleep(LAST_SAMPLE).await;
+    }
     stop_parts.cancel();
     let mut late = Ok(());
     service::within(GRACE, "stopping all parts", async {

@@ -11,6 +11,19 @@ use super::secret::Hidden;
 /// By the names of the jobs.
 pub(super) type JobTokens = BTreeMap<Box<str>, JobTable>;
 
+/// One line for each token that several jobs have. Two imports of one monitor would otherwise break its URL
+/// without a word.
+pub(super) fn shared(tokens: &JobTokens) -> Vec<String> {
+    let mut names: BTreeMap<TokenDigest, Vec<&str>> = BTreeMap::new();
+    tokens.iter().for_each(|(name, job)| names.entry(job.token.0).or_default().push(name));
+    let shared = names.into_values().filter(|names| names.len() > 1);
+    let warning = |names: Vec<&str>| {
+        let names = names.join(", ");
+        format!("the jobs {names} share a token, so only /ping/TOKEN/NAME reaches them")
+    };
+    shared.map(warning).collect()
+}
+
 /// Its other keys are rules.
 #[derive(Debug, Deserialize)]
 pub(super) struct JobTable {

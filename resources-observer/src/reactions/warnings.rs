@@ -1,8 +1,8 @@
 //! Reactions and routes that can never notify anybody.
 
-use super::Reactions;
 use super::config::Config;
 use super::route::Route;
+use super::{Reactions, job_tokens};
 
 impl Reactions {
     /// One line for each route that no alert reaches.
@@ -20,7 +20,7 @@ impl Reactions {
         })
     }
 
-    /// The same, and one line for each reaction without a route.
+    /// The same, and one line for each reaction without a route and for each token that jobs share.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let reactions = &self.0.reactions;
         let is_unused = |(index, _): &(usize, _)| !self.0.is_used(*index);
@@ -28,7 +28,10 @@ impl Reactions {
             let name = &reaction.name;
             format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
         });
-        unused.chain(self.unreachable_routes()).collect()
+        unused
+            .chain(self.unreachable_routes())
+            .chain(job_tokens::shared(&self.0.job_tokens))
+            .collect()
     }
 }
 
@@ -45,5 +48,13 @@ mod tests {
         assert_eq!(warnings.len(), 2);
         assert!(warnings[0].starts_with("[reaction.b] is never used"));
         assert!(reactions.explain().contains("[[route]] 2 is never reached"));
+    }
+
+    #[test]
+    fn a_token_that_two_jobs_share_is_a_warning() {
+        let text =
+            "job.a.token = 'same-token'\njob.b.token = 'same-token'\njob.c.token = 'other-token'";
+        let warnings = Reactions::parse("r.toml", text).unwrap().warnings();
+        assert!(matches!(&*warnings, [only] if only.starts_with("the jobs a, b share a token")));
     }
 }

@@ -51,7 +51,8 @@ pub(super) async fn ping(
         return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, sentence));
     }
     let is_kuma = request.is_kuma;
-    let ping = request.with_body(end_of(body).await);
+    let mut ping = request.with_body(end_of(body).await);
+    state.pings.limit_output(&mut ping);
     // In a task, so that a failure is noted also when the client has given up.
     let storing = tokio::spawn(async move { pings::store(&state, Some(ping)).await });
     storing.await.map_err(|_| ApiError::internal())?.map_err(|cause| {

@@ -18,8 +18,8 @@ pub struct StatusPageArgs {
     #[arg(long, value_name = "FILE", env = "RESOURCES_STATUS_PAGE", value_parser = file_parser())]
     pub(crate) status_page: Option<PathBuf>,
 
-    /// Also serve the status page, and nothing else, on this address: over plain HTTP, under any
-    /// hostname, and with its own connection limit.
+    /// Also serve the status page and ping URLs, and nothing else, on this address: over plain HTTP,
+    /// under any hostname, and with its own connection limit.
     ///
     /// It may be reachable from other hosts without `--allow-remote`.
     #[arg(

@@ -92,10 +92,14 @@ fn find<'a, 'b>(
     let named = |name: &str| jobs.get(name).filter(has_token).ok_or_else(no_job);
     let is_signal = |word: &str| signal(word).is_ok() || word.bytes().all(|it| it.is_ascii_digit());
     match *rest {
-        [] if is_shared => Err(ApiError::new(
-            StatusCode::CONFLICT,
-            "several jobs have this token; add /NAME to the URL, or give each its own",
-        )),
+        [] | [_]
+            if is_shared && rest.iter().all(|word| is_signal(word) && named(word).is_err()) =>
+        {
+            Err(ApiError::new(
+                StatusCode::CONFLICT,
+                "several jobs have this token; add /NAME to the URL, or give each its own",
+            ))
+        }
         [] => Ok((first, None)),
         [word] if !is_shared && is_signal(word) => Ok((first, Some(word))),
         [name] => Ok((named(name)?, None)),

@@ -3,7 +3,7 @@
 use resources_core::checks::Verdict;
 use resources_model::jobs::{JobNews, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
 use resources_store::Json;
-use rusqlite::{Connection, Row};
+use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::{MAX_JOB_RUNS, MAX_SPANS, REMOVED_JOB_RUNS_KEPT_MS, UPTIME_KEPT_MS};
 
@@ -22,7 +22,7 @@ pub struct JobSpan {
 pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite::Result<()> {
     match &message.jobs {
         JobNews::Job { status, runs } => {
-            write_status(connection, status)?;
+            write_status(connection, status, message.report.timestamp_ms)?;
             runs.iter().try_for_each(|run| write_run(connection, &status.name, run))
         }
         JobNews::Names(names) => {
@@ -40,10 +40,23 @@ pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite:
     }
 }
 
-fn write_status(connection: &Connection, status: &JobStatus) -> rusqlite::Result<()> {
-    let JobStatus { name, verdict, since_ms, cause, .. } = status;
+fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusqlite::Result<()> {
+    let JobStatus { name, verdict, cause, .. } = status;
     let is_up = (*verdict != Verdict::Unknown).then_some(*verdict == Verdict::Up);
     connection.prepare_cached("REPLACE INTO job VALUES (?1, ?2)")?.execute((name, Json(status)))?;
+    let newest: Option<(u64, Option<bool>)> = connection
+        .prepare_cached(
+            "SELECT since_ms, is_up FROM job_span WHERE name = ?1 ORDER BY since_ms DESC",
+        )?
+        .query_row([name], |row| row.try_into())
+        .optional()?;
+    // A verdict begins before the newest span if the observer's state was restored, or the report is a repeat.
+    let since_ms = match newest.filter(|(since_ms, _)| status.since_ms < *since_ms) {
+        None => status.since_ms,
+        Some((since_ms, was_up)) if was_up == is_up => since_ms,
+        Some((since_ms, _)) if at_ms < since_ms => return Ok(()),
+        Some(_) => at_ms,
+    };
     connection
         .prepare_cached(
             "INSERT INTO job_span VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET
@@ -122,4 +135,31 @@ pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Resu
     let oldest_ms = now_ms.saturating_sub(REMOVED_JOB_RUNS_KEPT_MS);
     let of_removed = "DELETE FROM job_run WHERE at_ms < ?1 AND name NOT IN (SELECT name FROM job)";
     connection.execute(of_removed, [oldest_ms]).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::database::FORMAT;
+
+    #[test]
+    fn the_newest_report_decides_the_present_also_after_a_restore_of_the_observer() {
+        let connection = Connection::open_in_memory().unwrap();
+        connection.execute_batch(&FORMAT.versions.concat()).unwrap();
+        let repeat = (10, "up", 10);
+        for (at_ms, verdict, since_ms) in
+            [repeat, (20, "down", 20), repeat, (30, "up", 10), (40, "up", 10)]
+        {
+            let status = json!({
+                "name": "a", "post_only": false, "schedule": "", "is_paused": false,
+                "verdict": verdict, "since_ms": since_ms,
+            });
+            write_status(&connection, &serde_json::from_value(status).unwrap(), at_ms).unwrap();
+        }
+        let spans = job_spans(&connection, "a").unwrap();
+        let spans: Vec<_> = spans.iter().map(|span| (span.since_ms, span.is_up.unwrap())).collect();
+        assert_eq!(spans, [(10, true), (20, false), (30, true)]);
+    }
 }

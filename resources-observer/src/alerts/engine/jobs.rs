@@ -8,14 +8,15 @@ use resources_core::checks::Verdict;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::jobs::{
-    JobNews, JobRun, JobsMessage, PREFIX, PingMessage, Signal, TokenDigest,
+    HEARTBEAT_MS, JobNews, JobRun, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
+    TokenDigest,
 };
 use resources_rules::alert_slot::{ConditionRule, Context, RaisedAlert, Subject};
 use resources_rules::{HostRules, JobRule};
 
 pub(in crate::alerts) use self::job::Job;
 use super::Engine;
-use crate::defaults::PINGS_UNHEARD_MS;
+use crate::defaults::{JOB_CLOCK_ERROR_MS, PINGS_UNHEARD_MS};
 
 /// The state of all jobs.
 #[derive(Debug, Default)]
@@ -27,6 +28,8 @@ pub(in crate::alerts) struct Jobs {
     pub(in crate::alerts) reports: Vec<JobsMessage>,
     /// When a web server was last heard, or none was needed.
     heard_ms: u64,
+    /// Whether its last message was old when it arrived.
+    has_backlog: bool,
 }
 
 impl Jobs {
@@ -101,7 +104,7 @@ impl Engine {
     ) {
         let PingMessage { at_ms, receiving_since_ms, mut ping } = message;
         let jobs = &mut self.jobs;
-        jobs.heard_ms = now_ms;
+        (jobs.heard_ms, jobs.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
         for (name, rule) in self.rules.jobs() {
             let Some(job) = jobs.all.get_mut(name) else { continue };
             let mut runs = Vec::new();
@@ -127,7 +130,10 @@ impl Engine {
     /// Raises, repeats and clears the alerts of jobs. A lateness that a waiting ping ends raises none.
     pub(super) fn judge_jobs(&mut self, now_ms: u64, alerts: &mut Vec<AlertMessage>) {
         self.judge_ping_route(now_ms, alerts);
-        let (jobs, has_all_pings) = (&mut self.jobs, self.fleet.has_all_events(now_ms));
+        let jobs = &mut self.jobs;
+        // A backlog has no pauses, unlike the heartbeats of a server whose clock is behind.
+        let is_reading = jobs.has_backlog && now_ms < jobs.heard_ms + HEARTBEAT_MS / 2;
+        let has_all_pings = self.fleet.has_all_events(now_ms) && !is_reading;
         let context = &mut Context { host: &self.checks_host, now_ms, alerts };
         for (name, rule) in self.rules.jobs() {
             let Some(job) = jobs.all.get_mut(name) else { continue };
@@ -200,6 +206,8 @@ fn judge(
         Verdict::Up => alert.recover(now_ms, false, &condition, context),
         Verdict::Down => {
             condition.subject.note = state.cause.as_deref();
+            // So the failure of a job that was late notifies again, with its exit status.
+            condition.subject.severity = f64::from(state.outcome == Some(RunOutcome::Failure));
             condition.subject.log_lines = Some(log_lines);
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
         }

@@ -33,6 +33,7 @@ fn both_protocols_have_their_meaning() {
         ("/ping/shared-key/c/3", Ok(("c", Failure(Some(3))))),
         ("/ping/shared-key/a", Err(404)),
         ("/ping/shared-key", Err(409)),
+        ("/ping/shared-key/0", Err(409)),
         ("/ping/other", Err(404)),
         ("/api/push/secret-of-a", Ok(("a", Success))),
         ("/api/push/secret-of-a?status=up&msg=OK&ping=", Ok(("a", Success))),

@@ -3,6 +3,8 @@
 //! Its time advances only with the messages of the web server, which come in order. So a backlog gives the
 //! same verdicts as live messages, and nothing is overdue while its ping may still be on the way.
 
+use std::collections::{BTreeSet, VecDeque};
+
 use resources_core::checks::Verdict;
 use resources_core::contract::{AlertMessage, LogLines};
 use resources_model::alert_text::duration;
@@ -11,7 +13,7 @@ use resources_rules::alert_slot::{AlertSlot, RaisedAlert};
 use resources_rules::{EventRule, JobRule, Window};
 use serde::{Deserialize, Serialize};
 
-use crate::defaults::{JOB_CLOCK_ERROR_MS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS};
+use crate::defaults::{JOB_CLOCK_ERROR_MS, KNOWN_PINGS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -28,12 +30,13 @@ pub(in crate::alerts) struct Job {
     window: Window,
     /// The time from which `window` was found.
     planned_ms: u64,
-    pinged_ms: Option<u64>,
+    /// The times of its last pings, in the order of their arrival.
+    pings_ms: VecDeque<u64>,
     succeeded_ms: Option<u64>,
     /// Oldest first.
     open: Vec<OpenRun>,
-    /// Outages of the hub that hid a run, since the last run that ended.
-    unknown_runs: u8,
+    /// The ends of the hub's outages that hid a run, since the last run that ended.
+    outages_ms: BTreeSet<u64>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -41,13 +44,13 @@ pub(super) struct State {
     pub(super) verdict: Verdict,
     pub(super) since_ms: u64,
     pub(super) cause: Option<Box<str>>,
-    /// Whether it is down only by its schedule.
-    is_late: bool,
+    /// What became of the run for which it is down.
+    pub(super) outcome: Option<RunOutcome>,
 }
 
 impl Default for State {
     fn default() -> Self {
-        Self { verdict: Verdict::Unknown, since_ms: 0, cause: None, is_late: false }
+        Self { verdict: Verdict::Unknown, since_ms: 0, cause: None, outcome: None }
     }
 }
 
@@ -55,7 +58,7 @@ impl State {
     fn set(&mut self, verdict: Verdict, cause: Option<&str>, at_ms: u64) {
         let goes_on = verdict == self.verdict && self.since_ms > 0;
         let since_ms = if goes_on { self.since_ms } else { at_ms };
-        *self = Self { verdict, since_ms, cause: cause.map(Into::into), is_late: false };
+        *self = Self { verdict, since_ms, cause: cause.map(Into::into), outcome: None };
     }
 }
 
@@ -69,6 +72,17 @@ struct OpenRun {
 }
 
 const NOT_RECEIVED: &str = "the hub could not receive pings when the last run was due";
+
+/// The run after one that ended at `ended_ms`. A period is only the longest time between two runs, so the
+/// next ping may come as early as the last one did after `before_ms`.
+fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Window {
+    let mut window = rule.window_after(ended_ms);
+    if rule.schedule().is_none() {
+        let gap_ms = before_ms.map_or(0, |before_ms| ended_ms.saturating_sub(before_ms));
+        window.opens_ms = window.opens_ms.min(ended_ms + gap_ms.saturating_sub(rule.grace_ms()));
+    }
+    window
+}
 
 impl Job {
     pub(super) fn adopted(alert: &AlertMessage, raised: RaisedAlert) -> Self {
@@ -107,13 +121,13 @@ impl Job {
             self.state.set(Verdict::Unknown, Some("waiting for its next run"), now_ms);
         }
         // A new schedule counts from the last success, unless that would be an alert about the past.
-        let after_success = self.succeeded_ms.map(|ms| rule.runs.window_after(ms));
+        let after_success = self.succeeded_ms.map(|ms| window_after(ms, None, &rule.runs));
         let Some(window) = after_success.filter(|it| before.is_some() && now_ms < it.expected_ms)
         else {
             return false;
         };
         self.window = window;
-        let was_late = self.state.is_late;
+        let was_late = self.state.outcome == Some(RunOutcome::Missed);
         if was_late {
             self.state.set(Verdict::Up, None, now_ms);
         }
@@ -129,7 +143,7 @@ impl Job {
         let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
         if was_set_back {
             self.wait_from(now_ms, rule);
-            (self.pinged_ms, self.succeeded_ms, self.open) = (None, None, Vec::new());
+            (self.pings_ms, self.succeeded_ms, self.open) = Default::default();
             self.alert.clock_set_back(now_ms);
         }
         was_set_back
@@ -141,6 +155,18 @@ impl Job {
         is_awaited.then(|| self.window.expected_ms + rule.grace_ms())
     }
 
+    /// When a run is next overdue, and which of the open ones that is. A run that starts in time gets all of
+    /// its time to finish.
+    fn due(&self, rule: &EventRule) -> Option<(u64, Option<usize>)> {
+        let late_ms = self.late_ms(rule);
+        let is_awaited =
+            |run: &OpenRun| !run.is_overdue && late_ms.is_none_or(|ms| run.started_ms <= ms);
+        match self.open.iter().position(is_awaited) {
+            Some(at) => Some((self.open[at].started_ms + rule.longest_run_ms(), Some(at))),
+            None => Some((late_ms?, None)),
+        }
+    }
+
     /// All pings from `receiving_since_ms` until `at_ms` are known. Returns whether that changed anything.
     pub(super) fn pass_time(
         &mut self,
@@ -149,17 +175,10 @@ impl Job {
         rule: &EventRule,
         runs: &mut Vec<JobRun>,
     ) -> bool {
-        let (mut has_changed, longest_ms) = (false, rule.longest_run_ms());
-        // In the order of their times. Each turn ends a run, or moves the window, or leaves the job down.
-        loop {
-            let running = self.open.iter().position(|run| !run.is_overdue);
-            let hung_ms = running.map(|at| self.open[at].started_ms + longest_ms);
-            let first_ms = hung_ms.into_iter().chain(self.late_ms(rule)).min();
-            let Some(due_ms) = first_ms.filter(|due_ms| *due_ms < at_ms) else {
-                return has_changed;
-            };
+        let mut has_changed = false;
+        // Each turn ends a run, or moves the window, or leaves the job down.
+        while let Some((due_ms, running)) = self.due(rule).filter(|(due_ms, _)| *due_ms < at_ms) {
             has_changed = true;
-            // A late run that has started is better described as unfinished.
             let (run_ms, opened_ms, outcome) = match running.map(|at| &mut self.open[at]) {
                 Some(run) => {
                     run.is_overdue = true;
@@ -172,8 +191,8 @@ impl Job {
             if self.late_ms(rule).is_none() {
                 continue;
             }
-            self.unknown_runs = self.unknown_runs.saturating_add(is_unknown.into());
-            if is_unknown && self.unknown_runs < MAX_UNKNOWN_RUNS {
+            self.outages_ms.extend(is_unknown.then_some(receiving_since_ms));
+            if is_unknown && self.outages_ms.len() < MAX_UNKNOWN_RUNS {
                 self.state.set(
                     Verdict::Unknown,
                     Some(NOT_RECEIVED),
@@ -187,22 +206,22 @@ impl Job {
                     "no ping for {MAX_UNKNOWN_RUNS} runs, though the hub was down during each"
                 ),
                 RunOutcome::Unfinished => {
-                    format!(
-                        "started, but not finished after {}",
-                        duration(due_ms - run_ms.min(due_ms))
-                    )
+                    format!("started, but not finished after {}", duration(rule.longest_run_ms()))
                 }
                 _ => format!("no ping within {} of the expected time", duration(rule.grace_ms())),
             };
             self.state.set(Verdict::Down, Some(&cause), due_ms);
-            self.state.is_late = outcome == RunOutcome::Missed;
+            self.state.outcome = Some(outcome);
             self.log_lines = self.logged.clone();
         }
+        has_changed
     }
 
-    /// Whether it has had the ping of `at_ms`. Only one that `may_repeat` can be older than the last.
+    /// Whether it has had the ping of `at_ms`. One that `may_repeat` may also be older than all that it knows.
     pub(super) fn knows_ping(&self, at_ms: u64, may_repeat: bool) -> bool {
-        self.pinged_ms.is_some_and(|last_ms| at_ms == last_ms || (may_repeat && at_ms < last_ms))
+        let known = &self.pings_ms;
+        known.contains(&at_ms)
+            || (may_repeat && known.len() == KNOWN_PINGS && known.iter().all(|ms| at_ms < *ms))
     }
 
     pub(super) fn receive(
@@ -215,7 +234,8 @@ impl Job {
         let Ping { signal, run_id, duration_ms, output, .. } = ping;
         let lines = output.as_ref().map(|output| LogLines::tail(&output.0)).unwrap_or_default();
         let mut run = JobRun { duration_ms, output, ..JobRun::new(at_ms, RunOutcome::Log) };
-        self.pinged_ms = Some(at_ms);
+        self.pings_ms.drain(..self.pings_ms.len().saturating_sub(KNOWN_PINGS - 1));
+        self.pings_ms.push_back(at_ms);
         match signal {
             // borgmatic sends one with each run, also if it is told to send no logs.
             Signal::Log if lines.is_empty() => return,
@@ -231,7 +251,8 @@ impl Job {
             }
             Signal::Success | Signal::Failure(_) => {
                 let same = self.open.iter().position(|open| open.id == run_id);
-                let newest = self.open.len().checked_sub(1).filter(|_| run_id.is_none());
+                let newest =
+                    self.open.iter().rposition(|open| !open.is_overdue && run_id.is_none());
                 if let Some(started_ms) = same.or(newest).map(|at| self.open.remove(at).started_ms)
                 {
                     run.at_ms = started_ms;
@@ -251,7 +272,8 @@ impl Job {
     }
 
     fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
-        (self.window, self.planned_ms, self.unknown_runs) = (rule.window_after(at_ms), at_ms, 0);
+        (self.window, self.planned_ms) = (window_after(at_ms, self.succeeded_ms, rule), at_ms);
+        self.outages_ms.clear();
         if run.outcome == RunOutcome::Success {
             self.state.set(Verdict::Up, None, at_ms);
             (self.succeeded_ms, self.log_lines) = (Some(at_ms), LogLines::default());
@@ -262,14 +284,13 @@ impl Job {
                 Some(cause.as_deref().unwrap_or("the run failed")),
                 at_ms,
             );
-            self.log_lines = lines;
+            (self.state.outcome, self.log_lines) = (Some(run.outcome), lines);
         }
     }
 
     pub(super) fn status(&self, name: &str, rule: &JobRule) -> JobStatus {
         let running_since_ms =
             self.open.iter().find(|run| !run.is_overdue).map(|run| run.started_ms);
-        let hung_ms = running_since_ms.map(|since_ms| since_ms + rule.runs.longest_run_ms());
         let late_ms = self.late_ms(&rule.runs);
         JobStatus {
             name: name.into(),
@@ -283,9 +304,9 @@ impl Job {
             since_ms: self.state.since_ms,
             cause: self.state.cause.clone(),
             next_ms: late_ms.map(|_| self.window.expected_ms),
-            due_ms: late_ms.map(|late_ms| late_ms.min(hung_ms.unwrap_or(u64::MAX))),
+            due_ms: late_ms.and(self.due(&rule.runs)).map(|(due_ms, _)| due_ms),
             running_since_ms,
-            pinged_ms: self.pinged_ms,
+            pinged_ms: self.pings_ms.iter().max().copied(),
         }
     }
 }

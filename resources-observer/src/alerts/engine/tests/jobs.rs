@@ -161,12 +161,41 @@ fn a_run_that_was_due_during_an_outage_of_the_hub_is_unknown_and_the_next_one_co
 }
 
 #[test]
-fn an_outage_of_the_hub_at_another_time_hides_no_missed_run() {
+fn an_outage_of_the_hub_hides_a_missed_run_only_if_the_job_usually_runs_then() {
+    for (usual_s, told) in [(100, &[LATE][..]), (60, &[])] {
+        let mut hub = Hub::new(EVERY);
+        hub.ping(Signal::Success, "", "");
+        hub.until(usual_s);
+        hub.ping(Signal::Success, "", "");
+        hub.web_is_down(usual_s + 50, usual_s + 70);
+        hub.until(usual_s + 130);
+        assert_eq!(hub.told(), told, "every {usual_s} s");
+    }
+}
+
+#[test]
+fn one_outage_of_the_hub_counts_once_however_many_runs_it_hides() {
     let mut hub = Hub::new(EVERY);
+    ["a", "b", "c"].into_iter().for_each(|id| hub.ping(Signal::Start, id, ""));
+    hub.web_is_down(5, 10);
+    hub.until(60);
+    assert_eq!((hub.status().verdict, hub.told().len()), (Verdict::Unknown, 0));
     hub.ping(Signal::Success, "", "");
-    hub.web_is_down(10, 60);
-    hub.until(125);
+    assert_eq!(hub.runs(), "1 Unknown, 2 Unknown, 3 Unknown, 61 Success");
+}
+
+#[test]
+fn a_run_that_starts_in_time_may_finish_but_a_job_that_only_starts_is_late() {
+    let mut hub = Hub::new(EVERY);
+    for at_s in [115, 130] {
+        hub.until(at_s);
+        assert!(hub.told().is_empty());
+        hub.ping(Signal::Start, "", "");
+    }
+    hub.until(133);
     assert_eq!(hub.told(), [LATE]);
+    hub.ping(Signal::Failure(Some(9)), "", "");
+    assert_eq!(hub.told(), ["failed with exit status 9"], "that is worse");
 }
 
 #[test]
