@@ -45,8 +45,10 @@ impl TryFrom<String> for Cron {
             .fixed_time_rule(FixedTimeRule::NoWildcard)
             .build();
         let text = fields.join(" ");
-        let times =
-            parser.parse(&text).map_err(|error| wrong(error.to_string().trim_end_matches('.')))?;
+        let times = parser.parse(&text).map_err(|error| {
+            let cause = error.to_string().replace("Component error: ", "").to_lowercase();
+            wrong(cause.trim_end_matches('.'))
+        })?;
         let cron = Self { text: text.into(), times: times.into() };
         let never = "this cron expression has no date that exists; check its day and month";
         cron.next_after(0, &Zone::default()).map(|_| cron).ok_or_else(|| never.to_owned())
