@@ -85,7 +85,11 @@ impl Condition {
         let (holds, flaw) = match self {
             Self::OneOf(values) => (values.iter().any(|it| equals(it, found)), "differs"),
             Self::NoneOf(values) => {
-                (!values.iter().any(|it| equals(it, found)), "has a forbidden value")
+                // In both directions, as a body that quotes its numbers must not pass for that reason.
+                (
+                    !values.iter().any(|it| equals(it, found) || equals(found, it)),
+                    "has a forbidden value",
+                )
             }
             Self::Above(bound) => compare(bound, Ordering::is_gt, "is too low"),
             Self::AtLeast(bound) => compare(bound, Ordering::is_ge, "is too low"),

@@ -13,6 +13,7 @@ fn each_operator_passes_or_names_its_flaw() {
         ("state", "not = 'down', one_of = ['ok', 'fine'], matches = '^o', exists = true", ""),
         ("state", "one_of = ['a', 'b']", "differs"),
         ("n", "not = 1", "has a forbidden value"),
+        ("text", "not = 12", "has a forbidden value"),
         ("none", "not = 'null'", "has a forbidden value"),
         ("absent", "not = 1", "missing"),
         ("n", "above = 0.5, below = 2, at_least = 1, at_most = 1", ""),
