@@ -127,8 +127,10 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
         draft.set("slow", slow.max(Duration::from_millis(1)));
         draft.differs(
-            "`[RESPONSE_TIME]`: became `slow`, so a slower response is a warning without an alert; \
-             write `timeout` in its place to make it a failure, as in Gatus",
+            "`[RESPONSE_TIME]`: became `slow`, so a slower response is a warning without an alert. \
+             To be alerted, add the table `[default.states.\"check:*\"]` with `raise = \"warning\"` \
+             and `hold = \"5m\"` to the rules file. To make it a failure, as in Gatus, remove \
+             `slow` and set `timeout` to that time",
         );
     }
     let body = endpoint.text("body").map(|body| {
@@ -183,6 +185,12 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         }
         Kind::Ping => draft.set("count", 1),
         Kind::Dns => {}
+    }
+    if endpoint.remove("insecure") | endpoint.remove("timeout") {
+        draft.differs(
+            "`insecure` and `timeout` outside `client`: ignored, as in Gatus; set `verify = false` \
+             and `timeout` if you need them",
+        );
     }
     endpoint.allow("client.network", &["ip"]);
     let family =

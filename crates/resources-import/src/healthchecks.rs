@@ -24,7 +24,7 @@ pub(crate) fn convert(text: &str) -> Option<Report> {
         "all jobs",
         "in each client, replace the address before the UUID by the hub's, with /ping/; for a URL \
          with a ping key and a slug, set the job's `token` to that key. Integrations and past \
-         pings are not imported",
+         pings are not imported; every job alerts, even if it had no integration",
     );
     Some(report)
 }

@@ -25,12 +25,17 @@ const CERTIFICATE_DAYS: u64 = 21;
 /// How many groups above a monitor are looked at. They may form a circle.
 const MOST_PARENTS: usize = 32;
 
+/// Of a name or a proxy. Kuma's own limits are far lower.
+const MAX_SHARED_BYTES: usize = 4_096;
+const LONGEST_ID: usize = 20;
+
 /// The other tables that people fill, and what to do about them.
 const OTHER_TABLES: [(&str, &str, &str); 5] = [
     (
         "notification",
         "notifications",
-        "set up notification channels in the dashboard (docs/notifications.md)",
+        "set up notification channels in the dashboard (docs/notifications.md). Every check and job \
+         alerts, even if its monitor had no notification",
     ),
     ("maintenance", "maintenance", "create silences in the dashboard (docs/silences.md)"),
     ("status_page", "status pages", "see docs/status-page.md"),
@@ -66,9 +71,16 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         proxies: database.rows("proxy")?,
         certificate_days: certificate_days(&database.rows("setting")?).unwrap_or(CERTIFICATE_DAYS),
     };
+    if !has_short_shared_values(&monitors, &shared.proxies) {
+        return Err("a monitor's name or ID, or a proxy, is too long; shorten it in Kuma".into());
+    }
     let by_id: HashMap<_, _> =
         monitors.iter().filter_map(|it| Some((it["id"].as_str()?, it))).collect();
     let parent = |row: &Row| by_id.get(row.get("parent")?.as_str()?).copied();
+    let mut token_counts = HashMap::<&str, usize>::new();
+    for token in monitors.iter().filter_map(push_token) {
+        *token_counts.entry(token).or_default() += 1;
+    }
     let mut report = Report::new("Uptime Kuma");
     for row in &monitors {
         let mut monitor = Fields::of(row.clone().into()).unwrap_or_default();
@@ -76,6 +88,10 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         let title =
             monitor.text("name").map_or(format!("monitor {id}"), |name| without_secrets(&name));
         if row["type"] == "group" {
+            report.note(
+                "groups",
+                "became the `group` of the monitors directly in them, and raise no alert themselves",
+            );
             continue;
         }
         if monitor.is_on("domain_expiry_notification") {
@@ -86,6 +102,12 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         }
         report.add(&title, |draft| {
             fill(draft, &mut monitor, &shared)?;
+            if push_token(row).is_some_and(|token| token_counts[token] > 1) {
+                draft.note(
+                    "another push monitor has the same token, so the hub refuses its push URL; \
+                     replace the URL of one of them",
+                );
+            }
             let group = parent(row).filter(|parent| parent["type"] == "group");
             let group = group.and_then(|group| group.get("name")?.as_str()).map(without_secrets);
             draft.display_as(&title, group.as_deref());
@@ -109,6 +131,21 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         }
     }
     Ok(report)
+}
+
+fn push_token(monitor: &Row) -> Option<&str> {
+    let token = monitor.get("push_token")?.as_str()?;
+    (monitor["type"] == "push" && !token.is_empty()).then_some(token)
+}
+
+/// Any number of monitors can refer to one group or proxy, which multiplies its size.
+fn has_short_shared_values(monitors: &[Row], proxies: &[Row]) -> bool {
+    let bytes = |value: Option<&Value>| value.and_then(Value::as_str).map_or(0, str::len);
+    let all_bytes =
+        |row: &Row| row.iter().map(|(key, value)| key.len() + bytes(Some(value))).sum::<usize>();
+    monitors.iter().chain(proxies).all(|row| bytes(row.get("id")) <= LONGEST_ID)
+        && monitors.iter().all(|row| bytes(row.get("name")) <= MAX_SHARED_BYTES)
+        && proxies.iter().all(|row| all_bytes(row) <= MAX_SHARED_BYTES)
 }
 
 /// People also name a monitor by its URL.
@@ -159,6 +196,7 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
         }
         "dns" => dns(draft, monitor)?,
         "push" => return job(draft, monitor, every, patience),
+        "manual" => return Err("its status is set by hand, so there is nothing to check".into()),
         "docker" => {
             return Err("the tracker of its host reports containers (docs/containers.md)".into());
         }

@@ -12,6 +12,20 @@ use crate::report::Kind;
 const FAILURES: u64 = 3;
 const SUCCESSES: u64 = 2;
 
+/// Of a number, a switch or a duration.
+const LONGEST_VALUE: usize = 100;
+
+/// Copies only short values, because every alert of a provider reads the same `default-alert`.
+fn thresholds(alert: &Value) -> Fields {
+    let keys = ["enabled", "failure-threshold", "success-threshold", "minimum-reminder-interval"];
+    let value = |key: &str| match &alert[key] {
+        Value::Null => Value::Null,
+        Value::String(text) if text.len() <= LONGEST_VALUE => text.as_str().into(),
+        _ => "unreadable".into(),
+    };
+    Fields::of(keys.into_iter().map(|key| (key, value(key))).collect()).unwrap_or_default()
+}
+
 /// `providers` is the table `alerting`, whose `default-alert` fills in what an alert leaves out.
 pub(super) fn add(
     draft: &mut Draft,
@@ -22,7 +36,7 @@ pub(super) fn add(
     let mut failures = Vec::new();
     for alert in alerts {
         let default = &providers[alert["type"].as_str().unwrap_or_default()]["default-alert"];
-        let mut tables = [alert, default].map(|it| Fields::of(it.clone()).unwrap_or_default());
+        let mut tables = [alert, default].map(thresholds);
         if tables.iter_mut().find_map(|table| table.switch("enabled")) == Some(false) {
             continue;
         }
@@ -34,7 +48,8 @@ pub(super) fn add(
                  `clear_hold`",
             );
         }
-        if tables[0].remove("failure-threshold") {
+        let is_no_number = |text: String| text.parse::<u64>().is_err();
+        if tables.iter_mut().any(|it| it.text("failure-threshold").is_some_and(is_no_number)) {
             draft.note("its failure-threshold is no number; set `failures` by hand");
         }
         if tables.iter_mut().any(|table| table.remove("minimum-reminder-interval")) {

@@ -72,6 +72,7 @@ pub(super) fn add(
         let condition = match Condition::parse(pattern.as_ref().unwrap_or(text)) {
             Ok(condition) => condition,
             Err(reason) => {
+                lacks_status |= text.to_ascii_uppercase().contains("[STATUS]");
                 draft.note(format!("condition {number} is not checked: {reason}"));
                 continue;
             }

@@ -52,7 +52,7 @@ impl Source {
     /// With `opens_texts` also in the files of a `ConfigMap`.
     fn search(&mut self, node: &Value, opens_texts: bool) -> Result<(), String> {
         let has_one = |text: &str| {
-            ["endpoints:", "external-endpoints:", "alerting:"]
+            ["endpoints:", "external-endpoints:", "suites:", "alerting:"]
                 .iter()
                 .any(|key| text.lines().any(|line| line.starts_with(key)))
         };
@@ -78,6 +78,7 @@ fn is_configuration(node: &Value) -> bool {
     let mut providers = node["alerting"].as_object().into_iter().flat_map(|all| all.values());
     entries("endpoints").any(|it| it["url"].is_string() && it["conditions"].is_array())
         || entries("external-endpoints").next().is_some()
+        || entries("suites").any(|it| it["endpoints"].is_array())
         || providers.any(|provider| provider["default-alert"].is_object())
         || node["maintenance"]["start"].is_string()
 }

@@ -119,6 +119,38 @@ fn conditions_become_keys() {
 }
 
 #[test]
+fn the_note_on_response_times_has_the_rule_that_alerts() {
+    let converted = with("http://localhost", &["[RESPONSE_TIME] < 300"]);
+    converted.notes("a", r#"`[default.states."check:*"]` with `raise = "warning"`"#);
+}
+
+#[test]
+fn an_unreadable_status_condition_does_not_accept_every_status() {
+    for condition in ["[STATUS] == 200 || [STATUS] == 404", "[STATUS]==200"] {
+        let converted = with("http://localhost", &[condition]);
+        assert!(!converted.table("a").contains("status"), "{}", converted.toml);
+        converted.notes("a", "200-299");
+    }
+}
+
+#[test]
+fn misplaced_keys_unreadable_thresholds_and_embedded_suites_get_a_note() {
+    let converted = of(r"
+apiVersion: v1
+data:
+  a.yaml: |
+    alerting: { slack: { default-alert: { failure-threshold: $COUNT } } }
+    endpoints: [{ name: a, url: 'https://a', insecure: true, timeout: 3s, alerts: [{ type: slack }] }]
+  b.yaml: |
+    suites: [{ name: login, endpoints: [] }]
+");
+    assert!(!converted.table("a").contains("verify") && !converted.table("a").contains("timeout"));
+    converted.notes("a", "ignored, as in Gatus");
+    converted.notes("a", "failure-threshold is no number");
+    converted.notes("login", "left out");
+}
+
+#[test]
 fn each_other_condition_is_listed_without_its_value() {
     for condition in [
         "[BODY].token < hunter",

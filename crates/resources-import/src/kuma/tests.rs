@@ -98,6 +98,7 @@ display_name = "Shop""#
         ("windows", "proxy"),
         ("broken", "headers"),
         ("notifications", "notification channels"),
+        ("groups", "no alert"),
     ] {
         converted.notes(subject, part);
     }
@@ -193,4 +194,39 @@ fn another_database_is_refused_and_none_of_its_sql_runs() {
         let error = converted.unwrap_err().to_string();
         assert!(error.contains("no monitors of Uptime Kuma"), "{error}");
     }
+}
+
+#[test]
+fn a_view_beside_the_monitors_is_not_expanded() {
+    let level = |n: u32| format!(", t{n} AS (SELECT 1 FROM t{0} a, t{0} b)", n - 1);
+    let levels: String = (1..=22).map(level).collect();
+    let view = format!("CREATE VIEW wide AS WITH t0 AS (SELECT 1){levels} SELECT * FROM t22");
+    let monitor = "INSERT INTO monitor (name, type, url) VALUES ('a', 'http', 'http://a')";
+    let (folder, _kuma) = running(&[VERSION_1, monitor, &view]);
+    assert_eq!(of(&folder).entries.len(), 1);
+}
+
+#[test]
+fn a_huge_value_that_monitors_can_share_is_refused() {
+    for statement in [
+        "UPDATE proxy SET password = hex(zeroblob(5000))",
+        "INSERT INTO monitor (name, type) VALUES (hex(zeroblob(5000)), 'group')",
+    ] {
+        let (folder, _kuma) = running(&[VERSION_1, statement]);
+        let converted =
+            crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser);
+        assert!(converted.unwrap_err().to_string().contains("too long"));
+    }
+}
+
+#[test]
+fn push_monitors_that_share_a_token_get_a_note() {
+    let monitors = "INSERT INTO monitor (name, type, push_token) VALUES ('a', 'push', 'hunter6789'), \
+                    ('b', 'push', 'hunter6789'), ('c', 'push', 'hunter0000'), ('d', 'manual', 'hunter0000')";
+    let (folder, _kuma) = running(&[VERSION_1, monitors]);
+    let converted = of(&folder);
+    converted.notes("a", "same token");
+    converted.notes("b", "same token");
+    converted.notes("d", "by hand");
+    assert!(converted.entries[2].notes.is_empty());
 }
