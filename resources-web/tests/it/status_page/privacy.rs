@@ -165,7 +165,9 @@ async fn a_server_without_users_shows_no_more_on_the_listener_of_the_page() {
     visit_all_of_own_listener(&dashboard, &[]).await;
     for (method, path) in routes() {
         let answer = dashboard.ask(&method, &path, &[("host", "status.example.com")]).await;
-        assert_eq!(answer.status, 421, "{method} {path}");
+        // A ping URL works under any name, and needs a token.
+        let is_ping = path.starts_with("/ping/") || path.starts_with("/api/push/");
+        assert_eq!(answer.status, if is_ping { 404 } else { 421 }, "{method} {path}");
     }
     assert_eq!(dashboard.get("/status/../api/v1/hosts").await.status, 404);
     dashboard.stop().await;

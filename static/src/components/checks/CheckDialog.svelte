@@ -98,7 +98,7 @@
         placeholder={key === 'group' ? WORDS.optional : (edited?.name ?? WORDS.optional)}
         dir="auto"
         list={key === 'group' ? `${id}-groups` : undefined}
-        bind:value={() => draft.texts[key] ?? '', (text) => (draft.texts[key] = text)}
+        bind:value={() => draft.texts[key] ?? '', (text: string) => (draft.texts[key] = text)}
       />
     {/each}
   </div>

@@ -80,7 +80,12 @@
       {/snippet}
     </Field>
   {:else}
-    <p tabindex="-1" {@attach (summary: HTMLElement) => summary.focus()}>
+    <p
+      tabindex="-1"
+      {@attach (summary: HTMLElement) => {
+        summary.focus();
+      }}
+    >
       <b>{WORDS.found(shown.tool, count('check'), count('job'))}</b>
     </p>
     {#if Object.keys(values).length > 0}
@@ -88,7 +93,7 @@
       {#each Object.keys(values) as name (name)}
         <Field
           label={name}
-          bind:value={() => values[name] ?? '', (value) => (values[name] = value)}
+          bind:value={() => values[name] ?? '', (value: string) => (values[name] = value)}
         />
       {/each}
       <div class="cluster">
