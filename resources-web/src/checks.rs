@@ -105,7 +105,25 @@ impl Places {
         self.join(|other| other == name).pop()
     }
 
-    /// How long the check `name` must be down before it raises an alert; `None` when no location lists it.
+    /// Whether the check `name` is down, but its alert still waits for its `hold` or its `failures`.
+    pub(crate) fn is_held(&self, name: &str) -> bool {
+        let check = self.join(|other| other == name).pop();
+        let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
+            return false;
+        };
+        let heard = self.all.iter().filter(|place| self.no_vote(place).is_none());
+        let counted = heard.filter_map(|place| {
+            let item = place.held.list.items.iter().find(|item| &*item.name == name)?;
+            let is_pending = item.facts.contains_key(FAILURES);
+            Some(if is_pending { Vote::Up } else { Vote::of(item, Reach::of(&place.held.list)) })
+        });
+        // The clock of its location may be ahead.
+        let down_ms = check.since_ms.map_or(0, |since_ms| self.now_ms.saturating_sub(since_ms));
+        down_ms < self.quorums.hold_ms(name)
+            || agree(counted, self.quorums.needed(name)) != Verdict::Down
+    }
+
+    /// The length from which a past outage of the check `name` had an alert; `None` when no location lists it.
     pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
         let items = self.all.iter().flat_map(|place| &place.held.list.items);
         let own_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());

@@ -138,19 +138,12 @@ impl Feed {
             }
         }
         let places = self.state.live.places(now_ms);
-        let is_held = |name: &str| {
-            let since_ms = places.check(name).and_then(|check| check.since_ms);
-            // The clock of its location may be ahead.
-            let down_ms = since_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms));
-            Some(down_ms) < places.hold_ms(name)
-        };
         let observe = |shown| {
             let subject = subject(shown);
             let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
                 verdict,
-                is_held: verdict == Verdict::Down
-                    && matches!(&subject, Subject::Check(name) if is_held(name)),
+                is_held: matches!(&subject, Subject::Check(name) if places.is_held(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN
             }
@@ -221,15 +214,19 @@ impl Feed {
             Shown::Check(name) => Some((&**name, places.hold_ms(name))),
             Shown::Host(_) => None,
         });
-        let (holds, quorums) = (self.published.follow_holds(listed), places.quorums);
+        let (holds, places) = (self.published.follow_holds(listed), Arc::new(places));
         let numbers = move |subject: &Subject, timeline: &Timeline| {
             let hold_ms = match subject {
                 Subject::Host(_) => HOST_HOLD_MS,
                 Subject::Check(name) if name.starts_with(jobs::PREFIX) => 0,
-                Subject::Check(name) => holds.get(name).copied().unwrap_or(quorums.hold_ms(name)),
+                Subject::Check(name) => {
+                    holds.get(name).copied().unwrap_or(places.quorums.hold_ms(name))
+                }
             };
+            let is_alerting = matches!(subject, Subject::Check(name) if !places.is_held(name)
+                && places.check(name).is_some_and(|check| check.verdict == Verdict::Down));
             let periods = Period::ALL.map(|period| timeline.uptime(period)).to_vec();
-            ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms))
+            ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms, is_alerting))
         };
         let (mut uptime, mut all_outages) = (BTreeMap::new(), BTreeMap::new());
         while let Some(page) = pages.next_with_subject(numbers.clone()).await? {

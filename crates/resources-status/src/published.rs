@@ -33,6 +33,8 @@ struct Known {
     covered_ms: (u64, u64),
     /// Fingerprints of the names of its entries.
     about: Vec<u64>,
+    /// When it was first seen to be withdrawn. Outages that begin later are no part of it.
+    withdrawn_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +56,7 @@ pub(crate) struct Draft<'a> {
 impl Known {
     fn overlaps(&self, incident: &StatusIncident) -> bool {
         let (from_ms, until_ms) = self.covered_ms;
-        incident.from_ms <= until_ms
+        incident.from_ms <= until_ms.min(self.withdrawn_ms.unwrap_or(u64::MAX))
             && incident.until_ms.is_none_or(|end_ms| from_ms <= end_ms)
             && incident.about.iter().any(|name| self.about.contains(&fingerprint(name.as_bytes())))
     }
@@ -83,13 +85,23 @@ impl Published {
         checks.filter_map(follow).collect()
     }
 
+    /// Notes which incidents are withdrawn now.
+    pub(crate) fn follow_withdrawals(&mut self, is_withdrawn: impl Fn(&str) -> bool, now_ms: u64) {
+        for known in &mut self.incidents {
+            known.withdrawn_ms =
+                is_withdrawn(&known.id).then(|| known.withdrawn_ms.unwrap_or(now_ms));
+        }
+    }
+
+    /// Whether `incident` was withdrawn before `time_ms`.
+    pub(crate) fn was_withdrawn(&self, incident: &StatusIncident, time_ms: u64) -> bool {
+        let is_earlier = |known: &&Known| known.withdrawn_ms.is_some_and(|ms| ms < time_ms);
+        self.incidents.iter().filter(is_earlier).any(|known| known.overlaps(incident))
+    }
+
     /// Gives `incidents`, the newest first, the ids under which they were published. All parts of one that
-    /// was split get its id if it `is_withdrawn`.
-    pub(crate) fn recognise(
-        &self,
-        incidents: &mut [StatusIncident],
-        is_withdrawn: impl Fn(&str) -> bool,
-    ) {
+    /// was split get its id if it is withdrawn.
+    pub(crate) fn recognise(&self, incidents: &mut [StatusIncident]) {
         let mut found: Vec<Option<&Known>> = vec![None; incidents.len()];
         let mut moved = Vec::new();
         for known in &self.incidents {
@@ -107,7 +119,7 @@ impl Published {
             }
         }
         let withdrawn: Vec<&Known> =
-            self.incidents.iter().filter(|it| is_withdrawn(&it.id)).collect();
+            self.incidents.iter().filter(|it| it.withdrawn_ms.is_some()).collect();
         for (incident, known) in incidents.iter_mut().zip(found) {
             let whole = || withdrawn.iter().copied().find(|known| known.overlaps(incident));
             if let Some(known) = known.or_else(whole) {
@@ -128,9 +140,15 @@ impl Published {
     pub(crate) fn remember(&mut self, incidents: &[StatusIncident], now_ms: u64) {
         for StatusIncident { id, from_ms, covered_ms, about, .. } in incidents.iter().rev() {
             let about = about.iter().map(|name| fingerprint(name.as_bytes())).collect();
-            let new = Known { id: id.clone(), from_ms: *from_ms, covered_ms: *covered_ms, about };
+            let new = Known {
+                id: id.clone(),
+                from_ms: *from_ms,
+                covered_ms: *covered_ms,
+                about,
+                withdrawn_ms: None,
+            };
             match self.incidents.iter_mut().find(|known| known.id == *id) {
-                Some(known) => *known = new,
+                Some(known) => *known = Known { withdrawn_ms: known.withdrawn_ms, ..new },
                 None => self.incidents.push(new),
             }
         }

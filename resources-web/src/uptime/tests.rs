@@ -208,6 +208,6 @@ fn an_incident_needs_an_alert_or_its_whole_hold() {
     // Nothing is known after the last failure.
     let mut timeline = Timeline::new(pieces.take(7).collect(), Vec::new(), at(500));
     timeline.alerted.push(at(22)..at(26));
-    assert_eq!(timeline.incidents(30_000), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
-    assert_eq!(timeline.incidents(0)[0], (at(90), None));
+    assert_eq!(timeline.incidents(30_000, false), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
+    assert_eq!(timeline.incidents(0, false)[0], (at(90), None));
 }

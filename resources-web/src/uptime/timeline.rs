@@ -109,11 +109,12 @@ impl Timeline {
     }
 
     /// The start and end of the outages that were down for `hold_ms` or had an alert, the newest first.
-    pub(crate) fn incidents(&self, hold_ms: u64) -> Vec<(u64, Option<u64>)> {
+    /// `is_alerting`: an outage that lasts has an alert.
+    pub(crate) fn incidents(&self, hold_ms: u64, is_alerting: bool) -> Vec<(u64, Option<u64>)> {
         let incident = |(at, Outage { from_ms, until_ms, .. })| {
             let time = from_ms..until_ms.unwrap_or(self.now_ms);
-            let had_alert =
-                self.alerted.iter().any(|it| it.start < time.end && time.start < it.end);
+            let had_alert = (is_alerting && until_ms.is_none())
+                || self.alerted.iter().any(|it| it.start < time.end && time.start < it.end);
             // Visitors would read an end as a recovery.
             let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
             (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))

@@ -110,6 +110,23 @@ async fn an_outage_is_an_incident_from_its_start_to_its_end() {
 }
 
 #[tokio::test]
+async fn an_outage_is_public_as_soon_as_it_has_enough_failures() {
+    let file = PageFile::new(SHOP);
+    let dashboard = file.dashboard(&[]).await;
+    let mut shop = check("shop", "failed", now_ms() - 60_000);
+    shop["facts"] = json!({"hold_ms": "90000000", "failures": "1 of 2"});
+    publish(&dashboard, &sample("place", 1, &shop)).await;
+    let page = until(dashboard.address, "it has a result", |page| page["has_news"] == true).await;
+    assert_eq!((&page["state"], &page["incidents"]), (&json!("unknown"), &json!([])));
+
+    shop["facts"] = json!({"hold_ms": "90000000"});
+    publish(&dashboard, &sample("place", 2, &shop)).await;
+    let is_down = |page: &Value| page["state"] == "down" && page["incidents"][0].is_object();
+    until(dashboard.address, "it is an incident", is_down).await;
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
     let file = PageFile::new(SHOP);
     let history = file.folder.path().join("history.sqlite");

@@ -92,9 +92,10 @@ pub(super) fn incidents<'a>(
     published: &mut Published,
     now_ms: u64,
 ) -> (Vec<StatusIncident>, Vec<StatusNote>) {
-    let mut incidents = join_outages(entries, now_ms);
     let is_withdrawn = |id: &str| file.withdrawn.iter().any(|withdrawn| withdrawn == id);
-    published.recognise(&mut incidents, is_withdrawn);
+    published.follow_withdrawals(is_withdrawn, now_ms);
+    let mut incidents = join_outages(entries, published, now_ms);
+    published.recognise(&mut incidents);
     let mut announcements = Vec::new();
     for note in newest_first(&file.notes) {
         match incidents.iter_mut().find(|incident| incident.takes(&note)) {
@@ -127,6 +128,7 @@ fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u
 /// The newest first.
 fn join_outages<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
+    published: &Published,
     now_ms: u64,
 ) -> Vec<StatusIncident> {
     let mut outages = Vec::new();
@@ -138,7 +140,9 @@ fn join_outages<'a>(
     let mut incidents: Vec<StatusIncident> = Vec::new();
     for (from_ms, until_ms, name) in outages {
         let is_together = |last: &&mut StatusIncident| {
-            from_ms <= last.from_ms + TOGETHER_MS && last.until_ms.is_none_or(|end| from_ms <= end)
+            from_ms <= last.from_ms + TOGETHER_MS
+                && last.until_ms.is_none_or(|end| from_ms <= end)
+                && !published.was_withdrawn(last, from_ms)
         };
         let covered_ms = (from_ms, until_ms.unwrap_or(now_ms).max(from_ms));
         if let Some(last) = incidents.last_mut().filter(is_together) {

@@ -1,6 +1,7 @@
 use resources_model::checks::Verdict;
 
 use super::*;
+use crate::file::StatusFile;
 use crate::model::tests::{MINUTE, NOW, down, file, maintained, observed};
 use crate::model::{News, Observed, StatusPage};
 use crate::render::feed;
@@ -104,4 +105,22 @@ fn a_check_that_is_not_listed_keeps_its_hold() {
         let holds = published.follow_holds([("shop", listed)].into_iter());
         assert_eq!(holds.get("shop").copied(), expected);
     }
+}
+
+#[test]
+fn an_outage_that_begins_after_a_withdrawal_is_a_new_incident() {
+    let (began_ms, mut published) = (NOW - MINUTE, Published::default());
+    let withdrawn = file(&format!("[[withdrawn]]\nincident = 'incident-{began_ms}'"));
+    let mut starts = |file: &StatusFile, again: &[(u64, Option<u64>)], minutes: u64| -> Vec<u64> {
+        let mail = Observed { outages: [again, &[(began_ms, Some(NOW))]].concat(), ..down(&[]) };
+        let (all, now_ms) = ([down(&[(1, None)]), mail], NOW + minutes * MINUTE);
+        let page = StatusPage::following(&mut published, file, &all, News::Arriving, now_ms);
+        page.incidents.iter().map(|one| one.from_ms).collect()
+    };
+    assert_eq!(starts(&file(""), &[], 0), [began_ms]);
+    assert!(starts(&withdrawn, &[], 1).is_empty());
+    let soon = (NOW + 2 * MINUTE, Some(NOW + 3 * MINUTE));
+    assert_eq!(starts(&withdrawn, &[soon], 1_000), [soon.0]);
+    let later = (NOW + 999 * MINUTE, None);
+    assert_eq!(starts(&withdrawn, &[later, soon], 1_001), [later.0, soon.0]);
 }
