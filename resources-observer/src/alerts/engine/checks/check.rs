@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use resources_core::checks::{
-    DISPLAY_NAME, Expiry, FAILURES, Reach, Verdict, Vote, agree, is_disconnected,
+    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Verdict, Vote, agree, is_disconnected,
 };
 use resources_core::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
@@ -71,6 +71,9 @@ pub(super) struct Reading {
     /// Whether it has failed fewer times in a row than the check allows.
     #[serde(skip)]
     pub(super) is_pending: bool,
+    /// About how long those failures take.
+    #[serde(skip)]
+    hold_ms: u64,
     #[serde(skip)]
     display_name: Option<DisplayName>,
     /// The last certificate that the place saw, until the check passes without one.
@@ -107,6 +110,7 @@ impl Reading {
             period_ms: 0,
             cause: item.text.clone().filter(|_| is_failure(vote)),
             is_pending: item.facts.contains_key(FAILURES),
+            hold_ms: item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok()).unwrap_or(0),
             display_name: item.facts.get(DISPLAY_NAME).and_then(|name| name.parse().ok()),
             certificate: Expiry::of(list, item).map(|left| Certificate { left, is_current: true }),
         }
@@ -163,6 +167,11 @@ impl Check {
 
     pub(in crate::alerts::engine) fn is_made_from(&self, place: &HostName) -> bool {
         self.readings.contains_key(place)
+    }
+
+    /// How long it must fail before its alert, by its rule or its `failures`.
+    pub(in crate::alerts::engine) fn hold_ms(&self) -> u64 {
+        self.readings.values().map(|it| it.hold_ms).fold(self.rule.hold_ms, u64::max)
     }
 
     /// Whether there is nothing to store.

@@ -77,10 +77,11 @@ impl Engine {
         let Some(since_ms) = since_ms.filter(|_| !is_owed) else { return Finding::Unknown };
 
         let (mut passes_elsewhere, mut is_any_not_down) = (false, false);
-        let mut parents_explain_all = true;
+        let (mut parents_explain_all, mut is_any_pending) = (true, false);
         for ((check_name, check), reading) in failing {
             let tally = self.checks.tally(check, now_ms);
             if tally.is_down() == Some(true) {
+                is_any_pending |= tally.without(|it, _| it.is_pending).is_down() != Some(true);
                 continue;
             }
             is_any_not_down = true;
@@ -91,13 +92,19 @@ impl Engine {
             passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
         }
         if !is_any_not_down {
-            return Finding::End(EndReason::Replaced);
+            // It stays until the alerts of the checks are there to replace it.
+            return if is_any_pending {
+                Finding::Unknown
+            } else {
+                Finding::End(EndReason::Replaced)
+            };
         }
         if !passes_elsewhere && !place.cut_off.alert.is_raised() {
             return Finding::Unknown;
         }
         let is_held = !place.cut_off.alert.is_raised()
             && (parents_explain_all
+                || failures.iter().all(|it| it.is_pending)
                 || (self.parents_say(Node::Host(name), since_ms, now_ms))
                     .is_none_or(|back_ms| failures.iter().all(|it| it.read_ms < back_ms)));
         Finding::Holds { since_ms, note: notes::of_failures(&failures), severity: 0.0, is_held }

@@ -111,7 +111,13 @@ impl<'a> Walk<'a> {
                 Node::Check(name) => (checks
                     .get(name)
                     .filter(|it| !checks.is_seen(it, after_ms, now_ms)))
-                .map(|it| if it.rule.enabled { it.rule.hold_ms + CHECK_RESULT_WAIT_MS } else { 0 }),
+                .map(|it| {
+                    if it.rule.enabled {
+                        it.hold_ms().saturating_add(CHECK_RESULT_WAIT_MS)
+                    } else {
+                        0
+                    }
+                }),
             };
             let Some(wait_ms) = wait_ms else { return false };
             longest_ms = wait_ms.max(longest_ms);

@@ -251,6 +251,21 @@ fn a_lost_link_is_confirmed_and_raises_its_alert_although_a_local_check_passes()
 }
 
 #[test]
+fn the_alert_of_a_location_begins_and_ends_only_after_enough_failures() {
+    let mut world = World::new("", &THREE[..2]);
+    for (place, expected) in [
+        ("hub", &["+hub cut-off"][..]),
+        ("paris", &["+check:mail", "+check:shop", "-hub cut-off Replaced"]),
+    ] {
+        world.at(place).facts = vec![(resources_core::checks::FAILURES, "1 of 5")];
+        world.fail(place, "*", "timed out");
+        assert_eq!(world.run(60), NONE, "{place}");
+        world.at(place).facts.clear();
+        assert_eq!(world.run(20), expected);
+    }
+}
+
+#[test]
 fn the_alerts_of_checks_replace_that_of_a_place() {
     let mut world = World::new("", THREE);
     world.fail("hub", "*", "timed out");

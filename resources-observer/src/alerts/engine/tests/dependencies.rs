@@ -1,6 +1,6 @@
 //! One alert for a parent that is down, instead of one for each dependent.
 
-use resources_core::checks::DISCONNECTED;
+use resources_core::checks::{DISCONNECTED, FAILURES, HOLD_MS};
 
 use super::checks::NONE;
 use super::world::World;
@@ -207,4 +207,15 @@ fn a_second_reboot_of_a_parent_leaves_dependents_their_time() {
     assert_eq!(world.run(30), ["-gw silent"]);
     world.at("gw").is_stopping = true;
     assert_eq!(world.run(45), NONE);
+}
+
+#[test]
+fn a_dependent_waits_for_the_failures_of_its_parent() {
+    let mut world = World::new("host.db.depends_on = { check = 'uplink' }", SITE);
+    world.at("hub").facts = vec![(FAILURES, "1 of 3"), (HOLD_MS, "750000")];
+    world.fail("hub", "uplink", "no reply");
+    world.set_away("db", true);
+    assert_eq!(world.run(600), NONE);
+    world.at("hub").facts.clear();
+    assert_eq!(world.run(600), ["+check:uplink"]);
 }
