@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
 use resources_core::service::now_ms;
+use resources_core::test_support::eventually;
 use serde_json::{Value, json};
 
 use super::{PageFile, check, publish, sample, until};
@@ -95,8 +96,14 @@ fn assert_is_harmless(answer: &Answer, is_status_page: bool, route: &str) {
     assert!(!is_status_page || answer.header("set-cookie").is_none(), "{route}");
 }
 
+/// Ping URLs respond with 503 until the server has read which jobs there are.
+async fn until_jobs_are_known(dashboard: &Dashboard) {
+    eventually("jobs are known", async || dashboard.get("/ping/none").await.status == 404).await;
+}
+
 /// The status of each route of the dashboard outside `/status`.
 async fn visit_all(dashboard: &Dashboard) -> BTreeMap<String, u16> {
+    until_jobs_are_known(dashboard).await;
     let mut others = BTreeMap::new();
     for (method, path) in routes() {
         let route = format!("{method} {path}");
@@ -113,6 +120,7 @@ async fn visit_all(dashboard: &Dashboard) -> BTreeMap<String, u16> {
 }
 
 async fn visit_all_of_own_listener(dashboard: &Dashboard, headers: &[(&str, &str)]) {
+    until_jobs_are_known(dashboard).await;
     let address = dashboard.status_address.unwrap();
     for (method, path) in routes() {
         for path in [format!("/status/..{path}"), format!("/status/%2e%2e{path}"), path] {
