@@ -2,6 +2,7 @@
 
 pub(crate) mod content;
 pub(crate) mod dns;
+pub(crate) mod expectation;
 pub mod fuzz;
 pub(crate) mod http;
 mod http1;

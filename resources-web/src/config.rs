@@ -317,13 +317,6 @@ impl WebArgs {
                 self.forget_after
             )));
         }
-        let has_entries =
-            self.status.status_page.is_some() || self.edit.folder.settings_dir.is_some();
-        if self.status.status_listen.is_some() && !has_entries {
-            return Err(Failure::settings(
-                "--status-listen has nothing to serve; add --status-page FILE or --settings-dir DIR",
-            ));
-        }
         if let Some(folder) = &self.page_dir
             && !folder.is_dir()
         {

@@ -6,10 +6,10 @@
 pub(crate) mod request;
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Mutex, OnceLock};
 use std::time::Duration;
 
-use resources_core::bus::{Message, PublishError, Publisher};
+use resources_core::bus::{Bus, Message, PublishError, Publisher};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage};
@@ -20,9 +20,9 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use crate::defaults::{
     OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_LIMIT,
 };
+use crate::live::Live;
 use crate::protocol::AlertsStatus;
 use crate::seldom_log::SeldomLog;
-use crate::state::AppState;
 
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
@@ -91,9 +91,13 @@ impl Pings {
 ///
 /// # Errors
 /// Says why it may not be stored, and what to do.
-pub(crate) async fn store(state: &AppState, ping: Option<Ping>) -> Result<(), String> {
-    let pings = &state.pings;
-    let publisher = pings.publisher.get_or_init(|| state.bus.isolated_publisher());
+pub(crate) async fn store(
+    pings: &Pings,
+    bus: &Bus,
+    live: &Live,
+    ping: Option<Ping>,
+) -> Result<(), String> {
+    let publisher = pings.publisher.get_or_init(|| bus.isolated_publisher());
     let body = lock(&pings.receiving).next(now_ms(), ping);
     let topic = Topic::new(PING_KEY).map_err(|error| error.to_string())?;
     let message = Message::json(topic, &body, body.at_ms, TraceParent::begin())
@@ -101,9 +105,9 @@ pub(crate) async fn store(state: &AppState, ping: Option<Ping>) -> Result<(), St
     let storing = async {
         publisher.publish_until_confirmed(&message).await?;
         // A bus inside the process stores nothing.
-        if let Some(ping) = body.ping.as_ref().filter(|_| state.bus.inspectable().is_none()) {
-            until(&state.live.alerts_written, || {
-                state.live.alerts(|board| board.has_stored_ping(&ping.job, body.at_ms))
+        if let Some(ping) = body.ping.as_ref().filter(|_| bus.inspectable().is_none()) {
+            until(&live.alerts_written, || {
+                live.alerts(|board| board.has_stored_ping(&ping.job, body.at_ms))
             })
             .await;
         }
@@ -134,19 +138,19 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
 }
 
 /// Publishes heartbeats while there are jobs. Never ends.
-pub(crate) async fn send_heartbeats(state: Arc<AppState>) {
+pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let failures = SeldomLog::default();
     loop {
         ticks.tick().await;
-        match state.live.alerts(|board| (board.status(), board.jobs().is_empty())) {
+        match live.alerts(|board| (board.status(), board.jobs().is_empty())) {
             // The tokens are not known yet.
             (AlertsStatus::Reading, _) => {}
             // A new job is received from its first moment.
-            (_, true) => drop(lock(&state.pings.receiving).next(now_ms(), None)),
+            (_, true) => drop(lock(&pings.receiving).next(now_ms(), None)),
             (_, false) => {
-                if let Err(cause) = store(&state, None).await {
+                if let Err(cause) = store(pings, bus, live, None).await {
                     failures.warn("pings of jobs cannot be stored", &cause);
                 }
             }

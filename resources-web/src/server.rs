@@ -296,7 +296,9 @@ impl Server {
         parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
         let rendering = status_page_feed::run(Arc::clone(&state), status_file, closing.clone());
         parts.spawn(rendering.map(Ok));
-        let heartbeats = pings::send_heartbeats(Arc::clone(&state));
+        let shared = Arc::clone(&state);
+        let heartbeats =
+            async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
         parts.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
         parts.spawn(api::follow_moves(Arc::clone(&state)).map(Ok));
         if let Some((listener, _)) = status_listener {

@@ -10,8 +10,8 @@ use regex_lite::Regex;
 use resources_model::contract::DisplayName;
 use resources_model::text::plain_line;
 
+use crate::entry::{Entry, Kind};
 use crate::fields::Fields;
-use crate::report::{Entry, Kind};
 use crate::value::{self, Purpose, Value};
 
 /// All codes of HTTP.

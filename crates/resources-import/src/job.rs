@@ -3,7 +3,7 @@
 use ring::rand::{SystemRandom, generate};
 
 use crate::draft::Draft;
-use crate::report::Kind;
+use crate::entry::Kind;
 use crate::value::Value;
 
 impl Draft {

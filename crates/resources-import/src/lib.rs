@@ -9,6 +9,7 @@
 
 mod blackbox;
 mod draft;
+mod entry;
 mod fields;
 mod gatus;
 mod healthchecks;
@@ -25,8 +26,9 @@ use std::path::{Path, PathBuf};
 
 use resources_service::{Failure, read_text};
 
+pub use self::entry::{Entry, Kind};
 use self::report::Report;
-pub use self::report::{Converted, Entry, Kind, Parser};
+pub use self::report::{Converted, Parser};
 pub use self::upload::Upload;
 
 /// The targets of a blackbox_exporter, whose own file has none.

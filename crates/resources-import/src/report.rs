@@ -7,6 +7,7 @@ use resources_model::text::plain_line;
 use resources_service::Failure;
 
 use crate::draft::Draft;
+use crate::entry::{Entry, Kind};
 use crate::value::Purpose;
 
 /// How the error begins when a service refuses a file whose entries it accepted one by one.
@@ -21,27 +22,6 @@ const MAX_NAME: usize = 64;
 
 /// The path that a trial's errors begin with.
 const TRIAL: &str = "trial";
-
-/// What an entry of the source becomes.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Kind {
-    /// A table of the checks file.
-    #[default]
-    Check,
-    /// A table of the rules file.
-    Job,
-}
-
-impl Kind {
-    /// The key of its tables.
-    #[must_use]
-    pub const fn key(self) -> &'static str {
-        match self {
-            Self::Check => "check",
-            Self::Job => "job",
-        }
-    }
-}
 
 /// Gets a path and a text, and parses the text as the service of that kind does. Its errors have no secret.
 pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), Failure>;
@@ -65,23 +45,6 @@ pub struct Converted {
     pub variables: BTreeSet<String>,
     /// The number of entries of the source that were not converted.
     pub left_out: usize,
-}
-
-/// One check or job.
-#[derive(Debug)]
-pub struct Entry {
-    /// Which of the two it is.
-    pub kind: Kind,
-    /// No other entry has it.
-    pub name: String,
-    /// Its name in the source.
-    pub title: String,
-    /// Its keys, with their secrets; `None` if one names a file or an environment variable.
-    pub table: Option<serde_json::Value>,
-    /// Whether it has `enabled = false`.
-    pub is_disabled: bool,
-    /// What it lost.
-    pub notes: Vec<String>,
 }
 
 #[derive(Debug, Default)]

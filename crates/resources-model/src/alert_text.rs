@@ -306,6 +306,7 @@ mod tests {
             ("nas", "silent", None, "iMac Büro is offline"),
             ("nas", "level", Some("cpu"), "CPU on iMac Büro is at its threshold"),
             (Alert::CHECKS, "failed", Some("check:nas"), "iMac Büro is down"),
+            (Alert::CHECKS, "failed", Some("check:job:nas"), "iMac Büro is down"),
             (
                 Alert::CHECKS,
                 "failed",
@@ -340,7 +341,6 @@ mod tests {
             ("db", "failed", "host-name", "Two hosts use this name"),
             ("db", "failed", "cut-off", "Cut off"),
             (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
-            (Alert::CHECKS, "failed", "check:job:backup", "Job is down"),
             (Alert::PIPELINE, "failed", "hub-pings", "Pings of jobs cannot be received"),
             (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
             (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),

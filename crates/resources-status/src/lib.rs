@@ -13,6 +13,7 @@ mod cache;
 pub mod defaults;
 pub mod etag;
 mod file;
+mod incident;
 mod model;
 mod published;
 mod render;

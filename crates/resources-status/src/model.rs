@@ -10,8 +10,9 @@ use resources_model::zone::Zone;
 use serde::Serialize;
 
 use super::file::{Entry, Shown, StatusFile};
+pub(super) use super::incident::{StatusIncident, StatusNote};
 use super::published::Published;
-pub(super) use events::{StatusIncident, StatusMaintenance, StatusNote};
+pub(super) use events::StatusMaintenance;
 
 /// Whether results reach the hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
 use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_PAST_MS};
-use crate::model::StatusIncident;
+use crate::incident::StatusIncident;
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]

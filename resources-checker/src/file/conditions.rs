@@ -8,7 +8,7 @@ use serde_json::Number;
 use toml::de::DeValue;
 
 use super::keys::{Keys, Value};
-use crate::probe::content::Pattern;
+use crate::probe::expectation::Pattern;
 use crate::probe::json::{Condition, Field, OPERATORS};
 
 const LIST: &str = "a list such as [{ path = \"data.count\", above = 0 }]";

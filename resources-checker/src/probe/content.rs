@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use regex_lite::Regex;
 use resources_model::quantity::size;
 use resources_model::text::without_mark;
 use serde_json::Value;
 
+use super::expectation::{Miss, Pattern};
 use super::json::Field;
 use super::trace::{Trace, failed, unknown};
 use crate::outcome::Status;
@@ -22,15 +22,6 @@ pub(crate) struct Content {
     pub(crate) fields: Box<[Field]>,
     /// No more than this is read.
     pub(crate) max_bytes: usize,
-}
-
-/// An expectation that a body does not meet.
-#[derive(Debug, PartialEq)]
-pub(super) struct Miss {
-    pub(super) cause: String,
-    pub(super) step: String,
-    /// Whether no further bytes can change it.
-    pub(super) is_final: bool,
 }
 
 impl Content {
@@ -114,22 +105,5 @@ impl Miss {
     pub(super) fn report(self, trace: &mut Trace) -> Status {
         trace.step(self.step);
         failed(self.cause)
-    }
-}
-
-/// A regular expression.
-pub(crate) struct Pattern(pub(super) Regex);
-
-impl Pattern {
-    pub(crate) fn new(text: &str) -> Result<Self, String> {
-        Regex::new(text).map(Self).map_err(|error| {
-            format!("{error}; correct the regular expression, or use `contains` for a plain text")
-        })
-    }
-}
-
-impl PartialEq for Pattern {
-    fn eq(&self, other: &Self) -> bool {
-        self.0.as_str() == other.0.as_str()
     }
 }

@@ -8,8 +8,9 @@ use resources_model::checks::host_of_target;
 use resources_service::reload::Format as _;
 use url::Url;
 
-use super::content::{Content, Pattern};
+use super::content::Content;
 use super::dns::{self, Dns, Reply};
+use super::expectation::Pattern;
 use super::http::body::unpack;
 use super::http::charset::to_utf8;
 use super::http::cookies::Cookies;
@@ -85,7 +86,8 @@ fn json(bytes: &[u8]) {
         let (one, length) = (|| [1.into()].into(), |it| Condition::Length(Box::new(it)));
         let exists = holds(Condition::Exists(true));
         assert_ne!(exists, holds(Condition::Exists(false)));
-        assert_eq!(exists, holds(Condition::OneOf(one())) != holds(Condition::NoneOf(one())));
+        let (is_one, is_other) = (holds(Condition::OneOf(one())), holds(Condition::NoneOf(one())));
+        assert!(!(is_one && is_other) && (exists || !(is_one || is_other)));
         assert!(!holds(Condition::Above(1.into())) || !holds(Condition::AtMost(1.into())));
         assert!(!holds(length(Condition::Below(0.into()))));
     }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde_json::{Number, Value};
 
-use super::content::{Miss, Pattern};
+use super::expectation::{Miss, Pattern};
 
 /// A cause names the path of a field, and must fit the text of an item.
 const LONGEST_PATH: usize = 200;

@@ -70,7 +70,7 @@ impl Hub {
     }
 
     async fn until_last_run(&self, outcome: &str) -> Value {
-        let last = async || self.json("jobs/backup/runs").await["runs"][0].take();
+        let last = async || self.json("jobs/backup/runs").await["runs"][0].clone();
         eventually(outcome, async || last().await["outcome"] == outcome).await;
         last().await
     }

@@ -54,7 +54,9 @@ pub(super) async fn ping(
     let mut ping = request.with_body(end_of(body).await);
     state.pings.limit_output(&mut ping);
     // In a task, so that a failure is noted also when the client has given up.
-    let storing = tokio::spawn(async move { pings::store(&state, Some(ping)).await });
+    let storing = tokio::spawn(async move {
+        pings::store(&state.pings, &state.bus, &state.live, Some(ping)).await
+    });
     storing.await.map_err(|_| ApiError::internal())?.map_err(|cause| {
         ApiError::unavailable(format!("the ping may not be stored: {cause}; send it again"))
     })?;

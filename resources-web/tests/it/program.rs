@@ -62,7 +62,6 @@ fn an_invalid_setting_is_exit_code_2_and_one_line() {
         (&["--push-interval", "6s"], "--push-interval"),
         (&["--forget-after", "1s"], "--forget-after"),
         (&["--max-connections", "0"], "--max-connections"),
-        (&["--status-listen", "8889"], "--status-page"),
         (&["--max-hosts", "x"], "--max-hosts"),
         (&["--page-dir", "/nonexistent"], "/nonexistent"),
         (&["--history-keep-10s", "59m"], "--history-keep-10s"),

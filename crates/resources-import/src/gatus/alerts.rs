@@ -5,8 +5,8 @@ use std::time::Duration;
 use serde_json::Value;
 
 use crate::draft::Draft;
+use crate::entry::Kind;
 use crate::fields::Fields;
-use crate::report::Kind;
 
 /// The defaults of Gatus.
 const FAILURES: u64 = 3;

@@ -1,4 +1,4 @@
-//! Incidents, notes and maintenance, as visitors see them.
+//! Finds the incidents, notes and maintenance that visitors see.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::{Observed, Window};
 use crate::defaults::{MAX_STATUS_EVENTS, STATUS_NOTE_ON_TOP_MS, STATUS_PAST_MS};
 use crate::file::{Note, StatusFile};
+use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
 
 /// Outages that overlap and begin within this time are one incident. Without the bound, one long
@@ -14,43 +15,6 @@ use crate::published::Published;
 const TOGETHER_MS: u64 = 5 * MINUTE_MS;
 
 const MINUTE_MS: u64 = 60_000;
-
-/// Outages that began together.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub(crate) struct StatusIncident {
-    /// Stays the same while the incident goes on, gets notes, or is corrected by late results.
-    pub(crate) id: String,
-    /// When the first outage began.
-    pub(crate) from_ms: u64,
-    /// When the last outage ended; absent while one lasts, or no result has come since.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) until_ms: Option<u64>,
-    /// The names of the entries that were down.
-    pub(crate) about: Vec<String>,
-    /// The operator's notes, the newest first.
-    pub(crate) notes: Vec<StatusNote>,
-    /// All the time that it was ever shown to cover, so that a correction does not detach its notes.
-    #[serde(skip)]
-    pub(crate) covered_ms: (u64, u64),
-}
-
-/// A note of the operator.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub(crate) struct StatusNote {
-    /// Stays the same when the text is corrected.
-    pub(crate) id: String,
-    /// Its time.
-    pub(crate) at_ms: u64,
-    /// Until when it holds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) until_ms: Option<u64>,
-    /// Plain text, which may have several lines.
-    pub(crate) text: String,
-    /// The names of the entries that it is about; none for all.
-    pub(crate) about: Vec<String>,
-}
 
 /// Running or planned maintenance.
 #[derive(Debug, Clone, PartialEq, Serialize)]

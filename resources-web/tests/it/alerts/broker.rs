@@ -102,7 +102,7 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
 async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert() {
     // Those of docs/internals/brokers.md.
     let rights = r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";
-    let topics = r"'\.(acknowledgement|silence)$' '^$'";
+    let topics = r"'\.(acknowledgement|silence)$|^resources\.checks\.ping$' '^$'";
     let document = include_str!("../../../../docs/internals/brokers.md");
     let words = |rights: &'static str| -> Vec<&str> {
         assert!(document.contains(rights), "{rights}");

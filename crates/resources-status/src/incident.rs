@@ -1,0 +1,40 @@
+//! Incidents and notes, as visitors see them.
+
+use serde::Serialize;
+
+/// Outages that began together.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct StatusIncident {
+    /// Stays the same while the incident goes on, gets notes, or is corrected by late results.
+    pub(crate) id: String,
+    /// When the first outage began.
+    pub(crate) from_ms: u64,
+    /// When the last outage ended; absent while one lasts, or no result has come since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) until_ms: Option<u64>,
+    /// The names of the entries that were down.
+    pub(crate) about: Vec<String>,
+    /// The operator's notes, the newest first.
+    pub(crate) notes: Vec<StatusNote>,
+    /// All the time that it was ever shown to cover, so that a correction does not detach its notes.
+    #[serde(skip)]
+    pub(crate) covered_ms: (u64, u64),
+}
+
+/// A note of the operator.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct StatusNote {
+    /// Stays the same when the text is corrected.
+    pub(crate) id: String,
+    /// Its time.
+    pub(crate) at_ms: u64,
+    /// Until when it holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) until_ms: Option<u64>,
+    /// Plain text, which may have several lines.
+    pub(crate) text: String,
+    /// The names of the entries that it is about; none for all.
+    pub(crate) about: Vec<String>,
+}

@@ -1,0 +1,29 @@
+//! What the expectations of texts and of JSON fields share.
+
+use regex_lite::Regex;
+
+/// An expectation that a body does not meet.
+#[derive(Debug, PartialEq)]
+pub(super) struct Miss {
+    pub(super) cause: String,
+    pub(super) step: String,
+    /// Whether no further bytes can change it.
+    pub(super) is_final: bool,
+}
+
+/// A regular expression.
+pub(crate) struct Pattern(pub(super) Regex);
+
+impl Pattern {
+    pub(crate) fn new(text: &str) -> Result<Self, String> {
+        Regex::new(text).map(Self).map_err(|error| {
+            format!("{error}; correct the regular expression, or use `contains` for a plain text")
+        })
+    }
+}
+
+impl PartialEq for Pattern {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.as_str() == other.0.as_str()
+    }
+}
