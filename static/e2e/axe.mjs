@@ -31,8 +31,10 @@ export async function graveFindings(page) {
     if (await run('globalThis.axe === undefined')) await run(`${source}; undefined`);
     for (const [theme, options] of THEMES) {
       await page.emulateMedia({ colorScheme: theme });
-      // What fades in has its full contrast only at the end.
-      await run('Promise.allSettled(document.getAnimations().map(({ finished }) => finished))');
+      // What fades in has its full contrast only at the end. In a closed `details` that never comes.
+      await run(`Promise.allSettled(
+        document.getAnimations().filter((it) => it.effect.target.checkVisibility()).map((it) => it.finished),
+      )`);
       const all = JSON.stringify({ resultTypes: ['violations'], ...options });
       const violations = await run(`axe.run(${all}).then((results) => results.violations)`);
       for (const { id, help, impact, nodes } of violations) {

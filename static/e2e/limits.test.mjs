@@ -201,6 +201,8 @@ describe('limits and levels', () => {
 
     await button('Add level').click();
     await form().getByLabel('Metric').fill('disk:/var');
+    // The effective value could otherwise arrive between the selecting and the typing of `fill`.
+    await until(async () => (await form().getByLabel('High from').inputValue()) !== '');
     await form().getByLabel('High from').fill('95');
     await button('Save', form()).click();
     await shows(item('Disk /var on all hosts'), 'Medium from 80%, High from 95%');
