@@ -69,7 +69,7 @@ impl Jobs {
 }
 
 impl Engine {
-    /// Takes the jobs of the rules in force, and reports them. `token_of` is `None` for an unreadable token.
+    /// Takes the jobs of the active rules, and reports them. `token_of` is `None` for an unreadable token.
     pub(in crate::alerts) fn follow_jobs(
         &mut self,
         token_of: impl Fn(&str) -> Option<TokenDigest>,
