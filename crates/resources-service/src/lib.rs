@@ -10,6 +10,7 @@ mod file_watch;
 mod hidden;
 mod journal;
 mod logs;
+pub mod lookup;
 mod mistakes;
 #[cfg(feature = "net")]
 pub mod origin;

@@ -6,7 +6,7 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::io;
-use std::net::{IpAddr, ToSocketAddrs as _};
+use std::net::IpAddr;
 use std::sync::{Arc, Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ pub(super) async fn addresses(name: &str) -> Found {
 }
 
 fn ask_system(name: &str) -> Found {
-    let found = (name, 0).to_socket_addrs().map_err(|error| {
+    let found = resources_service::lookup::addresses(name, 0).map_err(|error| {
         // Without a free descriptor the resolver reports that the name does not exist.
         let spare = socket2::Socket::new(socket2::Domain::IPV4, socket2::Type::DGRAM, None);
         match spare.map_err(cause) {
@@ -39,7 +39,7 @@ fn ask_system(name: &str) -> Found {
             _ => cause_of_lookup(&error),
         }
     })?;
-    Ok(found.map(|address| address.ip()).collect())
+    Ok(found.iter().map(|address| address.ip()).collect())
 }
 
 /// The standard library has only the words of glibc, musl or macOS for these errors.

@@ -1,11 +1,13 @@
 //! The hosts of a URL, and a TCP connection to one of them.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::net::SocketAddr;
 use std::time::Duration;
+use std::{fmt, io};
 
-use tokio::net::{TcpStream, lookup_host};
+use resources_service::lookup;
+use tokio::net::TcpStream;
+use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// Time limit for looking the broker's name up, and for reaching each of its addresses.
@@ -17,6 +19,17 @@ pub(crate) struct Host {
     /// Name or address, an IPv6 address without brackets.
     pub(crate) name: String,
     pub(crate) port: u16,
+}
+
+impl Host {
+    async fn addresses(&self) -> io::Result<Vec<SocketAddr>> {
+        // An address needs no thread.
+        if let Ok(address) = self.name.parse() {
+            return Ok(vec![SocketAddr::new(address, self.port)]);
+        }
+        let Self { name, port } = self.clone();
+        spawn_blocking(move || lookup::addresses(&name, port)).await?
+    }
 }
 
 impl fmt::Display for Host {
@@ -36,8 +49,8 @@ pub(super) async fn reach_hosts<'a>(
     let mut reasons = BTreeSet::new();
     let mut nodes = Vec::new();
     for host in hosts {
-        match timeout(TCP_LIMIT, lookup_host((host.name.as_str(), host.port))).await {
-            Ok(Ok(addresses)) => nodes.extend(addresses.map(|address| (host, address))),
+        match timeout(TCP_LIMIT, host.addresses()).await {
+            Ok(Ok(addresses)) => nodes.extend(addresses.into_iter().map(|address| (host, address))),
             Ok(Err(error)) => {
                 reasons.insert(error.to_string());
             }
