@@ -2,8 +2,8 @@
 //!
 //! - `prepare` makes a broker that of a hub, at each start. `record` is the hub's own file.
 //! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers' users.
-//! - `address` finds out how others reach this machine, `installer` makes the script that installs a
-//!   tracker, and `offer` hands it to one machine.
+//! - `address` finds out how others reach this machine, `installer` makes the script that installs or
+//!   upgrades a tracker, `platform` finds the programs for it, and `offer` hands it out.
 //! - `backup` saves and restores a hub; `closure` ends its flow of samples before a move.
 
 pub(crate) mod address;
@@ -16,6 +16,7 @@ pub(crate) mod installer;
 pub(crate) mod logins;
 pub(crate) mod offer;
 pub(crate) mod place;
+pub(crate) mod platform;
 pub(crate) mod prepare;
 pub(crate) mod record;
 pub(crate) mod renewal;

@@ -1,4 +1,4 @@
-//! `resources host`: adds, lists, renames and removes the machines of this hub.
+//! `resources host`: adds, lists, upgrades, renames and removes the machines of this hub.
 
 mod add;
 mod changes;
@@ -12,6 +12,7 @@ mod terminal;
 
 use std::path::PathBuf;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Args, Subcommand};
 use resources_core::bus::BusArgs;
 use resources_core::contract::HostName;
@@ -26,9 +27,10 @@ use crate::broker;
 use crate::hub::authority::FOLDER;
 use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::logins::{Login, Logins};
+use crate::hub::platform::{self, Platform};
 use crate::output::{json_line, print};
 
-/// Add, list, rename and remove hosts.
+/// Add, list, upgrade, rename and remove hosts.
 ///
 /// Run it as root on the hub.
 #[derive(Debug, Args)]
@@ -67,6 +69,15 @@ enum Action {
         #[arg(long, requires = "host")]
         print: bool,
 
+        /// The system and processor that the printed installer is for; by default those of the hub.
+        #[arg(
+            long,
+            value_name = "NAME",
+            requires = "print",
+            value_parser = PossibleValuesParser::new(platform::RELEASED).map(|name| Platform::released(&name))
+        )]
+        platform: Option<Platform>,
+
         /// Print a Secret for the Kubernetes DaemonSet, and do not wait.
         ///
         /// HOST names the cluster. Its credentials can publish the samples of every host named
@@ -84,6 +95,19 @@ enum Action {
         /// Print one JSON object per line.
         #[arg(long)]
         json: bool,
+    },
+
+    /// Print the command that upgrades a host's tracker to the hub's version, and serve it for an hour.
+    ///
+    /// It is the same for all hosts, and each host's administrator runs it there. It also upgrades the
+    /// inspector and the checker, and rolls back unless the new tracker reports.
+    #[command(mut_args(|arg| match arg.get_id().as_str() {
+        "checker" | "no_inspector" | "failure_logs" => arg.hide(true),
+        _ => arg,
+    }))]
+    Upgrade {
+        #[command(flatten)]
+        offer: OfferArgs,
     },
 
     /// Rename a host and keep its history.
@@ -129,7 +153,7 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
         report: &terminal::show,
     };
     match &args.action {
-        Action::Add { host, offer, print, kubernetes, replace } => {
+        Action::Add { host, offer, print, platform, kubernetes, replace } => {
             let wanted = Wanted {
                 host: host.clone(),
                 before: None,
@@ -139,10 +163,20 @@ pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), F
             };
             match host {
                 Some(cluster) if *kubernetes => hub(offer).print_secret(cluster, *replace).await,
-                Some(host) if *print => hub(offer).print_installer(host, &wanted).await,
+                Some(host) if *print => {
+                    let platform = platform.clone().unwrap_or_else(Platform::own);
+                    hub(offer).print_installer(host, &wanted, &platform).await
+                }
                 _ => hub(offer).add(&wanted, terminal::stopped(stop)?).await,
             }
         }
+        Action::Upgrade { offer } if offer.checker || offer.no_inspector || offer.failure_logs => {
+            Err(Failure::settings(
+                "an upgrade keeps the programs and settings of each host; change them with \
+                 `resources host add HOST --replace`",
+            ))
+        }
+        Action::Upgrade { offer } => hub(offer).upgrade(terminal::stopped(stop)?).await,
         Action::List { json } => {
             let all = logins.list().await?;
             print(&if *json { all.iter().map(json_line).collect() } else { table(&all) })

@@ -1,18 +1,24 @@
-//! The files of a container image for the tracker: the programs and the libraries that they need, so
-//! that no registry has to be reached.
+//! The libraries that the programs need in a container image.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use std::process::Output;
 
 use resources_core::service::Failure;
 use tokio::process::Command;
 
-/// A compressed archive of a file system with `programs` at their paths on this machine.
-pub(super) async fn archive(programs: impl Iterator<Item = &Path>) -> Result<Vec<u8>, Failure> {
+/// A compressed archive with the libraries of `programs` at their paths on this machine; empty if they
+/// need none.
+pub(super) async fn libraries(
+    programs: impl Iterator<Item = &PathBuf>,
+) -> Result<Vec<u8>, Failure> {
     let mut files = BTreeSet::new();
     for program in programs {
-        files.insert(program.to_owned());
-        files.extend(libraries(&run("ldd", &[&program.to_string_lossy()]).await?));
+        // It fails for a static program, and for one of another processor. The host tests the image.
+        files.extend(paths(&run("ldd", &[&program.to_string_lossy()]).await?.stdout));
+    }
+    if files.is_empty() {
+        return Ok(Vec::new());
     }
     let names: Vec<_> = files
         .iter()
@@ -21,11 +27,16 @@ pub(super) async fn archive(programs: impl Iterator<Item = &Path>) -> Result<Vec
     let options =
         ["--create", "--gzip", "--dereference", "--owner=0", "--group=0", "-C", "/", "--"];
     let names = names.iter().map(String::as_str);
-    run("tar", &options.into_iter().chain(names).collect::<Vec<_>>()).await
+    let output = run("tar", &options.into_iter().chain(names).collect::<Vec<_>>()).await?;
+    if !output.status.success() {
+        let reason = String::from_utf8_lossy(&output.stderr);
+        return Err(Failure::failed(format_args!("tar failed: {}", reason.trim())));
+    }
+    Ok(output.stdout)
 }
 
 /// The paths in what `ldd` prints: `libm.so.6 => /lib/libm.so.6 (0x…)`, and the loader without an arrow.
-fn libraries(listed: &[u8]) -> Vec<PathBuf> {
+fn paths(listed: &[u8]) -> Vec<PathBuf> {
     let listed = String::from_utf8_lossy(listed);
     let path = |line: &str| {
         let line = line.rsplit_once("=> ").map_or(line, |(_, path)| path).trim();
@@ -35,16 +46,9 @@ fn libraries(listed: &[u8]) -> Vec<PathBuf> {
     listed.lines().filter_map(path).collect()
 }
 
-async fn run(program: &str, arguments: &[&str]) -> Result<Vec<u8>, Failure> {
+async fn run(program: &str, arguments: &[&str]) -> Result<Output, Failure> {
     let output = Command::new(program).args(arguments).output().await;
-    let output =
-        output.map_err(|error| Failure::failed(format_args!("cannot run {program}: {error}")))?;
-    if output.status.success() {
-        Ok(output.stdout)
-    } else {
-        let reason = String::from_utf8_lossy(&output.stderr);
-        Err(Failure::failed(format_args!("{program} failed: {}", reason.trim())))
-    }
+    output.map_err(|error| Failure::failed(format_args!("cannot run {program}: {error}")))
 }
 
 #[cfg(test)]
@@ -57,6 +61,6 @@ mod tests {
             \tlibc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x00007f11)\n\
             \t/lib64/ld-linux-x86-64.so.2 (0x00007f12)\n";
         let expected = ["/lib/x86_64-linux-gnu/libc.so.6", "/lib64/ld-linux-x86-64.so.2"];
-        assert_eq!(libraries(listed), expected.map(PathBuf::from));
+        assert_eq!(paths(listed), expected.map(PathBuf::from));
     }
 }

@@ -1,35 +1,42 @@
-//! The script that installs a tracker on another machine. Everything it needs is inside.
+//! The script that installs or upgrades a tracker on another machine. Everything it needs is inside.
 //!
 //! Its last line starts it, so one that arrives in part changes nothing. Only what the machine needs is
 //! checked before the rest arrives.
 
-use std::fs::File;
-use std::io::{self, Read as _, Write as _};
-use std::path::{Path, PathBuf};
+mod programs;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use flate2::Compression;
-use flate2::write::GzEncoder;
 use resources_core::bus::{RELAY_PATH, Via};
 use resources_core::contract::HostName;
-use resources_core::service::Failure;
 
-use super::image;
+pub(crate) use self::programs::Programs;
 
 const COMMON: &str = include_str!("installer/common.sh");
-const HUB: &str = include_str!("installer/hub.sh");
-const SYSTEMD: &str = include_str!("installer/systemd.sh");
-const DOCKER: &str = include_str!("installer/docker.sh");
 const INSPECTOR: &str = include_str!("../../../deploy/packages/inspector.sh");
-const INSPECTOR_UNIT: &str = include_str!("../../../deploy/resources-inspector.service");
 const CHECKER: &str = include_str!("installer/checker.sh");
-const CHECKER_UNIT: &str = include_str!("../../../deploy/resources-checker.service");
-const CHECKER_USER: &str = include_str!("../../../deploy/resources-checker.sysusers");
+const HUB: &str = include_str!("installer/hub.sh");
+const SERVICE_FILES: &str = include_str!("installer/service_files.sh");
+const SERVICES: &str = include_str!("installer/services.sh");
+const CONTAINERS: &str = include_str!("installer/containers.sh");
+const PROGRAMS: &str = include_str!("installer/programs.sh");
+
+// A script has one of these. Each defines `check_machine` and `main`.
+const NATIVE: &str = include_str!("installer/native.sh");
+const DOCKER: &str = include_str!("installer/docker.sh");
+const UPGRADE: &str = include_str!("installer/upgrade.sh");
+
 const CHECKS: &str = include_str!("../../../deploy/packages/checks.toml");
-const UNIT: &str = include_str!("../../../deploy/resources-tracker.service");
-const USER: &str = include_str!("../../../deploy/resources-tracker.sysusers");
-const UNINSTALLER: &str = include_str!("installer/uninstall.sh");
+
+/// The files that a script writes, by their placeholders.
+const FILES: [(&str, &str); 8] = [
+    ("@UNIT@", include_str!("../../../deploy/resources-tracker.service")),
+    ("@INSPECTOR_UNIT@", include_str!("../../../deploy/resources-inspector.service")),
+    ("@CHECKER_UNIT@", include_str!("../../../deploy/resources-checker.service")),
+    ("@USER@", include_str!("../../../deploy/resources-tracker.sysusers")),
+    ("@CHECKER_USER@", include_str!("../../../deploy/resources-checker.sysusers")),
+    ("@CHECKS@", CHECKS),
+    ("@LAUNCHER@", include_str!("installer/launcher.sh")),
+    ("@UNINSTALLER@", include_str!("installer/uninstall.sh")),
+];
 
 /// Where an installer leaves the script that removes the tracker again.
 pub(crate) const UNINSTALLER_PATH: &str = "/etc/resources/uninstall-tracker";
@@ -40,24 +47,60 @@ const HEADERS_PATH: &str = "/etc/resources/relay-headers";
 /// What starts the tracker on the other machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Runner {
-    Systemd,
+    /// systemd, OpenRC or neither; the script finds that out.
+    Linux,
     Docker,
+    Launchd,
 }
 
-/// What the tracker of one host needs.
+impl Runner {
+    /// The last part of a request for the script.
+    pub(crate) const fn word(self) -> Option<&'static str> {
+        match self {
+            Self::Linux => None,
+            Self::Docker => Some("docker"),
+            Self::Launchd => Some("launchd"),
+        }
+    }
+
+    /// As in the name of a platform.
+    pub(crate) const fn system(self) -> &'static str {
+        match self {
+            Self::Linux | Self::Docker => "linux",
+            Self::Launchd => "macos",
+        }
+    }
+
+    /// A system's first runner is the one of a printed installer.
+    pub(crate) const ALL: [Self; 3] = [Self::Linux, Self::Docker, Self::Launchd];
+}
+
+/// What a script needs.
 pub(crate) struct Installer<'a> {
-    pub(crate) host: &'a HostName,
-    /// The URL of the broker, with the host's login.
-    pub(crate) broker_url: &'a str,
+    pub(crate) task: Task<'a>,
+    pub(crate) runner: Runner,
     /// The hub's authority, in PEM.
     pub(crate) authority: &'a str,
-    pub(crate) program: &'a Program,
-    pub(crate) declines_inspector: bool,
-    pub(crate) sends_logs: bool,
+    pub(crate) programs: &'a Programs,
     pub(crate) relay: Option<&'a Relay>,
     /// `None` for an installer whose login is valid already.
     pub(crate) reports: Option<Reports<'a>>,
 }
+
+pub(crate) enum Task<'a> {
+    Install {
+        host: &'a HostName,
+        /// The URL of the broker, with the host's login.
+        broker_url: &'a str,
+        declines_inspector: bool,
+        sends_logs: bool,
+    },
+    /// The script is the same for all hosts, and has no login.
+    Upgrade,
+}
+
+/// Stands in the broker's URL for the password, which the script derives from the key and the nonce.
+pub(crate) const DERIVED_PASSWORD: &str = "@PASSWORD@";
 
 /// The relay through which a machine reaches the hub.
 pub(crate) struct Relay {
@@ -70,8 +113,6 @@ pub(crate) struct Relay {
 pub(crate) struct Reports<'a> {
     pub(crate) url: &'a str,
     pub(crate) nonce: &'a str,
-    /// The script does not have it, but derives it from the key and the nonce.
-    pub(crate) password: &'a str,
     /// The hash of the hub's TLS key, and the key of the line. Behind a relay the script has no
     /// secret: the line sets its variables `key` and `headers`.
     pub(crate) direct: Option<(&'a str, &'a str)>,
@@ -104,93 +145,49 @@ pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-/// A tracker with its inspector and checker, compressed for an installer.
-pub(crate) struct Program {
-    path: PathBuf,
-    /// `None` if the tracker has no inspector beside it.
-    inspector_path: Option<PathBuf>,
-    /// `None` unless the machine is to get a checker.
-    checker_path: Option<PathBuf>,
-    runner: Runner,
-    /// For Docker an image with all programs.
-    archive: Vec<u8>,
-    /// Empty for Docker.
-    inspector_archive: Vec<u8>,
-    /// Likewise.
-    checker_archive: Vec<u8>,
-}
-
-impl Program {
-    /// Reads the tracker at `path`, the inspector beside it, and the checker; for Docker with their libraries.
-    pub(crate) async fn read(
-        path: &Path,
-        checker_path: Option<PathBuf>,
-        runner: Runner,
-    ) -> Result<Self, Failure> {
-        let path = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
-        let beside = path.with_file_name("resources-inspector");
-        let inspector_path = Some(beside).filter(|path| path.is_file());
-        let (inspector, checker) = (inspector_path.as_deref(), checker_path.as_deref());
-        let optional = |path: Option<&Path>| path.map_or(Ok(Vec::new()), compressed);
-        let (archive, inspector_archive, checker_archive) = match runner {
-            Runner::Systemd => (compressed(&path)?, optional(inspector)?, optional(checker)?),
-            Runner::Docker => {
-                let programs = [&*path].into_iter().chain(inspector).chain(checker);
-                (image::archive(programs).await?, vec![], vec![])
-            }
-        };
-        Ok(Self {
-            path,
-            inspector_path,
-            checker_path,
-            runner,
-            archive,
-            inspector_archive,
-            checker_archive,
-        })
-    }
-}
-
 impl Installer<'_> {
     /// The whole script.
     pub(crate) fn script(&self) -> String {
-        let template = match self.program.runner {
-            Runner::Systemd => SYSTEMD,
-            Runner::Docker => DOCKER,
+        let (host, url, choice, flow) = match self.task {
+            Task::Install { host, broker_url, declines_inspector, sends_logs } => {
+                let url = broker_url.replace(DERIVED_PASSWORD, r#"'"$(derive password)"'"#)
+                    + &self.relay.map(Relay::query).unwrap_or_default();
+                let choice = match (declines_inspector, sends_logs) {
+                    (true, _) => "RESOURCES_INSPECTOR=off\n",
+                    (false, true) => {
+                        "RESOURCES_INSPECTOR=${RESOURCES_INSPECTOR:-on}\nsends_logs=yes\n"
+                    }
+                    (false, false) => "",
+                };
+                let flow = if self.runner == Runner::Docker { DOCKER } else { NATIVE };
+                (host.as_str(), url, choice, flow)
+            }
+            Task::Upgrade => ("", String::new(), "", UPGRADE),
         };
-        let mut url =
-            self.broker_url.to_owned() + &self.relay.map(Relay::query).unwrap_or_default();
-        if let Some(reports) = &self.reports {
-            url = url.replace(reports.password, r#"'"$(derive password)"'"#);
-        }
-        let inspector_path = self.program.inspector_path.as_deref().unwrap_or(Path::new(""));
-        let checker_path = self.program.checker_path.as_deref().unwrap_or(Path::new(""));
-        let choice = match (self.declines_inspector, self.sends_logs) {
-            (true, _) => "RESOURCES_INSPECTOR=off\n",
-            (false, true) => "RESOURCES_INSPECTOR=${RESOURCES_INSPECTOR:-on}\nsends_logs=yes\n",
-            (false, false) => "",
-        };
-        [COMMON, choice, INSPECTOR, "\n", CHECKER, HUB, template]
-            .concat()
-            .replace("@HOST@", self.host.as_str())
+        let parts =
+            [COMMON, choice, INSPECTOR, CHECKER, HUB, SERVICE_FILES, SERVICES, CONTAINERS, flow];
+        let with_file =
+            |script: String, (name, file): (_, &str)| script.replace(name, file.trim_end());
+        let Programs { tracker, inspector, checker, libraries } = self.programs;
+        let has = |packed: &str| if packed.is_empty() { "" } else { "yes" };
+        let functions = FILES
+            .into_iter()
+            .fold(parts.join("\n"), with_file)
+            .replace("@HOST@", host)
             .replace("@BROKER_URL@", &url)
             .replace("@AUTHORITY@", self.authority.trim_end())
-            .replace("@UNIT@", UNIT.trim_end())
-            .replace("@INSPECTOR_UNIT@", INSPECTOR_UNIT.trim_end())
-            .replace("@CHECKER_UNIT@", CHECKER_UNIT.trim_end())
-            .replace("@CHECKER_USER@", CHECKER_USER.trim_end())
-            .replace("@CHECKS@", CHECKS.trim_end())
-            .replace("@USER@", USER.trim_end())
-            .replace("@UNINSTALLER@", UNINSTALLER.trim_end())
             .replace("@UNINSTALLER_PATH@", UNINSTALLER_PATH)
-            .replace("@PROGRAM_PATH@", &self.program.path.to_string_lossy())
-            .replace("@INSPECTOR_PATH@", &inspector_path.to_string_lossy())
-            .replace("@CHECKER_PATH@", &checker_path.to_string_lossy())
-            .replace("@CHECKER@", &STANDARD.encode(&self.program.checker_archive))
-            .replace("@INSPECTOR@", &STANDARD.encode(&self.program.inspector_archive))
-            .replace("@PROGRAM@", &STANDARD.encode(&self.program.archive))
+            .replace("@HAS_INSPECTOR@", has(inspector))
+            .replace("@HAS_CHECKER@", has(checker))
+            .replace("@HAS_LIBRARIES@", has(libraries))
             // The last one, as a header may look like any of the others.
-            .replacen("@VARIABLES@", &self.variables(), 1)
+            .replacen("@VARIABLES@", &self.variables(), 1);
+        let programs = PROGRAMS
+            .replace("@LIBRARIES@", libraries)
+            .replace("@INSPECTOR@", inspector)
+            .replace("@CHECKER@", checker)
+            .replace("@PROGRAM@", tracker);
+        functions + &programs
     }
 
     fn variables(&self) -> String {
@@ -222,49 +219,6 @@ pub(crate) fn refusal(reason: &str) -> String {
     format!("echo 'resources: {quoted}' >&2\nexit 1\n")
 }
 
-/// The tracker that other machines get: by default the one beside this program, where packages and images
-/// have it.
-pub(crate) fn tracker(named: Option<&Path>) -> Result<PathBuf, Failure> {
-    let path = match named {
-        Some(path) => path.to_owned(),
-        None => {
-            std::env::current_exe().map_err(Failure::failed)?.with_file_name("resources-tracker")
-        }
-    };
-    // Opening a folder works, too.
-    let readable = File::open(&path).and_then(|mut file| file.read_exact(&mut [0]));
-    readable.map_err(|error| {
-        Failure::failed(format_args!(
-            "cannot read {}, the tracker for other hosts: {error}; name it with --tracker",
-            path.display()
-        ))
-    })?;
-    Ok(path)
-}
-
-/// The checker beside `tracker`.
-pub(crate) fn checker(tracker: &Path) -> Result<PathBuf, Failure> {
-    let tracker = tracker.canonicalize().map_err(|error| cannot_read(tracker, &error))?;
-    let path = tracker.with_file_name("resources-checker");
-    if !path.is_file() {
-        return Err(Failure::failed(format_args!(
-            "--checker needs {}, which is missing; unpack the whole archive of the tracker there",
-            path.display()
-        )));
-    }
-    Ok(path)
-}
-
-fn compressed(path: &Path) -> Result<Vec<u8>, Failure> {
-    let program = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
-    encoder.write_all(&program).and_then(|()| encoder.finish()).map_err(Failure::failed)
-}
-
-fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot read {}: {error}", path.display()))
-}
-
 #[cfg(test)]
 #[cfg(unix)]
 mod checker_tests;
@@ -277,3 +231,6 @@ mod test_machine;
 #[cfg(test)]
 #[cfg(unix)]
 mod uninstall_tests;
+#[cfg(test)]
+#[cfg(unix)]
+mod upgrade_tests;

@@ -1,4 +1,4 @@
-//! Hands an installer to one machine, and receives the steps that the installer reports.
+//! Hands out an installer or the upgrade script, and receives the steps that it reports.
 //!
 //! The line for the machine has a secret key, which keeps others out. Nobody on the way can pass for the
 //! hub:
@@ -17,6 +17,7 @@ use hyper::Uri;
 use hyper::body::Incoming;
 use hyper::header::HOST;
 use resources_core::service::Failure;
+use resources_web::protocol::OfferLines;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
@@ -25,12 +26,10 @@ pub(crate) use self::key::Key;
 use self::key::{checksum, is_same_secret};
 use super::address;
 use super::installer::{Relay, Runner, quoted, refusal};
+use super::platform::Platform;
 use crate::output::printable;
 
 const FETCH: &str = include_str!("offer/fetch.sh");
-
-const UNKNOWN: &str = "the hub does not know this install command; get a new one in its dashboard, or with \
-     `resources host add`";
 
 /// The answer to a machine that comes too late.
 pub(crate) const USED: &str = "this install command was already used or has expired; get a new \
@@ -44,6 +43,28 @@ pub(crate) struct Offer {
     service: Arc<Service>,
     requests: mpsc::Receiver<(Request, Reply)>,
     _server: AbortOnDropHandle<()>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Install,
+    Upgrade,
+}
+
+impl Purpose {
+    /// The answer to a request without the right key.
+    pub(crate) const fn unknown(self) -> &'static str {
+        match self {
+            Self::Install => {
+                "the hub does not know this install command; get a new one in its dashboard, or with \
+                 `resources host add`"
+            }
+            Self::Upgrade => {
+                "the hub does not know this upgrade command; get a new one in its dashboard, or with \
+                 `resources host upgrade`"
+            }
+        }
+    }
 }
 
 /// How a machine reaches the offer.
@@ -68,8 +89,8 @@ pub(crate) enum Request {
 pub(crate) struct Asked {
     /// What it calls itself.
     pub(crate) name: String,
-    /// Its processor, as `uname -m` says it.
-    pub(crate) processor: String,
+    /// Its processor, as `Platform::new` takes it.
+    processor: String,
     pub(crate) runner: Runner,
     /// The name or address by which it reached the hub.
     pub(crate) hub: String,
@@ -126,7 +147,11 @@ impl Reply {
 
 impl Offer {
     /// Begins to serve on `port`: for machines, or for the web server that is their `relay`.
-    pub(crate) async fn open(port: u16, relay: Option<Relay>) -> Result<Self, Failure> {
+    pub(crate) async fn open(
+        purpose: Purpose,
+        port: u16,
+        relay: Option<Relay>,
+    ) -> Result<Self, Failure> {
         let (tls, way) = match relay {
             Some(relay) => (None, Way::Relayed(relay)),
             None => server::pinned_tls().map(|(tls, pin)| (Some(tls), Way::Direct { pin }))?,
@@ -134,7 +159,7 @@ impl Offer {
         let listener = server::listen(port).await?;
         let port = listener.local_addr().map_err(Failure::failed)?.port();
         let (sender, requests) = mpsc::channel(server::MAX_CONNECTIONS);
-        let service = Arc::new(Service { key: Key::random()?, way, sender });
+        let service = Arc::new(Service { purpose, key: Key::random()?, way, sender });
         let server = tokio::spawn(server::serve(listener, tls, Arc::clone(&service)));
         Ok(Self { port, service, requests, _server: AbortOnDropHandle::new(server) })
     }
@@ -156,34 +181,46 @@ impl Offer {
         }
     }
 
-    /// The line for the other machine. Without a relay, that reaches the hub by `hub`.
-    pub(crate) fn line(&self, hub: &str, runner: Runner) -> String {
-        let (key, is_docker) = (self.key().reveal(), runner == Runner::Docker);
+    /// The lines for the other machine. Without a relay, that reaches the hub by `hub`.
+    pub(crate) fn lines(&self, hub: &str) -> OfferLines {
+        // The upgrade script finds out how the tracker runs.
+        let is_upgrade = self.service.purpose == Purpose::Upgrade;
+        OfferLines {
+            systemd: self.line(hub, Runner::Linux),
+            docker: self.line(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
+            launchd: self.line(hub, Runner::Launchd),
+            powershell: String::new(),
+        }
+    }
+
+    fn line(&self, hub: &str, runner: Runner) -> String {
+        let key = self.key().reveal();
         let relay = match &self.service.way {
             Way::Relayed(relay) => relay,
             // Without a proxy, as the tracker uses none.
             Way::Direct { pin } => {
                 return format!(
                     "curl -sSk --noproxy '*' --pinnedpubkey '{pin}' \
-                     \"https://{}:{}/{key}/$(uname -n)/$(uname -m){}\" | sudo sh",
+                     \"https://{}:{}/{key}/$(uname -n)/$(uname -m)-$(getconf LONG_BIT 2>&-){}\" | sudo sh",
                     address::in_url(hub),
                     self.port,
-                    if is_docker { "/docker" } else { "" }
+                    runner.word().map(|word| format!("/{word}")).unwrap_or_default()
                 );
             }
         };
         let options: String =
             relay.headers.iter().map(|one| format!(" -H {}", quoted(one))).collect();
         let mut variables = format!("key={key} name=$(uname -n)");
-        if is_docker {
-            variables += " runner=docker";
+        if let Some(word) = runner.word() {
+            variables += &format!(" runner={word}");
         }
+        let sum = if runner == Runner::Launchd { "shasum -a 256" } else { "sha256sum" };
         if !relay.headers.is_empty() {
             variables += &format!(" {}", relay.headers_variable());
         }
         format!(
             "curl -fsS{}{options} '{}?start' | {variables} sh -c 's=$(cat); \
-             [ \"$(printf %s \"$s\" | sha256sum)\" = \"{}  -\" ] && eval \"$s\" || echo \"echo \
+             [ \"$(printf %s \"$s\" | {sum})\" = \"{}  -\" ] && eval \"$s\" || echo \"echo \
              resources: the hub no longer waits, or a proxy changed its response >&2; false\"' | sudo sh",
             insecure(relay),
             relay.url(),
@@ -224,6 +261,7 @@ fn fetch_script(relay: &Relay) -> String {
 }
 
 struct Service {
+    purpose: Purpose,
     key: Key,
     way: Way,
     sender: mpsc::Sender<(Request, Reply)>,
@@ -245,7 +283,7 @@ impl Service {
         };
         // Strangers get nothing signed.
         if !is_same_secret(proof, &self.key.derive("get", machine)) {
-            return UNKNOWN.to_owned();
+            return self.purpose.unknown().to_owned();
         }
         let asked = Asked::parse(machine, relay.via.host().to_owned(), relay.url());
         let script = self.installer(asked, closed).await;
@@ -262,7 +300,7 @@ impl Service {
     }
 
     async fn installer(&self, asked: Option<Asked>, closed: watch::Receiver<()>) -> String {
-        let Some(asked) = asked else { return refusal(UNKNOWN) };
+        let Some(asked) = asked else { return refusal(self.purpose.unknown()) };
         self.pass_on(Request::Installer(asked), closed).await.unwrap_or_else(|| refusal(USED))
     }
 
@@ -274,13 +312,15 @@ impl Service {
 }
 
 impl Asked {
-    /// `machine` is `NAME/PROCESSOR`, for Docker with `/docker` behind it.
+    /// `machine` is `NAME/PROCESSOR`, and may have the word of a runner behind it.
     fn parse(machine: &str, hub: String, url: String) -> Option<Self> {
-        let (name, processor, runner) = match machine.split('/').collect::<Vec<_>>()[..] {
-            [name, processor] => (name, processor, Runner::Systemd),
-            [name, processor, "docker"] => (name, processor, Runner::Docker),
-            _ => return None,
-        };
+        let mut parts = machine.splitn(3, '/');
+        let (name, processor, word) = (parts.next()?, parts.next()?, parts.next());
+        let runner = Runner::ALL.into_iter().find(|runner| runner.word() == word)?;
         Some(Self { name: printable(name), processor: printable(processor), runner, hub, url })
+    }
+
+    pub(crate) fn platform(&self) -> Platform {
+        Platform::new(self.runner.system(), &self.processor)
     }
 }

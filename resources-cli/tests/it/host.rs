@@ -6,6 +6,7 @@ mod machine;
 mod nats;
 mod record;
 mod serving;
+mod upgrade;
 
 use std::fs;
 use std::num::NonZeroU16;
@@ -252,7 +253,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
         assert!(script.contains(reason) && !script.contains("broker_url"), "{script}");
     }
     let script = fetched(&line, "web-01").await;
-    assert_eq!(in_installer(&script, "program").await, TRACKER);
+    assert_eq!(in_installer(&script, "program resources-tracker").await, TRACKER);
     // Where something is missing, that shows before the program has arrived.
     let (beginning, _) = script.split_once("\nprogram() {").expect("it has the program");
     let beginning = format!("id() {{ echo 1000; }}\n{beginning}");

@@ -39,7 +39,7 @@ pub struct MachineLogin {
     pub is_cluster: bool,
 }
 
-/// `POST /api/v1/machines/offers`: asks for the install command that adds or renames a host.
+/// `POST /api/v1/machines/offers`: asks for the command that adds, renames or upgrades a host.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
@@ -73,6 +73,10 @@ pub struct NewOffer {
     /// Finishes a rename after which the host sends under its new name already. There is no install command.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub merge: Option<bool>,
+    /// Asks for the command that upgrades trackers. It works on any number of hosts, so the offer stays
+    /// `ready` until it ends. Only `address` and `relay` can be given with it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub upgrade: Option<bool>,
 }
 
 /// The install command for one host, and how far that host has come.
@@ -112,10 +116,14 @@ pub struct Offer {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct OfferLines {
-    /// For a host with systemd.
+    /// For Linux, with systemd, OpenRC or neither.
     pub systemd: String,
-    /// For a host with Docker.
+    /// For Linux with Docker. An upgrade has the same command as for `systemd`.
     pub docker: String,
+    /// For macOS.
+    pub launchd: String,
+    /// For Windows, in a PowerShell with administrator rights.
+    pub powershell: String,
 }
 
 impl fmt::Debug for OfferLines {

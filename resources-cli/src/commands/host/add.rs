@@ -4,6 +4,7 @@
 mod cluster;
 mod machine;
 mod relay;
+mod upgrade;
 mod wanted;
 
 use std::num::NonZeroU16;
@@ -28,9 +29,10 @@ use super::terminal::name_advice;
 use crate::broker::Broker;
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
-use crate::hub::installer::{Installer, Program, Reports, Runner, checker, tracker};
+use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Reports, Runner, Task};
 use crate::hub::logins::{Draft, Logins};
-use crate::hub::offer::{Asked, Offer, Step};
+use crate::hub::offer::{Asked, Offer, Purpose, Step};
+use crate::hub::platform::Platform;
 use crate::output::print;
 
 /// How long the printed command works.
@@ -62,13 +64,17 @@ impl Hub<'_> {
         &self,
         host: &HostName,
         wanted: &Wanted,
+        platform: &Platform,
     ) -> Result<(), Failure> {
         let hub = self.required_address()?;
+        let tracker = self.tracker(platform, self.args.checker).map_err(Failure::failed)?;
+        let runner = Runner::ALL.into_iter().find(|runner| runner.system() == platform.system());
+        let runner = runner.unwrap_or(Runner::Linux);
         self.open_broker().await?;
         self.check_relay().await?;
         wanted.check(&self.names_in_use(wanted).await?).map_err(Failure::failed)?;
         let login = self.logins.draft(host)?;
-        let script = self.script(host, &login, &hub, Runner::Systemd, None).await?;
+        let script = self.script(host, &login, &hub, (runner, &tracker), None).await?;
         // Late, as it ends the login that the machine may have.
         self.logins.keep(&login).await?;
         if let Some(advice) = name_advice(&hub) {
@@ -112,7 +118,9 @@ impl Hub<'_> {
             unless(&mut interrupted, wait_for_sample(broker, host)).await?;
             return unless(&mut interrupted, self.finish(host, wanted, broker)).await;
         }
-        let mut offer = unless(&mut interrupted, self.open_offer(wanted)).await?;
+        let opening =
+            self.open_offer(Purpose::Install, wanted.before.as_ref().or(wanted.host.as_ref()));
+        let mut offer = unless(&mut interrupted, opening).await?;
         let (machine, ready) =
             unless(&mut interrupted, self.wait_until_ready(wanted, &names, &mut offer)).await?;
         if wanted.is_from_page {
@@ -153,20 +161,25 @@ impl Hub<'_> {
         Ok(names)
     }
 
-    async fn open_offer(&self, wanted: &Wanted) -> Result<Offer, Failure> {
-        self.programs()?;
+    /// `machine` is the present name of the one that the offer is for.
+    async fn open_offer(
+        &self,
+        purpose: Purpose,
+        machine: Option<&HostName>,
+    ) -> Result<Offer, Failure> {
+        self.tracker(&Platform::own(), self.args.checker).map_err(Failure::failed)?;
         let relay = self.relay()?;
         self.open_broker().await?;
         self.check_relay().await?;
-        let offer = Offer::open(self.args.port, relay).await?;
+        let offer = Offer::open(purpose, self.args.port, relay).await?;
         let own = self.address_for_machine();
         let hub = own.as_deref().unwrap_or(address::UNKNOWN);
         (self.report)(Progress::Lines {
-            machine: wanted.before.as_ref().or(wanted.host.as_ref()),
+            purpose,
+            machine,
             address: own.as_deref(),
             ports: offer.port().map(|port| [port, self.broker_port()]),
-            systemd: offer.line(hub, Runner::Systemd),
-            docker: offer.line(hub, Runner::Docker),
+            lines: offer.lines(hub),
         })?;
         Ok(offer)
     }
@@ -195,63 +208,53 @@ impl Hub<'_> {
         (self.report)(Progress::Live(host))
     }
 
+    /// The name of the machine, and the tracker for it.
     fn judge(
         &self,
         wanted: &Wanted,
         names: &NamesInUse,
         asked: &Asked,
-    ) -> Result<HostName, String> {
-        // As `uname -m` has it on Linux.
-        let own = std::env::consts::ARCH;
-        if asked.processor != own && self.args.tracker.is_none() {
-            return Err(format!(
-                "the hub has a tracker for {own} only, not for {}; run `resources host add` there with \
-                 --tracker and the path of one for it",
-                asked.processor
-            ));
-        }
+    ) -> Result<(HostName, PathBuf), String> {
+        let tracker = self.tracker(&asked.platform(), self.args.checker)?;
         if wanted.is_from_page {
             // Whoever has the line chooses this name, and the broker's certificate gets it.
             let name = self.broker_name(&asked.hub);
             check_hub_name(self.certificates, name).map_err(|failure| failure.to_string())?;
         }
-        wanted.judge(&asked.name, names)
+        Ok((wanted.judge(&asked.name, names)?, tracker))
     }
 
-    /// The tracker for the machine, and the checker if it is to get one.
-    fn programs(&self) -> Result<(PathBuf, Option<PathBuf>), Failure> {
-        let tracker = tracker(self.args.tracker.as_deref())?;
-        let checker = self.args.checker.then(|| checker(&tracker)).transpose()?;
-        Ok((tracker, checker))
+    fn tracker(&self, platform: &Platform, needs_checker: bool) -> Result<PathBuf, String> {
+        if needs_checker && platform.system() != "linux" {
+            return Err("the checker runs only on Linux; add this host without it".to_owned());
+        }
+        let tracker = self.args.tracker.clone().map_or_else(|| platform.tracker(), Ok)?;
+        Programs::check(&tracker, needs_checker).map(|()| tracker)
     }
 
-    /// The installer with this `login`, for a machine that reaches this one by `hub`.
+    /// The installer with this `login`, for a machine that reaches this one by `hub`. `reports` come
+    /// with the password that the machine derives.
     async fn script(
         &self,
         host: &HostName,
         login: &Draft,
         hub: &str,
-        runner: Runner,
-        reports: Option<Reports<'_>>,
+        (runner, tracker): (Runner, &Path),
+        reports: Option<(Reports<'_>, &str)>,
     ) -> Result<String, Failure> {
-        let (tracker, checker) = self.programs()?;
-        let program = &Program::read(&tracker, checker, runner).await?;
+        let programs =
+            &Programs::read(tracker, self.args.checker, runner == Runner::Docker).await?;
         let (name, relay) = (self.broker_name(hub), self.relay()?);
         let authority = &self.authority(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
-        let (broker_url, relay) = (&self.logins.url(login, &address), relay.as_ref());
-        let (declines_inspector, sends_logs) = (self.args.no_inspector, self.args.failure_logs);
-        Ok(Installer {
-            host,
-            broker_url,
-            authority,
-            program,
-            declines_inspector,
-            sends_logs,
-            relay,
-            reports,
+        let mut broker_url = self.logins.url(login, &address);
+        if let Some((_, password)) = reports {
+            broker_url = broker_url.replace(password, DERIVED_PASSWORD);
         }
-        .script())
+        let (declines_inspector, sends_logs) = (self.args.no_inspector, self.args.failure_logs);
+        let task = Task::Install { host, broker_url: &broker_url, declines_inspector, sends_logs };
+        let (relay, reports) = (relay.as_ref(), reports.map(|(reports, _)| reports));
+        Ok(Installer { task, runner, authority, programs, relay, reports }.script())
     }
 
     /// Gives the broker a certificate for the name or address `hub`, if it has none, and returns the

@@ -1,4 +1,4 @@
-//! The flags that `host add`, `host rename` and `hub serve` share.
+//! The flags that `host add`, `host rename`, `host upgrade` and `hub serve` share.
 
 use std::path::{Path, PathBuf};
 
@@ -36,8 +36,8 @@ pub(super) struct OfferArgs {
     #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT")]
     pub(super) broker_port: Option<u16>,
 
-    /// The tracker binary to install on other hosts; by default the one next to this program. The
-    /// `resources-inspector` next to it is also installed.
+    /// The tracker binary to install on other hosts; by default the hub's for each host's
+    /// system and processor. The `resources-inspector` next to it is also installed.
     #[arg(long, value_name = "PATH")]
     pub(super) tracker: Option<PathBuf>,
 
@@ -54,7 +54,7 @@ pub(super) struct OfferArgs {
     #[arg(long, conflicts_with = "no_inspector")]
     pub(super) failure_logs: bool,
 
-    /// Also install or upgrade the checker on that host.
+    /// Also install the checker on that host.
     ///
     /// The binary is taken from the tracker's directory. It runs the checks in that host's
     /// /etc/resources/checks.toml; the hub sends it no targets.

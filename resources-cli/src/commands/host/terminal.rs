@@ -1,34 +1,45 @@
-//! What `host add` and `host rename` print while they wait, and when they stop.
+//! What `host add`, `host rename` and `host upgrade` print while they wait, and when they stop.
 
 use std::fs;
 use std::net::IpAddr;
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_web::protocol::OfferLines;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
 use super::progress::Progress;
+use crate::hub::offer::Purpose;
 use crate::output::print;
 
 pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
     match progress {
-        Progress::Lines { machine, address, systemd, docker, .. } => {
+        Progress::Lines { purpose, machine, address, lines, .. } => {
+            let OfferLines { systemd, docker, launchd, powershell } = lines;
+            let others = format!(
+                "On macOS:\n\n    {launchd}\n\nOn Windows, in PowerShell as administrator:\n\n    {powershell}\n\n"
+            );
+            let unknown = "HUB is the name or address of this host.";
+            if purpose == Purpose::Upgrade {
+                let note = address.map_or(format!("{unknown}\n\n"), |_| String::new());
+                return print(&format!(
+                    "Run this on each Linux host within an hour:\n\n    {systemd}\n\n{others}{note}\
+                     Press Ctrl-C when all hosts are upgraded.\n"
+                ));
+            }
             let machine = machine.map_or("the new host", HostName::as_str);
             let note = match address {
                 Some(hub) => name_advice(hub).map(|advice| format!("Note: {advice}.\n\n")),
-                None => Some(
-                    "HUB is the name or address of this host. Prefer a name: it can move with the \
-                     hub.\n\n"
-                        .to_owned(),
-                ),
+                None => Some(format!("{unknown} Prefer a name: it can move with the hub.\n\n")),
             };
             print(&format!(
                 "Run this on {machine} within an hour:\n\n    {systemd}\n\n\
-                 Or, with Docker instead of systemd:\n\n    {docker}\n\n{}",
+                 Or, to run the tracker in Docker:\n\n    {docker}\n\n{others}{}",
                 note.unwrap_or_default()
             ))
         }
+        Progress::Upgraded { host, version } => print(&format!("{host} sends with {version}\n")),
         Progress::Waiting(_) => print("waiting … "),
         Progress::Live(host) => print(&format!("{host} is live\n")),
         // The log or the last line tells of the others.

@@ -1,15 +1,7 @@
-# Where the hub has the checker; empty without --checker. An installer never has targets.
-hub_checker='@CHECKER_PATH@'
+# An installer never has targets.
 checks=$folder/checks.toml
 # The folder of a checker in a container. In /run it would lose its owner at each boot.
 container_checker=/var/lib/resources/checker
-
-add_checker_user() {
-  systemd-sysusers - >/dev/null 2>&1 <<'END' ||
-@CHECKER_USER@
-END
-    { echo 'resources: cannot create the user resources-checker' >&2 && false; }
-}
 
 # write_checks GROUP: an example, which has the right mode before anybody writes a secret into it.
 write_checks() {
@@ -30,7 +22,7 @@ set_up_checker() {
     install_checker || return
     echo "resources: started the checker; write its checks into $checks"
   elif [ -e /usr/local/bin/resources-checker ] || [ -d $container_checker ]; then
-    echo 'resources: the checker stays as it is; to upgrade it, add this host again with --checker'
+    echo 'resources: the checker stays as it is; the command of `resources host upgrade` upgrades it'
   fi
 }
 

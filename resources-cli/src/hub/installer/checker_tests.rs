@@ -15,7 +15,7 @@ const FILE: &str = "etc/resources/checks.toml";
 
 #[test]
 fn the_checker_comes_with_its_flag_and_an_upgrade_keeps_the_checks() {
-    for (runner, sign) in [(Runner::Systemd, UNIT), (Runner::Docker, CONTAINER)] {
+    for (runner, sign) in [(Runner::Linux, UNIT), (Runner::Docker, CONTAINER)] {
         let machine = Machine::new();
         assert!(!machine.install(runner).contains("checker"));
         assert!(!machine.has(sign) && !machine.has(FILE));
@@ -25,7 +25,7 @@ fn the_checker_comes_with_its_flag_and_an_upgrade_keeps_the_checks() {
         assert_eq!(machine.path(FILE).metadata().unwrap().permissions().mode() & 0o777, 0o640);
 
         fs::write(machine.path(FILE), "mine").unwrap();
-        assert!(machine.install(runner).contains("again with --checker") && machine.has(sign));
+        assert!(machine.install(runner).contains("resources host upgrade") && machine.has(sign));
         machine.install_with_checker(runner);
         assert_eq!(fs::read_to_string(machine.path(FILE)).unwrap(), "mine");
     }
@@ -38,16 +38,16 @@ fn the_tracker_finds_the_one_checker_after_a_change_between_systemd_and_docker()
         let text = fs::read_to_string(machine.path(file)).unwrap();
         text.contains("/var/lib/resources/checker/results")
     };
-    machine.install_with_checker(Runner::Systemd);
+    machine.install_with_checker(Runner::Linux);
     machine.install(Runner::Docker);
     assert!(machine.has(UNIT) && !names_container("resources-tracker"));
     machine.install_with_checker(Runner::Docker);
     assert!(
         !machine.has(UNIT) && names_container(CONTAINER) && names_container("resources-tracker")
     );
-    machine.install(Runner::Systemd);
+    machine.install(Runner::Linux);
     assert!(machine.has(CONTAINER) && names_container("etc/resources/hub.env"));
-    machine.install_with_checker(Runner::Systemd);
+    machine.install_with_checker(Runner::Linux);
     assert!(
         machine.has(UNIT) && !machine.has(CONTAINER) && !names_container("etc/resources/hub.env")
     );
@@ -57,7 +57,7 @@ fn the_tracker_finds_the_one_checker_after_a_change_between_systemd_and_docker()
 fn a_missing_checker_is_an_error() {
     let machine = Machine::new();
     fs::write(machine.path("resources-tracker"), "").unwrap();
-    let error = checker(&machine.path("resources-tracker")).unwrap_err().to_string();
+    let error = Programs::check(&machine.path("resources-tracker"), true).unwrap_err();
     assert!(error.contains("resources-checker, which is missing"), "{error}");
 }
 

@@ -1,9 +1,12 @@
 #!/bin/sh
-# Installs the tracker of Resources, which sends the state of this machine to its hub. Run it as root.
-# It has the login of this machine inside, or a part of it: keep it secret.
+# Installs or upgrades the tracker of Resources, which sends the state of this machine to its hub. Run it
+# as root. An installer has the login of this machine inside, or a part of it: keep it secret.
 set -eu
 # The tracker has a user of its own, and must be able to read what is no secret.
 umask 022
+
+# Older versions of macOS lack it.
+command -v sha256sum >/dev/null || sha256sum() { shasum -a 256; }
 
 # Only this machine and the hub have the key. So no proxy can derive the password, or answer for the hub.
 derive() {
@@ -15,8 +18,10 @@ host='@HOST@'
 broker_url='@BROKER_URL@'
 proxy=${https_proxy:-${HTTPS_PROXY:-}}
 folder=/etc/resources
-# Where the hub has it; empty if it has none.
-hub_inspector='@INSPECTOR_PATH@'
+# Empty if the script does not have them.
+hub_inspector='@HAS_INSPECTOR@'
+hub_checker='@HAS_CHECKER@'
+hub_libraries='@HAS_LIBRARIES@'
 sends_logs=
 
 fail() {
@@ -45,14 +50,6 @@ write() {
   mv "$2.new" "$2"
 }
 
-# Without the variable, the dynamic user of a running older tracker would count as this user.
-add_user() {
-  output=$(SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers - 2>&1 <<'END'
-@USER@
-END
-  ) || fail "cannot create the user resources-tracker: $output"
-}
-
 write_uninstaller() {
   write 755 '@UNINSTALLER_PATH@' <<'END_OF_UNINSTALLER'
 @UNINSTALLER@
@@ -61,8 +58,7 @@ END_OF_UNINSTALLER
 
 # Removes the inspector of a machine that was added with Docker. Fails if it has none.
 remove_inspector_container() {
-  docker container inspect resources-inspector >/dev/null 2>&1 &&
-    docker rm --force resources-inspector >/dev/null
+  has_container resources-inspector && docker rm --force resources-inspector >/dev/null
 }
 
 has_failure_logs() { grep -qsx RESOURCES_FAILURE_LOGS=true "$folder/inspector.env"; }

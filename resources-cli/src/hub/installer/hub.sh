@@ -5,6 +5,10 @@
 replaced='tracker-broker-url hub-ca.pem hub.env proxy.env relay-headers'
 drop_in=/etc/systemd/system/resources-tracker.service.d/hub.conf
 trust=
+is_any_trusted=
+# What a report has behind its proof.
+about=
+answer=
 had_service=
 had_container=
 has_started=
@@ -12,7 +16,8 @@ has_started=
 # request QUERY
 request() {
   if [ -n "$via" ]; then
-    printf %b "$headers" | curl -fsS --max-time 110 -H @- ${trust:+--cacert "$trust"} "$hub_url?$1"
+    printf %b "$headers" |
+      curl -fsS ${is_any_trusted:+-k} --max-time 110 ${headers:+-H @-} ${trust:+--cacert "$trust"} "$hub_url?$1"
   else
     curl -fsSk --max-time 110 --noproxy '*' --pinnedpubkey "$pin" "$hub_url?$1" </dev/null
   fi
@@ -20,7 +25,13 @@ request() {
 
 # report STEP: whether the hub consents. Its answer is in $answer.
 report() {
-  answer=$(request "step=$(derive "$1")") && [ "$answer" = "$(derive "after-$1")" ]
+  answer=$(request "step=$(derive "$1")$about") && [ "$answer" = "$(derive "after-$1")" ]
+}
+
+# reason DEFAULT: why the hub did not consent.
+reason() {
+  text=$(printf %.200s "$answer" | tr -cd '[:print:]')
+  printf '%s\n' "${text:-$1}"
 }
 
 # Checks what the tracker needs for the relay. It trusts the system's authorities and the hub's.
@@ -46,27 +57,23 @@ begin() {
   for file in $replaced; do
     [ ! -e "$folder/$file" ] || cp -p "$folder/$file" "$work"
   done
-  for state in is-enabled is-active; do
-    ! systemctl --quiet $state resources-tracker.service 2>/dev/null || had_service=yes
-  done
+  ! service_is_on resources-tracker || had_service=yes
   [ -n "$hub_url" ] || return 0
   # A lost terminal must not leave the machine with another login than the hub.
   trap '' HUP INT TERM PIPE
   report ready || {
-    reason=$(printf %.200s "$answer" | tr -cd '[:print:]')
+    why=$(reason 'the hub does not respond; run `resources host add` there again')
     report failed 2>/dev/null || true
-    fail "${reason:-the hub does not respond; run \`resources host add\` there again}"
+    fail "$why"
   }
   trap undo EXIT
 }
 
 # Stops the tracker of a machine that was added with Docker, and keeps its container for `undo`.
 stop_container() {
-  docker container inspect resources-tracker >/dev/null 2>&1 || return 0
-  docker rm --force resources-tracker-before >/dev/null 2>&1 || true
-  docker rename resources-tracker resources-tracker-before
+  has_container resources-tracker || return 0
   had_container=yes
-  docker stop resources-tracker-before >/dev/null
+  set_aside resources-tracker
 }
 
 wait_until_live() {
@@ -106,15 +113,13 @@ undo() {
   [ "$has_started" != container ] || docker rm --force resources-tracker >/dev/null
   systemctl daemon-reload 2>/dev/null
   if [ -n "$had_service" ]; then
-    systemctl --quiet enable resources-tracker.service
-    systemctl restart resources-tracker.service
+    start_service resources-tracker
   else
-    systemctl --quiet disable --now resources-tracker.service 2>/dev/null
+    disable_service resources-tracker
   fi
   if [ -n "$had_container" ]; then
     chown -hR --reference="$folder/tracker-broker-url" /var/lib/resources/tracker
-    docker rename resources-tracker-before resources-tracker
-    docker start resources-tracker >/dev/null
+    bring_back resources-tracker
   fi
   rm -rf "$work"
   [ -z "$had_service$had_container" ] || echo 'resources: the tracker runs with its previous credentials' >&2

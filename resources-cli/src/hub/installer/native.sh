@@ -1,115 +1,54 @@
+# shellcheck shell=sh disable=SC2154,SC2034 # The parts of an installer share their variables.
+# Installs the programs as services of the host.
+
 check_machine() {
   check base64 gzip sha256sum
-  [ -d /run/systemd/system ] || fail 'systemd does not run here; the hub also prints an install command for Docker'
-  version=$(systemctl --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')
-  [ "${version:-0}" -ge 247 ] ||
-    fail "systemd ${version:-} is too old, 247 is needed; the hub also prints an install command for Docker"
-  check systemd-sysusers
+  ! has_package || [ -n "$has_units" ] ||
+    fail 'the package resources-tracker is installed, and its services need a running systemd'
+  [ "$init" != none ] || check setsid
 }
 
-# Before the program, which takes long to arrive.
-check_machine
-
-program() {
-  base64 -d <<'END' | gzip -d
-@PROGRAM@
-END
-}
-
-unit() {
-  cat <<'END'
-@UNIT@
-END
-}
-
-inspector_program() {
-  base64 -d <<'END' | gzip -d
-@INSPECTOR@
-END
-}
-
-inspector_unit_file() {
-  cat <<'END'
-@INSPECTOR_UNIT@
-END
-}
-
-checker_program() {
-  base64 -d <<'END' | gzip -d
-@CHECKER@
-END
-}
-
-checker_unit_file() {
-  cat <<'END'
-@CHECKER_UNIT@
-END
-}
-
-has_package() { [ -e /usr/lib/systemd/system/resources-tracker.service ]; }
+install_service() { mv "$bin/$1.next" "$bin/$1" && write_service "$1"; }
 
 install_inspector() {
-  was_container=
-  ! remove_inspector_container || was_container=yes
+  [ "$init" != launchd ] || return 0
+  was_on=
+  ! remove_inspector_container || was_on=yes
   if has_package; then
     path=/usr/bin/resources-inspector
     missing='upgrade the package resources-tracker'
   else
-    path=/usr/local/bin/resources-inspector
+    path=$bin/resources-inspector
     missing='the hub has no resources-inspector for this host next to its tracker'
-    [ -z "$hub_inspector" ] || inspector_is_masked || write_inspector || return
+    if [ -z "$has_units" ] && ! command -v unshare >/dev/null; then
+      missing='this host has no unshare, which keeps it from the network'
+    elif [ -n "$hub_inspector" ] && ! inspector_is_masked; then
+      # Also where it is not enabled, so that enabling it suffices later.
+      stage_program resources-inspector && install_service resources-inspector || return
+    fi
   fi
-  if [ -e "$path" ] || inspector_is_masked; then
-    set_up_inspector "$path" systemctl "$was_container"
-  else
+  if [ ! -e "$path" ] && ! inspector_is_masked; then
     rm -rf "$inspector_lists"
     without_inspector "$missing"
+  elif [ "$init" = systemd ]; then
+    set_up_inspector "$path" systemctl "$was_on"
+  else
+    ! service_is_on resources-inspector || was_on=yes
+    if choose_inspector "$was_on" 'add this host again with --no-inspector' "$path" --detect; then
+      start_service resources-inspector && started="$started resources-inspector"
+    else
+      disable_service resources-inspector
+      rm -rf "$inspector_lists"
+    fi
   fi
-}
-
-# Also where it is not enabled, so that `systemctl enable` suffices later.
-write_inspector() {
-  inspector_program | write 755 "$path.next" || return
-  [ -n "$("$path.next" --version)" ] || {
-    rm "$path.next"
-    return
-  }
-  mv "$path.next" "$path" &&
-    inspector_unit_file | write 644 "/etc/systemd/system/$inspector_unit" &&
-    systemctl daemon-reload
 }
 
 install_checker() {
-  add_checker_user && write_checks resources-checker || return
-  has_package || write_checker || return
+  add_user resources-checker && write_checks resources-checker || return
+  has_package || { stage_program resources-checker && install_service resources-checker; } || return
   remove_checker_container
-  rm -rf $container_checker
-  systemctl --quiet enable resources-checker.service && systemctl restart resources-checker.service
-}
-
-write_checker() {
-  path=/usr/local/bin/resources-checker
-  checker_program | write 755 "$path.next" || return
-  [ -n "$("$path.next" --version)" ] || {
-    rm "$path.next"
-    return 1
-  }
-  mv "$path.next" "$path" &&
-    checker_unit_file | write 644 /etc/systemd/system/resources-checker.service &&
-    systemctl daemon-reload
-}
-
-install_program() {
-  path=/usr/local/bin/resources-tracker
-  program | write 755 "$path.next"
-  # Before it replaces one that works. An empty file runs, too, but prints nothing.
-  [ -n "$("$path.next" --version)" ] || {
-    rm "$path.next"
-    fail 'the tracker of the hub does not run here, probably because glibc is too old; install the' \
-      'package resources-tracker, then add this host again'
-  }
-  mv "$path.next" "$path"
-  unit | write 644 /etc/systemd/system/resources-tracker.service
+  rm -rf "$container_checker"
+  start_service resources-checker && started="$started resources-checker"
 }
 
 check_package() {
@@ -124,34 +63,12 @@ check_package() {
 
 # The tracker of an older package or archive would refuse to start with it.
 knows_auto() {
-  tracker_path=/usr/local/bin/resources-tracker
+  tracker_path=$bin/resources-tracker
   ! has_package || tracker_path=/usr/bin/resources-tracker
   "$tracker_path" --send-every auto --version >/dev/null 2>&1
 }
 
-show_log() {
-  journalctl --unit resources-tracker.service --lines 3 --output cat --no-pager
-}
-
-main() {
-  add_user
-  # A package has its own program and unit.
-  if has_package; then
-    check_package
-  else
-    install_program
-  fi
-  mkdir -p "$folder"
-  write_uninstaller
-  begin
-  write_login resources-tracker
-  # A file of its own, as variables in the unit would lose to those in tracker.env.
-  write 644 "$folder/hub.env" <<END
-RESOURCES_HOST=$host
-RESOURCES_BROKER_CA_FILE=$folder/hub-ca.pem
-END
-  [ -n "$hub_checker" ] || [ ! -d $container_checker ] ||
-    echo "RESOURCES_CHECKER_DIR=$container_checker/results" >>"$folder/hub.env"
+write_drop_in() {
   mkdir -p "${drop_in%/*}"
   write 644 "$drop_in" <<END
 [Service]
@@ -160,11 +77,45 @@ EnvironmentFile=-$folder/proxy.env
 END
   # In the unit, so that tracker.env can override it.
   ! knows_auto || echo 'Environment=RESOURCES_SEND_EVERY=auto' >>"$drop_in"
-  stop_container
   systemctl daemon-reload
-  systemctl --quiet enable resources-tracker.service
-  systemctl restart resources-tracker.service
-  finish
 }
 
-main
+show_log() { service_log resources-tracker; }
+
+main() {
+  add_user resources-tracker
+  # A package has its own program and unit.
+  if has_package; then
+    check_package
+    mkdir -p "$folder"
+  else
+    stage_program resources-tracker ||
+      fail 'a hub that was built from source has no static tracker; unpack the archive of a release' \
+        'into /usr/lib/resources/trackers there'
+    mkdir -p "$folder"
+    install_service resources-tracker
+  fi
+  write_uninstaller
+  begin
+  write_login resources-tracker
+  # A file of its own, as variables in the unit would lose to those in tracker.env.
+  write 644 "$folder/hub.env" <<END
+RESOURCES_HOST=$host
+RESOURCES_BROKER_CA_FILE=$folder/hub-ca.pem
+END
+  [ -n "$hub_checker" ] || [ ! -d "$container_checker" ] ||
+    echo "RESOURCES_CHECKER_DIR=$container_checker/results" >>"$folder/hub.env"
+  if [ -n "$has_units" ]; then
+    write_drop_in
+  else
+    chown resources-tracker "$folder/tracker-broker-url"
+    [ ! -e "$folder/proxy.env" ] || chown resources-tracker "$folder/proxy.env"
+  fi
+  stop_container
+  start_service resources-tracker
+  started=resources-tracker
+  finish
+  [ "$init" = none ] || return 0
+  echo 'resources: this host has neither systemd nor OpenRC. Have it run this as root at each boot:'
+  for name in $started; do echo "    $launcher $name >>/var/log/$name.log 2>&1 &"; done
+}

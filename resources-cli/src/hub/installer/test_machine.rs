@@ -1,33 +1,38 @@
 //! A machine that is a folder, for tests of a whole installer.
 
 use std::fs;
+use std::path::PathBuf;
 use std::process::Command;
 
 use tempfile::TempDir;
 
 use super::*;
 
-/// A unit that is enabled and a container that exists are files of their names.
-const PROGRAMS: &str = r#"
+/// A unit that is enabled and a container that exists are files of their names. A service runs while its
+/// program does not say `crash`.
+const STAND_INS: &str = r#"
 id() { echo 0; }
 chown() { :; }
 chgrp() { :; }
-add_checker_user() { :; }
 add_user() { :; }
 check() { :; }
+sleep() { :; }
+journalctl() { :; }
+has_units=yes
 systemctl() {
   for unit; do :; done
   case $* in
-  --version) echo 'systemd 257' ;;
   *is-enabled* | *is-active*) [ -e "$unit" ] ;;
   *disable*) rm -f "$unit" ;;
   *enable*) : >"$unit" ;;
+  restart*) "$bin/${unit%.service}" --version >>"$unit.starts" ;;
+  show*) [ ! -e "$unit" ] || grep -q crash "$bin/${unit%.service}" || echo MainPID=7 ;;
   esac
 }
 docker() {
   case $1 in
   import) cat >/dev/null ;;
-  run) echo "$*" >"$4" ;;
+  run) if [ "$2" = --rm ]; then echo 1; else echo "$*" >"$4"; fi ;;
   container) [ -e "$3" ] ;;
   rename) mv "$2" "$3" ;;
   rm) for name; do :; done; rm "$name" ;;
@@ -85,43 +90,48 @@ impl Machine {
         [has_checker, sends_logs]: [bool; 2],
         variables: &str,
     ) -> String {
-        let own = self.path("program");
-        fs::write(&own, "#!/bin/sh\n[ $1 = --detect ] && exec cat things\necho 1\n").unwrap();
-        let archive = compressed(&own).unwrap();
-        let (inspector_path, inspector_archive) = (Some(own.clone()), archive.clone());
-        let checker_path = has_checker.then(|| own.clone());
-        let checker_archive = if has_checker { archive.clone() } else { Vec::new() };
-        let script = Installer {
-            host: &HostName::new("web-01").unwrap(),
-            broker_url: "tls://hub",
-            authority: "",
-            program: &Program {
-                path: own,
-                inspector_path,
-                checker_path,
-                runner,
-                archive,
-                inspector_archive,
-                checker_archive,
-            },
-            declines_inspector,
-            sends_logs,
-            relay: None,
-            reports: None,
+        let mut programs = self.programs("1", "");
+        if !has_checker {
+            programs.checker.clear();
         }
-        .script();
-        let marker = "# The exchange with";
+        let host = &HostName::new("web-01").unwrap();
+        let task = Task::Install { host, broker_url: "tls://hub", declines_inspector, sends_logs };
+        self.run(task, runner, &programs, variables).unwrap()
+    }
+
+    /// Scripts that print this `version`, after they have run `first`.
+    pub(super) fn programs(&self, version: &str, first: &str) -> Programs {
+        let own = self.path("program");
+        let script =
+            format!("#!/bin/sh\n[ $1 = --detect ] && exec cat things\n{first}\necho x {version}\n");
+        fs::write(&own, script).unwrap();
+        let [tracker, inspector, checker] = [(); 3].map(|()| programs::packed(&own).unwrap());
+        Programs { tracker, inspector, checker, ..Programs::default() }
+    }
+
+    /// Runs a script with `more` before its last line. Returns what it prints, as an error if it fails.
+    pub(super) fn run(
+        &self,
+        task: Task<'_>,
+        runner: Runner,
+        programs: &Programs,
+        more: &str,
+    ) -> Result<String, String> {
+        let authority = "-----END CERTIFICATE-----";
+        let script =
+            Installer { task, runner, authority, programs, relay: None, reports: None }.script();
+        let marker = "\ncheck_machine\n";
         assert!(script.contains(marker));
-        let script = script.replace(marker, &format!("{PROGRAMS}{marker}"));
+        let script = script.replace(marker, &format!("{STAND_INS}{more}{marker}"));
         let root = self.0.path().display();
         let below_root = |text: String, top| text.replace(top, &format!("{root}{top}"));
         let tops =
             ["/etc/resources", "/etc/systemd", "/run/systemd", "/usr/l", "/var/lib/resources"];
-        let script = tops.into_iter().fold(format!("{variables}\n{script}"), below_root);
+        let script = format!("systemctl() {{ :; }}\n{}", tops.into_iter().fold(script, below_root));
         fs::write(self.path("installer"), script).unwrap();
         let output = Command::new("sh").arg("installer").current_dir(&self.0).output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        if output.status.success() { Ok(said) } else { Err(said) }
     }
 
     pub(super) fn install(&self, runner: Runner) -> String {

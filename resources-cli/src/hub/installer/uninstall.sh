@@ -26,9 +26,24 @@ remove_container() {
   docker rmi $name >/dev/null 2>&1 || true
 }
 
+# stop_launched NAME: a program that OpenRC, launchd or the administrator starts.
+stop_launched() {
+  if [ -e "/etc/init.d/$1" ]; then
+    rc-service "$1" stop || true
+    rc-update del "$1" default || true
+  fi
+  [ ! -e "/Library/LaunchDaemons/$1.plist" ] || launchctl bootout "system/$1" || true
+  # It writes to its directory until it ends.
+  for _ in $(seq 20); do
+    pid=$(cat "/run/$1.pid") && grep -q "$1" "/proc/$pid/cmdline" && kill "$pid" || return 0
+    sleep 1
+  done
+}
+
 remove_service() {
   for service in $checker $inspector $name; do
     systemctl disable --now $service.service >/dev/null 2>&1 || true
+    [ ! -e $folder/start ] || stop_launched $service >/dev/null 2>&1 </dev/null || true
   done
   if dpkg-query --status $name >/dev/null 2>&1; then
     dpkg --purge $name >/dev/null
@@ -38,7 +53,8 @@ remove_service() {
   for service in $checker $inspector $name; do
     # A machine with only Docker may have a read-only /usr.
     [ ! -e /usr/local/bin/$service ] || rm /usr/local/bin/$service
-    rm -rf /etc/systemd/system/$service.service /etc/systemd/system/$service.service.d /run/$service
+    rm -rf /etc/systemd/system/$service.service /etc/systemd/system/$service.service.d /run/$service \
+      /etc/init.d/$service /Library/LaunchDaemons/$service.plist /run/$service.pid /var/log/$service.log
   done
   if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
@@ -46,7 +62,8 @@ remove_service() {
   fi
   # The package `resources` has these programs, too, which need the users.
   for user in $checker $name; do
-    [ -e /usr/bin/$user ] || userdel $user 2>/dev/null || true
+    [ -e /usr/bin/$user ] || userdel $user 2>/dev/null || deluser $user 2>/dev/null ||
+      { dscl . -delete /Users/$user && dscl . -delete /Groups/$user; } 2>/dev/null || true
   done
 }
 
@@ -63,7 +80,7 @@ else
 fi
 # This script is the last file, so that it can be run again after an error.
 for file in tracker-broker-url hub-ca.pem hub.env proxy.env relay-headers tracker.env inspector.env \
-  checker.env uninstall-tracker; do
+  checker.env start uninstall-tracker; do
   rm -f "$folder/$file"
 done
 rmdir $folder /var/lib/resources /var/lib/resources-textfile 2>/dev/null || true

@@ -31,7 +31,7 @@ fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String)
     }
     let below_root = |text: String, top| text.replace(top, &format!("${{root}}{top}"));
     let own = include_str!("uninstall.sh").to_owned();
-    script += &["/etc/", "/run/", "/usr/", "/var/"].into_iter().fold(own, below_root);
+    script += &["/Library/", "/etc/", "/run/", "/usr/", "/var/"].into_iter().fold(own, below_root);
     // No program of the real machine is in this path.
     let variables = [("PATH", format!("{root}/bin")), ("root", root.to_owned())];
     let output = Command::new("/bin/sh").args(["-c", &script]).envs(variables).output().unwrap();

@@ -8,6 +8,8 @@ refuse() {
   exit 0
 }
 
+command -v sha256sum >/dev/null || sha256sum() { shasum -a 256; }
+
 derive() {
   printf %s "$key:$1:$2" | sha256sum | cut -c 1-64
 }
@@ -19,10 +21,11 @@ pass() {
 
 file=$(mktemp) || refuse 'cannot make a temporary file'
 trap 'rm -f "$file"' EXIT
-machine=$name/$(uname -m)${runner:+/$runner}
+machine=$name/$(uname -m)-$(getconf LONG_BIT 2>/dev/null)${runner:+/$runner}
 proof=$(derive get "$machine")
-printf %b "${headers:-}" | curl -fsS@INSECURE@ -H @- -o "$file" "@URL@?get=$proof/$machine" ||
-  refuse 'cannot fetch the installer; run the install command again'
+# An old curl cannot read headers from its input.
+printf %b "${headers:-}" | curl -fsS@INSECURE@ ${headers:+-H @-} -o "$file" "@URL@?get=$proof/$machine" ||
+  refuse 'cannot fetch the installer; run the command again'
 sum=$(tail -n +2 "$file" | sha256sum | cut -c 1-64)
 [ "$(head -n 1 "$file")" = "$(derive script "$proof$sum")" ] ||
   refuse 'the installer does not match this install command: the command is old or incomplete, or a proxy changed the response'

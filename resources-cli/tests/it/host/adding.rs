@@ -25,7 +25,7 @@ struct Web {
 
 impl Hub<Server> {
     /// Starts an analyzer, and waits until the streams are there.
-    async fn analyzer(&self) -> DropGuard {
+    pub(super) async fn analyzer(&self) -> DropGuard {
         let (stop, bus) =
             (CancellationToken::new(), open_bus(&self.broker.services_url(), "resources"));
         in_time("a confirm", publish(&bus.publisher(), "hub", 0)).await.expect("a stream");
@@ -50,7 +50,7 @@ impl Hub<Server> {
     }
 
     /// A page with a relay, and the `--port` at which that looks for installers.
-    async fn relay(&self) -> (String, String, DropGuard) {
+    pub(super) async fn relay(&self) -> (String, String, DropGuard) {
         let broker = Url::parse(&self.broker.services_url()).expect("a URL");
         let broker = format!("127.0.0.1:{}", broker.port().expect("a port"));
         let port = free_port().to_string();
@@ -66,7 +66,7 @@ impl Hub<Server> {
 }
 
 /// What `line` gives to `sudo sh` on a machine with an outgoing proxy. `curl` is a stand-in, or empty.
-async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> (String, String) {
+pub(super) async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> (String, String) {
     let line = line.strip_suffix(" | sudo sh").expect("it is piped to a shell");
     let (machine, path) = (Machine::new(), std::env::var("PATH").expect("a path"));
     if !curl.is_empty() {

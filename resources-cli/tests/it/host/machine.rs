@@ -24,6 +24,7 @@ const SYSTEMCTL: &str = r#"case $* in
 *is-enabled* | *is-active*) [ -e enabled ] ;;
 *disable*) rm -f enabled ;;
 *enable*) : >enabled ;;
+show*) echo MainPID=7 ;;
 restart*) [ ! -e broken ] || { rm broken; exit 1; }; : >restarted ;;
 esac"#;
 

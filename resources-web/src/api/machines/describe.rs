@@ -35,7 +35,7 @@ pub(in crate::api) fn offer() -> Operation {
                    HTTPS or `localhost`. Only one offer is valid at a time; the same request of the same \
                    sender gets the open one again. After a rename, the dashboard's thresholds, levels, labels, \
                    note, routes and status entries follow the new name.";
-    begins(Operation::new("Creates the install command that adds or renames a host."))
+    begins(Operation::new("Creates the command that adds or renames a host, or upgrades trackers."))
         .details(details)
         .body::<NewOffer>()
         .status(400, "A field is wrong; `field` names it.")

@@ -4,6 +4,7 @@
 //! only when the machine is live; on every other end both sides return to the former one.
 
 use std::collections::VecDeque;
+use std::path::Path;
 use std::time::Duration;
 
 use resources_accounts::Secret;
@@ -64,8 +65,8 @@ impl Hub<'_> {
                     continue;
                 }
             };
-            let host = match self.judge(wanted, names, &asked) {
-                Ok(host) => host,
+            let (host, tracker) = match self.judge(wanted, names, &asked) {
+                Ok(found) => found,
                 Err(reason) => {
                     tracing::warn!("{} was refused: {reason}", asked.name);
                     reply.send(refusal(&reason));
@@ -73,7 +74,7 @@ impl Hub<'_> {
                     continue;
                 }
             };
-            match self.installer_for(host, &asked, offer).await {
+            match self.installer_for(host, &tracker, &asked, offer).await {
                 Ok((machine, script)) => {
                     (self.report)(Progress::Fetched(&machine.host))?;
                     handed_out.truncate(MAX_HANDED_OUT - 1);
@@ -94,6 +95,7 @@ impl Hub<'_> {
     async fn installer_for(
         &self,
         host: HostName,
+        tracker: &Path,
         asked: &Asked,
         offer: &Offer,
     ) -> Result<(Machine, String), Failure> {
@@ -101,8 +103,9 @@ impl Hub<'_> {
         let password = offer.key().derive("password", &nonce);
         let login = self.logins.draft_with(&host, &password)?;
         let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
-        let reports = Reports { url: &asked.url, nonce: &nonce, password: &password, direct };
-        let script = self.script(&host, &login, &asked.hub, asked.runner, Some(reports)).await?;
+        let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
+        let script =
+            self.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
         Ok((Machine { host, login, nonce }, script))
     }
 }

@@ -124,7 +124,9 @@ impl Service {
             Some(open) => return Err(conflict(open)),
             None => {}
         }
-        tracing::info!("{by} requested an install command for a host");
+        let command =
+            if plan.is_upgrade { "the upgrade command" } else { "an install command for a host" };
+        tracing::info!("{by} requested {command}");
         let length_ms = u64::try_from(OFFER_LENGTH.as_millis()).unwrap_or_default();
         let (id, cancel) = (shown.revision, self.stop.child_token());
         let offer = Offer {
@@ -146,8 +148,13 @@ impl Service {
     }
 
     async fn carry_out(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
+        let is_upgrade = plan.is_upgrade;
         let outcome = self.site.clone().offer(plan, self.board.clone(), cancel).await;
         match (&outcome, self.board.now().offer) {
+            (Ok(()), _) if is_upgrade => {}
+            (Err(failure), _) if is_upgrade => {
+                tracing::info!("the upgrade command ended: {failure}");
+            }
             (Ok(()), Some(Offer { by, asked, host: Some(host), address, is_relayed, .. })) => {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
@@ -181,7 +188,8 @@ impl Service {
         let shown = self.board.now();
         let is_about_it = |offer: &Offer| {
             let names = [&offer.host, &offer.asked.host, &offer.asked.former_host];
-            names.into_iter().flatten().any(|name| name == host)
+            offer.asked.upgrade != Some(true)
+                && names.into_iter().flatten().any(|name| name == host)
         };
         if shown.open_offer().is_some_and(is_about_it) {
             shown.cancel.cancel();
@@ -192,6 +200,13 @@ impl Service {
 }
 
 fn conflict(open: &Offer) -> MachineRefusal {
+    if open.asked.upgrade == Some(true) {
+        return MachineRefusal::Conflict(format!(
+            "the upgrade command that {} requested is still valid, and only one command is valid at \
+             a time; cancel it first",
+            open.by
+        ));
+    }
     let machine = open.asked.former_host.as_ref().or(open.asked.host.as_ref());
     MachineRefusal::Conflict(format!(
         "the install command that {} requested for {} is still valid, and only one is valid at a \

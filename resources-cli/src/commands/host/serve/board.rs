@@ -1,7 +1,7 @@
 //! The newest offer as the page sees it, and how each step changes it.
 
 use resources_core::service::{Failure, now_ms};
-use resources_web::protocol::{MachineRequest, Offer, OfferLines, OfferStage};
+use resources_web::protocol::{MachineRequest, Offer, OfferStage};
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -67,10 +67,10 @@ impl Board {
             let Some(offer) = &mut shown.offer else { return };
             shown.revision += 1;
             match progress {
-                Progress::Lines { address, ports, systemd, docker, .. } => {
+                Progress::Lines { address, ports, lines, .. } => {
                     offer.stage = OfferStage::Ready;
                     (offer.address, offer.ports) = (address.map(str::to_owned), ports);
-                    offer.lines = Some(OfferLines { systemd, docker });
+                    offer.lines = Some(lines);
                 }
                 Progress::Refused(reason) => offer.problem = Some(reason.to_owned()),
                 Progress::Fetched(host) => {
@@ -80,6 +80,9 @@ impl Board {
                 Progress::Waiting(host) => {
                     offer.stage = OfferStage::Starting;
                     (offer.host, offer.problem, offer.lines) = (Some(host.clone()), None, None);
+                }
+                Progress::Upgraded { host, .. } => {
+                    (offer.host, offer.problem) = (Some(host.clone()), None);
                 }
                 Progress::NameRefused => shown.ending = Some(OfferStage::NameRefused),
                 Progress::Expired => shown.ending = Some(OfferStage::Expired),
@@ -96,6 +99,9 @@ impl Board {
             // A machine that was stopped halfway needs the advice of the failure.
             let is_cancelled = shown.cancel.is_cancelled() && offer.stage != OfferStage::Starting;
             (offer.stage, offer.problem) = match outcome {
+                Ok(()) if offer.asked.upgrade == Some(true) => {
+                    (shown.ending.unwrap_or(OfferStage::Cancelled), None)
+                }
                 Ok(()) => (OfferStage::Live, None),
                 Err(_) if is_cancelled => (OfferStage::Cancelled, None),
                 Err(failure) => {
@@ -109,9 +115,10 @@ impl Board {
 
 #[cfg(test)]
 mod tests {
-    use resources_web::protocol::NewOffer;
+    use resources_web::protocol::{NewOffer, OfferLines};
 
     use super::*;
+    use crate::hub::offer::Purpose;
 
     #[test]
     fn an_expired_offer_says_so_and_has_no_line() {
@@ -130,13 +137,13 @@ mod tests {
             problem: None,
         };
         board.begin(offer, CancellationToken::new());
-        let (systemd, docker) = ("hidden".to_owned(), "hidden".to_owned());
+        let [systemd, docker, launchd, powershell] = ["hidden"; 4].map(str::to_owned);
         board.note(Progress::Lines {
+            purpose: Purpose::Install,
             machine: None,
             address: None,
             ports: Some([1, 2]),
-            systemd,
-            docker,
+            lines: OfferLines { systemd, docker, launchd, powershell },
         });
         let ready = board.now();
         assert!(ready.open_offer().unwrap().lines.is_some());

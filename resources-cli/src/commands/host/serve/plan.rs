@@ -17,6 +17,8 @@ const MAX_VIA_BYTES: usize = 512;
 #[derive(Debug)]
 pub(super) struct Plan {
     pub(super) wanted: Wanted,
+    /// Whether `host upgrade` is run instead.
+    pub(super) is_upgrade: bool,
     pub(super) args: OfferArgs,
     /// A name of the hub that comes from the page. The broker's certificate gets it.
     pub(super) name_from_page: Option<String>,
@@ -47,6 +49,13 @@ impl Plan {
             is_from_page: true,
         };
         check_names(&wanted)?;
+        let is_upgrade = is_on(asked.upgrade);
+        let others = NewOffer { upgrade: None, address: None, relay: None, ..asked.clone() };
+        if is_upgrade && others != NewOffer::default() {
+            let sentence =
+                "the upgrade command is the same for all hosts; give only address and relay";
+            return Err(invalid("upgrade", sentence));
+        }
         let mut args = own.clone();
         args.checker |= is_on(asked.checker);
         args.no_inspector |= is_on(asked.no_inspector);
@@ -79,7 +88,7 @@ impl Plan {
                 name
             }
         };
-        Ok(Self { wanted, args, name_from_page })
+        Ok(Self { wanted, is_upgrade, args, name_from_page })
     }
 }
 

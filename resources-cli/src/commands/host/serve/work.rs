@@ -29,7 +29,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// Adds or renames a machine, and shows each step on the `board`.
+    /// Adds, renames or upgrades machines, and shows each step on the `board`.
     pub(super) async fn offer(
         self,
         plan: Plan,
@@ -47,6 +47,9 @@ impl Site {
                 Ok(())
             };
             let hub = Hub { config, logins, certificates, args: &plan.args, report: &report };
+            if plan.is_upgrade {
+                return hub.upgrade(cancel.cancelled()).await;
+            }
             hub.add(&plan.wanted, cancel.cancelled()).await
         })
         .await

@@ -94,3 +94,13 @@ fn switches_that_do_not_fit_the_names_are_refused() {
     assert!(serde_json::from_value::<NewOffer>(json!({"tracker": "/etc/shadow"})).is_err());
     assert!(check_by("Ada (SSO)").is_ok() && check_by("a\nb").is_err() && check_by("").is_err());
 }
+
+#[test]
+fn an_upgrade_takes_only_the_way_to_the_hub() {
+    let asked = json!({"upgrade": true, "address": "hub", "relay": false});
+    assert!(plan(asked, None, Addresses::default(), &["--checker"]).unwrap().is_upgrade);
+    for asked in [json!({"upgrade": true, "host": "a"}), json!({"upgrade": true, "checker": true})]
+    {
+        assert_eq!(wrong_field(asked, None, &[]), "upgrade");
+    }
+}

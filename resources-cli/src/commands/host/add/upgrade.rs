@@ -1,0 +1,151 @@
+//! Hands the upgrade script to every host that asks for it, and tells each whether its new tracker sends.
+//!
+//! The hub only responds: an upgrade begins with a command on the host.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use futures_util::stream::{FuturesUnordered, StreamExt as _};
+use resources_core::bus::Subscription;
+use resources_core::contract::{AnalysisMessage, HostName};
+use resources_core::service::Failure;
+use tokio::time::{sleep, timeout};
+
+use super::{Hub, OFFER_LENGTH, analyses, unless};
+use crate::broker::Broker;
+use crate::commands::host::progress::Progress;
+use crate::hub::authority::Authority;
+use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal};
+use crate::hub::offer::{Asked, Offer, Purpose, Request, Step};
+use crate::output::printable;
+
+/// Upgrades at a time; further hosts are refused before they change anything.
+const MAX_UPGRADES: usize = 256;
+
+/// Longer than the script waits before it rolls back.
+const LIVE_LIMIT: Duration = Duration::from_secs(180);
+
+impl Hub<'_> {
+    /// Reports the upgrade command, and serves it for an hour or until `stopped`.
+    pub(in crate::commands::host) async fn upgrade(
+        &self,
+        stopped: impl Future<Output = ()>,
+    ) -> Result<(), Failure> {
+        let broker = Broker::open(self.config.clone());
+        let outcome = tokio::select! {
+            outcome = unless(broker.refused(), self.serve_upgrades(&broker)) => outcome,
+            () = sleep(OFFER_LENGTH) => (self.report)(Progress::Expired),
+            () = stopped => Ok(()),
+        };
+        broker.close().await;
+        outcome
+    }
+
+    async fn serve_upgrades(&self, broker: &Broker) -> Result<(), Failure> {
+        self.logins.between_reloads(broker.reach()).await?;
+        let mut offer = self.open_offer(Purpose::Upgrade, None).await?;
+        let mut waits = FuturesUnordered::new();
+        // The nonces of the newest upgrades whose tracker has sent.
+        let mut live = VecDeque::new();
+        loop {
+            let (request, reply) = tokio::select! {
+                request = offer.next() => request,
+                Some(sent) = waits.next() => {
+                    if let Some(Upgrade { host, version, nonce }) = sent {
+                        (self.report)(Progress::Upgraded { host: &host, version: &version })?;
+                        live.truncate(MAX_UPGRADES - 1);
+                        live.push_front(nonce);
+                    }
+                    continue;
+                }
+            };
+            let text = match request {
+                Request::Step(text) => text,
+                Request::Installer(asked) => {
+                    reply.send(self.upgrade_script(&asked, &offer).await?);
+                    continue;
+                }
+            };
+            match Upgrade::read(&text, &offer) {
+                Some((Step::Ready, _)) if waits.len() >= MAX_UPGRADES => {
+                    reply.send("too many hosts are being upgraded; run the command again");
+                }
+                Some((Step::Ready, upgrade)) => {
+                    // Before the swap, as only a tracker's first sample has its version.
+                    let analyses = analyses(broker, &upgrade.host).await?;
+                    reply.send(offer.consent(Step::Ready, &upgrade.nonce));
+                    waits.push(upgrade.wait(analyses));
+                }
+                Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
+                    reply.send(offer.consent(Step::Started, &nonce));
+                }
+                Some(_) => reply.send("wait"),
+                None => reply.send(Purpose::Upgrade.unknown()),
+            }
+        }
+    }
+
+    /// The script for this host, or one that says why it gets none.
+    async fn upgrade_script(&self, asked: &Asked, offer: &Offer) -> Result<String, Failure> {
+        let tracker = match self.tracker(&asked.platform(), false) {
+            Ok(tracker) => tracker,
+            Err(reason) => {
+                tracing::warn!("{} was refused: {reason}", asked.name);
+                (self.report)(Progress::Refused(&reason))?;
+                return Ok(refusal(&reason));
+            }
+        };
+        // The script finds out whether its host runs a checker or containers.
+        let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
+        let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+        let authority = Authority::open(self.certificates)?.pem;
+        Ok(Installer {
+            task: Task::Upgrade,
+            runner: asked.runner,
+            authority: &authority,
+            programs,
+            relay: self.relay()?.as_ref(),
+            reports: Some(Reports { url: &asked.url, nonce: "", direct }),
+        }
+        .script())
+    }
+}
+
+/// One run of the script.
+struct Upgrade {
+    host: HostName,
+    /// What the new tracker prints.
+    version: String,
+    nonce: String,
+}
+
+impl Upgrade {
+    /// `text` is `PROOF/HOST/VERSION/RUN`. All after the proof is the nonce.
+    fn read(text: &str, offer: &Offer) -> Option<(Step, Self)> {
+        let (proof, nonce) = text.split_once('/')?;
+        let step = offer.step(proof, nonce)?;
+        let mut parts = nonce.split('/');
+        let (host, version) = (parts.next()?.parse().ok()?, printable(parts.next()?));
+        Some((step, Self { host, version, nonce: nonce.to_owned() }))
+    }
+
+    /// Returns itself if a tracker of this version sends in time.
+    async fn wait(self, mut analyses: Subscription) -> Option<Self> {
+        let sent = async {
+            while let Some(delivery) = analyses.next().await {
+                let Ok(message) = AnalysisMessage::decode(&delivery.topic, &delivery.body) else {
+                    continue;
+                };
+                let mut samples = message.earlier.iter().chain([&message.newest]);
+                if samples.any(|sample| {
+                    let system = sample.analysis.system.as_ref();
+                    system.and_then(|it| it.tracker_version.as_deref()) == Some(&self.version)
+                }) {
+                    return true;
+                }
+            }
+            false
+        };
+        timeout(LIVE_LIMIT, sent).await.unwrap_or(false).then_some(self)
+    }
+}

@@ -1,0 +1,91 @@
+//! What the upgrade script does to a host with services.
+
+use std::fs;
+
+use super::test_machine::Machine;
+use super::{Programs, Runner, Task};
+
+const NAMES: [&str; 3] = ["resources-tracker", "resources-inspector", "resources-checker"];
+const HUB_CONSENTS: &str = "report() { :; }";
+
+fn installed() -> Machine {
+    let machine = Machine::with_disks();
+    machine.install_with_checker(Runner::Linux);
+    machine
+}
+
+fn upgrade(machine: &Machine, programs: &Programs, hub: &str) -> Result<String, String> {
+    machine.run(Task::Upgrade, Runner::Linux, programs, hub)
+}
+
+/// The versions with which a service was started.
+fn starts(machine: &Machine, name: &str) -> String {
+    let starts = fs::read_to_string(machine.path(&format!("{name}.service.starts"))).unwrap();
+    starts.replace("x ", "").replace('\n', " ")
+}
+
+/// The files of these directories, with their contents.
+fn files(machine: &Machine, folders: &[&str]) -> Vec<(String, Vec<u8>)> {
+    let entries = folders.iter().flat_map(|folder| machine.path(folder).read_dir().unwrap());
+    let file = |entry: fs::DirEntry| {
+        Some((entry.file_name().into_string().ok()?, fs::read(entry.path()).ok()?))
+    };
+    let mut files: Vec<_> = entries.filter_map(|entry| file(entry.unwrap())).collect();
+    files.sort();
+    files
+}
+
+#[test]
+fn all_programs_are_replaced_and_one_that_is_off_stays_off() {
+    let machine = installed();
+    fs::remove_file(machine.path("resources-inspector.service")).unwrap();
+    let settings = files(&machine, &["etc/resources"]);
+    let said = upgrade(&machine, &machine.programs("2", ""), HUB_CONSENTS).unwrap();
+    assert_eq!(said, "resources: upgraded web-01 from 1 to 2\n");
+    assert_eq!(NAMES.map(|name| starts(&machine, name)), ["1 2 ", "1 ", "1 2 "]);
+    let programs = files(&machine, &["usr/local/bin"]);
+    assert!(programs.len() == 3 && programs.iter().all(|(_, text)| text.ends_with(b"x 2\n")));
+    assert_eq!(files(&machine, &["etc/resources"]), settings);
+}
+
+#[test]
+fn all_is_rolled_back_when_a_program_crashes_or_the_hub_gets_nothing() {
+    for (is_checker_broken, hub, reason) in [
+        (true, HUB_CONSENTS, "the new resources-checker does not keep running"),
+        (false, "patience=0; report() { [ $1 = ready ]; }", "the hub got no sample"),
+    ] {
+        let machine = installed();
+        fs::write(machine.path("etc/systemd/system/resources-tracker.service"), "old").unwrap();
+        let state = || files(&machine, &["usr/local/bin", "etc/resources", "etc/systemd/system"]);
+        let (before, mut programs) = (state(), machine.programs("2", ""));
+        if is_checker_broken {
+            programs.checker = machine.programs("2", "# crash").checker;
+        }
+        let said = upgrade(&machine, &programs, hub).unwrap_err();
+        assert!(said.contains(reason) && said.ends_with("rolled back to 1\n"), "{said}");
+        assert_eq!(NAMES.map(|name| starts(&machine, name)), ["1 2 1 "; 3]);
+        assert_eq!(state(), before);
+    }
+}
+
+#[test]
+fn a_refusal_restarts_nothing() {
+    for (version, first, more, reason) in [
+        ("2", "exit 1", HUB_CONSENTS, "does not run here"),
+        ("2", "[ $1 = --once ] && exit 1", HUB_CONSENTS, "cannot sample this host"),
+        ("0.9.0", "", HUB_CONSENTS, "upgrade the hub first"),
+        ("2", "", "report() { false; }", "the hub does not respond"),
+        ("2", "", "authority() { echo other; }", "belongs to another hub"),
+        ("2", "", "has_package() { :; }", "install the new package"),
+    ] {
+        let machine = installed();
+        let before = files(&machine, &["usr/local/bin"]);
+        let said = upgrade(&machine, &machine.programs(version, first), more).unwrap_err();
+        assert!(said.contains(reason), "{said}");
+        assert_eq!(starts(&machine, NAMES[0]), "1 ");
+        assert_eq!(files(&machine, &["usr/local/bin"]), before);
+    }
+    let empty = Machine::new();
+    let said = upgrade(&empty, &empty.programs("2", ""), HUB_CONSENTS).unwrap_err();
+    assert!(said.contains("add the host"), "{said}");
+}

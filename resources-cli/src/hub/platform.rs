@@ -1,0 +1,141 @@
+//! The system and processor of a host, and where this hub has the programs for it.
+
+use std::env::consts::ARCH;
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use super::place::Place;
+
+/// Where packages and images have the programs for hosts. An archive has them beside this program.
+const TRACKERS: &str = "/usr/lib/resources/trackers";
+
+/// What releases have a tracker for.
+pub(crate) const RELEASED: [&str; 5] =
+    ["linux-amd64", "linux-arm64", "linux-armv6", "macos-arm64", "windows-amd64"];
+
+/// As in the name of an archive, such as `linux-arm64`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Platform(String);
+
+impl Platform {
+    pub(crate) fn own() -> Self {
+        Self::new("linux", ARCH)
+    }
+
+    /// `processor` is what `uname -m` prints. A 32-bit system on a 64-bit kernel adds `-32`, which is usual
+    /// on a Raspberry Pi: its systemd would kill a 64-bit service.
+    pub(crate) fn new(system: &str, processor: &str) -> Self {
+        let processor = processor.to_ascii_lowercase();
+        let (name, bits) = processor.split_once('-').unwrap_or((&processor, ""));
+        let name = match name {
+            "x86_64" | "amd64" => "amd64",
+            "aarch64" | "arm64" if bits != "32" => "arm64",
+            "aarch64" | "arm64" | "arm" | "armv6l" | "armv7l" | "armv8l" => "armv6",
+            other => other,
+        };
+        Self(format!("{system}-{name}"))
+    }
+
+    /// One of [`RELEASED`].
+    pub(crate) fn released(name: &str) -> Self {
+        Self(name.to_owned())
+    }
+
+    pub(crate) fn system(&self) -> &str {
+        self.0.split_once('-').map_or(&self.0, |(system, _)| system)
+    }
+
+    /// The tracker for it; the inspector and the checker are beside that.
+    pub(crate) fn tracker(&self) -> Result<PathBuf, String> {
+        let own = std::env::current_exe().map_err(|error| error.to_string())?;
+        self.tracker_of(&own, Path::new(TRACKERS)).ok_or_else(|| self.advice(&own))
+    }
+
+    /// A release's tracker comes first, as that of a source build is not static.
+    fn tracker_of(&self, own: &Path, trackers: &Path) -> Option<PathBuf> {
+        let file = match self.system() {
+            "windows" => "resources-tracker.exe",
+            _ => "resources-tracker",
+        };
+        let folders = [own.with_file_name("trackers"), trackers.to_owned()];
+        let released = folders.map(|folder| folder.join(self.archive()).join(file));
+        let beside = (*self == Self::own()).then(|| own.with_file_name(file));
+        released.into_iter().chain(beside).find(|path| path.is_file())
+    }
+
+    fn archive(&self) -> String {
+        format!("resources-tracker-{}-{self}", env!("CARGO_PKG_VERSION"))
+    }
+
+    fn advice(&self, own: &Path) -> String {
+        if *self == Self::own() {
+            let path = own.with_file_name("resources-tracker");
+            return format!(
+                "{}, the tracker for other hosts, is missing; name it with --tracker",
+                path.display()
+            );
+        }
+        if !RELEASED.contains(&self.0.as_str()) {
+            return format!(
+                "no release has a tracker for {self}; build one, and name it with --tracker on the hub"
+            );
+        }
+        let place = match Place::find() {
+            None | Some(Place::Package) => format!("{TRACKERS} on the hub"),
+            Some(_) => {
+                "deploy/trackers in the hub's checkout, and build its image again".to_owned()
+            }
+        };
+        format!(
+            "the hub has no tracker for {self}; unpack the release's archive {} into {place}",
+            self.archive()
+        )
+    }
+}
+
+impl fmt::Display for Platform {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_processor_has_the_name_of_its_archive() {
+        for (processor, expected) in [
+            ("x86_64", "amd64"),
+            ("x86_64-32", "amd64"),
+            ("aarch64-64", "arm64"),
+            ("aarch64-", "arm64"),
+            ("aarch64-32", "armv6"),
+            ("armv6l-32", "armv6"),
+            ("armv7l", "armv6"),
+            ("armv5tel-32", "armv5tel"),
+        ] {
+            assert_eq!(Platform::new("linux", processor).0, format!("linux-{expected}"));
+        }
+    }
+
+    #[test]
+    fn only_the_hubs_own_platform_falls_back_to_the_tracker_beside_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let (own, trackers) = (folder.path().join("resources"), folder.path().join("lib"));
+        let beside = own.with_file_name("resources-tracker");
+        fs::write(&beside, "").unwrap();
+        let mac = Platform::released("macos-arm64");
+        assert_eq!(Platform::own().tracker_of(&own, &trackers), Some(beside));
+        assert_eq!(mac.tracker_of(&own, &trackers), None);
+        assert!(mac.advice(&own).contains(&mac.archive()));
+        for platform in [Platform::own(), mac] {
+            let path = trackers.join(platform.archive()).join("resources-tracker");
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(&path, "").unwrap();
+            assert_eq!(platform.tracker_of(&own, &trackers), Some(path));
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! `resources host upgrade`, and the script that it hands out.
+
+use std::fs;
+
+use resources_core::test_support::full_measure;
+
+use super::adding::through_relay;
+use super::machine::Machine;
+use super::{Hub, fetched, keep_sending, offered};
+use crate::support::{ended, errors};
+
+fn tracker_of(version: &str) -> String {
+    format!("#!/bin/sh\necho resources-tracker {version}\n")
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
+    let hub = Hub::with_nats().await;
+    let _analyzer = hub.analyzer().await;
+    let (url, port, _page) = hub.relay().await;
+    fs::write(hub.path("tracker"), tracker_of("0.0.1")).expect("written");
+    let machines = [("web-01", Machine::new()), ("db-01", Machine::new())];
+    for (host, machine) in &machines {
+        let installer = hub.installer(&["add", host, "--print"], &hub.path("tls")).await;
+        assert!(ended(machine.run(&installer)).await.status.success());
+    }
+    let sent = full_measure("any", 0).system.and_then(|system| system.tracker_version);
+    let version = sent.expect("the samples of tests have a version");
+    let direct = hub.adding(&["upgrade"], &hub.path("tls"));
+    let relayed = ["upgrade", "--via", &url, "--port", &port, "--tracker", &hub.path("tracker")];
+    for (command, is_relayed) in [(direct, false), (hub.command(&relayed, &hub.path("tls")), true)]
+    {
+        let (mut upgrade, line) = offered(command).await;
+        for (host, machine) in &machines {
+            let run = async |version: &str, patience: &str| {
+                fs::write(hub.path("tracker"), tracker_of(version)).expect("written");
+                let script = if is_relayed {
+                    through_relay(&hub, &line, "").await.0
+                } else {
+                    fetched(&line, "any-name").await
+                };
+                let tracker = machine.tracker();
+                let output = tokio::select! {
+                    output = ended(machine.run(&script.replace("patience=120", patience))) => output,
+                    () = keep_sending(&tracker, host) => panic!("it sends without an end"),
+                };
+                tracker.close().await;
+                output
+            };
+            let output = run("9.0.0", "patience=1").await;
+            assert!(errors(&output).contains("rolled back"), "another version sends: {output:?}");
+            let output = run(&version, "patience=120").await;
+            assert!(output.status.success(), "{output:?}");
+            let program = fs::read_to_string(machine.path("usr/local/bin/resources-tracker"));
+            assert_eq!(program.expect("a file"), tracker_of(&version));
+            while upgrade.line().await != format!("{host} sends with {version}") {}
+        }
+        assert!(upgrade.terminate().await.0.success());
+    }
+}
