@@ -42,7 +42,7 @@ page: tools static/dist/index.html ## Build the page into static/dist
 build: page ## Build the programs, with the page inside, into target/release
 	scripts/build.sh
 
-# ARCH="amd64 arm64" builds for both; `rustup target add` brings the other one's standard library.
+# ARCH="amd64 arm64 armv6" builds for all. CONTRIBUTING.md names the targets of Rust that it needs.
 .PHONY: packages
 packages: page ## Build packages and archives into target/packages
 	scripts/packages.sh $(ARCH)
@@ -59,10 +59,6 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 .PHONY: test-checks
 test-checks: build ## Check real servers from one and three locations, and break targets, paths and the hub
 	scripts/test-checks.py $(TARGET_DIR)/release
-
-.PHONY: test-arm64
-test-arm64: ## Build the tracker and the inspector for arm64, and run them under qemu-user
-	scripts/test-arm64.sh
 
 .PHONY: run
 run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")

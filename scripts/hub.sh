@@ -118,6 +118,31 @@ paste_line() {
   quiet on "$1" bash -lo pipefail -c "$(grep -m 1 '^ *curl ' "$printed")"
   wait $hub_command || fail "resources host ${*:2}"$'\n'"$(cat "$printed")"
 }
+
+# serve_upgrade ARGUMENT…: starts `resources host upgrade ARGUMENT…`, whose line `upgrade MACHINE` then runs.
+serve_upgrade() {
+  on "$hub" systemctl stop upgrade 2>/dev/null || true
+  : >"$machines/$hub/root/upgrade"
+  quiet on "$hub" systemd-run --collect --unit upgrade --property StandardOutput=append:/root/upgrade \
+    resources host upgrade --address $hub_name "$@"
+  wait_for 120 has_line "$machines/$hub/root/upgrade"
+}
+upgrade() { on "$1" bash -lo pipefail -c "$(grep -m 1 '^ *curl ' "$machines/$hub/root/upgrade")"; }
+
+# upgrade_fails MACHINE PATTERN
+upgrade_fails() {
+  ! upgrade "$1" >"$output" 2>&1 || fail "$1 was upgraded"
+  printed "$2" || fail "the upgrade of $1 prints:"$'\n'"$(cat "$output")"
+}
+
+# Serves a tracker that passes the self-test, and then crashes.
+serve_broken_upgrade() {
+  # shellcheck disable=SC2016
+  printf '#!/bin/sh\n[ $# != 0 ] && echo resources-tracker 99.0.0\n' |
+    install /dev/stdin "$machines/$hub/root/resources-tracker"
+  serve_upgrade --tracker /root/resources-tracker
+}
+
 has_line() { cat "$1" && grep -q '^ *curl ' "$1"; }
 
 lose_broker_data() {

@@ -1,45 +1,32 @@
 #!/usr/bin/env bash
-# Builds packages and archives with checksums into target/packages: `packages.sh [amd64|arm64]…`, by
-# default for this machine's processor. `packages.sh --version` prints their version. Needs the page
-# in static/dist; `make packages` builds that first.
+# Builds packages and archives with checksums into target/packages: `packages.sh [amd64|arm64|armv6]…`, by
+# default for this machine's processor. armv6 has only those of the tracker. `packages.sh --version` prints
+# their version. Needs the page in static/dist; `make packages` builds that first.
 #
-# The same source gives the same files, as far as compilers do.
+# A hub carries the trackers for all of Linux, and those for macOS and Windows if their archives are
+# unpacked in target/trackers. The same source gives the same files, as far as compilers do.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+. scripts/release-tools.sh
 
-# The oldest glibc that the programs run with, which is that of Debian 10 and RHEL 8.
+# The oldest glibc that a hub runs with, which is that of Debian 10 and RHEL 8.
 glibc=2.28
 
-VERSION=$(sed -n '/^\[workspace.package\]/,/^$/s/^version = "\(.*\)"$/\1/p' Cargo.toml)
 if [ "${1-}" = --version ]; then
   echo "$VERSION"
   exit
 fi
 
-target_dir=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 out=$target_dir/packages
-tools=$target_dir/package-tools
+trackers=$target_dir/trackers/resources-tracker-$VERSION
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || stat -c %Y Cargo.toml)}
 # 1.0.0~rc.1 is older than 1.0.0, for both kinds of packages.
 PACKAGE_VERSION=${VERSION/-/\~}
 export PACKAGE_VERSION SOURCE_DATE_EPOCH
 
-scripts/setup.sh package
-[ -x "$tools/bin/pip" ] || python3 -m venv "$tools"
-"$tools/bin/pip" install --quiet --disable-pip-version-check --requirement deploy/packages/tools.txt
-PATH=$tools/bin:$PATH
-
-# put MODE SOURCE… FOLDER: copies files into a folder, which is made if necessary.
-put() {
-  local mode=$1 folder=${*: -1}
-  install -d "$folder"
-  install -m "$mode" "${@:2:$#-2}" "$folder"
-}
-
-# archive NAME: puts the folder of that name in $work into an archive.
 archive() {
-  tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \
-    -c "$1" | gzip -9 -n >"$out/$1.tar.gz"
+  tar -C "${1%/*}" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \
+    -c "${1##*/}" | gzip -9 -n >"$out/${1##*/}.tar.gz"
 }
 
 # deb NAME: makes a package of the folder of that name in $work.
@@ -53,44 +40,64 @@ deb() {
   {
     cat "deploy/packages/$name.control"
     echo "Version: $PACKAGE_VERSION"
-    echo "Architecture: $arch"
+    echo "Architecture: ${arch/armv6/armhf}"
     echo "Installed-Size: $(du -k --apparent-size --summarize "$root/usr" | cut -f 1)"
   } >"$root/DEBIAN/control"
   # Debian 11 cannot read what Ubuntu's dpkg-deb makes by default.
   dpkg-deb --root-owner-group -Zxz --build "$root" "$out"
 }
 
-build() {
-  local arch target user service
-  case $1 in
-    amd64 | x86_64) arch=amd64; target=x86_64-unknown-linux-gnu ;;
-    arm64 | aarch64) arch=arm64; target=aarch64-unknown-linux-gnu ;;
-    *) echo "$0: no packages for '$1', only for amd64 and arm64" >&2; exit 2 ;;
-  esac
-  # Without the paths of this machine.
-  RUSTFLAGS="${RUSTFLAGS-} --remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo --remap-path-prefix=$PWD=/resources" \
-    scripts/build.sh zigbuild --target "$target.$glibc"
-  programs=$target_dir/$target/release
-  work=$target_dir/package-files/$arch
-  rm -rf "$work"
+# put_tracker NAME: adds the tracker, the inspector and the checker to the folder of that package.
+put_tracker() {
+  local root=$work/$1 user
+  put 755 "$trackers-linux-$arch"/resources-{tracker,inspector,checker} "$root/usr/bin"
+  put 644 deploy/resources-{tracker,inspector,checker}.service "$root/$units"
+  sed -i 's,/usr/local/bin/,/usr/bin/,' "$root/$units"/*.service
+  for user in resources-{tracker,checker}; do
+    install -D -m 644 "deploy/$user.sysusers" "$root/usr/lib/sysusers.d/$user.conf"
+  done
+  put 644 deploy/packages/{inspector.sh,checker.sh,checks.toml} "$root/usr/lib/resources"
+  install -d "$root"/{etc/resources,"usr/share/doc/$1"}
+  cat LICENSE LICENSE-MIT LICENSE-APACHE >"$root/usr/share/doc/$1/copyright"
+}
 
-  local all=("$programs"/resources{,-tracker,-inspector,-checker,-analyzer,-observer,-web})
+# put_other_trackers FOLDER: the programs for hosts that are not like the hub.
+put_other_trackers() {
+  local folder files
+  for folder in "$trackers"-{linux,macos,windows}-*; do
+    [[ -d $folder && $folder != *-linux-$arch ]] || continue
+    mapfile -t files < <(find "$folder" -name 'resources-*' -type f ! -name '*.service' ! -name '*.sysusers')
+    put 755 "${files[@]}" "$1/${folder##*/}"
+  done
+}
+
+build_tracker() {
+  archive "$trackers-linux-$arch"
+  put_tracker resources-tracker
+  deb resources-tracker
+  # Distributions with RPM have ended their support of 32-bit ARM.
+  [ -z "$processor" ] || ROOT=$work/resources-tracker rpmbuild -bb --quiet --target "$processor" \
+    --define "_topdir $work/rpm" --define "_rpmdir $out" deploy/packages/resources-tracker.spec
+}
+
+build_hub() {
+  local target=$processor-unknown-linux-gnu service
+  cross_build "$target.$glibc" --package=resources-{cli,analyzer,observer,web}
+  local programs=("$target_dir/$target"/release/resources{,-analyzer,-observer,-web})
   local examples=(deploy/{rules.toml,packages/checks.toml,nginx.conf,Caddyfile,rabbitmq-tls.conf} resources-*/*.example.toml)
 
-  local name=resources-$VERSION-linux-$arch
-  put 755 "${all[@]}" deploy/add-tracker-user.sh "$work/$name"
-  put 644 deploy/*.{service,sysusers} "${examples[@]}" LICENSE* CHANGELOG.md "$work/$name"
-  put 755 deploy/nats/nats-setup "$work/$name/nats"
-  put 644 deploy/nats/server.conf "$work/$name/nats"
-  archive "$name"
-  name=resources-tracker-$VERSION-linux-$arch
-  put 755 "$programs"/resources-{tracker,inspector,checker} "$work/$name"
-  put 644 deploy/resources-{tracker,checker}.{service,sysusers} deploy/resources-inspector.service \
-    deploy/packages/checks.toml LICENSE* "$work/$name"
-  archive "$name"
+  local root=$work/resources-$VERSION-linux-$arch
+  put 755 "${programs[@]}" "$trackers-linux-$arch"/resources-{tracker,inspector,checker} \
+    deploy/add-tracker-user.sh "$root"
+  put_other_trackers "$root/trackers"
+  put 644 deploy/*.{service,sysusers} "${examples[@]}" LICENSE* CHANGELOG.md "$root"
+  put 755 deploy/nats/nats-setup "$root/nats"
+  put 644 deploy/nats/server.conf "$root/nats"
+  archive "$root"
 
-  local root=$work/resources units=usr/lib/systemd/system
-  put 755 "${all[@]}" "$root/usr/bin"
+  root=$work/resources
+  put 755 "${programs[@]}" "$root/usr/bin"
+  put_other_trackers "$root/usr/lib/resources/trackers"
   put 755 deploy/packages/broker-tls deploy/nats/nats-setup deploy/add-tracker-user.sh \
     "$root/usr/lib/resources"
   put 644 deploy/nats/server.conf "$root/usr/lib/resources"
@@ -106,27 +113,30 @@ build() {
   install -D -m 644 deploy/packages/completions/resources.bash "$root/usr/share/bash-completion/completions/resources"
   put 644 deploy/packages/completions/_resources "$root/usr/share/zsh/vendor-completions"
   put 644 deploy/packages/completions/resources.fish "$root/usr/share/fish/vendor_completions.d"
-  root=$work/resources-tracker
-  put 755 "$programs"/resources-{tracker,inspector,checker} "$root/usr/bin"
-  put 644 deploy/resources-{tracker,inspector,checker}.service "$root/$units"
-  for name in resources resources-tracker; do
-    sed -i 's,/usr/local/bin/,/usr/bin/,' "$work/$name/$units"/*.service
-    for user in resources-{tracker,checker}; do
-      install -D -m 644 "deploy/$user.sysusers" "$work/$name/usr/lib/sysusers.d/$user.conf"
-    done
-    put 644 deploy/packages/{inspector.sh,checker.sh,checks.toml} "$work/$name/usr/lib/resources"
-    install -d "$work/$name"/{etc/resources,"usr/share/doc/$name"}
-    cat LICENSE LICENSE-MIT LICENSE-APACHE >"$work/$name/usr/share/doc/$name/copyright"
-    deb "$name"
-  done
-  ROOT=$root rpmbuild -bb --quiet --target "${target%%-*}" --define "_topdir $work/rpm" \
-    --define "_rpmdir $out" deploy/packages/resources-tracker.spec
+  put_tracker resources
+  deb resources
 }
 
+[ $# != 0 ] || set -- "$(uname -m)"
+for machine; do
+  [[ $machine =~ ^(amd64|x86_64|arm64|aarch64|armv6)$ ]] ||
+    { echo "$0: no packages for '$machine', only for amd64, arm64 and armv6" >&2; exit 2; }
+done
+scripts/setup.sh package
+scripts/trackers.sh
 rm -rf "$out"
 mkdir -p "$out"
-for machine in "${@:-$(uname -m)}"; do
-  build "$machine"
+units=usr/lib/systemd/system
+for machine; do
+  case $machine in
+    amd64 | x86_64) arch=amd64 processor=x86_64 ;;
+    arm64 | aarch64) arch=arm64 processor=aarch64 ;;
+    armv6) arch=armv6 processor= ;;
+  esac
+  work=$target_dir/package-files/$arch
+  rm -rf "$work"
+  build_tracker
+  [ -z "$processor" ] || build_hub
 done
 cd "$out"
 sha256sum -- * >SHA256SUMS

@@ -20,7 +20,7 @@ target_dir=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 export BROKER=$1 PACKAGES=$target_dir/packages PREVIOUS_PACKAGES
 shift
 if [ $# = 0 ]; then
-  set -- glibc tracker inspector checker image hub page recovery flash ${PREVIOUS_PACKAGES:+upgrade}
+  set -- glibc tracker inspector checker image hub page recovery flash processors inits ${PREVIOUS_PACKAGES:+upgrade}
   [ -n "${PREVIOUS_PACKAGES-}" ] || step 'skipping the upgrade, as PREVIOUS_PACKAGES names no folder'
 fi
 for test; do
@@ -31,7 +31,7 @@ check_tools
 
 mkdir -p "$target_dir/machines"
 image=$target_dir/machines/$BROKER-$release.ext4
-make_image "$image" "$release" "$BROKER-server" nginx-light tinyproxy rpm
+make_image "$image" "$release" "$BROKER-server" nginx-light tinyproxy rpm openrc
 for test; do
   step "$test, with $BROKER on Debian $release"
   with_machines "$image" "scripts/package-tests/$test.sh"

@@ -16,11 +16,12 @@ env:
 
 jobs:
   build:
+    needs: tracker
     strategy:
       matrix:
         include:
-          - { arch: amd64, runner: ubuntu-24.04 }
-          - { arch: arm64, runner: ubuntu-24.04-arm }
+          - { arch: amd64, runner: ubuntu-24.04, packages: amd64 armv6 }
+          - { arch: arm64, runner: ubuntu-24.04-arm, packages: arm64 }
     name: ${{ matrix.arch }}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 150
@@ -34,13 +35,20 @@ jobs:
         with:
           node-version: 22
       - run: rustup toolchain install stable --profile minimal && rustup default stable
+      - run: rustup target add {x86_64,aarch64}-unknown-linux-musl arm-unknown-linux-musleabihf
       - run: >-
           sudo apt-get update &&
-          sudo apt-get install -y debian-archive-keyring debootstrap python3-venv rpm systemd-container
-      - run: make packages
+          sudo apt-get install -y debian-archive-keyring debootstrap python3-venv qemu-user-static rpm systemd-container
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: "{macos,windows}"
+          path: ${{ runner.temp }}/archives
+          merge-multiple: true
+      - run: scripts/unpack-trackers.sh "$RUNNER_TEMP/archives" target/trackers
+      - run: make packages ARCH="${{ matrix.packages }}"
       - name: The tracker's archive has a tracker, an inspector and a checker that run
         run: |
-          tar -xzf target/packages/resources-tracker-*-linux-*.tar.gz --strip-components=1 -C "$RUNNER_TEMP"
+          tar -xzf target/packages/resources-tracker-*-linux-${{ matrix.arch }}.tar.gz --strip-components=1 -C "$RUNNER_TEMP"
           scripts/check-tracker.sh linux "$RUNNER_TEMP/resources-tracker"
           "$RUNNER_TEMP/resources-inspector" --once
           "$RUNNER_TEMP/resources-checker" --version
@@ -65,6 +73,7 @@ jobs:
           if-no-files-found: error
 
   images:
+    needs: build
     strategy:
       matrix:
         include:
@@ -82,6 +91,12 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: "{amd64,arm64,macos,windows}"
+          path: ${{ runner.temp }}/archives
+          merge-multiple: true
+      - run: scripts/unpack-trackers.sh "$RUNNER_TEMP/archives" deploy/trackers
       - name: Build
         run: |
           version=${GITHUB_REF_NAME#v} images=()

@@ -4,7 +4,6 @@ Version: %{getenv:PACKAGE_VERSION}
 Release: 1
 Summary: Tracker of Resources: publishes the state of this host
 License: MIT OR Apache-2.0
-# The libraries are found in the program.
 Requires: systemd >= 247
 Recommends: ca-certificates
 Suggests: smartmontools

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # An upgrade from the packages in PREVIOUS_PACKAGES keeps machines, users, history, rules and alerts.
-# web-01 keeps its old tracker; shop-01 has the tracker's package, which is upgraded, too.
+# web-01 has its tracker from the install command, and shop-01 from the package; both are upgraded, too.
+# A new hub restores the backup of the previous version.
 set -euo pipefail
 . scripts/machines.sh
 . scripts/hub.sh
@@ -39,6 +40,7 @@ wait_for 60 memory_alert
 alert=$(memory_alert)
 wait_for_all_samples web-01 1
 before=$(kept)
+quiet on hub timeout 300 resources backup previous.backup
 
 step 'upgrading the tracker while it has samples in its spool'
 on hub systemctl stop $broker_unit
@@ -62,10 +64,33 @@ done
 wait_for 60 on hub resources doctor
 printed 'the dashboard can change rules, checks, levels, hosts, status' || fail 'the page cannot change settings'
 
+step 'upgrading a tracker with the command'
+quiet reports 'resources host upgrade'
+serve_upgrade
+upgrade_fails shop-01 'comes from a package'
+quiet upgrade web-01
+wait_for_all_samples web-01 2
+[ "$(on web-01 resources-tracker --version)" = "$(on hub resources-tracker --version)" ] || fail 'it is still old'
+on hub systemctl stop upgrade
+
 step "losing the broker's data"
 lose_broker_data
 wait_until_live hub web-01 shop-01
 quiet signs_in hub $page
 wait_for 60 memory_alert
 [ "$(memory_alert)" = "$alert" ] || fail 'the alert was raised again'
-quiet answers hosts/web-01/runs '.runs | length == 1 and .[0].sequences[0][0] == 0'
+quiet answers hosts/web-01/runs '.runs | length == 2 and all(.sequences[0][0] == 0)'
+
+step 'restoring the backup of the previous version on a new hub'
+mv "$machines/hub/root/previous.backup" "$machines/"
+destroy hub
+hub=new-hub
+boot $hub 192.0.2.4
+install_hub
+mv "$machines/previous.backup" "$machines/$hub/root/"
+quiet on $hub resources restore previous.backup
+resolve $hub_name 192.0.2.4
+wait_for 60 signs_in $hub $page
+wait_until_live web-01 shop-01
+[ "$(memory_alert)" = "$alert" ] || fail 'the alert was raised again'
+quiet answers hosts/web-01/runs '.runs[-1].sequences[0][0] == 0 and (.runs | length) == 2'

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Unpacks the tracker archives of a release for a hub to hand out: `unpack-trackers.sh ARCHIVES DESTINATION`.
+set -euo pipefail
+shopt -s failglob
+
+mkdir -p "${2:?usage: $0 ARCHIVES DESTINATION}"
+for archive in "$1"/resources-tracker-*; do
+  case $archive in
+    *.tar.gz) tar -xzf "$archive" -C "$2" ;;
+    *.zip) unzip -q -o "$archive" -d "$2" ;;
+  esac
+done
