@@ -23,6 +23,16 @@ pub struct CommandLine {
     #[arg(long, help_heading = "Tracker")]
     pub once: bool,
 
+    /// Run as a Windows service, with the settings in the program's directory.
+    #[cfg(windows)]
+    #[arg(long = "service", help_heading = "Tracker", conflicts_with = "once")]
+    pub as_service: bool,
+
+    /// Set by the service for the process that it starts.
+    #[cfg(windows)]
+    #[arg(long, hide = true)]
+    pub in_service: bool,
+
     #[command(flatten)]
     pub tracker: TrackerArgs,
     #[command(flatten)]

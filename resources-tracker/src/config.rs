@@ -1,7 +1,7 @@
 //! Arguments and settings of the tracker.
 
 use std::num::NonZeroU32;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
@@ -313,8 +313,8 @@ impl TrackerArgs {
     fn textfile_dir(&self) -> Result<Option<PathBuf>, Failure> {
         match self.textfile_dir.to_str().and_then(Word::of) {
             Some(Word::Off) => Ok(None),
+            word if is_unix_default(word, &self.textfile_dir, textfile::DEFAULT_FOLDER) => Ok(None),
             Some(Word::On) => Ok(Some(textfile::DEFAULT_FOLDER.into())),
-            // On Windows `absolute` would add a drive, and the default would not be recognised.
             _ if self.textfile_dir.has_root() => Ok(Some(self.textfile_dir.clone())),
             _ => std::path::absolute(&self.textfile_dir).map(Some).map_err(|error| {
                 Failure::settings(format!("--textfile-dir: {error}; give an absolute path, or off"))
@@ -433,12 +433,18 @@ impl TrackerArgs {
             inspector_dir: self.inspector_dir()?,
             checker_dir: match self.checker_dir.to_str().and_then(Word::of) {
                 Some(Word::Off) => None,
+                word if is_unix_default(word, &self.checker_dir, checks::DEFAULT_FOLDER) => None,
                 Some(Word::On) => Some(checks::DEFAULT_FOLDER.into()),
                 _ => Some(self.checker_dir.clone()),
             },
             processes,
         })
     }
+}
+
+/// Whether a setting on Windows stands for its `default` directory, which any user could create there.
+fn is_unix_default(word: Option<Word>, directory: &Path, default: &str) -> bool {
+    cfg!(windows) && (matches!(word, Some(Word::On)) || directory == Path::new(default))
 }
 
 /// Returns a glob as it can match, or says why it never does.

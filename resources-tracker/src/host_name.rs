@@ -27,7 +27,7 @@ pub(crate) fn warn_if_shared(host: &HostName) {
             "this host has the default name {host}, so it could be confused with other hosts. \
              Name it with --host or RESOURCES_HOST"
         );
-    } else if in_container() && is_container_id(host.as_str()) {
+    } else if cfg!(unix) && in_container() && is_container_id(host.as_str()) {
         tracing::warn!(
             %host,
             "running in a container under its id {host}; name the host with --host or \

@@ -27,6 +27,8 @@ mod send_schedule;
 mod sources;
 mod spool;
 mod textfile;
+#[cfg(any(windows, test))]
+mod windows;
 
 use resources_core::bus::Bus;
 use resources_core::contract::List;
@@ -48,6 +50,9 @@ pub use self::sampler::{SystemSchedule, measure_once, message_once};
 pub use self::scrape::Exporter;
 pub use self::send_schedule::{SendEvery, SendSchedule};
 pub use self::spool::{SpoolError, SpoolSettings};
+#[cfg(windows)]
+#[doc(hidden)]
+pub use self::windows::service::{run_service, stop_with_service};
 
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]

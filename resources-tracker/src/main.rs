@@ -15,6 +15,10 @@ fn main() -> ExitCode {
 }
 
 fn start(args: &CommandLine) -> Result<(), Failure> {
+    #[cfg(windows)]
+    if args.as_service {
+        return resources_tracker::run_service();
+    }
     if args.once {
         return print_once(args);
     }
@@ -26,7 +30,13 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         let (host, interval_ms) = (settings.host.clone(), settings.interval_ms);
         let buffer = settings.outbox.capacity;
         tracing::info!(%host, interval_ms, buffer, "sampling {host} every {interval_ms} ms");
-        Ok(|bus, stop| resources_tracker::run(settings, bus, stop))
+        Ok(|bus, stop| {
+            #[cfg(windows)]
+            if args.in_service {
+                resources_tracker::stop_with_service(Clone::clone(&stop));
+            }
+            resources_tracker::run(settings, bus, stop)
+        })
     })
 }
 

@@ -1,5 +1,6 @@
 //! The sources of lists that the settings select.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use crate::collect::Machine;
@@ -8,9 +9,13 @@ use crate::lists::{CollectorSource, Host, Lists, Source, Store};
 use crate::textfile::Textfiles;
 use crate::{collectors, scrape};
 
+/// On Windows any user can create `\proc` or `\sys`, and nobody a directory with this name.
+const NO_ROOT: &str = "/|";
+
 /// The frame with all sources of a tracker.
 pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Lists {
     let collect = &settings.collect;
+    let root = if cfg!(windows) { Path::new(NO_ROOT) } else { collect.root() };
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     let mut turned_off = Vec::new();
     let kills_in_containers = Arc::default();
@@ -18,7 +23,7 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
             collector.configure(collect);
-            let mut host = Host::new(collect.root(), machine.services.clone())
+            let mut host = Host::new(root, machine.services.clone())
                 .with_store(store.clone())
                 .with_inspector_in(collect.inspector_dir.as_deref());
             host.kills_in_containers = Arc::clone(&kills_in_containers);

@@ -36,6 +36,8 @@ impl ReadError {
         use io::ErrorKind::{NotADirectory, NotFound, PermissionDenied, Unsupported};
         match error.kind() {
             NotFound | NotADirectory | Unsupported => Self::Absent,
+            #[cfg(windows)]
+            io::ErrorKind::InvalidFilename => Self::Absent,
             PermissionDenied => Self::Denied(path.to_owned()),
             _ => Self::Failed(format!("cannot read {}: {error}", path.display())),
         }
