@@ -45,6 +45,10 @@ resources-checker)
 *) echo "resources: $name is no program of Resources" >&2 && exit 2 ;;
 esac
 
+# A program that fails at each start must not fill the disk.
+log=/var/log/$name.log
+[ ! -f "$log" ] || [ "$(wc -c <"$log")" -lt 1000000 ] || : >"$log"
+
 umask 022
 # launchd has changed the user already.
 [ "$(id -u)" = 0 ] || { umask 077 && exec "$program"; }

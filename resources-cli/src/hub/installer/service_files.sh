@@ -83,6 +83,7 @@ launchd_file() {
   <key>UserName</key><string>$1</string>
   <key>GroupName</key><string>$1</string>
   <key>KeepAlive</key><true/>
+  <key>ExitTimeOut</key><integer>20</integer>
   <key>StandardErrorPath</key><string>/var/log/$1.log</string>
 </dict>
 </plist>

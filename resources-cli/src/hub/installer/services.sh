@@ -45,7 +45,7 @@ add_macos_user() {
   while echo "$taken" | grep -q " $number\$"; do number=$((number - 1)); done
   dscl . -create "/Groups/$1" PrimaryGroupID $number || return
   for field in "UniqueID $number" "PrimaryGroupID $number" 'UserShell /usr/bin/false' \
-    'NFSHomeDirectory /var/empty' 'IsHidden 1'; do
+    'NFSHomeDirectory /var/empty' 'IsHidden 1' 'Password *'; do
     dscl . -create "/Users/$1" "${field% *}" "${field#* }" || return
   done
 }
@@ -71,7 +71,7 @@ write_service() {
   openrc) openrc_file "$1" | write 755 "$(service_file "$1")" ;;
   launchd)
     # launchd starts the launcher without root.
-    mkdir -p "/var/lib/$1" && touch "/var/log/$1.log" && chmod 700 "/var/lib/$1" &&
+    mkdir -p "/var/lib/$1" /var/lib/resources-textfile && touch "/var/log/$1.log" && chmod 700 "/var/lib/$1" &&
       chown "$1" "/var/lib/$1" "/var/log/$1.log" && launchd_file "$1" | write 644 "$(service_file "$1")"
     ;;
   esac
@@ -91,12 +91,12 @@ restart_service() {
   systemd) systemctl restart "$1.service" ;;
   openrc) rc-service --quiet "$1" restart ;;
   launchd)
-    stop_process "$1" launchctl bootout "system/$1"
+    unload "$1"
     launchctl bootstrap system "$(service_file "$1")"
     ;;
   none)
     # A supervisor that the administrator has set up starts it again.
-    [ -z "$(process "$1")" ] || { stop_process "$1" kill "$(process "$1")" && sleep 2; }
+    [ -z "$(process "$1")" ] || { end_process "$1" && sleep 2; }
     [ -n "$(process "$1")" ] || (setsid "$launcher" "$1" >>"/var/log/$1.log" 2>&1 &)
     ;;
   esac </dev/null
@@ -107,8 +107,8 @@ disable_service() {
   case $init in
   systemd) systemctl disable --now "$1.service" ;;
   openrc) rc-service "$1" stop || true; rc-update del "$1" default ;;
-  launchd) stop_process "$1" launchctl bootout "system/$1"; launchctl disable "system/$1" ;;
-  none) stop_process "$1" kill "$(process "$1")" ;;
+  launchd) unload "$1"; launchctl disable "system/$1" ;;
+  none) end_process "$1" ;;
   esac </dev/null >/dev/null 2>&1 || true
 }
 
@@ -126,20 +126,28 @@ service_is_on() {
 process() {
   case $init in
   systemd) systemctl show --property MainPID "$1.service" | sed -n 's/^MainPID=\([1-9].*\)/\1/p' ;;
-  launchd) pgrep -x -u "$1" "$1" ;;
+  launchd) launchctl print "system/$1" | sed -n 's/^[[:space:]]*pid = //p' ;;
   *) pid=$(cat "/run/$1.pid") && grep -q "$1" "/proc/$pid/cmdline" && echo "$pid" ;;
   esac 2>/dev/null || true
 }
 
-# stop_process NAME COMMAND…: waits until the command has ended it. A tracker first stores its samples.
-stop_process() {
-  stopping=$1
-  shift
-  "$@" 2>/dev/null || return 0
+# wait_while COMMAND…: for up to 20 s. A tracker stores its samples before it ends.
+wait_while() {
   for _ in $(seq 20); do
-    [ -n "$(process "$stopping")" ] || return 0
+    "$@" >/dev/null 2>&1 || return 0
     sleep 1
   done
+}
+
+end_process() {
+  pid=$(process "$1")
+  [ -z "$pid" ] || { kill "$pid" && wait_while grep "$1" "/proc/$pid/cmdline"; }
+}
+
+# launchd may still be stopping the job when `bootout` returns, and refuses to load it meanwhile.
+unload() {
+  launchctl bootout "system/$1" 2>/dev/null || true
+  wait_while launchctl print "system/$1"
 }
 
 service_log() {

@@ -35,7 +35,8 @@ stop_launched() {
   [ ! -e "/Library/LaunchDaemons/$1.plist" ] || launchctl bootout "system/$1" || true
   # It writes to its directory until it ends.
   for _ in $(seq 20); do
-    pid=$(cat "/run/$1.pid") && grep -q "$1" "/proc/$pid/cmdline" && kill "$pid" || return 0
+    launchctl print "system/$1" ||
+      { pid=$(cat "/run/$1.pid") && grep -q "$1" "/proc/$pid/cmdline" && kill "$pid"; } || return 0
     sleep 1
   done
 }
