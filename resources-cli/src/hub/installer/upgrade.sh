@@ -41,14 +41,14 @@ version_of_service() { "$bin/resources-tracker" --version; }
 
 # A program that is off stays off, and a masked unit stays masked.
 swap_service() {
-  file=$(service_file "$1")
+  file=$(service_file "$1") was_running=$(process "$1")
   [ ! -f "$file" ] || cp -p "$file" "$work/$1"
   [ ! -e "$launcher" ] || [ -e "$work/start" ] || cp -p "$launcher" "$work/start"
   ln -f "$bin/$1" "$bin/$1.before"
   swapped="$1 $swapped"
   mv "$bin/$1.next" "$bin/$1"
   [ -L "$file" ] || write_service "$1"
-  [ "$1" = resources-tracker ] || [ -n "$(process "$1")" ] || return 0
+  [ "$1" = resources-tracker ] || [ -n "$was_running" ] || return 0
   running="$running $1"
   restart_service "$1"
 }
