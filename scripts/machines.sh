@@ -66,6 +66,8 @@ make_image() {
   quiet chroot "$root" apt-get clean
   quiet chroot "$root" apt-get update
   quiet chroot "$root" apt-get install --yes --download-only --no-install-recommends "${@:3}"
+  # It conflicts with systemd, so a test can only unpack it.
+  quiet chroot "$root" apt-get install --yes --download-only --no-install-recommends openrc systemd-sysv-
   # Each machine then makes an id of its own.
   truncate --size 0 "$root/etc/machine-id"
   echo 'nameserver 127.0.0.1' >"$root/etc/resolv.conf"

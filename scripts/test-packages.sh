@@ -31,7 +31,7 @@ check_tools
 
 mkdir -p "$target_dir/machines"
 image=$target_dir/machines/$BROKER-$release.ext4
-make_image "$image" "$release" "$BROKER-server" nginx-light tinyproxy rpm openrc
+make_image "$image" "$release" "$BROKER-server" nginx-light tinyproxy rpm
 for test; do
   step "$test, with $BROKER on Debian $release"
   with_machines "$image" "scripts/package-tests/$test.sh"

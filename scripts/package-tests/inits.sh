@@ -18,7 +18,7 @@ wait_until_live hub
 # shellcheck disable=SC2016
 printf '#!/bin/sh\n[ "$*" = --version ] || exec /bin/systemctl "$@"\necho systemd 219\n' |
   install /dev/stdin "$machines/old/usr/local/bin/systemctl"
-apt_install openrc openrc
+quiet on openrc sh -c 'cd /var/cache/apt/archives && dpkg --force-all --unpack openrc_* librc1* libeinfo1*'
 for host in openrc plain; do on $host mv /run/systemd/system /run/systemd/hidden; done
 # What OpenRC's boot would have done.
 on openrc sh -ec 'mkdir -p /run/openrc; echo default >/run/openrc/softlevel
