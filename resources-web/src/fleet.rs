@@ -29,7 +29,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName};
 
-use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series};
+use crate::protocol::{Changes, Detail, Info, LatestFigure, RawAnalysis, Row, Series, Tracker};
 pub(crate) use current::{Current, Fields};
 use entry::Entry;
 pub(crate) use held::Held;
@@ -226,6 +226,11 @@ impl Fleet {
         }
         let time = ReceiveTime { received_ms, read_ms: None };
         self.apply(sample, body, time).has_changes()
+    }
+
+    /// `None` while the version of the host's tracker is unknown.
+    pub(crate) fn tracker(&self, host: &HostName) -> Option<Tracker> {
+        self.entry(*self.indices.get(host)?)?.tracker()
     }
 
     /// Takes the last value of a script from history, if its host is known.

@@ -34,7 +34,7 @@ use crate::alerts::Board;
 use crate::checks::LatestResults;
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Current, Fleet, Hosts, Judged, ReceiveTime};
-use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis};
+use crate::protocol::{CheckCounts, Detail, LatestFigure, Pipeline, RawAnalysis, SERVER_VERSION};
 pub(crate) use alerts::without_causes;
 pub(crate) use columns::column_values;
 use journal::{Journal, Next};
@@ -268,8 +268,14 @@ impl Live {
             host,
             display_name: fleet.display_name(host.name()),
             silent: alerts.is_silent(host.name()),
+            tracker: fleet.tracker(host.name()),
         });
-        serde_json::to_vec(&Hosts { server_time_ms: now_ms(), hosts: hosts.collect() })
+        serde_json::to_vec(&Hosts {
+            server_time_ms: now_ms(),
+            server_version: SERVER_VERSION,
+            add_host_command: &self.add_host_command,
+            hosts: hosts.collect(),
+        })
     }
 
     // No holder panics half-way through a change.

@@ -51,6 +51,7 @@ mod row;
 mod second_factor;
 mod settings;
 mod storage;
+mod tracker;
 mod uptime;
 
 use std::sync::Arc;
@@ -97,6 +98,8 @@ pub use settings::{
     SettingsOverview, Tried,
 };
 pub use storage::{StorageProblem, StorageProblemKind};
+pub(crate) use tracker::SERVER_VERSION;
+pub use tracker::Tracker;
 pub use uptime::{Check, CheckCounts, CheckPlace, CheckResult, Checks, Outage, Uptime};
 
 /// Points kept of each host. They cover at least two minutes: from any point to the one after the
@@ -340,6 +343,9 @@ pub struct Info {
     /// Its items and lists that need attention; absent when none does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub items: Option<ItemCounts>,
+    /// Its tracker; absent while its version is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tracker: Option<Tracker>,
 }
 
 /// Points of one host, oldest first: a timestamp and tenths of a percent of CPU, then for each

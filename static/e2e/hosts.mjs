@@ -1,5 +1,12 @@
 /** Hosts whose measures the tests publish themselves, to know every figure of them. */
 
+import { readFileSync } from 'node:fs';
+
+const MANIFEST = readFileSync(new URL('../../Cargo.toml', import.meta.url), 'utf8');
+
+/** That of the programs, so that no tracker is outdated by accident. */
+export const [, VERSION] = /^version = "(.+)"/m.exec(MANIFEST);
+
 const GIB = 1024 ** 3;
 const DAY_SECONDS = 86_400;
 
@@ -62,7 +69,7 @@ export function measureOf(host, fields = {}) {
       kernel: '6.12.57',
       cpu_model: 'AMD EPYC 7763',
       cores: 4,
-      tracker_version: '0.1.0',
+      tracker_version: VERSION,
     },
     labels: { role, place },
     ...fields,

@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { job } from './actions.mjs';
+import { connectPublisher } from './demo/nats.mjs';
 import { overflow, until, useStage } from './harness.mjs';
+import { measureOf, VERSION } from './hosts.mjs';
 import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
 import { useHub } from './settings.mjs';
 
@@ -57,8 +59,13 @@ describe('machines', () => {
     await dialog().locator('[data-ports]').getByText(`${port}/tcp`).waitFor();
     await button('Docker').click();
     assert.match(await line(), /\/docker" \| sudo sh$/);
-    await button('systemd').click();
+    await button('macOS').click();
+    assert.match(await line(), /\/launchd" \| sudo sh$/);
+    await button('Windows').click();
+    await dialog().getByText('PowerShell as administrator').waitFor();
     await looksRight(hands, 'add');
+    assert.ok(await dialog().evaluate((one) => one.scrollWidth <= one.clientWidth));
+    await button('Linux').click();
     await fetchInstaller(await line(), 'own');
     await dialog().getByText('The hub refused a host').waitFor();
     const script = await fetchInstaller(await line(), host);
@@ -239,6 +246,59 @@ describe('machines', () => {
     await dialog().getByText('The command was revoked').waitFor();
   });
 
+  it('leads to outdated trackers, and ticks them off as they are upgraded', async () => {
+    const publisher = stage.use(await connectPublisher(brokerUrl));
+    const report = (host, tracker_version) => {
+      const fields = { host, timestamp_ms: Date.now(), system: { tracker_version } };
+      return publisher.publish('measure', [measureOf(host, fields)]);
+    };
+    await Promise.all([report('pi', '0.2.0'), report('nas', '0.1.0'), report('next', '99.0.0')]);
+    await hub.open('operator', '#/hosts/pi');
+    await stage.page.getByText(`Tracker 0.2.0 is older than the hub (${VERSION})`).waitFor();
+    await looksRight({ way: 'mouse' }, 'outdated-host');
+    await button('Upgrade trackers').click();
+    assert.equal(await line(), 'sudo resources host upgrade');
+
+    await hub.open('admin', FLEET);
+    const hint = stage.page.getByRole('link', { name: '2 outdated trackers' });
+    await hint.waitFor();
+    await looksRight({ way: 'keyboard' }, 'outdated-hint');
+    await hint.click();
+    const entry = (host, within) => within.getByRole('listitem').filter({ hasText: host });
+    await entry('nas', stage.page).getByText('Outdated').waitFor();
+    await looksRight({ way: 'keyboard' }, 'outdated-list');
+    await button('Upgrade trackers').click();
+    await dialog().getByText('Run this on each host').waitFor();
+    assert.equal(await button('Docker').count(), 0);
+    assert.match(await fetchInstaller(await line(), 'pi'), /swap_service/);
+    await report('pi', VERSION);
+    await entry('pi', dialog()).getByText('Upgraded').waitFor();
+    await looksRight({ way: 'keyboard' }, 'upgrade');
+    await report('nas', VERSION);
+    await dialog().getByText('All trackers are up to date').waitFor();
+  });
+
+  it('swaps an upgrade command and an install command only on request', async () => {
+    await hub.open('admin', '#/settings?tab=machines');
+    await button('Upgrade trackers').click();
+    const first = await line();
+    await button('Close').click();
+    await button('Add host').click();
+    await dialog().getByText('The upgrade command is still valid').waitFor();
+    await looksRight({ way: 'mouse' }, 'other-command');
+    assert.equal((await hub.api('admin', 'GET', 'machines')).body.offer.lines.systemd, first);
+    await button('Revoke it and continue').click();
+    await dialog().getByText('Waiting for the host').waitFor();
+    await button('Close').click();
+    await button('Upgrade trackers').click();
+    await dialog().getByText('The install command for a new host is still valid').waitFor();
+    await button('Revoke it and continue').click();
+    assert.notEqual(await line(), first);
+    await looksRight({ way: 'mouse' }, 'upgrade');
+    await button('Revoke command').click();
+    await dialog().getByText('The command was revoked').waitFor();
+  });
+
   job(stage, 'removes a host with its settings', 4, async (hands) => {
     const host = `shop-${hands.way}`;
     await openActions(hands, host, 'admin');
@@ -278,6 +338,10 @@ describe('machines', () => {
     await hub.open('admin', '#/settings?tab=machines&show=new');
     await dialog().getByText('“resources hub serve” is not running').waitFor();
     assert.equal(await line(), 'sudo resources host add');
+    await button('Close').click();
+    await button('Upgrade trackers').click();
+    await dialog().getByText('“resources hub serve” is not running').waitFor();
+    assert.equal(await line(), 'sudo resources host upgrade');
     await button('Close').click();
     await button('Actions for own').click();
     await button('Remove…').click();

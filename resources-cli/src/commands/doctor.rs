@@ -16,6 +16,7 @@ mod installation;
 mod list_writers;
 mod login;
 mod measures;
+mod outdated;
 mod own_web;
 mod recent;
 mod services;

@@ -65,7 +65,7 @@ async fn begin(
 ) -> Result<(StatusCode, Json<Offer>), ApiError> {
     may_edit(state)?;
     if page.way == Way::Plain {
-        let sentence = "the install command contains a secret, and others could read this connection; \
+        let sentence = "the command contains a secret, and others could read this connection; \
                         use HTTPS, or localhost on the hub";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }

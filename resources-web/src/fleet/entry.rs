@@ -15,7 +15,8 @@ use super::points::Points;
 use super::recent::{Recent, Sample};
 use super::{Applied, Insertion, ReceiveTime, RecentSamples};
 use crate::protocol::{
-    Changes, Detail, Figures, Info, ItemCounts, LatestFigure, RawAnalysis, Row, Series,
+    Changes, Detail, Figures, Info, ItemCounts, LatestFigure, RawAnalysis, Row, SERVER_VERSION,
+    Series, Tracker,
 };
 
 /// The start time of a host is sent again when it moves by more than this: uptimes are in whole
@@ -99,6 +100,13 @@ impl Entry {
         self.has_only_figures
     }
 
+    pub(super) fn tracker(&self) -> Option<Tracker> {
+        if self.has_only_figures {
+            return Some(Tracker::Absent);
+        }
+        Tracker::compare(self.facts.tracker_version()?, SERVER_VERSION)
+    }
+
     /// All that it has now.
     pub(super) fn current(&self, lists: &Lists) -> Current {
         let Host { ref host, received_ms, level, timestamp_ms, shared_load, .. } = self.latest;
@@ -178,6 +186,7 @@ impl Entry {
         if let Some(read_ms) = time.read_ms {
             self.clock.note(analysis.timestamp_ms, read_ms);
         }
+        self.is_info_due |= self.has_only_figures != analysis.has_only_figures();
         self.has_only_figures = analysis.has_only_figures();
         self.count_dropped(analysis);
         self.update_boot_time(analysis);
@@ -323,6 +332,7 @@ impl Entry {
             late_ms: self.latest.late.last_ms(),
             dropped_samples: (self.dropped_samples > 0).then_some(self.dropped_samples),
             items: Some(self.items).filter(|items| *items != ItemCounts::default()),
+            tracker: self.tracker(),
         }
     }
 

@@ -36,11 +36,12 @@ impl Facts {
         }
     }
 
-    /// Takes those of `analysis`, if it has any; returns whether the labels changed.
+    /// Takes those of `analysis`, if it has any; returns whether the labels or the tracker's version changed.
     pub(super) fn update(&mut self, analysis: &Analysis) -> bool {
         // They are sent together: beside a system, missing labels mean that there are none.
         let Some(system) = &analysis.system else { return false };
         self.at_ms = analysis.timestamp_ms;
+        let has_other_version = self.tracker_version() != system.tracker_version.as_deref();
         if self.system.as_deref() != Some(system) {
             self.system = Some(Arc::new(system.clone()));
         }
@@ -53,6 +54,10 @@ impl Facts {
         if has_changed {
             self.labels = labels.cloned().map(Arc::new);
         }
-        has_changed
+        has_changed || has_other_version
+    }
+
+    pub(super) fn tracker_version(&self) -> Option<&str> {
+        self.system.as_ref()?.tracker_version.as_deref()
     }
 }

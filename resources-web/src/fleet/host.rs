@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::late::LateSamples;
 use super::levels::{cpu_level, host_level};
-use crate::protocol::UnreadableSource;
+use crate::protocol::{Tracker, UnreadableSource};
 
 /// When a host's clock is set back and its tracker restarts, all samples of the new run have older
 /// timestamps than the last one of the old run. When nothing newer arrived for this long, the next
@@ -25,6 +25,10 @@ const CLOCK_PATIENCE_MS: u64 = 60_000;
 pub(crate) struct Hosts<'a> {
     /// When the answer was made.
     pub(crate) server_time_ms: u64,
+    /// Version of the server.
+    pub(crate) server_version: &'a str,
+    /// The command that adds a host; empty if there is none.
+    pub(crate) add_host_command: &'a str,
     /// Sorted by name.
     pub(crate) hosts: Vec<Judged<'a>>,
 }
@@ -42,6 +46,9 @@ pub(crate) struct Judged<'a> {
     /// known ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) silent: bool,
+    /// Its tracker; absent while its version is unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) tracker: Option<Tracker>,
 }
 
 /// The latest analysis of one host.

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::journal::Next;
 use super::message::{ServerMessage, text};
 use super::{Live, Opening, State, alerts};
-use crate::protocol::{PROTOCOL, Snapshot};
+use crate::protocol::{PROTOCOL, SERVER_VERSION, Snapshot};
 
 /// Browsers that connect within this time share one snapshot. It is half the least time between two
 /// snapshots to one browser, so that a browser that fell behind always gets a newer one.
@@ -33,7 +33,7 @@ impl Live {
             protocol: PROTOCOL,
             session: self.session.clone(),
             number: state.journal.end(),
-            server_version: env!("CARGO_PKG_VERSION").into(),
+            server_version: SERVER_VERSION.into(),
             server_time_ms,
             push_interval_ms: u64::try_from(self.push_interval.as_millis()).unwrap_or(u64::MAX),
             add_host_command: self.add_host_command.clone(),

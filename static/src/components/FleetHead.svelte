@@ -1,10 +1,12 @@
 <!-- The head of the host table and of the map: actions, urgent alerts, search and state filters. -->
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
-  import { route } from '../lib/route.svelte';
+  import { fleet } from '../lib/fleet.svelte';
+  import { trackerHosts } from '../lib/machines/trackers';
+  import { link, route } from '../lib/route.svelte';
   import { table } from '../lib/table.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import { HOST_VIEWS, NAVIGATION } from '../lib/words/page';
+  import { HOST_VIEWS, NAVIGATION, outdatedTrackers } from '../lib/words/page';
   import AlertBanner from './alerts/AlertBanner.svelte';
   import FilterActions from './FilterActions.svelte';
   import FilterBar from './FilterBar.svelte';
@@ -12,6 +14,8 @@
   import OrderNote from './OrderNote.svelte';
   import Summary from './Summary.svelte';
   import TableMenu from './TableMenu.svelte';
+
+  const outdated = $derived(visitor.may('operator') ? trackerHosts(fleet).outdated.length : 0);
 </script>
 
 <div class="stack">
@@ -26,6 +30,10 @@
         >
       {/each}
     </nav>
+    {#if outdated > 0}
+      <small><a href={link('settings', { tab: 'machines' })}>{outdatedTrackers(outdated)}</a></small
+      >
+    {/if}
     <div class="cluster end">
       <span class="not-on-phone"><OrderNote isHeld={table.hold.isHeld} /></span>
       {#if visitor.seesAddHostCommand}<AddButton />{/if}
@@ -50,6 +58,11 @@
   }
 
   @media (width <= 40rem) {
+    small {
+      flex-basis: 100%;
+      order: 1;
+    }
+
     .cluster :global(:is(.button, .primary)) {
       padding-inline: var(--gap-small);
     }

@@ -80,6 +80,7 @@ export class Connection {
   pushIntervalMs = $state(0);
   /** The command that adds a host; empty if there is none. */
   addHostCommand = $state('');
+  serverVersion = $state('');
   updatesPerSecond = $state(0);
   /** Whether the worker could not be started, or broke off. */
   broken = $state(false);
@@ -279,6 +280,7 @@ export class Connection {
     if (batch.checks !== undefined) this.checks = batch.checks;
     if (batch.pushIntervalMs !== undefined) this.pushIntervalMs = batch.pushIntervalMs;
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
+    if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
     if (batch.alerts !== undefined) alerts.take(batch.alerts);
     this.#fleet.takeSilent(alerts.silent);
     if (batch.alerts !== undefined) this.#fleet.takeLeastLevels(alerts.leastLevels);

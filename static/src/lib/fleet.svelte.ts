@@ -38,7 +38,7 @@ export class Fleet {
    * of a host changed, and at once when the first host comes or an index stands for another host.
    */
   version = $state(0);
-  /** Grows when hosts come, go or get other labels or another display name. */
+  /** Grows when hosts come, go or get other labels, another display name or another tracker. */
   membership = $state(0);
   /** Grows with each snapshot, and when an item of any host came, went or got another state. */
   itemsVersion = $state(0);
@@ -241,9 +241,10 @@ export class Fleet {
   }
 }
 
-/** Whether lists and groups can show a host where it was: with the same names and labels. */
+/** Whether lists and groups can show a host where it was: with the same names, labels and tracker. */
 function isListedAlike(before: Info | undefined, now: Info): boolean {
   if (before?.host !== now.host || before.display_name !== now.display_name) return false;
+  if (JSON.stringify(before.tracker) !== JSON.stringify(now.tracker)) return false;
   const [labels, others] = [before.labels ?? {}, now.labels ?? {}];
   const names = Object.keys(labels);
   return (

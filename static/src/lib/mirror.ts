@@ -49,6 +49,7 @@ export interface ServerSettings {
   readonly pushIntervalMs?: number;
   /** The command that adds a machine; empty if there is none. */
   readonly addHostCommand?: string;
+  readonly serverVersion?: string;
 }
 
 /** One update for the page; made to cross from worker to page cheaply. */
@@ -130,6 +131,7 @@ export class Mirror {
     this.#settings = {
       pushIntervalMs: snapshot.push_interval_ms,
       addHostCommand: snapshot.add_host_command,
+      serverVersion: snapshot.server_version,
     };
     this.setConditions(snapshot);
     // In the order of names, so that the page has little left to do to list them.

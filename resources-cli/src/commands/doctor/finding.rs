@@ -1,5 +1,6 @@
 //! The findings of the checks.
 
+use std::borrow::Borrow;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -7,6 +8,9 @@ use std::time::Duration;
 use serde::Serialize;
 
 use crate::output::json_line;
+
+/// Most hosts that one line names.
+const MOST_NAMED: usize = 5;
 
 /// How severe a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -112,6 +116,15 @@ pub(super) fn in_words(time: Duration) -> String {
     }
     let text = humantime::format_duration(time).to_string();
     text.split(' ').take(2).collect::<Vec<_>>().join(" ")
+}
+
+/// The first few of `hosts`, and the number of the others.
+pub(super) fn some_of(hosts: &[impl Borrow<str>]) -> String {
+    let (named, others) = hosts.split_at(hosts.len().min(MOST_NAMED));
+    match others.len() {
+        0 => named.join(", "),
+        more => format!("{} and {more} more", named.join(", ")),
+    }
 }
 
 /// Texts of the broker may have line ends and other control characters.

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use resources_core::contract::{Unreadable, Usage};
+use resources_web::protocol::Tracker;
 use serde::Deserialize;
 
 use super::finding::{Findings, in_words};
 use super::hub::Connections;
-use super::unreadable;
+use super::{outdated, unreadable};
 
 /// A host is late after this many intervals without a sample, and at least [`LATE_MS`]. Only the
 /// observer calls a host silent.
@@ -25,6 +26,10 @@ const BEHIND_MS: u64 = 5_000;
 #[derive(Debug, Deserialize)]
 pub(super) struct Hosts {
     server_time_ms: u64,
+    /// Absent from an older server, which compares no versions.
+    server_version: Option<String>,
+    #[serde(default)]
+    add_host_command: String,
     hosts: Vec<Host>,
 }
 
@@ -43,6 +48,7 @@ struct Host {
     silent: bool,
     #[serde(default)]
     unreadable: Vec<Unreadable>,
+    tracker: Option<Tracker>,
 }
 
 impl Host {
@@ -72,7 +78,11 @@ impl Host {
 }
 
 pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Findings) {
-    let Hosts { server_time_ms, hosts } = hosts;
+    let Hosts { server_time_ms, server_version, add_host_command, hosts } = hosts;
+    if let Some(version) = server_version {
+        let trackers = hosts.iter().map(|host| (&*host.host, host.tracker.as_ref()));
+        outdated::judge(trackers, version, add_host_command, findings);
+    }
     let known: BTreeSet<&str> = hosts.iter().map(|host| &*host.host).collect();
     for (host, address) in connections.iter().filter(|(host, _)| !known.contains(host.as_str())) {
         let (reason, advice) = reason_on_a_hub(address.as_deref());

@@ -5,10 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use resources_core::bus::Delivery;
 use resources_core::contract::{Analysis, Coverage, Unreadable};
 
-use super::finding::Findings;
-
-/// Most hosts that one line names.
-const MOST_NAMED: usize = 5;
+use super::finding::{Findings, some_of};
 
 /// Judges the newest sample of each tracker among `analyses`. This needs no web server.
 pub(super) fn judge_analyses(analyses: &[(u64, Delivery)], findings: &mut Findings) {
@@ -37,11 +34,7 @@ pub(super) fn judge<'a>(
         }
     }
     for ((problem, remedy), hosts) in problems {
-        let named = hosts.iter().copied().take(MOST_NAMED).collect::<Vec<_>>().join(", ");
-        let text = match hosts.len().saturating_sub(MOST_NAMED) {
-            0 => format!("on {named}, {problem}"),
-            more => format!("on {named} and {more} more, {problem}"),
-        };
+        let text = format!("on {}, {problem}", some_of(&Vec::from_iter(hosts)));
         findings.warning("trackers", text, remedy);
     }
 }

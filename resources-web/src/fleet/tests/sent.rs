@@ -221,3 +221,24 @@ fn a_page_gets_no_null_for_a_field_that_does_not_apply() {
     fleet.apply_read(serde_json::from_slice(&bytes).unwrap(), bytes.into(), ReceiveTime::at(0));
     assert_eq!(json_of(fleet.detail("a", 0).unwrap().1.analysis), expected);
 }
+
+#[test]
+fn a_tracker_is_sent_whenever_its_version_changes() {
+    let mut fleet = Fleet::new(1);
+    let mut sent_after = |timestamp_ms: u64, mut body: Value| {
+        (body["host"], body["timestamp_ms"]) = ("a".into(), timestamp_ms.into());
+        (body["level"], body["cpu_result"]) = ("LOW".into(), "LOW".into());
+        fleet.receive(serde_json::from_value(body).unwrap(), 9_000);
+        fleet.changes()["hosts"][0][1].clone()
+    };
+    let of = |version| json!({"cpu_percentage": 1, "system": {"tracker_version": version}});
+    let script = json!({"figures": [{"name": "queue", "value": 1}]});
+    assert_eq!(sent_after(1_000, script)["tracker"], json!({"state": "absent"}));
+    assert_eq!(sent_after(3_000, json!({"cpu_percentage": 1})), json!({"host": "a"}));
+    // After a start of the server, the replay brings the older sample that has the version.
+    let outdated = json!({"version": "0.1.0", "state": "outdated"});
+    assert_eq!(sent_after(2_000, of("0.1.0"))["tracker"], outdated);
+    assert_eq!(sent_after(4_000, of(env!("CARGO_PKG_VERSION")))["tracker"]["state"], "current");
+    assert_eq!(sent_after(2_500, of("0.1.0")), Value::Null, "a spooled sample changes nothing");
+    assert_eq!(sent_after(5_000, of("0.1.0"))["tracker"], outdated, "a rollback shows");
+}

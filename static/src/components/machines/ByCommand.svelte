@@ -1,4 +1,4 @@
-<!-- The command that adds or renames a host, where the dashboard cannot. -->
+<!-- The command that adds, renames or upgrades a host, where the dashboard cannot. -->
 <script lang="ts">
   import { connection } from '../../lib/connection.svelte';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
@@ -11,39 +11,44 @@
   import Command from '../../ui/Command.svelte';
   import Field from '../../ui/Field.svelte';
 
-  /** `why` says why the dashboard cannot. */
-  const { former, why }: { former: string | undefined; why: string } = $props();
+  interface Props {
+    former: string | undefined;
+    isUpgrade: boolean;
+    /** Why the dashboard cannot. */
+    why: string;
+  }
+  const { former, isUpgrade, why }: Props = $props();
 
   let typed = $state('');
   const name = $derived(readHostName(typed));
   const isWrong = $derived(name === undefined && typed.trim() !== '');
   const command = $derived(
     former === undefined
-      ? hostCommand('add', ...(name === undefined ? [] : [name]))
+      ? hostCommand(isUpgrade ? 'upgrade' : 'add', ...(name === undefined ? [] : [name]))
       : hostCommand('rename', former, name ?? 'NEW'),
   );
   const hasHub = $derived(connection.addHostCommand !== '');
 </script>
 
-<Field
-  label={former === undefined ? BY_COMMAND.name : OFFER.newName}
-  maxlength={MAX_HOST_BYTES}
-  bind:value={typed}
-  onkeydown={(event: KeyboardEvent) => {
-    // It would close the dialog.
-    if (event.key === 'Enter') event.preventDefault();
-  }}
-  {@attach (field: HTMLElement) => {
-    field.focus();
-  }}
-/>
+{#if !isUpgrade}<Field
+    label={former === undefined ? BY_COMMAND.name : OFFER.newName}
+    maxlength={MAX_HOST_BYTES}
+    bind:value={typed}
+    onkeydown={(event: KeyboardEvent) => {
+      // It would close the dialog.
+      if (event.key === 'Enter') event.preventDefault();
+    }}
+    {@attach (field: HTMLElement) => {
+      field.focus();
+    }}
+  />{/if}
 {#if isWrong}<p class="form-problem" role="alert">{WRONG_NAME}</p>{/if}
 <p class="soft">
-  {hasHub || former !== undefined ? BY_COMMAND.run : BY_COMMAND.withoutHub}
+  {hasHub || isUpgrade || former !== undefined ? BY_COMMAND.run : BY_COMMAND.withoutHub}
 </p>
 <Command {command} />
 <p class="soft">
-  {BY_COMMAND.next}
+  {isUpgrade ? BY_COMMAND.nextUpgrade : BY_COMMAND.next}
   {former === undefined ? '' : BY_COMMAND.ownName}
 </p>
 <p class="callout">

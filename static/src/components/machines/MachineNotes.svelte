@@ -1,16 +1,32 @@
-<!-- On a host's page: that its alerts are paused, and its note. -->
+<!-- On a host's page: that its alerts are paused or its tracker is outdated, and its note. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { connection } from '../../lib/connection.svelte';
+  import { fleet } from '../../lib/fleet.svelte';
+  import { trackerOf } from '../../lib/machines/trackers';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { ACTIONS, EDIT } from '../../lib/words/machines';
+  import { visitor } from '../../lib/visitor.svelte';
+  import { ACTIONS, EDIT, TRACKERS } from '../../lib/words/machines';
+  import { openUpgrade } from './dialogs';
 
   const { host }: { host: string } = $props();
 
   const hosts = settingsOf('hosts');
   const note = $derived(hosts.value(['host', host, 'note']));
+  const tracker = $derived(trackerOf(fleet, host));
 </script>
 
 {#if alerts.paused.has(host)}<p>{ACTIONS.paused}</p>{/if}
+{#if tracker?.state === 'outdated'}
+  <small>
+    {TRACKERS.older(tracker.version, connection.serverVersion)}
+    {#if visitor.may('operator')}
+      <button type="button" class="link screen-only" onclick={openUpgrade}
+        >{TRACKERS.upgrade}</button
+      >
+    {/if}
+  </small>
+{/if}
 {#if typeof note === 'string' && note !== ''}
   <p role="note" aria-label={EDIT.note} dir="auto">{note}</p>
 {/if}

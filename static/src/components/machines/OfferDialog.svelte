@@ -1,4 +1,4 @@
-<!-- Adds or renames a host: the install command to run there, and then its arrival. -->
+<!-- Adds or renames a host, or upgrades trackers: the command to run there, and then its effect. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { MAX_HOST_BYTES } from '../../lib/generated/constants';
@@ -10,19 +10,28 @@
   import { Form, refusal } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { visitor } from '../../lib/visitor.svelte';
-  import { BY_COMMAND, OFFER, OWN_TRACKER, stage, WRONG_NAME } from '../../lib/words/machines';
+  import {
+    BY_COMMAND,
+    OFFER,
+    OWN_TRACKER,
+    stage,
+    TRACKERS,
+    WRONG_NAME,
+  } from '../../lib/words/machines';
   import { FORM, SETTINGS } from '../../lib/words/settings';
   import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import ByCommand from './ByCommand.svelte';
   import OfferSteps from './OfferSteps.svelte';
+  import OutdatedHosts from './OutdatedHosts.svelte';
 
   interface Props {
     /** The host to rename. */
     former: string | undefined;
+    isUpgrade?: boolean;
     closed: (wantsDisplayName: boolean) => void;
   }
-  const { former, closed }: Props = $props();
+  const { former, isUpgrade = false, closed }: Props = $props();
 
   const form = new Form();
   let isLoaded = $state(false);
@@ -31,7 +40,7 @@
   let made: Offer | undefined = $state.raw();
   /** The unused offer that this dialog has cancelled. */
   let replaced: Offer | undefined = $state.raw();
-  /** Whether a running installation has kept the last request from being sent. */
+  /** Whether another offer has kept the last request from being sent. */
   let isWaiting = $state(false);
   let wantsDisplayName = false;
 
@@ -50,7 +59,7 @@
 
   /** Why only a command can do it; empty where the dashboard can. */
   const whyCommand = $derived.by(() => {
-    if (!visitor.may('admin')) return BY_COMMAND.noAdmin;
+    if (!visitor.may('admin')) return visitor.isOpen ? BY_COMMAND.noAdmin : BY_COMMAND.notAdmin;
     if (form.error?.status === 423) return SETTINGS.locked;
     return isLoaded && !made && machines.state?.is_served === false ? BY_COMMAND.notServed : '';
   });
@@ -78,6 +87,7 @@
     const relay = fields.relay === (made?.is_relayed ?? false) ? made?.asked.relay : fields.relay;
     const isChosen = address !== shownAddress || made?.asked.address === address || relay === true;
     return {
+      ...(isUpgrade && { upgrade: true }),
       ...(host !== undefined && { host }),
       ...(former !== undefined && { former_host: former }),
       ...(address !== '' && isChosen && { address }),
@@ -109,13 +119,17 @@
     }
   });
 
-  /** The hub has one offer at a time. An unused one is replaced; a running installation only on request. */
+  /** Hosts may be using an upgrade command, and a look at that dialog must not revoke an install command. */
+  const needsConsent = (open: Offer) =>
+    isInstalling(open) || (open.id !== made?.id && (isUpgrade || open.asked.upgrade === true));
+
+  /** The hub has one offer at a time, so the open one is replaced. */
   async function getCommand(mayInterrupt = false): Promise<false> {
     if (isLive) [made, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];
     const wanted = asked();
     await machines.load();
     const open = machines.openOffer;
-    isWaiting = open !== undefined && isInstalling(open) && !mayInterrupt;
+    isWaiting = open !== undefined && needsConsent(open) && !mayInterrupt;
     if (isWaiting) return false;
     if (open) await machines.cancel(open);
     replaced = open?.id === made?.id || mayInterrupt ? undefined : open;
@@ -128,7 +142,8 @@
     await machines.load();
     const open = machines.openOffer;
     isLoaded = true;
-    if (open && open.asked.former_host === former) show(open);
+    const isSameKind = (open?.asked.upgrade ?? false) === isUpgrade;
+    if (open && isSameKind && open.asked.former_host === former) show(open);
     else if (former === undefined && machines.state?.is_served) await form.run(getCommand);
   });
 
@@ -137,7 +152,9 @@
   /** A resumed command must not hide that it replaces a host, or sends logs. */
   const needsOptions = $derived(
     offer?.stage === 'name_refused' ||
-      Object.keys(made?.asked ?? {}).some((key) => former === undefined || !key.endsWith('host')),
+      Object.keys(made?.asked ?? {}).some(
+        (key) => key !== 'upgrade' && (former === undefined || !key.endsWith('host')),
+      ),
   );
 
   function openOptions(options: HTMLDetailsElement) {
@@ -179,8 +196,10 @@
 {/snippet}
 
 <Dialog
-  heading={former === undefined ? OFFER.add : OFFER.rename(former)}
-  submit={isLoaded && !whyCommand && !isHub && needsCommand ? () => getCommand() : undefined}
+  heading={isUpgrade ? TRACKERS.upgrade : former === undefined ? OFFER.add : OFFER.rename(former)}
+  submit={isLoaded && !whyCommand && !isHub && needsCommand && !running
+    ? () => getCommand()
+    : undefined}
   submitLabel={isLive ? OFFER.another : OFFER.get}
   closeLabel={FORM.close}
   {form}
@@ -193,8 +212,9 @@
       <button type="button" class="link" onclick={editInstead}>{OFFER.setDisplayName}</button>
     </p>
   {/if}
+  {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
   {#if whyCommand}
-    <ByCommand {former} why={whyCommand} />
+    <ByCommand {former} {isUpgrade} why={whyCommand} />
   {:else if isHub}
     <p class="callout">{OWN_TRACKER.rename}</p>
   {:else}
@@ -207,7 +227,9 @@
     {#if form.isBusy || (!isLoaded && former === undefined)}
       <p role="status">{stage({ stage: 'preparing' })}</p>
     {:else if running}
-      <p class="callout" role="alert">{OFFER.busy(running)}</p>
+      <p class="callout" role="alert">
+        {isInstalling(running) ? OFFER.busy(running) : OFFER.stillValid(running)}
+      </p>
     {:else if offer && (isLive || (!isChanged && !lacksAddress))}
       <OfferSteps {offer} />
       {#if replaced && !isLive}<small>{OFFER.replaced(replaced)}</small>{/if}
@@ -219,20 +241,25 @@
     {#if isLoaded && !isLive}
       <details {@attach openOptions}>
         <summary>{OFFER.options}</summary>
-        {#if former === undefined}{@render name(OFFER.name, OFFER.nameHint)}{/if}
-        {@render choice(former === undefined ? 'replace' : 'merge')}
+        {#if !isUpgrade}
+          {#if former === undefined}{@render name(OFFER.name, OFFER.nameHint)}{/if}
+          {@render choice(former === undefined ? 'replace' : 'merge')}
+        {/if}
         {#if !lacksAddress}{@render address(OFFER.addressHint)}{/if}
         {#if made && machines.state?.has_relay}{@render choice('relay')}{/if}
-        {@render choice('checker')}
-        {@render choice('noInspector')}
-        {#if former === undefined}{@render choice('failureLogs')}{/if}
+        {#if !isUpgrade}
+          {@render choice('checker')}
+          {@render choice('noInspector')}
+          {#if former === undefined}{@render choice('failureLogs')}{/if}
+        {/if}
       </details>
     {/if}
   {/if}
+  {#if isUpgrade}<OutdatedHosts />{/if}
   {#snippet actions()}
     {#if running}
       <button type="button" onclick={() => form.run(() => getCommand(true))}
-        >{OFFER.takeOver}</button
+        >{isInstalling(running) ? OFFER.takeOver : OFFER.revokeOther}</button
       >
     {:else if offer && isOpen(offer) && !needsCommand}
       {@const open = offer}

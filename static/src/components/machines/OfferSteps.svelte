@@ -1,20 +1,29 @@
-<!-- The install command of an offer, and how far its host has come. -->
+<!-- The command of an offer, and how far its host has come. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import type { Offer } from '../../lib/generated/Offer';
   import type { OfferLines } from '../../lib/generated/OfferLines';
   import { isOpen } from '../../lib/machines/machines.svelte';
+  import { manualLink } from '../../lib/manual/link';
   import { RequestError } from '../../lib/request';
   import { link } from '../../lib/route.svelte';
   import { stage, STEPS } from '../../lib/words/machines';
   import { failure } from '../../lib/words/settings';
   import Command from '../../ui/Command.svelte';
   import Shape from '../../ui/Shape.svelte';
+  import ManualLink from '../ManualLink.svelte';
 
   const { offer }: { offer: Offer } = $props();
 
   let variant: keyof OfferLines = $state('systemd');
 
+  const isUpgrade = $derived(offer.asked.upgrade === true);
+  /** The upgrade command for Linux finds out whether the tracker runs in Docker. */
+  const variants = $derived(
+    (['systemd', 'docker', 'launchd', 'powershell'] as const).filter(
+      (one) => !isUpgrade || one !== 'docker',
+    ),
+  );
   const minutes = $derived(Math.max(1, Math.round((offer.ends_ms - clock.serverNowMs) / 60_000)));
   const problem = $derived(
     offer.problem && failure(new RequestError(offer.problem, undefined, offer.problem)),
@@ -32,7 +41,7 @@
     <div class="cluster">
       <p>{STEPS.run(offer)}</p>
       <div class="segmented end" role="group" aria-label={STEPS.variants}>
-        {#each ['systemd', 'docker'] as const as one (one)}
+        {#each variants as one (one)}
           <button type="button" aria-pressed={one === variant} onclick={() => (variant = one)}
             >{STEPS[one]}</button
           >
@@ -40,6 +49,12 @@
       </div>
     </div>
     <Command command={offer.lines[variant]} />
+    {#if STEPS.notes[variant]}
+      <p>
+        {STEPS.notes[variant]}
+        <ManualLink href={manualLink('systems')} topic={STEPS.systems} />
+      </p>
+    {/if}
     {#if offer.is_relayed}
       <p>{STEPS.relayed}</p>
     {:else if offer.ports}
@@ -47,22 +62,23 @@
         {STEPS.ports} <b>{offer.ports.map(STEPS.port).join(', ')}</b>. {STEPS.noPorts}
       </p>
     {/if}
-    <small>{STEPS.secret(minutes)}</small>
+    <small>{isUpgrade ? STEPS.reusable(minutes) : STEPS.secret(minutes)}</small>
   </div>
 {:else if offer.stage === 'ready' || offer.stage === 'fetched'}
   <p class="callout">{STEPS.hidden}</p>
 {/if}
-<div class="cluster" data-stage={offer.stage}>
-  {#if offer.stage === 'live'}
-    <Shape tone="good" isColoured />
-  {:else if isOpen(offer)}
-    <span class="waiting"></span>
-  {/if}
-  <b role="status">{stage(offer)}</b>
-  {#if offer.stage === 'live' && offer.host !== undefined}
-    <p {@attach focusLast}><a href={link({ host: offer.host })}>{STEPS.open(offer.host)}</a></p>
-  {/if}
-</div>
+<!-- An upgrade stays ready; the list of its hosts shows the progress. -->
+{#if !isUpgrade || offer.stage !== 'ready'}<div class="cluster" data-stage={offer.stage}>
+    {#if offer.stage === 'live'}
+      <Shape tone="good" isColoured />
+    {:else if isOpen(offer)}
+      <span class="waiting"></span>
+    {/if}
+    <b role="status">{stage(offer)}</b>
+    {#if offer.stage === 'live' && offer.host !== undefined}
+      <p {@attach focusLast}><a href={link({ host: offer.host })}>{STEPS.open(offer.host)}</a></p>
+    {/if}
+  </div>{/if}
 {#if problem && offer.stage !== 'expired'}
   <p class="form-problem" role="alert">{isOpen(offer) ? STEPS.refused : ''} {problem}</p>
 {/if}
@@ -73,5 +89,16 @@
     height: 0.75em;
     border: 2px dotted var(--accent);
     border-radius: 50%;
+  }
+
+  @media (width <= 40rem) {
+    .segmented {
+      flex: 1 0 100%;
+    }
+
+    button {
+      flex: auto;
+      padding-inline: 0;
+    }
   }
 </style>

@@ -10,6 +10,12 @@ export async function openOffer(former?: string): Promise<void> {
   if (wantsDisplayName && former !== undefined) await openEdit(former);
 }
 
+export const openUpgrade = async () =>
+  openDialog((await import('./OfferDialog.svelte')).default, {
+    former: undefined,
+    isUpgrade: true,
+  });
+
 export const openRemoval = async (host: string) =>
   openDialog((await import('./RemoveDialog.svelte')).default, { host });
 

@@ -2,10 +2,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { connection } from '../../lib/connection.svelte';
   import { hostTitle } from '../../lib/display-names.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import { labelLines } from '../../lib/machines/labels';
   import { machines } from '../../lib/machines/machines.svelte';
+  import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
   import { manualLink } from '../../lib/manual/link';
   import { sortByName } from '../../lib/names';
   import { link, route } from '../../lib/route.svelte';
@@ -14,11 +16,11 @@
   import { tableAt } from '../../lib/settings/values';
   import { visitor } from '../../lib/visitor.svelte';
   import { PAUSED } from '../../lib/words/common';
-  import { LIST } from '../../lib/words/machines';
+  import { LIST, TRACKERS } from '../../lib/words/machines';
   import Badge from '../../ui/Badge.svelte';
   import Field from '../../ui/Field.svelte';
   import AddButton from '../machines/AddButton.svelte';
-  import { openOffer } from '../machines/dialogs';
+  import { openOffer, openUpgrade } from '../machines/dialogs';
   import HostActions from '../machines/HostActions.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
@@ -37,8 +39,10 @@
       ...(machines.state?.logins ?? []).map(({ host }) => host),
       ...[rules, hosts].flatMap((part) => Object.keys(tableAt(part.state?.page, ['host']))),
     ]);
-    return sortByName([...names], hostTitle);
+    const rank = (host: string) => Number(trackerOf(fleet, host)?.state !== 'outdated');
+    return sortByName([...names], hostTitle).toSorted((a, b) => rank(a) - rank(b));
   });
+  const summary = $derived(TRACKERS.summary(trackerHosts(fleet), connection.serverVersion));
   const matches = $derived(wordsTest(wanted));
   const found = $derived(all.filter((host) => matches([host, hostTitle(host)])));
 
@@ -63,6 +67,12 @@
 {#if machines.state?.settings_problem}
   <p class="form-problem" role="alert">{LIST.left(machines.state.settings_problem)}</p>
 {/if}
+{#if summary}
+  <div class="cluster">
+    <p>{summary}</p>
+    <button type="button" class="end" onclick={openUpgrade}>{TRACKERS.upgrade}</button>
+  </div>
+{/if}
 {#if all.length > MOST_SHOWN || wanted !== ''}
   <Field label={LIST.find} type="search" bind:value={wanted} />
 {/if}
@@ -78,6 +88,9 @@
           <a href={link({ host })}><b><bdi>{hostTitle(host)}</bdi></b></a>
           {#if hostTitle(host) !== host}<small>{host}</small>{/if}
           {#if machines.isHub(host)}<small>{LIST.hub}</small>{/if}
+          {#if info}<small>{TRACKERS.version(info.tracker)}</small>{/if}
+          {#if info?.tracker?.state === 'outdated'}<Badge tone="unknown">{TRACKERS.outdated}</Badge
+            >{/if}
           {#if alerts.paused.has(host)}<Badge tone="unknown">{PAUSED}</Badge>{/if}
           {#if !info}<Badge tone="unknown">{LIST.away}</Badge>{/if}
           {#each labelLines(info?.labels ?? {}) as label (label)}<Badge>{label}</Badge>{/each}

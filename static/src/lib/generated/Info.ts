@@ -2,6 +2,7 @@
 import type { HostName } from "./HostName";
 import type { ItemCounts } from "./ItemCounts";
 import type { Labels } from "./Labels";
+import type { Tracker } from "./Tracker";
 
 /**
  * What seldom changes of a host.
@@ -54,4 +55,8 @@ dropped_samples?: number,
 /**
  * Its items and lists that need attention; absent when none does.
  */
-items?: ItemCounts, };
+items?: ItemCounts, 
+/**
+ * Its tracker; absent while its version is unknown.
+ */
+tracker?: Tracker, };

@@ -2,7 +2,7 @@
 import type { HostName } from "./HostName";
 
 /**
- * `POST /api/v1/machines/offers`: asks for the install command that adds or renames a host.
+ * `POST /api/v1/machines/offers`: asks for the command that adds, renames or upgrades a host.
  */
 export type NewOffer = { 
 /**
@@ -42,4 +42,9 @@ replace?: boolean,
 /**
  * Finishes a rename after which the host sends under its new name already. There is no install command.
  */
-merge?: boolean, };
+merge?: boolean, 
+/**
+ * Asks for the command that upgrades trackers. It works on any number of hosts, so the offer stays
+ * `ready` until it ends. Only `address` and `relay` can be given with it.
+ */
+upgrade?: boolean, };

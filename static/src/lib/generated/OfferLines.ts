@@ -4,10 +4,18 @@
  */
 export type OfferLines = { 
 /**
- * For a host with systemd.
+ * For Linux, with systemd, OpenRC or neither.
  */
 systemd: string, 
 /**
- * For a host with Docker.
+ * For Linux with Docker. An upgrade has the same command as for `systemd`.
  */
-docker: string, };
+docker: string, 
+/**
+ * For macOS.
+ */
+launchd: string, 
+/**
+ * For Windows, in a PowerShell with administrator rights.
+ */
+powershell: string, };

@@ -4,7 +4,10 @@ import { connection } from '../connection.svelte';
 import { BY_COMMAND } from '../words/machines';
 
 /** `resources host ACTION` as it is called on this hub, which the command for adding shows. */
-export function hostCommand(action: 'add' | 'rename' | 'remove', ...names: string[]): string {
+export function hostCommand(
+  action: 'add' | 'rename' | 'remove' | 'upgrade',
+  ...names: string[]
+): string {
   const own = connection.addHostCommand;
   const fits = action === 'add' ? own !== '' : own.endsWith(' host add');
   const command = fits ? own : BY_COMMAND.command;

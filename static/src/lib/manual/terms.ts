@@ -57,7 +57,7 @@ const SYNONYMS = `
   remove delete uninstall decommission retire purge
   add enroll register connect onboard new
   install setup deploy
-  upgrade update
+  upgrade update outdated
   rollback downgrade revert
   move migrate transfer
   import migrate convert
@@ -84,7 +84,7 @@ const SYNONYMS = `
   postgres postgresql
   localhost loopback
   kubernetes k8s k3s helm daemonset
-  service systemd unit
+  service systemd unit openrc launchd
   cron cronjob scheduled job timer nightly heartbeat deadman healthchecks
   check probe
   website site url endpoint http
@@ -118,7 +118,8 @@ const SYNONYMS = `
   location region place
   interval frequency often
   mac macos osx
-  arm arm64 raspberry pi
+  windows powershell
+  arm arm64 armv6 armv7 aarch64 raspberry pi
   requirements overhead footprint sizing heavy lightweight
 `;
 

@@ -3,6 +3,9 @@
 import * as format from '../format';
 import type { Offer } from '../generated/Offer';
 import type { OfferStage } from '../generated/OfferStage';
+import type { Tracker } from '../generated/Tracker';
+import type { TrackerHosts } from '../machines/trackers';
+import { hosts } from './common';
 
 export const ACTIONS = {
   menu: 'Actions',
@@ -43,8 +46,13 @@ export const OFFER = {
   revoke: 'Revoke command',
   replaced: (offer: Offer) => `The unused command for ${subjectOf(offer)} no longer works.`,
   busy: (offer: Offer) =>
-    `The installer is running on ${subjectOf(offer)}, and the hub installs one host at a time. Try again when it has finished.`,
+    `The installer is running on ${subjectOf(offer)}, and only one command is valid at a time. Try again when it has finished.`,
   takeOver: 'Cancel that installation',
+  stillValid: (offer: Offer) =>
+    offer.asked.upgrade
+      ? 'The upgrade command is still valid, and only one command is valid at a time. If you revoke it, a host that is being upgraded right now rolls back.'
+      : `The install command for ${subjectOf(offer)} is still valid, and only one command is valid at a time.`,
+  revokeOther: 'Revoke it and continue',
   lost: 'This command no longer works: the hub was restarted, or a newer command replaced it.',
 } as const;
 
@@ -52,29 +60,41 @@ const subjectOf = ({ host, asked }: Offer) =>
   asked.former_host ?? host ?? asked.host ?? 'a new host';
 
 export const STEPS = {
-  run: ({ asked }: Offer) => `Run this on ${asked.former_host ?? asked.host ?? 'the new host'}:`,
+  run: ({ asked }: Offer) =>
+    `Run this on ${asked.upgrade ? 'each host' : (asked.former_host ?? asked.host ?? 'the new host')}:`,
   variants: 'How the tracker runs',
-  systemd: 'systemd',
+  systemd: 'Linux',
   docker: 'Docker',
+  launchd: 'macOS',
+  powershell: 'Windows',
+  notes: {
+    systemd: '',
+    docker: '',
+    launchd: 'macOS support is experimental.',
+    powershell: 'Run it in PowerShell as administrator. Windows support is experimental.',
+  },
+  systems: 'macOS and Windows',
   ports: 'Ports to open on the hub:',
   port: (port: number, index: number) => `${port}/tcp (${index === 0 ? 'installer' : 'metrics'})`,
   noPorts: 'The host needs no open port.',
   relayed: 'No port to open: the host connects through the dashboard’s HTTPS port.',
   secret: (minutes: number) =>
     `Keep the command secret. It works once and expires in ${format.count(minutes)} min; you can close this dialog meanwhile.`,
-  hidden: 'The install command is shown only over HTTPS, or on the hub itself.',
+  reusable: (minutes: number) =>
+    `The command contains no credentials, works on any number of hosts, and expires in ${format.count(minutes)} min; you can close this dialog meanwhile.`,
+  hidden: 'The command is shown only over HTTPS, or on the hub itself.',
   refused: 'The hub refused a host:',
   open: (host: string) => `Open ${host}`,
 } as const;
 
 const STAGES: Readonly<Record<OfferStage, (host: string) => string>> = {
-  preparing: () => 'Creating the install command…',
+  preparing: () => 'Creating the command…',
   ready: () => 'Waiting for the host…',
   fetched: (host) => `${host} has downloaded the installer…`,
   starting: (host) => `Waiting for the first sample from ${host}…`,
   live: (host) => `${host} is online.`,
   name_refused: () => 'This host name is already in use.',
-  failed: () => 'The installation failed.',
+  failed: () => 'The command failed.',
   expired: () => 'The command has expired.',
   cancelled: () => 'The command was revoked.',
 };
@@ -84,15 +104,41 @@ export const stage = (offer: Pick<Offer, 'stage' | 'host'>): string =>
 
 export const BY_COMMAND = {
   notServed:
-    'The dashboard cannot create the install command itself, because “resources hub serve” is not running.',
-  noAdmin: 'Once there is an admin, the dashboard shows the install command directly.',
+    'The dashboard cannot create the command itself, because “resources hub serve” is not running.',
+  noAdmin: 'Once there is an admin, the dashboard shows the command directly.',
+  notAdmin: 'Only admins get the command directly from the dashboard.',
   name: 'Host name (optional)',
   run: 'Run this on the hub:',
   next: 'It prints an install command. Run that on the host.',
+  nextUpgrade: 'It prints an upgrade command. Run that on each host.',
   withoutHub:
     'Other hosts send their metrics through a broker. Install the package “resources”, which includes one, and run this on that server:',
   ownName: 'For a tracker that you installed by hand, set RESOURCES_HOST there instead.',
   command: 'sudo resources host add',
+} as const;
+
+export const TRACKERS = {
+  upgrade: 'Upgrade trackers',
+  how: 'An upgrade keeps the host’s credentials, settings and unsent samples, and rolls back if the new tracker does not come up. If a tracker was installed as a package, use the package manager instead.',
+  version: (tracker: Tracker | undefined) =>
+    tracker?.state === 'absent' ? 'No tracker' : `Tracker ${tracker?.version ?? 'version unknown'}`,
+  outdated: 'Outdated',
+  upgraded: 'Upgraded',
+  offline: 'Offline',
+  more: (count: number) => `and ${format.count(count)} more`,
+  older: (version: string, hub: string) => `Tracker ${version} is older than the hub (${hub}).`,
+  summary({ outdated, current, unknown }: TrackerHosts, hub: string): string {
+    const [count, total] = [outdated.length, outdated.length + current.length + unknown.length];
+    const subject =
+      total === 1 ? 'The tracker' : `${format.count(count)} of ${format.count(total)} trackers`;
+    return [
+      count > 0 && `${subject} ${count === 1 ? 'is' : 'are'} older than the hub (${hub}).`,
+      unknown.length > 0 && `The tracker’s version is unknown on ${hosts(unknown.length)}.`,
+      total > 0 && total === current.length && `All trackers are up to date with the hub (${hub}).`,
+    ]
+      .filter(Boolean)
+      .join(' ');
+  },
 } as const;
 
 export const WRONG_NAME = 'Use letters, digits, “-” and “_”, with single dots between them.';

@@ -77,6 +77,9 @@ export const THEME_WORDS = {
 export const COPY_WORDS = { copy: 'Copy', copied: 'Copied' } as const;
 
 /** How an admin adds a host. */
+export const outdatedTrackers = (count: number): string =>
+  `${format.count(count)} outdated ${count === 1 ? 'tracker' : 'trackers'}`;
+
 export const ADD_HOST = {
   heading: 'Add host',
   run: 'Run this on the hub:',

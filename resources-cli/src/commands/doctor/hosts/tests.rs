@@ -120,3 +120,31 @@ fn a_clock_is_behind_when_only_that_host_seems_late() {
     let all = [late("a", 42_300), late("b", 42_300)];
     assert_eq!(clocks(&all), ["samples of most hosts arrive 42 s late"]);
 }
+
+#[test]
+fn outdated_trackers_are_a_warning_with_the_command_of_this_hub() {
+    let lines = |trackers: &[Value]| {
+        let hosts = trackers.iter().zip('a'..).map(|(tracker, name)| {
+            let mut host = host(&name.to_string(), 500, 1);
+            host["tracker"] = tracker.clone();
+            host
+        });
+        let response = json!({
+            "server_time_ms": NOW_MS, "server_version": "0.3.0", "hosts": hosts.collect::<Vec<_>>(),
+            "add_host_command": "docker compose exec nats resources host add",
+        });
+        let mut findings = Findings::default();
+        judge(&serde_json::from_value(response).unwrap(), &Connections::new(), &mut findings);
+        assert_eq!(findings.count_wrong(), 0);
+        findings.remove("hosts");
+        findings.lines()
+    };
+    let old = lines(&vec![json!({"version": "0.2.0", "state": "outdated"}); 7]);
+    assert!(old.contains("older than the hub (0.3.0) on a (0.2.0), b"), "{old}");
+    assert!(old.contains("and 2 more; run `docker compose exec nats resources host upgrade`"));
+    let current = json!({"version": "0.3.0", "state": "current"});
+    let unknown = lines(&[current.clone(), Value::Null]);
+    assert!(unknown.contains("unknown on b;") && unknown.lines().count() == 1, "{unknown}");
+    let with_script = lines(&[current, json!({"state": "absent"})]);
+    assert_eq!(with_script, "ok       trackers     none of 1 is older than the hub (0.3.0)\n");
+}

@@ -1,0 +1,62 @@
+//! Compares the version of a tracker with the hub's. The dashboard and `doctor` only show the result.
+
+use semver::Version;
+use serde::{Deserialize, Serialize};
+
+/// The version of this server, which stands for that of the hub.
+pub(crate) const SERVER_VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// A host chooses this text, and every browser gets it.
+const MAX_VERSION_BYTES: usize = 64;
+
+/// A host's tracker beside the version of the server; for an offline host the last known one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "state", rename_all = "lowercase")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum Tracker {
+    /// It is older, by Semantic Versioning.
+    Outdated {
+        /// Its version.
+        version: Box<str>,
+    },
+    /// It is the same, or newer.
+    Current {
+        /// Its version.
+        version: Box<str>,
+    },
+    /// Only scripts report the host.
+    Absent,
+}
+
+impl Tracker {
+    /// `None` if `version` is not valid, and so unknown.
+    pub(crate) fn compare(version: &str, server_version: &str) -> Option<Self> {
+        let own = Version::parse(version).ok().filter(|_| version.len() <= MAX_VERSION_BYTES)?;
+        let is_older = own.cmp_precedence(&Version::parse(server_version).ok()?).is_lt();
+        let version = version.into();
+        Some(if is_older { Self::Outdated { version } } else { Self::Current { version } })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_are_compared_by_precedence() {
+        for (tracker, server, is_outdated) in [
+            ("0.9.0", "0.10.0", Some(true)),
+            ("0.10.0", "0.9.0", Some(false)),
+            ("0.3.0", "0.3.0+build.7", Some(false)),
+            ("0.3.0-rc.1", "0.3.0", Some(true)),
+            ("0.3.0-rc.10", "0.3.0-rc.9", Some(false)),
+            ("0.3.0", "0.3.0-rc.1", Some(false)),
+            ("nightly", "0.3.0", None),
+            (&format!("9.0.0-{}", "x".repeat(MAX_VERSION_BYTES)), "0.3.0", None),
+        ] {
+            let found = Tracker::compare(tracker, server);
+            let found = found.map(|found| matches!(found, Tracker::Outdated { .. }));
+            assert_eq!(found, is_outdated, "{tracker} beside {server}");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+<!-- The hosts with an outdated tracker. An upgraded one stays in the list, and is ticked off. -->
+<script lang="ts">
+  import { SvelteSet } from 'svelte/reactivity';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { connection } from '../../lib/connection.svelte';
+  import { hostTitle } from '../../lib/display-names.svelte';
+  import { fleet } from '../../lib/fleet.svelte';
+  import { trackerHosts, trackerOf } from '../../lib/machines/trackers';
+  import { sortByName } from '../../lib/names';
+  import { TRACKERS } from '../../lib/words/machines';
+  import Badge from '../../ui/Badge.svelte';
+
+  const MOST_SHOWN = 10;
+
+  const hosts = $derived(trackerHosts(fleet));
+  const seen = new SvelteSet<string>();
+  const upgraded = $derived(hosts.current.filter((host) => seen.has(host)));
+  /** The remaining hosts come first, so that a long list moves on. */
+  const listed = $derived(
+    [hosts.outdated, upgraded].flatMap((some) => sortByName([...some], hostTitle)),
+  );
+
+  $effect(() => {
+    for (const host of hosts.outdated) seen.add(host);
+  });
+</script>
+
+<b role="status">{TRACKERS.summary(hosts, connection.serverVersion)}</b>
+<ul class="card entries">
+  {#each listed.slice(0, MOST_SHOWN) as host (host)}
+    {@const tracker = trackerOf(fleet, host)}
+    <li>
+      <span><bdi>{hostTitle(host)}</bdi> <small>{TRACKERS.version(tracker)}</small></span>
+      {#if tracker?.state === 'current'}
+        <Badge tone="good">{TRACKERS.upgraded}</Badge>
+      {:else if alerts.silent.has(host)}
+        <Badge tone="unknown">{TRACKERS.offline}</Badge>
+      {/if}
+    </li>
+  {/each}
+</ul>
+{#if listed.length > MOST_SHOWN}<small>{TRACKERS.more(listed.length - MOST_SHOWN)}</small>{/if}
+
+<style>
+  ul > li {
+    padding-block: var(--gap-small);
+  }
+</style>
