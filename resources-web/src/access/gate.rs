@@ -176,7 +176,10 @@ impl Gate {
             return served;
         }
         if let Some(cause) = closed {
-            self.log_closed(&cause);
+            // A hub that requires sign-in begins in this state, and its code says what to do.
+            if self.mode != LoginMode::Required || !self.may_add_first_admin(seen.had_users) {
+                self.log_closed(&cause);
+            }
         } else if has_user {
             seen.had_users = true;
             self.record();
