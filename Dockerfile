@@ -1,5 +1,6 @@
 # All programs of Resources, one target each: tracker, inspector, checker, analyzer, observer, web, broker,
-# nats, hub, cli. The target `services` has all programs, for Docker Compose.
+# nats, hub, cli. The target `services` has all programs, for Docker Compose, and `all-in-one` is a whole hub.
+# Images that add hosts also have the trackers that are unpacked in deploy/trackers.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -18,11 +19,17 @@ COPY docs ../docs
 RUN npm run build
 
 
+# Other trackers must not cause another compilation.
+FROM debian:bookworm-slim AS source
+COPY . /resources
+RUN rm -r /resources/deploy/trackers
+
+
 FROM rust:1-bookworm AS programs
 WORKDIR /resources
 # `quick` compiles in about half the time; Cargo.toml has both profiles.
 ARG RESOURCES_BUILD_PROFILE=release
-COPY . .
+COPY --from=source /resources .
 COPY --from=page /resources/static/dist static/dist
 # cargo detects changes by file times, which an earlier build in the same cache may have
 # overtaken: a checkout of an older commit would give the newer program. So all that is ours
@@ -177,6 +184,7 @@ LABEL org.opencontainers.image.title="resources-broker" \
 # `resources host add` gives the tracker, the inspector and the checker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
     /programs/resources-checker /usr/bin/
+COPY deploy/trackers /usr/lib/resources/trackers
 # The volume through which the page asks for machines takes its group and mode from this folder.
 RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines
 ENV RESOURCES_HUB_IN_COMPOSE=true
@@ -195,6 +203,7 @@ COPY --from=nats-program /nats-server /usr/local/bin/
 # `resources host add` gives the tracker, the inspector and the checker to the machines.
 COPY --from=programs /programs/resources /programs/resources-tracker /programs/resources-inspector \
     /programs/resources-checker /usr/bin/
+COPY deploy/trackers /usr/lib/resources/trackers
 # Root keeps the key of the authority; the server runs as a user of its own.
 USER root
 RUN groupadd --gid 10002 nats \
@@ -211,6 +220,39 @@ HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=5 \
     CMD ["bash", "-c", "read -rt 3 line </dev/tcp/127.0.0.1/4222 && [[ $line == INFO* ]]"]
 ENTRYPOINT ["resources", "hub", "run", "--"]
 CMD ["nats-server", "-c", "/etc/resources/nats/server.conf"]
+
+
+FROM runtime AS all-in-one
+LABEL org.opencontainers.image.title="resources-all-in-one" \
+    org.opencontainers.image.description="A whole hub in one container, with NATS"
+# Root keeps the key of the certificate authority, and starts each service as its own user.
+USER root
+RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -r /var/lib/apt/lists/*
+# The package's names and paths, so that a backup moves between the two. Volumes store the numbers.
+RUN for group in page:10011 settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
+        settings-web:10015; do groupadd --gid "${group#*:}" "resources-${group%:*}" || exit; done \
+    && add() { groupadd --gid "$2" "$1" && useradd --uid "$2" --gid "$1" --groups "$3" --no-create-home \
+        --home-dir /nonexistent --shell /usr/sbin/nologin "$1"; } \
+    && shared=resources-settings \
+    && add nats 10002 '' \
+    && add resources-checker 10003 $shared-checker \
+    && add resources-analyzer 10005 $shared-analyzer \
+    && add resources-observer 10006 $shared-observer \
+    && add resources-tracker 10007 '' \
+    && add resources-web 10008 resources-page,$shared-analyzer,$shared-checker,$shared-observer,$shared-web \
+    && for part in analyzer checker nats observer tracker web; do \
+        ln -s /data/$part /var/lib/resources-$part || exit; done \
+    && rm -r /etc/resources && ln -s /data/config /etc/resources \
+    && install -D -m 644 /dev/null /usr/lib/resources/all-in-one
+COPY --from=nats-program /nats-server /usr/local/bin/
+COPY --from=programs /programs/ /usr/local/bin/
+COPY deploy/trackers /usr/lib/resources/trackers
+VOLUME /data
+EXPOSE 8888
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD ["resources", "hub", "health"]
+# tini reaps orphans; with -s also below the init of `docker run --init`.
+ENTRYPOINT ["tini", "-s", "--", "resources"]
+CMD ["hub", "run"]
 
 
 FROM runtime AS hub

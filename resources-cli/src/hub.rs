@@ -4,9 +4,11 @@
 //! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers' users.
 //! - `address` finds out how others reach this machine, `installer` makes the script that installs or
 //!   upgrades a tracker, `platform` finds the programs for it, and `offer` hands it out.
+//! - `all_in_one` runs a whole hub in one container.
 //! - `backup` saves and restores a hub; `closure` ends its flow of samples before a move.
 
 pub(crate) mod address;
+pub(crate) mod all_in_one;
 pub(crate) mod authority;
 pub(crate) mod backup;
 pub(crate) mod closure;

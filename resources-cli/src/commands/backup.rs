@@ -15,14 +15,15 @@ use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker;
+use crate::hub::all_in_one::volume;
 use crate::hub::authority::{AUTHORITY, FOLDER};
 use crate::hub::backup::progress::{self, Counter, say};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
-use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
-use crate::hub::place::{HUB, Place, SERVICES, WEB_STATE};
+use crate::hub::place::{BROKER_URL, HUB, Place, SERVICES, WEB_STATE, bus_in};
 use crate::hub::prepare::{self, Owned};
 use crate::hub::system::{enabled, systemctl};
+use crate::hub::{all_in_one, closure};
 
 /// Back up this hub to one file.
 ///
@@ -48,7 +49,7 @@ pub(crate) struct BackupArgs {
 
 pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(), Failure> {
     let place = Place::for_root()?;
-    let target = Target::new(&args.file)?;
+    let target = Target::new(&args.file, place)?;
     let work = async {
         if args.moves {
             // Not only after the hub was closed.
@@ -59,10 +60,10 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     };
     let stopped = || Err(Failure::failed("stopped; no backup was made"));
     let saved = stop.run_until_cancelled(work).await.unwrap_or_else(stopped);
-    if args.moves && place == Place::Package {
+    if args.moves && place != Place::Compose {
         match saved {
             Ok(()) => say("This hub is stopped and refuses its hosts until it is restarted.\n"),
-            Err(_) => reopen().await.unwrap_or_else(|failure| {
+            Err(_) => reopen(place).await.unwrap_or_else(|failure| {
                 tracing::error!("this hub stays closed until it is restarted: {failure}");
             }),
         }
@@ -79,7 +80,9 @@ struct Target {
 }
 
 impl Target {
-    fn new(file: &Path) -> Result<Self, Failure> {
+    fn new(file: &Path, place: Place) -> Result<Self, Failure> {
+        // `/tmp` is often in memory, and a container may have room only in its volume.
+        let spacious = if place == Place::Container { volume::PATH } else { "/var/tmp" };
         let file = (file != Path::new("-")).then(|| std::path::absolute(file));
         let file = file.transpose().map_err(Failure::settings)?;
         let folder = match &file {
@@ -93,8 +96,7 @@ impl Target {
             None if io::stdout().is_terminal() => {
                 return Err(Failure::settings("standard output is a terminal; name a file"));
             }
-            // `/tmp` is often in memory.
-            None => std::env::var_os("TMPDIR").map_or_else(|| "/var/tmp".into(), PathBuf::from),
+            None => std::env::var_os("TMPDIR").map_or_else(|| spacious.into(), PathBuf::from),
         };
         Ok(Self { file, work: work_folder(&folder)? })
     }
@@ -149,7 +151,7 @@ fn manifest(place: Place) -> Result<Manifest, Failure> {
         made_ms: now_ms(),
         place,
         broker,
-        host: if place == Place::Package { own_host()? } else { None },
+        host: if place == Place::Compose { None } else { own_host()? },
         authority: read(&Path::new(FOLDER).join(AUTHORITY))?,
         entries: contents::entries(&contents::roots(place), &contents::named_files(place)?)?,
     })
@@ -157,6 +159,9 @@ fn manifest(place: Place) -> Result<Manifest, Failure> {
 
 /// The name under which the tracker of this machine sends.
 pub(super) fn own_host() -> Result<Option<String>, Failure> {
+    if Place::find() == Some(Place::Container) {
+        return Ok(Some(volume::host_name()));
+    }
     let unit = Unit::read("resources-tracker")?;
     let named = unit.and_then(|unit| unit.variable("RESOURCES_HOST").map(str::to_owned));
     Ok(named.or_else(|| sysinfo::System::host_name().ok()))
@@ -204,12 +209,12 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
 async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
     let config = broker::config(bus)?;
     let mut history = Path::new(WEB_STATE).join("history.sqlite");
-    if place == Place::Package {
+    if place != Place::Compose {
         let unit = Unit::read("resources-web")?;
         history = unit.and_then(|unit| unit.path("RESOURCES_HISTORY")).unwrap_or(history);
         // The observer would notify people of every machine that falls silent, and a machine that the
         // page adds would open the broker again.
-        systemctl("stop", &[HUB, "resources-observer", "resources-tracker"]).await?;
+        stop_services(place, &[HUB, "resources-observer", "resources-tracker"]).await?;
         closure::begin(Path::new(FOLDER), &config).await?;
     } else if !closure::is_closed(Path::new(FOLDER)) {
         return Err(Failure::failed(
@@ -220,10 +225,23 @@ async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
     if history.is_file() {
         closure::drain(&config, &history).await?;
     }
-    if place == Place::Package { systemctl("stop", &SERVICES).await } else { Ok(()) }
+    stop_services(place, &SERVICES).await
 }
 
-async fn reopen() -> Result<(), Failure> {
+/// With Compose, the operator stops them.
+pub(super) async fn stop_services(place: Place, services: &[&str]) -> Result<(), Failure> {
+    match place {
+        Place::Package => systemctl("stop", services).await,
+        Place::Container => all_in_one::control().pause(services).await,
+        Place::Compose => Ok(()),
+    }
+}
+
+async fn reopen(place: Place) -> Result<(), Failure> {
+    if place == Place::Container {
+        let agreed = prepare::agree(Path::new(FOLDER), &bus_in(BROKER_URL)?).await;
+        return all_in_one::control().resume(&SERVICES).and(agreed);
+    }
     let prepared = prepare::package().await;
     systemctl("start", &enabled(&SERVICES).await).await.and(prepared)
 }

@@ -4,6 +4,8 @@
 mod addresses;
 mod alerting;
 mod alerts;
+#[cfg(unix)]
+mod all_in_one;
 mod broker;
 mod certificates;
 mod editing;
@@ -91,6 +93,8 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
         broker::check(&config, &args.listener, args.watch, &mut findings).await;
         let unit = installation.unit("resources-web");
         let web = own_web::client(web, unit, &args.token, &mut findings).await?;
+        #[cfg(unix)]
+        let web = web.or(all_in_one::check(&mut findings).await);
         if let Some(web) = &web
             && login::check(web, &mut findings).await
         {

@@ -141,7 +141,17 @@ enum Action {
     },
 }
 
-pub(crate) async fn run(args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
+pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
+    if let Action::Add { offer, .. }
+    | Action::Upgrade { offer }
+    | Action::Rename { offer, merge: false, .. } = &mut args.action
+        && !offer.default_to_relay()
+    {
+        return Err(Failure::settings(
+            "this container does not know its dashboard's URL; set RESOURCES_HUB_URL, or give it \
+             with --via, such as https://192.0.2.1:8888",
+        ));
+    }
     let config = broker::config(&args.bus)?;
     let certificates = &args.certificates;
     let logins = Logins::beside(certificates, &config);

@@ -10,10 +10,10 @@ use tokio_util::sync::CancellationToken;
 use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::authority::FOLDER;
-use crate::hub::closure;
 use crate::hub::place::{Place, SETTINGS};
 use crate::hub::prepare::rabbitmq::{self, Opening};
 use crate::hub::prepare::{self, container, nats};
+use crate::hub::{all_in_one, closure};
 use crate::output::print;
 
 /// Configure the hub's broker (the package and Compose do this for you).
@@ -67,10 +67,10 @@ enum Action {
         group: String,
     },
 
-    /// The entry point of the broker's container.
+    /// The entry point of a container: runs this broker, or without one the whole hub.
     #[command(hide = true)]
     Run {
-        program: String,
+        program: Option<String>,
 
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<String>,
@@ -79,6 +79,10 @@ enum Action {
     /// The maintenance task that runs next to the broker in its container.
     #[command(hide = true)]
     Maintain,
+
+    /// The health check of the hub in one container.
+    #[command(hide = true)]
+    Health,
 }
 
 pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
@@ -108,15 +112,19 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 prepare::withdraw().await
             }
             Action::Nats { port, folder, group } => nats::make(folder, *port, group),
-            Action::Run { program, arguments } => container::start(program, arguments).await,
+            Action::Run { program: Some(program), arguments } => {
+                container::start(program, arguments).await
+            }
+            Action::Run { program: None, .. } => all_in_one::run(stop.clone()).await,
+            Action::Health => all_in_one::health().await,
             Action::Maintain => {
                 container::maintain(&config()?).await;
                 Ok(())
             }
         }
     };
-    // It must end its work before it stops.
-    if matches!(args.action, Action::Serve(_)) {
+    // These must end their work before they stop.
+    if matches!(args.action, Action::Serve(_) | Action::Run { program: None, .. }) {
         return work.await;
     }
     stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(Failure::failed("stopped")))
@@ -127,5 +135,6 @@ fn in_package() -> Result<std::fs::File, Failure> {
     match Place::for_root()? {
         Place::Package => prepare::alone(),
         Place::Compose => Err(Failure::failed("with Docker Compose, .env configures the broker")),
+        Place::Container => Err(Failure::failed("this hub has NATS, and no RabbitMQ")),
     }
 }

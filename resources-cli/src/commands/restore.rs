@@ -10,7 +10,8 @@ use resources_core::contract::HostName;
 use resources_core::service::{Failure, FileLock, Unit};
 use tokio_util::sync::CancellationToken;
 
-use super::backup::{own_host, work_folder};
+use super::backup::{own_host, stop_services, work_folder};
+use crate::hub::all_in_one::{self, volume};
 use crate::hub::authority::{AUTHORITY, FOLDER};
 use crate::hub::backup::contents::OLD;
 use crate::hub::backup::placing::Placed;
@@ -56,6 +57,9 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
         return Err(Failure::failed("systemd does not run here; run this when it does"));
     }
     let _stopped = if place == Place::Compose { lock_databases()? } else { Vec::new() };
+    // A running container holds the lock itself.
+    let is_alone = place == Place::Container && !all_in_one::control().exists();
+    let _volume = is_alone.then(volume::lock).transpose()?;
     let unchanged = |failure| Failure::failed(format_args!("{failure}. Nothing was changed"));
     let unpacked = stop.run_until_cancelled(unpack(&args, place)).await;
     let (manifest, placed) =
@@ -71,16 +75,33 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
                 ))
             })?
         }
+        Place::Container => {
+            if !is_alone {
+                stop_services(place, &[&SERVICES[..], &[NATS]].concat()).await?;
+            }
+            swap_in(&manifest, placed, &Owned::Nats).await?;
+            format!("{}Now start or restart the hub's container.\n", keep_name(&manifest)?)
+        }
         Place::Compose => {
             placed.swap_in()?;
             "Start it with: docker compose up -d --wait\n".to_owned()
         }
     };
+    let moved = match (manifest.place, place) {
+        (Place::Container, Place::Package) => {
+            "Run `sudo resources setup --relay` with the address and port that the hosts use.\n"
+        }
+        (Place::Package, Place::Container) => {
+            "Give the container the variables of the *.env files that you still need, and publish \
+             port 4223 for hosts that do not use the relay.\n"
+        }
+        _ => "",
+    };
     let record = Record::read(Path::new(FOLDER))?;
     let address = record.address.as_deref().unwrap_or("the address of the old hub");
     print(&format!(
         "The hub was restored to its state at {}. Its previous files are kept as {OLD}.\n\
-         {next}Hosts with credentials: {}. They reconnect once {address} points to this host.\n",
+         {next}{moved}Hosts with credentials: {}. They reconnect once {address} points to this host.\n",
         time(Some(manifest.made_ms)),
         record.logins.len()
     ))
@@ -98,8 +119,11 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
         (Box::new(io::stdin()), None)
     };
     // On the disk of history, so that it is moved and not copied.
-    let work =
-        work_folder(Path::new(if place == Place::Package { "/var/lib" } else { WEB_STATE }))?;
+    let work = work_folder(Path::new(match place {
+        Place::Package => "/var/lib",
+        Place::Compose => WEB_STATE,
+        Place::Container => volume::PATH,
+    }))?;
     let (folder, counter) = (work.path().to_owned(), Counter::default());
     let input = BufReader::new(counter.counting(input));
     let read = move || archive::read(input, &folder, |manifest| check_fit(manifest, place));
@@ -121,18 +145,15 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
         // It must answer later.
         Contents::read().await?;
     }
+    if place == Place::Container {
+        volume::make_directories().await?;
+    }
     let placed = Placed::new(&manifest, work.path(), &contents::roots(place))?;
     Ok((manifest, placed))
 }
 
 fn check_fit(manifest: &Manifest, place: Place) -> Result<(), Failure> {
-    if manifest.place != place {
-        let made = manifest.place.name();
-        return Err(Failure::failed(format_args!(
-            "this backup is of a hub with {made}, and this one has {}; restore it with {made}",
-            place.name()
-        )));
-    }
+    contents::check_place(manifest, place)?;
     let (program, package) = match manifest.broker {
         Some(BrokerKind::RabbitMq) => ("rabbitmqctl", "rabbitmq-server"),
         Some(BrokerKind::Nats) => ("nats-server", "nats-server"),
@@ -173,11 +194,16 @@ async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Fai
     systemctl("stop", &[NATS]).await?;
     let _alone = prepare::alone()?;
     let before = Owned::read()?;
+    swap_in(manifest, placed, &before).await.map(|()| before)
+}
+
+/// Replaces the files of a stopped hub that has this `broker`.
+async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<(), Failure> {
     // The streams of the same hub let history catch up; those of another one have foreign hosts.
     if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
-        delete_messages(&before).await?;
+        delete_messages(broker).await?;
     }
-    placed.swap_in().map(|()| before)
+    placed.swap_in()
 }
 
 /// Starts the restored hub in place of one with the broker `before`. Returns a note for the operator.

@@ -28,15 +28,12 @@ use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
-use crate::hub::renewal::{copy_for_page, page_copy};
+use crate::hub::renewal::{PAGE_GROUP, certify_dashboard, copy_for_page, page_copy};
 use crate::hub::system::{Names, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::print;
 
 const WEB: &str = "resources-web";
-
-/// The web server is in this group, which may read the key of the page.
-const PAGE_GROUP: &str = "resources-page";
 
 const DROP_IN: &str = "/etc/systemd/system/resources-web.service.d/setup.conf";
 
@@ -128,6 +125,11 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
         Place::Compose => {
             return Err(Failure::failed(
                 "with Docker Compose, the dashboard is configured in .env: see docs/compose.md",
+            ));
+        }
+        Place::Container => {
+            return Err(Failure::failed(
+                "the container's environment variables configure this hub: see docs/docker.md",
             ));
         }
     };
@@ -225,19 +227,10 @@ async fn apply(page: &Page) -> Result<String, Failure> {
 
 /// Puts the certificate where the page reads it. Returns the fingerprint of the authority.
 fn provide_certificate(page: &Page, certificates: &Path) -> Result<String, Failure> {
-    let authority = Authority::open(certificates)?;
-    let group = Names::groups().id(PAGE_GROUP)?;
     match &page.https {
-        Https::Hub => {
-            share_folder(&certificates.join(page::CERTIFICATE), group)?;
-            let mut certificate = authority.certificate(page::CERTIFICATE)?;
-            certificate.names.insert(page.address.clone());
-            if certificate.is_due() {
-                authority.renew(&mut certificate)?;
-            }
-        }
+        Https::Hub => drop(certify_dashboard(certificates, [page.address.clone()])?),
         Https::Files(files) => {
-            share_folder(&page_copy(certificates), group)?;
+            share_folder(&page_copy(certificates), Names::groups().id(PAGE_GROUP)?)?;
             copy_for_page(certificates, files)?;
         }
         Https::Proxy { .. } => {}
@@ -245,7 +238,7 @@ fn provide_certificate(page: &Page, certificates: &Path) -> Result<String, Failu
     if page.https.files().is_none() {
         delete(&page_copy(certificates))?;
     }
-    authority.fingerprint()
+    Authority::open(certificates)?.fingerprint()
 }
 
 /// Checks that no flag or later file of the operator overrides the `variables`.

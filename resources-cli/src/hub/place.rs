@@ -36,6 +36,9 @@ pub(crate) const SERVICES: [&str; 6] = [
 /// Only the package has it.
 const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";
 
+/// Only the image `all-in-one` has it.
+const ALL_IN_ONE: &str = "/usr/lib/resources/all-in-one";
+
 /// Set in the images that Compose uses for the hub.
 const CONTAINER_VARIABLE: &str = "RESOURCES_HUB_IN_COMPOSE";
 
@@ -44,12 +47,16 @@ const CONTAINER_VARIABLE: &str = "RESOURCES_HUB_IN_COMPOSE";
 pub(crate) enum Place {
     Package,
     Compose,
+    /// The image `all-in-one`.
+    Container,
 }
 
 impl Place {
     pub(crate) fn find() -> Option<Self> {
         if std::env::var_os(CONTAINER_VARIABLE).is_some() {
             Some(Self::Compose)
+        } else if Path::new(ALL_IN_ONE).exists() {
+            Some(Self::Container)
         } else {
             Path::new(PACKAGE_UNIT).exists().then_some(Self::Package)
         }
@@ -64,7 +71,12 @@ impl Place {
             )
         })?;
         if !rustix::process::geteuid().is_root() {
-            return Err(Failure::failed("run this as root"));
+            return Err(Failure::failed(match place {
+                Self::Container => {
+                    "run the container as root, without --user; it gives each service its own user"
+                }
+                Self::Package | Self::Compose => "run this as root",
+            }));
         }
         Ok(place)
     }
@@ -73,6 +85,7 @@ impl Place {
         match self {
             Self::Package => "the package",
             Self::Compose => "Docker Compose",
+            Self::Container => "the all-in-one image",
         }
     }
 }

@@ -27,7 +27,7 @@ use super::renewal::{Renew, renew};
 use super::system::has_program;
 
 /// `nats-server.service` has the usual port.
-const NATS_PORT: u16 = 4223;
+pub(super) const NATS_PORT: u16 = 4223;
 
 /// In memory, as the disk may be full.
 const LOCK: &str = "/run/resources-hub.lock";
@@ -123,7 +123,7 @@ pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
             rabbitmq::open(Opening::IfAlone).await
         }
         Some(Place::Compose) => Err(Failure::failed(container::why_closed())),
-        None => Ok(()),
+        Some(Place::Container) | None => Ok(()),
     }
 }
 
@@ -133,9 +133,7 @@ async fn choose_broker() -> Result<(), Failure> {
         // Installed by hand, the services have a broker, to which other machines may send already.
         link(file, "analyzer-broker-url")
     } else if settings.join("nats").is_dir() || !has_program("rabbitmqctl") {
-        nats::make(settings, NATS_PORT, nats::GROUP)?;
-        nats::make_server(settings, NATS_PORT)?;
-        link(file, "nats/services-url")
+        use_own_nats()
     } else {
         // First, as it may restart RabbitMQ.
         rabbitmq::open(Opening::IfAlone).await?;
@@ -143,6 +141,14 @@ async fn choose_broker() -> Result<(), Failure> {
         Contents::read().await?.make_login(password.reveal()).await?;
         write(file, &rabbitmq_url(password.reveal()), 0o600)
     }
+}
+
+/// Configures a NATS server for this hub alone, and makes it the services' broker.
+pub(super) fn use_own_nats() -> Result<(), Failure> {
+    let (settings, file) = (Path::new(SETTINGS), Path::new(BROKER_URL));
+    nats::make(settings, NATS_PORT, nats::GROUP)?;
+    nats::make_server(settings, NATS_PORT)?;
+    if file.exists() { Ok(()) } else { link(file, "nats/services-url") }
 }
 
 /// Gives the broker of `config` the logins of the record, and ends a [closure](super::closure).

@@ -25,6 +25,9 @@ pub(crate) struct Record {
     /// Whether the web server relays connections to the broker.
     #[serde(default)]
     pub(crate) relay: bool,
+    /// In one container: the dashboard's URL in the last install command.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) via: Option<String>,
     /// The operator's own certificate and key, of which the page has a copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) page_files: Option<PageFiles>,

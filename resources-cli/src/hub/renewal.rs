@@ -6,8 +6,15 @@ use resources_core::service::{Failure, read_text};
 
 use super::address;
 use super::authority::{Authority, BROKER, Certificate, certificates};
-use super::files::{cannot_read, update};
+use super::files::{cannot_read, share_folder, update};
 use super::record::{PageFiles, Record};
+use super::system::Names;
+
+/// The name of the dashboard's certificate among those of the hub.
+pub(crate) const PAGE_CERTIFICATE: &str = "page";
+
+/// The web server is in this group, which may read the dashboard's key.
+pub(crate) const PAGE_GROUP: &str = "resources-page";
 
 /// Which certificates are renewed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,6 +50,21 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
     Ok(renewed)
+}
+
+/// Gives the dashboard a certificate of the hub that includes `names`. Returns whether it is a new one.
+pub(crate) fn certify_dashboard(
+    folder: &Path,
+    names: impl IntoIterator<Item = String>,
+) -> Result<bool, Failure> {
+    let authority = Authority::open(folder)?;
+    share_folder(&folder.join(PAGE_CERTIFICATE), Names::groups().id(PAGE_GROUP)?)?;
+    let mut certificate = authority.certificate(PAGE_CERTIFICATE)?;
+    certificate.names.extend(names);
+    if !certificate.is_due() {
+        return Ok(false);
+    }
+    authority.renew(&mut certificate).map(|()| true)
 }
 
 /// The names and addresses that other machines use for the hub.

@@ -16,6 +16,13 @@ pub(crate) fn set_variables(
     update(file, &text, file.metadata().map_or(0o644, |found| found.mode() & 0o777)).map(drop)
 }
 
+/// The value that `text` gives the variable `name`, unless that is empty.
+pub(super) fn value_in<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+    let mut assignments = text.lines().filter_map(|line| line.split_once('='));
+    let (_, value) = assignments.rfind(|(found, _)| found.trim() == name)?;
+    Some(value.trim().trim_matches(['"', '\''])).filter(|value| !value.is_empty())
+}
+
 /// `text` with these variables set, or removed for `None`. Values need no quotes.
 pub(crate) fn with_variables(text: &str, variables: &[(&str, Option<String>)]) -> String {
     let is_replaced = |line: &str| {
@@ -37,6 +44,7 @@ mod tests {
         let variables = [("A", Some("new".to_owned())), ("B", None)];
         let text = with_variables("# A=comment\n A = old\nAB=1\nB=2\nA=again", &variables);
         assert_eq!(text, "# A=comment\nAB=1\nA=new\n");
+        assert_eq!((value_in(&text, "A"), value_in(&text, "B")), (Some("new"), None));
         assert_eq!(with_variables(&text, &variables), text);
     }
 }

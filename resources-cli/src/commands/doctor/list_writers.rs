@@ -52,7 +52,7 @@ fn judge(service: &'static str, properties: &str, findings: &mut Findings) {
 
 /// The checker writes a mistake of its file into its `list`. So this also finds a file that root can read
 /// and the checker cannot.
-fn judge_checks(list: &[u8], findings: &mut Findings) {
+pub(super) fn judge_checks(list: &[u8], findings: &mut Findings) {
     let list = serde_json::from_slice::<List>(list).ok();
     if let Some(mistake) = list.and_then(|list| list.error.or(list.hint)) {
         findings.wrong(

@@ -6,8 +6,9 @@ use clap::Args;
 use resources_core::bus::Via;
 use resources_web::INSTALLER_PORT;
 
-use crate::hub::address;
+use crate::hub::place::Place;
 use crate::hub::record::Record;
+use crate::hub::{address, all_in_one};
 
 /// How the other machine gets its tracker.
 #[derive(Debug, Clone, Args)]
@@ -20,7 +21,7 @@ pub(super) struct OfferArgs {
     ///
     /// An example is `https://hub.example.com`. The installer and the tracker then use the dashboard's
     /// relay, and the host's HTTPS_PROXY.
-    #[arg(long, value_name = "URL", value_parser = Via::parse)]
+    #[arg(long, value_name = "URL", env = "RESOURCES_HUB_URL", value_parser = Via::parse)]
     pub(super) via: Option<Via>,
 
     /// A file of `Name: value` lines with the headers that the dashboard's reverse proxy requires.
@@ -63,6 +64,19 @@ pub(super) struct OfferArgs {
 }
 
 impl OfferArgs {
+    /// Chooses the relay for a hub in one container, unless its broker's port is published. Returns
+    /// `false` if the dashboard's URL is needed for that, and unknown.
+    pub(super) fn default_to_relay(&mut self) -> bool {
+        if self.via.is_some()
+            || self.broker_port.is_some()
+            || Place::find() != Some(Place::Container)
+        {
+            return true;
+        }
+        self.via = all_in_one::dashboard_url(self.address.as_deref());
+        self.via.is_some()
+    }
+
     /// The name or address by which other machines reach the hub with these `certificates`, if it is known.
     pub(super) fn known_address(&self, certificates: &Path) -> Option<String> {
         let own = || address::own().map(|address| address.to_string());

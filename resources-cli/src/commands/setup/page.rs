@@ -5,10 +5,7 @@ use std::path::Path;
 
 use crate::hub::address::in_url;
 use crate::hub::record::PageFiles;
-use crate::hub::renewal::page_copy;
-
-/// The name of the page's certificate among those of the hub.
-pub(super) const CERTIFICATE: &str = "page";
+use crate::hub::renewal::{PAGE_CERTIFICATE, page_copy};
 
 /// Lower ports need a capability.
 const FIRST_FREE_PORT: u16 = 1024;
@@ -78,7 +75,7 @@ impl Page {
         broker_port: Option<u16>,
     ) -> Vec<(&'static str, Option<String>)> {
         let folder = match self.https {
-            Https::Hub => Some(certificates.join(CERTIFICATE)),
+            Https::Hub => Some(certificates.join(PAGE_CERTIFICATE)),
             Https::Files(_) => Some(page_copy(certificates)),
             Https::Proxy { .. } => None,
         };

@@ -10,7 +10,7 @@ use resources_core::service::{Failure, Unit};
 use resources_core::text::parse_switch;
 use tokio_util::sync::CancellationToken;
 
-use super::page::{CERTIFICATE, Https, Page};
+use super::page::{Https, Page};
 use super::{SetupArgs, Source, parse_name};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
@@ -18,6 +18,7 @@ use crate::hub::address;
 use crate::hub::authority::FOLDER;
 use crate::hub::prepare::Owned;
 use crate::hub::record::{PageFiles, Record};
+use crate::hub::renewal::PAGE_CERTIFICATE;
 
 const DEFAULT_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
 
@@ -205,7 +206,7 @@ fn former_source(record: &Record, unit: &Unit) -> (Source, Option<PageFiles>) {
     let files = unit.path("RESOURCES_TLS_CERTIFICATE").zip(unit.path("RESOURCES_TLS_KEY"));
     let files = files.map(|(certificate, key)| PageFiles { certificate, key });
     match record.page_files.clone().or(files) {
-        Some(files) if files.key.starts_with(Path::new(FOLDER).join(CERTIFICATE)) => {
+        Some(files) if files.key.starts_with(Path::new(FOLDER).join(PAGE_CERTIFICATE)) => {
             (Source::Hub, None)
         }
         Some(files) => (Source::Files, Some(files)),

@@ -10,10 +10,11 @@ use resources_core::editing::Part;
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
 
-use super::{Entry, Kind, Manifest, Owner, page_files};
+use super::{BrokerKind, Entry, Kind, Manifest, Owner, page_files};
 use crate::hub::files::{cannot_read, list, name};
 use crate::hub::place::{CHECKER, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
 use crate::hub::system::Names;
+use crate::output::printable;
 
 /// Where the container for backups has the folder of docker-compose.yml.
 const PROJECT: &str = "/compose";
@@ -62,7 +63,7 @@ pub(crate) struct Root {
 /// the observer will not publish again.
 pub(crate) fn roots(place: Place) -> Vec<Root> {
     let settings = match place {
-        Place::Package => vec![SETTINGS.into()],
+        Place::Package | Place::Container => vec![SETTINGS.into()],
         // Each is a volume.
         Place::Compose => {
             let of_page = Part::ALL.map(|part| Path::new(page_files::FOLDER).join(part.name()));
@@ -73,6 +74,37 @@ pub(crate) fn roots(place: Place) -> Vec<Root> {
     let settings = settings.into_iter().map(|path| Root { path, is_state: false });
     let state = [OBSERVER_STATE, WEB_STATE].map(|path| Root { path: path.into(), is_state: true });
     settings.chain(state).collect()
+}
+
+/// Checks that a hub at `place` can use a backup. The package and the all-in-one image share their layout.
+pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failure> {
+    let roots = roots(place);
+    // A container has no use for the drop-ins of systemd.
+    let is_kept = |path: &Path| {
+        path.starts_with("/etc/systemd") || roots.iter().any(|root| path.starts_with(&root.path))
+    };
+    let made = manifest.place.name();
+    let reason = match (manifest.place, place) {
+        (Place::Package, Place::Container) if manifest.broker != Some(BrokerKind::Nats) => {
+            "its hosts use another broker than the container's NATS".to_owned()
+        }
+        (Place::Package, Place::Container) => {
+            let Some(lost) = manifest.entries.iter().find(|entry| !is_kept(&entry.path)) else {
+                return Ok(());
+            };
+            return Err(Failure::failed(format_args!(
+                "{} would be outside of the container's volume; on the old hub, move it into \
+                 {SETTINGS} and make a new backup",
+                printable(&lost.path.to_string_lossy())
+            )));
+        }
+        (Place::Container, Place::Package) => return Ok(()),
+        (from, to) if from == to => return Ok(()),
+        _ => format!("this one has {}", place.name()),
+    };
+    Err(Failure::failed(format_args!(
+        "this backup is of a hub with {made}, and {reason}; restore it with {made}"
+    )))
 }
 
 /// The files that the settings of the hub name, wherever they are.

@@ -107,6 +107,39 @@ fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
 }
 
 #[test]
+fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
+    use BrokerKind::{Nats, RabbitMq};
+    use Place::{Compose, Container, Package};
+
+    let base = Hub::new().manifest();
+    let refusal = |from, broker, file: &str, to| {
+        let entries = vec![Entry { path: file.into(), ..base.entries[0].clone() }];
+        let manifest = Manifest { place: from, broker, entries, ..base.clone() };
+        contents::check_place(&manifest, to).err().map(|failure| failure.to_string())
+    };
+    let rules = "/etc/resources/rules.toml";
+    for (from, file, to) in [
+        (Container, rules, Container),
+        (Container, rules, Package),
+        (Package, "/var/lib/resources-web/history.sqlite", Container),
+        (Package, "/etc/systemd/system/resources-web.service.d/setup.conf", Container),
+        (Package, "/srv/token", Package),
+    ] {
+        assert_eq!(refusal(from, Some(Nats), file, to), None);
+    }
+    for (from, broker, file, to, reason) in [
+        (Package, Some(RabbitMq), rules, Container, "another broker"),
+        (Package, None, rules, Container, "another broker"),
+        (Package, Some(Nats), "/srv/token", Container, "/srv/token would be outside"),
+        (Compose, None, rules, Container, "restore it with Docker Compose"),
+        (Compose, None, rules, Package, "restore it with Docker Compose"),
+        (Container, Some(Nats), rules, Compose, "restore it with the all-in-one image"),
+    ] {
+        assert!(refusal(from, broker, file, to).unwrap().contains(reason), "{reason}");
+    }
+}
+
+#[test]
 fn a_link_of_another_program_is_not_replaced() {
     let hub = Hub::new();
     let file = hub.backup(OWN);

@@ -53,7 +53,7 @@ pub(super) fn why_closed() -> &'static str {
      docker compose up -d --wait"
 }
 
-fn has_flash_storage() -> Result<bool, Failure> {
+pub(in crate::hub) fn has_flash_storage() -> Result<bool, Failure> {
     const NAME: &str = "RESOURCES_FLASH_STORAGE";
     parse_switch(&variable(NAME, "false"))
         .map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
@@ -182,7 +182,7 @@ async fn keep_serving() {
     }
 }
 
-async fn keep_renewing() {
+pub(in crate::hub) async fn keep_renewing() {
     let certificates = Path::new(FOLDER);
     loop {
         sleep(DAY).await;
@@ -197,11 +197,11 @@ async fn keep_renewing() {
 }
 
 /// Writes a file that only `user` may read.
-fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
+pub(in crate::hub) fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
     update(path, text, 0o400)?;
     chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
 }
 
-fn variable(name: &str, default: &str) -> String {
+pub(in crate::hub) fn variable(name: &str, default: &str) -> String {
     std::env::var(name).ok().filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
 }

@@ -111,8 +111,19 @@ fn drop_in(unit: &str) -> PathBuf {
     Path::new(UNITS).join(format!("{unit}.service.d/resources-flash.conf"))
 }
 
-/// Gives Compose's tmpfs to the broker's `user`, or empties it when the setting is off.
-pub(super) fn prepare_volume(is_on: bool, user: &str) -> Result<(), Failure> {
+/// Checks that a container was given the tmpfs, as it lacks the privilege to mount one.
+pub(in crate::hub) fn check_tmpfs() -> Result<(), Failure> {
+    let mounts = read(Path::new("/proc/self/mounts"))?.unwrap_or_default();
+    if mounts.contains(&format!(" {DIRECTORY} tmpfs ")) {
+        return Ok(());
+    }
+    Err(Failure::settings(format_args!(
+        "RESOURCES_FLASH_STORAGE needs a tmpfs; start the container with --tmpfs {DIRECTORY}:size=768m"
+    )))
+}
+
+/// Gives a container's tmpfs to the broker's `user`, or empties it when the setting is off.
+pub(in crate::hub) fn prepare_volume(is_on: bool, user: &str) -> Result<(), Failure> {
     let directory = Path::new(DIRECTORY);
     if !is_on {
         return empty(directory);
@@ -140,7 +151,7 @@ pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
 }
 
 /// Takes effect at the next start of NATS.
-pub(super) fn configure_nats(is_on: bool) -> Result<(), Failure> {
+pub(in crate::hub) fn configure_nats(is_on: bool) -> Result<(), Failure> {
     edit_nats_files(&Path::new(SETTINGS).join("nats"), is_on)?;
     // As for RabbitMQ.
     if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }

@@ -1,14 +1,22 @@
 //! `--via`: checks that machines can use the hub's relay.
 
 use std::path::Path;
+use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BrokerUrl, BusConfig, TlsFiles, Via};
 use resources_core::service::{Failure, Unit};
+use tokio::time::{Instant, sleep};
 
 use super::Hub;
-use crate::hub::address;
 use crate::hub::installer::Relay;
+use crate::hub::place::Place;
+use crate::hub::{address, all_in_one};
+
+/// How long the web server may take to load a new certificate.
+const RELOAD_LIMIT: Duration = Duration::from_secs(10);
+
+const RETRY: Duration = Duration::from_millis(200);
 
 impl Hub<'_> {
     /// The relay of `--via`, with its headers.
@@ -35,8 +43,21 @@ impl Hub<'_> {
             tls,
             ..BusConfig::in_memory(crate::NAME)
         };
-        let Err(error) = self.logins.between_reloads(Inspector::certificate(&config)).await else {
-            return Ok(());
+        let is_container = Place::find() == Some(Place::Container);
+        let is_renewed = is_container && all_in_one::adopt_url(via)?;
+        let reloaded = Instant::now() + RELOAD_LIMIT;
+        let error = loop {
+            match self.logins.between_reloads(Inspector::certificate(&config)).await {
+                Ok(_) => return Ok(()),
+                Err(error)
+                    if is_renewed
+                        && !error.to_string().contains(Via::UNREACHABLE)
+                        && Instant::now() < reloaded =>
+                {
+                    sleep(RETRY).await;
+                }
+                Err(error) => break error,
+            }
         };
         // The surer cause, as a proxy in front may answer anything.
         let web = Unit::read("resources-web").ok().flatten();
@@ -50,10 +71,9 @@ impl Hub<'_> {
             return Err(Failure::failed(format_args!("hosts could not use --via: {reason}")));
         }
         // A hub often cannot reach its own public address.
-        tracing::warn!(
-            "this host {reason}; going on, as others may reach it once `resources setup --relay` \
-             has turned it on"
-        );
+        let once =
+            if is_container { "" } else { " once `resources setup --relay` has turned it on" };
+        tracing::warn!("this host {reason}; going on, as others may reach it{once}");
         Ok(())
     }
 

@@ -32,7 +32,7 @@ impl Site {
     /// Adds, renames or upgrades machines, and shows each step on the `board`.
     pub(super) async fn offer(
         self,
-        plan: Plan,
+        mut plan: Plan,
         board: Board,
         cancel: CancellationToken,
     ) -> Result<(), Failure> {
@@ -40,6 +40,8 @@ impl Site {
             if let Some(name) = &plan.name_from_page {
                 check_hub_name(&self.certificates, name)?;
             }
+            // Without a URL, the dashboard asks for the hub's address.
+            plan.args.default_to_relay();
             let (config, certificates) = (&broker::config(&self.bus)?, &*self.certificates);
             let logins = &Logins::beside(certificates, config);
             let report = |progress: Progress<'_>| -> Result<(), Failure> {

@@ -1,0 +1,190 @@
+//! The hub in one container: `resources hub run` without a program.
+//!
+//! It has the package's programs, paths and groups, so a backup moves between the two. `volume` prepares
+//! the files, `parts` describes the processes, and `supervisor` takes the place of systemd.
+
+mod parts;
+mod supervisor;
+pub(crate) mod volume;
+
+use std::path::Path;
+use std::process::Stdio;
+use std::time::Duration;
+
+use resources_core::bus::Via;
+use resources_core::service::{Failure, check_health};
+use serde::de::IgnoredAny;
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+use tokio::net::TcpStream;
+use tokio::process::ChildStderr;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+use tokio_util::sync::CancellationToken;
+
+use self::parts::{NATS, RUNTIME, WEB, WEB_PORT};
+pub(crate) use self::parts::{PARTS, Part};
+use self::supervisor::{Control, Supervisor};
+use self::volume::HOST;
+use super::address;
+use super::authority::{Authority, FOLDER};
+use super::backup::progress::say;
+use super::place::Place;
+use super::prepare::NATS_PORT;
+use super::prepare::container::{keep_renewing, variable};
+use super::record::{Editor, Record};
+use super::renewal::certify_dashboard;
+use crate::http::{ApiClient, parse_base};
+
+/// The longest wait for NATS to read its streams, and then for all parts to be ready.
+const START_LIMIT: Duration = Duration::from_secs(30);
+
+/// The parts have no event for being ready.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Precedes the code in the web server's log.
+const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
+
+/// Runs all parts until `stop`.
+pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
+    if Place::for_root()? != Place::Container {
+        return Err(Failure::settings(
+            "only the image `all-in-one` runs a whole hub; name a program",
+        ));
+    }
+    let url = configured_url()?;
+    let _lock = volume::lock()?;
+    volume::prepare(url.as_ref().map(Via::host)).await?;
+    let mut supervisor = Supervisor::new(control());
+    let running = async {
+        let code = start(&mut supervisor).await;
+        announce(url, &code).await;
+        keep_renewing().await;
+    };
+    stop.run_until_cancelled(running).await;
+    supervisor.stop().await;
+    Ok(())
+}
+
+/// Returns the web server's latest code for the first admin.
+async fn start(supervisor: &mut Supervisor) -> watch::Receiver<Option<String>> {
+    let (code, latest) = watch::channel(None);
+    for part in PARTS {
+        let code = code.clone();
+        supervisor.start(part.name, part.stop_deadline, move || {
+            let log = if part.name == WEB.name { Stdio::piped() } else { Stdio::inherit() };
+            let mut command = part.command();
+            let mut child = command.env(HOST, volume::host_name()).stderr(log).spawn()?;
+            if let Some(log) = child.stderr.take() {
+                tokio::spawn(forward_log(log, code.clone()));
+            }
+            Ok(child)
+        });
+        if part.name == NATS.name {
+            // A service whose first connection fails would back off.
+            wait_until(async || TcpStream::connect(("127.0.0.1", NATS_PORT)).await.is_ok()).await;
+        }
+    }
+    latest
+}
+
+async fn wait_until(condition: impl AsyncFn() -> bool) {
+    let waiting = async {
+        while !condition().await {
+            sleep(POLL_INTERVAL).await;
+        }
+    };
+    timeout(START_LIMIT, waiting).await.ok();
+}
+
+async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
+    let mut lines = BufReader::new(log).split(b'\n');
+    while let Ok(Some(line)) = lines.next_segment().await {
+        let line = String::from_utf8_lossy(&line);
+        say(&format!("{line}\n"));
+        if let Some((_, rest)) = line.split_once(BEFORE_CODE) {
+            let is_of_code = |one: &char| one.is_ascii_hexdigit() || *one == '-';
+            code.send_replace(Some(rest.chars().take_while(is_of_code).collect()));
+        }
+    }
+}
+
+/// Ends the log of the start with what a new user needs.
+async fn announce(url: Option<Via>, code: &watch::Receiver<Option<String>>) {
+    wait_until(async || health().await.is_ok()).await;
+    let state = health().await.map_or_else(|why| format!("not ready: {why}"), |()| "ready".into());
+    let fingerprint = Authority::open(Path::new(FOLDER)).and_then(|ca| ca.fingerprint());
+    let fingerprint = fingerprint.unwrap_or_else(|failure| failure.to_string());
+    let url = url.or_else(|| dashboard_url(None)).map_or_else(
+        || {
+            format!(
+                "https://localhost:{WEB_PORT}/, or this server's address with the published port. \
+                 Set RESOURCES_HUB_URL to that URL."
+            )
+        },
+        |url| format!("{url}/"),
+    );
+    let code =
+        code.borrow().as_ref().map(|code| format!("Create the first admin with the code {code}\n"));
+    say(&format!(
+        "\nThe hub is {state}.\nIts certificate authority: SHA-256 {fingerprint}\nOpen {url}\n{}",
+        code.unwrap_or_default()
+    ));
+}
+
+fn configured_url() -> Result<Option<Via>, Failure> {
+    const NAME: &str = "RESOURCES_HUB_URL";
+    let url = Some(variable(NAME, "")).filter(|url| !url.is_empty());
+    let url = url.map(|url| Via::parse(url.trim())).transpose();
+    url.map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
+}
+
+/// The dashboard's URL when none is configured: that of the last install command, unless the hub now
+/// has another `address`.
+pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
+    let last = Record::read(Path::new(FOLDER)).ok().and_then(|record| record.via);
+    let last = last.and_then(|url| Via::parse(&url).ok());
+    last.filter(|url| address.is_none_or(|address| address == url.host()))
+        .or_else(|| Via::parse(&format!("https://{}:{WEB_PORT}", address::in_url(address?))).ok())
+}
+
+/// Lets hosts reach the relay at `url`, which a container cannot find out by itself. Returns whether the
+/// dashboard got a new certificate.
+pub(crate) fn adopt_url(url: &Via) -> Result<bool, Failure> {
+    let certificates = Path::new(FOLDER);
+    let is_renewed = certify_dashboard(certificates, [url.host().to_owned()])?;
+    let mut editor = Editor::open(certificates)?;
+    editor.record.via = Some(url.to_string());
+    editor.store().map(|()| is_renewed)
+}
+
+/// Stops and resumes parts from a command beside the supervisor.
+pub(crate) fn control() -> Control {
+    Control::new(Path::new(RUNTIME))
+}
+
+/// A client that needs no sign-in; `None` while the web server is down.
+pub(crate) fn web_client(base_path: &str) -> Option<ApiClient> {
+    let base = parse_base(&format!("http://localhost{base_path}")).ok()?;
+    ApiClient::over_socket(base, &WEB.socket())
+}
+
+/// Checks that `part` runs, and can work as far as it reports that.
+pub(crate) async fn check(part: &Part) -> Result<(), String> {
+    if control().process(part.name).is_none() {
+        return Err("it is not running".to_owned());
+    }
+    if part.name == WEB.name {
+        let client = web_client("/").ok_or("it does not accept requests")?;
+        return client.get::<IgnoredAny>(&["readyz"]).await.map(drop).map_err(|it| it.to_string());
+    }
+    part.health_file().map_or(Ok(()), |file| check_health(&file).map_err(|it| it.to_string()))
+}
+
+/// The container's health check.
+pub(crate) async fn health() -> Result<(), Failure> {
+    let mut problems = Vec::new();
+    for part in PARTS {
+        problems.extend(check(part).await.err().map(|why| format!("{}: {why}", part.name)));
+    }
+    if problems.is_empty() { Ok(()) } else { Err(Failure::failed(problems.join("; "))) }
+}

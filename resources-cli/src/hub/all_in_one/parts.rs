@@ -1,0 +1,193 @@
+//! The processes of the hub in one container, with their users and settings. The image has the users.
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::time::Duration;
+
+use tokio::process::Command;
+
+use crate::hub::place::{CHECKER, HUB};
+use crate::hub::prepare::NATS_PORT;
+
+/// Every container has a tmpfs there, so health files and check results do not wear a disk.
+pub(super) const RUNTIME: &str = "/dev/shm/resources";
+
+pub(super) const WEB_PORT: u16 = 8888;
+
+/// The prefixes of the container's environment variables that every part gets. Others may be secrets
+/// that the rules or checks name.
+const SHARED: [&str; 10] = [
+    "RESOURCES_",
+    "OTEL_",
+    "SSL_CERT_",
+    "PATH",
+    "TZ",
+    "NO_COLOR",
+    "HTTPS_PROXY",
+    "NO_PROXY",
+    "GOGC",
+    "MIMALLOC_",
+];
+
+/// The prefixes of variables that would disconnect the parts, or make them share a file or port.
+const IGNORED: [&str; 3] = ["RESOURCES_BROKER_", "RESOURCES_HEALTH_", "RESOURCES_METRICS_LISTEN"];
+
+#[derive(Debug)]
+pub(crate) struct Part {
+    /// That of its unit in the package, and of its directory in `/var/lib`.
+    pub(crate) name: &'static str,
+    pub(super) user: &'static str,
+    command: &'static [&'static str],
+    /// The container's environment overrides these.
+    defaults: &'static [(&'static str, &'static str)],
+    /// How long after a stop signal the next part is stopped at the latest. Docker kills at 10 s.
+    pub(super) stop_deadline: Duration,
+}
+
+pub(super) const NATS: Part = Part {
+    name: "resources-nats",
+    user: "nats",
+    command: &["nats-server", "-c", "/etc/resources/nats/server.conf"],
+    // A third less heap than with Go's default.
+    defaults: &[("GOGC", "30")],
+    stop_deadline: Duration::from_secs(9),
+};
+
+pub(super) const WEB: Part = Part::service(
+    &["resources-web"],
+    8,
+    &[
+        ("RESOURCES_LISTEN", "0.0.0.0:8888"),
+        ("RESOURCES_ALLOW_REMOTE", "true"),
+        ("RESOURCES_LOGIN", "required"),
+        ("RESOURCES_TLS_CERTIFICATE", "/etc/resources/tls/page/certificate.pem"),
+        ("RESOURCES_TLS_KEY", "/etc/resources/tls/page/key.pem"),
+        ("RESOURCES_STATUS_PAGE", "/etc/resources/status.toml"),
+        ("RESOURCES_ADD_HOST_COMMAND", "docker exec -it resources resources host add"),
+    ],
+);
+
+const OBSERVER: Part = Part::service(
+    &["resources-observer"],
+    5,
+    &[
+        ("RESOURCES_DEFAULT_RULES", "/etc/resources/rules.toml"),
+        ("RESOURCES_OBSERVER_STATE", "/var/lib/resources-observer/alerts.sqlite"),
+    ],
+);
+
+const ANALYZER: Part = Part::service(
+    &["resources-analyzer"],
+    3,
+    &[("RESOURCES_HOSTS_FILE", "/etc/resources/hosts.toml")],
+);
+
+const TRACKER: Part = Part::service(
+    &["resources-tracker"],
+    2,
+    &[("RESOURCES_SPOOL_DIR", "/var/lib/resources-tracker")],
+);
+
+/// In the order of their start. They stop in reverse, so each finishes the work of those before it.
+pub(crate) const PARTS: [&Part; 7] = [
+    &NATS,
+    &WEB,
+    &OBSERVER,
+    &ANALYZER,
+    &TRACKER,
+    &Part::service(&[CHECKER], 1, &[]),
+    &Part { name: HUB, user: "root", ..Part::service(&["resources", "hub", "serve"], 1, &[]) },
+];
+
+impl Part {
+    const fn service(
+        command: &'static [&'static str],
+        stop_seconds: u64,
+        defaults: &'static [(&'static str, &'static str)],
+    ) -> Self {
+        let stop_deadline = Duration::from_secs(stop_seconds);
+        Self { name: command[0], user: command[0], command, defaults, stop_deadline }
+    }
+
+    pub(crate) fn runtime_directory(&self) -> PathBuf {
+        Path::new(RUNTIME).join(self.name)
+    }
+
+    pub(super) fn state_directory(&self) -> PathBuf {
+        Path::new("/var/lib").join(self.name)
+    }
+
+    pub(super) fn socket(&self) -> PathBuf {
+        self.runtime_directory().join("api")
+    }
+
+    pub(crate) fn health_file(&self) -> Option<PathBuf> {
+        let has_one = [OBSERVER.name, ANALYZER.name, TRACKER.name].contains(&self.name);
+        has_one.then(|| self.runtime_directory().join("health"))
+    }
+
+    /// Its copy of the broker's URL, if it uses the broker.
+    pub(super) fn url_file(&self) -> Option<PathBuf> {
+        let has_one = ![NATS.name, CHECKER].contains(&self.name);
+        has_one.then(|| self.runtime_directory().join("broker-url"))
+    }
+
+    pub(super) fn command(&self) -> Command {
+        // The standard library cannot set supplementary groups.
+        let mut command = Command::new("setpriv");
+        command.args(["--reuid", self.user, "--regid", self.user, "--init-groups"]);
+        command.arg("--no-new-privs").args(self.command).env_clear();
+        command.envs([
+            // So the URL and the first admin's code stay at the end of the log.
+            ("RESOURCES_LOG", "warn".into()),
+            // Returns freed memory at once, which an idle process would otherwise keep.
+            ("MIMALLOC_PURGE_DELAY", "0".into()),
+            ("RESOURCES_SETTINGS_DIR", "/etc/resources/settings".into()),
+            ("RESOURCES_RELAY", format!("127.0.0.1:{NATS_PORT}")),
+        ]);
+        command.envs(self.defaults.iter().copied());
+        command.envs(std::env::vars_os().filter(|variable| self.inherits(variable)));
+        let files = [
+            ("STATE_DIRECTORY", Some(self.state_directory())),
+            ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME).join(CHECKER))),
+            ("RESOURCES_LOCAL_SOCKET", Some(WEB.socket())),
+            ("RESOURCES_HEALTH_FILE", self.health_file()),
+            ("RESOURCES_BROKER_URL_FILE", self.url_file()),
+        ];
+        command.envs(files.into_iter().filter_map(|(name, path)| Some((name, path?))));
+        // Ctrl-C in a terminal must not reach all parts at once.
+        command.process_group(0).stdin(Stdio::null());
+        command
+    }
+
+    fn inherits(&self, (name, value): &(OsString, OsString)) -> bool {
+        let name = name.to_string_lossy().to_ascii_uppercase();
+        let is_among = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
+        if value.is_empty() || is_among(&IGNORED) {
+            false
+        } else if name.starts_with("RESOURCES_OIDC_") {
+            self.name == WEB.name
+        } else {
+            is_among(&SHARED) || [OBSERVER.name, CHECKER].contains(&self.name)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_in_the_environment_reaches_only_the_parts_that_can_use_it() {
+        let receivers = |name: &str, value: &str| -> Vec<&str> {
+            let parts = PARTS.iter().filter(|part| part.inherits(&(name.into(), value.into())));
+            parts.map(|part| part.name).collect()
+        };
+        assert_eq!(receivers("GOTIFY_TOKEN", "a"), [OBSERVER.name, CHECKER]);
+        assert_eq!(receivers("RESOURCES_OIDC_CLIENT_SECRET", "a"), [WEB.name]);
+        assert_eq!(receivers("RESOURCES_LOG", "debug").len(), PARTS.len());
+        assert!(receivers("RESOURCES_LOGIN", "").is_empty());
+        assert!(receivers("RESOURCES_BROKER_URL", "amqp://other").is_empty());
+    }
+}

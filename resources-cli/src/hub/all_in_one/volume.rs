@@ -1,0 +1,140 @@
+//! The container's one volume. The image links the package's directories into it.
+
+use std::fs::{self, File, Permissions, TryLockError};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+use std::path::Path;
+
+use resources_core::contract::HostName;
+use resources_core::service::Failure;
+
+use super::parts::{PARTS, RUNTIME};
+use crate::hub::authority::FOLDER;
+use crate::hub::files::{cannot_write, delete, make_folder, read, share_folder, write};
+use crate::hub::place::{BROKER_URL, CHECKER, SETTINGS, bus_in};
+use crate::hub::prepare::container::{has_flash_storage, variable, write_for};
+use crate::hub::prepare::{agree, flash, nats, use_own_nats};
+use crate::hub::record::Editor;
+use crate::hub::renewal::certify_dashboard;
+use crate::hub::system::{Names, run};
+use crate::hub::variables::{set_variables, value_in};
+
+pub(crate) const PATH: &str = "/data";
+
+pub(super) const HOST: &str = "RESOURCES_HOST";
+
+/// Keeps the hub's name, as in the package. A container's hostname changes when it is replaced.
+const TRACKER_SETTINGS: &str = "/etc/resources/tracker.env";
+
+/// The directories of the dashboard's settings, with their groups.
+const SHARED_DIRECTORIES: &str = include_str!("../../../../deploy/packages/resources.tmpfiles");
+
+/// The settings files, with the package's modes.
+const EXAMPLES: [(&str, u32, &str); 4] = [
+    ("checks.toml", 0o640, include_str!("../../../../deploy/packages/checks.toml")),
+    ("hosts.toml", 0o644, include_str!("../../../../deploy/packages/hosts.toml")),
+    ("rules.toml", 0o644, include_str!("../../../../deploy/packages/rules.toml")),
+    ("status.toml", 0o644, include_str!("../../../../deploy/packages/status.toml")),
+];
+
+/// Keeps other containers from running a hub on this volume.
+pub(crate) fn lock() -> Result<File, Failure> {
+    let path = Path::new(PATH).join("lock");
+    let file = File::create(&path).map_err(|error| cannot_write(&path, &error))?;
+    set_mode(&path, 0o600)?;
+    file.try_lock().map(|()| file).map_err(|error| match error {
+        TryLockError::WouldBlock => {
+            Failure::failed("another container runs a hub on this volume; stop it first")
+        }
+        TryLockError::Error(error) => cannot_write(&path, &error),
+    })
+}
+
+/// The name of the hub in its dashboard.
+pub(crate) fn host_name() -> String {
+    let settings = read(Path::new(TRACKER_SETTINGS)).ok().flatten().unwrap_or_default();
+    value_in(&settings, HOST).unwrap_or("hub").to_owned()
+}
+
+/// Gives each part its directory, also on a volume that was copied without its owners.
+pub(crate) async fn make_directories() -> Result<(), Failure> {
+    let volume = Path::new(PATH);
+    let mode = volume.metadata().map_err(|error| cannot_write(volume, &error))?.mode();
+    // The services must pass through it, and must not replace each other's directories.
+    set_mode(volume, (mode | 0o001) & !0o002)?;
+    make_folder(&volume.join("config"))?;
+    for part in PARTS {
+        let Ok(directory) = part.state_directory().read_link() else { continue };
+        make_folder(&directory)?;
+        set_mode(&directory, 0o700)?;
+        let user = Names::users().id(part.user)?;
+        if directory.metadata().is_ok_and(|found| found.uid() != user) {
+            let owner = format!("{0}:{0}", part.user);
+            run("chown", &["-hR", &owner, &directory.to_string_lossy()]).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Everything that the parts need to start. `address` is that of the dashboard, if it is known.
+pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
+    let is_flash = has_flash_storage()?;
+    if is_flash {
+        flash::check_tmpfs()?;
+    }
+    make_directories().await?;
+    prepare_settings()?;
+    let certificates = Path::new(FOLDER);
+    use_own_nats()?;
+    flash::prepare_volume(is_flash, nats::GROUP)?;
+    flash::configure_nats(is_flash)?;
+    agree(certificates, &bus_in(BROKER_URL)?).await?;
+    // Not the hostname: each new container would change the certificate that browsers have accepted.
+    let names = ["localhost", "127.0.0.1"].into_iter().chain(address);
+    certify_dashboard(certificates, names.map(str::to_owned))?;
+    let mut editor = Editor::open(certificates)?;
+    // For `resources setup`, after a move to the package.
+    editor.record.relay = true;
+    // After a move from the package, these files are on another server.
+    editor.record.page_files = None;
+    editor.store()?;
+    prepare_runtime()
+}
+
+fn prepare_settings() -> Result<(), Failure> {
+    let groups = Names::groups();
+    for line in SHARED_DIRECTORIES.lines() {
+        if let ["d", path, "2770", _, group] = line.split_whitespace().collect::<Vec<_>>()[..] {
+            share_folder(Path::new(path), groups.id(group)?)?;
+            set_mode(Path::new(path), 0o2770)?;
+        }
+    }
+    for (name, mode, text) in EXAMPLES {
+        let file = Path::new(SETTINGS).join(name);
+        if file.symlink_metadata().is_err() {
+            write(&file, text, mode)?;
+        }
+    }
+    // It fails for a file that is mounted read-only.
+    chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER)?)).ok();
+    let host = HostName::new(variable(HOST, &host_name()).trim())
+        .map_err(|error| Failure::settings(format_args!("{HOST}: {error}")))?;
+    set_variables(Path::new(TRACKER_SETTINGS), &[(HOST, Some(host.to_string()))])
+}
+
+fn prepare_runtime() -> Result<(), Failure> {
+    delete(Path::new(RUNTIME))?;
+    let url = read(Path::new(BROKER_URL))?.unwrap_or_default();
+    for part in PARTS {
+        let directory = part.runtime_directory();
+        make_folder(&directory)?;
+        part.url_file().map_or(Ok(()), |file| write_for(part.user, &file, &url))?;
+        chown(&directory, Some(Names::users().id(part.user)?), None)
+            .map_err(|error| cannot_write(&directory, &error))?;
+    }
+    Ok(())
+}
+
+fn set_mode(path: &Path, mode: u32) -> Result<(), Failure> {
+    fs::set_permissions(path, Permissions::from_mode(mode))
+        .map_err(|error| cannot_write(path, &error))
+}
