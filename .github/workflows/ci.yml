@@ -113,5 +113,9 @@ jobs:
         run: |
           scripts/release-compose.py example.com/resources 0 "$RUNNER_TEMP/hub"
           docker compose --project-directory "$RUNNER_TEMP/hub" config --quiet
+      - name: The hub in one container starts
+        run: |
+          docker build --target all-in-one --build-arg RESOURCES_BUILD_PROFILE=quick --tag resources-all-in-one .
+          scripts/check-all-in-one.sh resources-all-in-one
       - if: failure()
         run: docker compose ps && docker compose logs

@@ -1,7 +1,7 @@
 name: release
 
 # Builds packages, archives and images of a tag such as v1.2.3, and attaches them to its release. The
-# images for Compose also go to the repository's container registry. After the first release, check
+# images of hubs also go to the repository's container registry. After the first release, check
 # in the settings of those packages that they are public.
 on:
   push:
@@ -12,7 +12,7 @@ permissions:
 
 env:
   CARGO_TERM_COLOR: always
-  PUSHED_TARGETS: services broker nats tracker
+  PUSHED_TARGETS: services broker nats all-in-one tracker
 
 jobs:
   build:
@@ -100,7 +100,7 @@ jobs:
       - name: Build
         run: |
           version=${GITHUB_REF_NAME#v} images=()
-          for target in services tracker inspector checker analyzer observer web broker nats cli; do
+          for target in services tracker inspector checker analyzer observer web broker nats all-in-one cli; do
             image=resources-$target
             [ $target != cli ] || image=resources
             docker build --target $target --tag $image --tag "$image:$version" \
@@ -114,6 +114,8 @@ jobs:
           scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "${GITHUB_REF_NAME#v}" "$RUNNER_TEMP/hub"
           cd "$RUNNER_TEMP/hub"
           docker compose up --detach --wait --wait-timeout 300
+      - name: The hub in one container starts
+        run: scripts/check-all-in-one.sh resources-all-in-one
       - name: Push under a tag for this architecture
         env:
           GH_TOKEN: ${{ github.token }}

@@ -111,6 +111,7 @@ export const FIRST_ADMIN = {
   places: [
     ['With the package', 'sudo journalctl -u resources-web | grep "first admin"'],
     ['With Docker Compose', 'docker compose logs resources-web | grep "first admin"'],
+    ['In one container', 'docker logs resources 2>&1 | grep "first admin"'],
   ],
   terminal: 'With "resources up", the code is printed in its terminal.',
   repeated: 'Confirm password',
