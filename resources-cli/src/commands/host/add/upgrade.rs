@@ -92,7 +92,7 @@ impl Hub<'_> {
             Err(reason) => {
                 tracing::warn!("{} was refused: {reason}", asked.name);
                 (self.report)(Progress::Refused(&reason))?;
-                return Ok(refusal(&reason));
+                return Ok(refusal(asked.runner, &reason));
             }
         };
         // The script finds out whether its host runs a checker or containers.
@@ -133,6 +133,8 @@ impl Upgrade {
     async fn wait(self, mut analyses: Subscription) -> Option<Self> {
         let sent = async {
             while let Some(delivery) = analyses.next().await {
+                // The old tracker's samples come first, and the next one only after this.
+                analyses.acknowledge_through(delivery.receipt).await;
                 let Ok(message) = AnalysisMessage::decode(&delivery.topic, &delivery.body) else {
                     continue;
                 };
