@@ -26,6 +26,7 @@ use self::removal::{Removed, remove};
 use crate::broker;
 use crate::hub::authority::FOLDER;
 use crate::hub::installer::UNINSTALLER_PATH;
+use crate::hub::installer::windows::UNINSTALL_COMMAND;
 use crate::hub::logins::{Login, Logins};
 use crate::hub::platform::{self, Platform};
 use crate::output::{json_line, print};
@@ -221,7 +222,8 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             } else if had_login {
                 format!(
                     "{host} was removed; its tracker can no longer connect\n\
-                     To uninstall the tracker, run this on {host}: sudo {UNINSTALLER_PATH}\n"
+                     To uninstall the tracker, run this on {host}: sudo {UNINSTALLER_PATH}\n\
+                     On Windows, as administrator: {UNINSTALL_COMMAND}\n"
                 )
             } else {
                 format!(

@@ -4,6 +4,7 @@
 //! checked before the rest arrives.
 
 mod programs;
+pub(crate) mod windows;
 
 use resources_core::bus::{RELAY_PATH, Via};
 use resources_core::contract::HostName;
@@ -51,6 +52,7 @@ pub(crate) enum Runner {
     Linux,
     Docker,
     Launchd,
+    Windows,
 }
 
 impl Runner {
@@ -60,6 +62,7 @@ impl Runner {
             Self::Linux => None,
             Self::Docker => Some("docker"),
             Self::Launchd => Some("launchd"),
+            Self::Windows => Some("windows"),
         }
     }
 
@@ -68,11 +71,12 @@ impl Runner {
         match self {
             Self::Linux | Self::Docker => "linux",
             Self::Launchd => "macos",
+            Self::Windows => "windows",
         }
     }
 
     /// A system's first runner is the one of a printed installer.
-    pub(crate) const ALL: [Self; 3] = [Self::Linux, Self::Docker, Self::Launchd];
+    pub(crate) const ALL: [Self; 4] = [Self::Linux, Self::Docker, Self::Launchd, Self::Windows];
 }
 
 /// What a script needs.
@@ -148,6 +152,9 @@ pub(crate) fn quoted(text: &str) -> String {
 impl Installer<'_> {
     /// The whole script.
     pub(crate) fn script(&self) -> String {
+        if self.runner == Runner::Windows {
+            return windows::script(self);
+        }
         let (host, url, choice, flow) = match self.task {
             Task::Install { host, broker_url, declines_inspector, sends_logs } => {
                 let url = broker_url.replace(DERIVED_PASSWORD, r#"'"$(derive password)"'"#)
@@ -209,7 +216,10 @@ impl Installer<'_> {
 }
 
 /// A script that only says why nothing is installed.
-pub(crate) fn refusal(reason: &str) -> String {
+pub(crate) fn refusal(runner: Runner, reason: &str) -> String {
+    if runner == Runner::Windows {
+        return windows::refusal(reason);
+    }
     let mut quoted = String::new();
     for character in reason.chars() {
         // In single quotes only they end the text.

@@ -8,6 +8,7 @@
 //!   accepts only an installer with a proof of the key. The key itself is never sent.
 
 mod key;
+mod powershell;
 mod server;
 
 use std::sync::Arc;
@@ -189,14 +190,21 @@ impl Offer {
             systemd: self.line(hub, Runner::Linux),
             docker: self.line(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
             launchd: self.line(hub, Runner::Launchd),
-            powershell: String::new(),
+            powershell: self.line(hub, Runner::Windows),
         }
     }
 
     fn line(&self, hub: &str, runner: Runner) -> String {
         let key = self.key().reveal();
         let relay = match &self.service.way {
+            Way::Relayed(relay) if runner == Runner::Windows => {
+                return powershell::relayed(relay, key);
+            }
             Way::Relayed(relay) => relay,
+            Way::Direct { pin } if runner == Runner::Windows => {
+                let url = format!("https://{}:{}/{key}", address::in_url(hub), self.port);
+                return powershell::direct(&url, pin);
+            }
             // Without a proxy, as the tracker uses none.
             Way::Direct { pin } => {
                 return format!(
@@ -275,8 +283,11 @@ impl Service {
             return answer.unwrap_or_else(|| USED.to_owned());
         }
         let Way::Relayed(relay) = &self.way else {
-            return self.installer(self.asked_directly(http), closed).await;
+            return self.installer(http.uri().path(), self.asked_directly(http), closed).await;
         };
+        if query == powershell::START {
+            return powershell::fetch_script(relay);
+        }
         let Some((proof, machine)) = query.strip_prefix("get=").and_then(|get| get.split_once('/'))
         else {
             return fetch_script(relay);
@@ -286,7 +297,7 @@ impl Service {
             return self.purpose.unknown().to_owned();
         }
         let asked = Asked::parse(machine, relay.via.host().to_owned(), relay.url());
-        let script = self.installer(asked, closed).await;
+        let script = self.installer(machine, asked, closed).await;
         format!("{}\n{script}", self.key.derive("script", &format!("{proof}{}", checksum(&script))))
     }
 
@@ -299,9 +310,19 @@ impl Service {
         Asked::parse(machine, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
     }
 
-    async fn installer(&self, asked: Option<Asked>, closed: watch::Receiver<()>) -> String {
-        let Some(asked) = asked else { return refusal(self.purpose.unknown()) };
-        self.pass_on(Request::Installer(asked), closed).await.unwrap_or_else(|| refusal(USED))
+    /// The last part of `path` tells the language of a refusal, also without a valid key.
+    async fn installer(
+        &self,
+        path: &str,
+        asked: Option<Asked>,
+        closed: watch::Receiver<()>,
+    ) -> String {
+        let runner = Runner::ALL.into_iter().find(|it| it.word() == path.rsplit('/').next());
+        let runner = runner.unwrap_or(Runner::Linux);
+        let Some(asked) = asked else { return refusal(runner, self.purpose.unknown()) };
+        self.pass_on(Request::Installer(asked), closed)
+            .await
+            .unwrap_or_else(|| refusal(runner, USED))
     }
 
     async fn pass_on(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {

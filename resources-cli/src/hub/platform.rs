@@ -29,6 +29,8 @@ impl Platform {
         let (name, bits) = processor.split_once('-').unwrap_or((&processor, ""));
         let name = match name {
             "x86_64" | "amd64" => "amd64",
+            // Windows on ARM emulates amd64.
+            "arm64" if system == "windows" => "amd64",
             "aarch64" | "arm64" if bits != "32" => "arm64",
             "aarch64" | "arm64" | "arm" | "armv6l" | "armv7l" | "armv8l" => "armv6",
             other => other,
@@ -119,6 +121,7 @@ mod tests {
         ] {
             assert_eq!(Platform::new("linux", processor).0, format!("linux-{expected}"));
         }
+        assert_eq!(Platform::new("windows", "ARM64").0, "windows-amd64");
     }
 
     #[test]

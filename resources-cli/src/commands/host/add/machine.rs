@@ -69,7 +69,7 @@ impl Hub<'_> {
                 Ok(found) => found,
                 Err(reason) => {
                     tracing::warn!("{} was refused: {reason}", asked.name);
-                    reply.send(refusal(&reason));
+                    reply.send(refusal(asked.runner, &reason));
                     (self.report)(Progress::Refused(&reason))?;
                     continue;
                 }
@@ -85,7 +85,7 @@ impl Hub<'_> {
                     let place = wanted.remedy("terminal", "dashboard");
                     let reason =
                         format!("the hub cannot create the installer; its {place} says why");
-                    reply.send_last(refusal(&reason)).await;
+                    reply.send_last(refusal(asked.runner, &reason)).await;
                     return Err(failure);
                 }
             }
@@ -137,7 +137,7 @@ impl Machine {
                     is_live = true;
                 }
                 (request, reply) = offer.next() => match request {
-                    Request::Installer(_) => reply.send(refusal(USED)),
+                    Request::Installer(asked) => reply.send(refusal(asked.runner, USED)),
                     Request::Step(proof) => match offer.step(&proof, nonce) {
                         Some(Step::Started) => {
                             (waiting, held_until) = (Some(reply), Instant::now() + HOLD_LIMIT);
