@@ -177,8 +177,56 @@ jobs:
           path: archives
           if-no-files-found: error
 
+  installers:
+    needs: build
+    name: print the installers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: amd64
+          path: packages
+      - run: sudo apt-get update && sudo apt-get install -y nats-server && sudo systemctl stop nats-server
+      - name: The hub's package has the trackers for macOS and Windows
+        run: |
+          dpkg-deb --extract packages/resources_*_amd64.deb hub
+          sudo cp -r hub/usr/lib/resources /usr/lib
+          scripts/print-installers.sh hub/usr/bin/resources installers
+      - uses: actions/upload-artifact@v4
+        with:
+          name: installers
+          path: installers
+          if-no-files-found: error
+
+  install:
+    needs: installers
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    name: install on ${{ matrix.runner }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: installers
+      - if: runner.os == 'macOS'
+        run: sudo scripts/check-installer-macos.sh macos-arm64.sh
+      - if: runner.os == 'Windows'
+        # Windows PowerShell 5.1, which every Windows has.
+        shell: powershell
+        run: scripts/check-installer-windows.ps1 ./windows-amd64.ps1
+
   publish:
-    needs: [build, images, tracker]
+    needs: [build, images, tracker, install]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -189,6 +237,7 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
+          pattern: "{amd64,arm64,images-*,macos,windows}"
           path: files
           merge-multiple: true
       - name: Publish the images for both architectures under one tag
