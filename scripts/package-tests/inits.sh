@@ -6,6 +6,8 @@ set -euo pipefail
 . scripts/hub.sh
 
 hosts=(recent old openrc plain)
+# Without it, systemd gives the inspector no network of its own.
+nspawn_options=(--capability=CAP_NET_ADMIN)
 
 runs_as() { on "$1" pgrep --full --euid "$3" "^/usr/local/bin/$2"; }
 

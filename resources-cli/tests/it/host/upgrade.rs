@@ -1,8 +1,11 @@
 //! `resources host upgrade`, and the script that it hands out.
 
 use std::fs;
+use std::future::ready;
 
-use resources_core::test_support::full_measure;
+use resources_core::bus::{Bus, Message};
+use resources_core::contract::TraceParent;
+use resources_core::test_support::{eventually, full_measure};
 
 use super::adding::through_relay;
 use super::machine::Machine;
@@ -11,6 +14,19 @@ use crate::support::{ended, errors};
 
 fn tracker_of(version: &str) -> String {
     format!("#!/bin/sh\necho resources-tracker {version}\n")
+}
+
+/// After the restart, sends a few samples without a version, as from a spool, and then those with one.
+async fn send_old_then_new(machine: &Machine, bus: &Bus, host: &str) {
+    let mut measure = full_measure(host, 0);
+    measure.system = None;
+    let topic = format!("{host}.measure").parse().expect("a topic");
+    let old = Message::json(topic, &measure, 0, TraceParent::begin()).expect("JSON");
+    eventually("the restart", || ready(machine.path("restarted").exists())).await;
+    for _ in 0..3 {
+        bus.publisher().publish_until_confirmed(&old).await.expect("a confirm");
+    }
+    keep_sending(bus, host).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -42,7 +58,7 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
                 let tracker = machine.tracker();
                 let output = tokio::select! {
                     output = ended(machine.run(&script.replace("patience=120", patience))) => output,
-                    () = keep_sending(&tracker, host) => panic!("it sends without an end"),
+                    () = send_old_then_new(machine, &tracker, host) => panic!("it sends without an end"),
                 };
                 tracker.close().await;
                 output

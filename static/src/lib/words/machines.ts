@@ -165,7 +165,7 @@ export const REMOVE = {
   notServed: `The dashboard cannot revoke its credentials, because “resources hub serve” is not running. ${RETURNS}`,
   byCommand: 'To revoke its credentials too, run this on the hub:',
   done: (host: string) => `${host} was removed.`,
-  uninstall: 'To uninstall the tracker, run this on that host:',
+  uninstall: 'To uninstall the tracker on Linux or macOS, run this on that host:',
   uninstaller: 'sudo /etc/resources/uninstall-tracker',
   left: 'Some of its settings could not be deleted:',
 } as const;
