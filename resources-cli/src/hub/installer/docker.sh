@@ -9,10 +9,12 @@ show_log() {
   docker logs --tail 3 resources-tracker
 }
 
+has_users() { [ "$init" = systemd ] && command -v systemd-sysusers >/dev/null; }
+
 # It has another user than the tracker, so that neither can read the secrets of the other.
 install_checker() {
   checker_user=10003:10003
-  if [ -n "$has_units" ]; then
+  if has_users; then
     add_user resources-checker || return
     checker_user=$(id -u resources-checker):$(id -g resources-checker)
   fi
@@ -42,7 +44,7 @@ install_inspector() {
 main() {
   user=10001:10001
   # D-Bus names failed units only to a user that this machine knows.
-  if [ -n "$has_units" ]; then
+  if has_users; then
     add_user resources-tracker
     user=$(id -u resources-tracker):$(id -g resources-tracker)
   fi

@@ -118,7 +118,7 @@ undo() {
     disable_service resources-tracker
   fi
   if [ -n "$had_container" ]; then
-    chown -hR --reference="$folder/tracker-broker-url" /var/lib/resources/tracker
+    chown -hR "$(stat -c %u:%g "$folder/tracker-broker-url")" /var/lib/resources/tracker
     bring_back resources-tracker
   fi
   rm -rf "$work"

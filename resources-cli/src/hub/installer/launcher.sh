@@ -26,7 +26,7 @@ settings() {
 }
 
 # own MODE DIRECTORY
-own() { mkdir -p "$2" && chmod "$1" "$2" && chown -hR "$name:$name" "$2"; }
+own() { mkdir -p "$2" && chmod "$1" "$2" && chown "$name:$name" "$2"; }
 
 case $name in
 resources-tracker)
@@ -67,8 +67,10 @@ if [ "$name" = resources-checker ]; then
   ulimit -n 16384 2>/dev/null || true
 fi
 umask 077
-# BusyBox has a setpriv without users, and a su that does not fork.
+# Each of these becomes the program, so signals reach it. BusyBox's su does so, too; other ones fork.
 if setpriv --help 2>&1 | grep -q reuid; then
   exec setpriv --reuid "$(id -u "$name")" --regid "$(id -g "$name")" --clear-groups --no-new-privs "$program"
+elif chroot --help 2>&1 | grep -q userspec; then
+  exec chroot --userspec="$name:$name" --groups="$name" / "$program"
 fi
 exec su -s /bin/sh -c "exec $program" "$name"

@@ -109,7 +109,8 @@ END
     write_drop_in
   else
     chown resources-tracker "$folder/tracker-broker-url"
-    [ ! -e "$folder/proxy.env" ] || chown resources-tracker "$folder/proxy.env"
+    # Elsewhere root reads it, so the tracker must not be able to change it.
+    [ "$init" != launchd ] || [ ! -e "$folder/proxy.env" ] || chown resources-tracker "$folder/proxy.env"
   fi
   stop_container
   start_service resources-tracker

@@ -96,8 +96,12 @@ restart_service() {
     ;;
   none)
     # A supervisor that the administrator has set up starts it again.
-    [ -z "$(process "$1")" ] || { end_process "$1" && sleep 2; }
-    [ -n "$(process "$1")" ] || (setsid "$launcher" "$1" >>"/var/log/$1.log" 2>&1 &)
+    [ -z "$(process "$1")" ] || { end_process "$1" && sleep 2; } || return
+    # It must not inherit the signals that this script ignores.
+    [ -n "$(process "$1")" ] || (
+      trap - HUP INT TERM PIPE
+      setsid "$launcher" "$1" >>"/var/log/$1.log" 2>&1 &
+    )
     ;;
   esac </dev/null
 }
@@ -141,7 +145,9 @@ wait_while() {
 
 end_process() {
   pid=$(process "$1")
-  [ -z "$pid" ] || { kill "$pid" && wait_while grep "$1" "/proc/$pid/cmdline"; }
+  [ -n "$pid" ] || return 0
+  kill "$pid" && wait_while grep "$1" "/proc/$pid/cmdline"
+  [ "$(process "$1")" != "$pid" ] || { echo "resources: $1 does not stop" >&2 && false; }
 }
 
 # launchd may still be stopping the job when `bootout` returns, and refuses to load it meanwhile.

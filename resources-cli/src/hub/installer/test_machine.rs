@@ -19,6 +19,7 @@ check() { :; }
 sleep() { :; }
 journalctl() { :; }
 has_units=yes
+has_users() { :; }
 systemctl() {
   for unit; do :; done
   case $* in

@@ -19,6 +19,8 @@ check_machine() {
     runner=service
     host=$(sed -n 's/^RESOURCES_HOST=//p' "$folder/hub.env" 2>/dev/null) || true
     [ -e "$bin/resources-tracker" ] || host=
+    # A host that was added with an older systemd goes on with the launcher, which reads its settings.
+    [ -e "$drop_in" ] || has_units=
   fi
   [ -e "$folder/hub-ca.pem" ] || host=
   [ -n "$host" ] ||
@@ -39,7 +41,7 @@ stage_service() {
 try_service() { "$bin/resources-tracker.next" "$1"; }
 version_of_service() { "$bin/resources-tracker" --version; }
 
-# A program that is off stays off, and a masked unit stays masked.
+# An inspector or checker that is off stays off, and a masked unit stays masked.
 swap_service() {
   file=$(service_file "$1") was_running=$(process "$1")
   [ ! -f "$file" ] || cp -p "$file" "$work/$1"
@@ -180,4 +182,7 @@ main() {
   trap clean_up EXIT
   write_uninstaller
   echo "resources: upgraded $host from $before to $version"
+  case $runner in service) other=container ;; *) other=service ;; esac
+  [ -z "$("process_of_$other" resources-checker 2>/dev/null)" ] ||
+    echo "resources: the checker runs as a $other, unlike the tracker; to upgrade it, add this host again with --checker"
 }

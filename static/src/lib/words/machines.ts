@@ -81,7 +81,7 @@ export const STEPS = {
   secret: (minutes: number) =>
     `Keep the command secret. It works once and expires in ${format.count(minutes)} min; you can close this dialog meanwhile.`,
   reusable: (minutes: number) =>
-    `The command contains no credentials, works on any number of hosts, and expires in ${format.count(minutes)} min; you can close this dialog meanwhile.`,
+    `Share the command only with the hosts’ administrators. It works on any number of hosts, and expires in ${format.count(minutes)} min; you can close this dialog meanwhile.`,
   hidden: 'The command is shown only over HTTPS, or on the hub itself.',
   refused: 'The hub refused a host:',
   open: (host: string) => `Open ${host}`,

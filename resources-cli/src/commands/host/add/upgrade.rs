@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use resources_core::bus::Subscription;
-use resources_core::contract::{AnalysisMessage, HostName};
+use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName};
 use resources_core::service::Failure;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::{Hub, OFFER_LENGTH, analyses, unless};
 use crate::broker::Broker;
@@ -24,6 +24,9 @@ const MAX_UPGRADES: usize = 256;
 
 /// Longer than the script waits before it rolls back.
 const LIVE_LIMIT: Duration = Duration::from_secs(180);
+
+/// For the time between the request and the start of the wait.
+const SLACK: Duration = Duration::from_secs(2);
 
 impl Hub<'_> {
     /// Reports the upgrade command, and serves it for an hour or until `stopped`.
@@ -71,7 +74,7 @@ impl Hub<'_> {
                     reply.send("too many hosts are being upgraded; run the command again");
                 }
                 Some((Step::Ready, upgrade)) => {
-                    // Before the swap, as only a tracker's first sample has its version.
+                    // Before the swap: after its first sample, a tracker names its version only once a minute.
                     let analyses = analyses(broker, &upgrade.host).await?;
                     reply.send(offer.consent(Step::Ready, &upgrade.nonce));
                     waits.push(upgrade.wait(analyses));
@@ -129,8 +132,9 @@ impl Upgrade {
         Some((step, Self { host, version, nonce: nonce.to_owned() }))
     }
 
-    /// Returns itself if a tracker of this version sends in time.
+    /// Returns itself if a tracker of this version is started from now on, and sends in time.
     async fn wait(self, mut analyses: Subscription) -> Option<Self> {
+        let began = Instant::now();
         let sent = async {
             while let Some(delivery) = analyses.next().await {
                 // The old tracker's samples come first, and the next one only after this.
@@ -139,15 +143,47 @@ impl Upgrade {
                     continue;
                 };
                 let mut samples = message.earlier.iter().chain([&message.newest]);
-                if samples.any(|sample| {
-                    let system = sample.analysis.system.as_ref();
-                    system.and_then(|it| it.tracker_version.as_deref()) == Some(&self.version)
-                }) {
+                if samples.any(|sample| self.is_from_new_tracker(sample, began.elapsed())) {
                     return true;
                 }
             }
             false
         };
         timeout(LIVE_LIMIT, sent).await.unwrap_or(false).then_some(self)
+    }
+
+    /// The old tracker may have the same version, but it has been running for longer than `elapsed`.
+    fn is_from_new_tracker(&self, sample: &AnalysedSample, elapsed: Duration) -> bool {
+        let version = sample.analysis.system.as_ref().and_then(|it| it.tracker_version.as_deref());
+        let age_ms =
+            sample.analysis.sequence.saturating_mul(sample.sample_interval_ms.unwrap_or(0));
+        version == Some(&self.version) && Duration::from_millis(age_ms) <= elapsed + SLACK
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_a_tracker_of_the_new_version_that_has_just_started_counts() {
+        let upgrade = Upgrade {
+            host: HostName::new("a").unwrap(),
+            version: "2".into(),
+            nonce: String::new(),
+        };
+        let counts = |version: &str, sequence: u64, elapsed_s| {
+            let body = json!({
+                "host": "a", "run": "3f9a1c5e7b2d4086", "sequence": sequence, "timestamp_ms": 1,
+                "interval_ms": 1000, "cpu_percentage": 1, "cpu_result": "LOW", "level": "LOW",
+                "system": {"tracker_version": version},
+            });
+            let message = AnalysisMessage::decode("a.analysis", body.to_string().as_bytes());
+            upgrade.is_from_new_tracker(&message.unwrap().newest, Duration::from_secs(elapsed_s))
+        };
+        assert!(counts("2", 0, 1) && counts("2", 60, 61));
+        assert!(!counts("1", 0, 1) && !counts("2", 60, 1));
     }
 }

@@ -78,6 +78,10 @@ function Invoke-Task {
       if ($hasBegun) { Show-Log }
       if ($isNew) {
         Remove-Tracker
+      } elseif (-not $former) {
+        # The administrator has made the directory, for tracker.env.
+        Remove-TrackerService
+        foreach ($file in $saved.Keys) { Write-File $file $saved[$file] }
       } elseif ($hasBegun) {
         foreach ($file in $saved.Keys) { Write-File $file $saved[$file] }
         if (Test-Path $before) { Switch-Program $before $next }

@@ -32,12 +32,16 @@ function Set-CounterAccess($verb) {
   }
 }
 
-function Remove-Tracker {
+function Remove-TrackerService {
   if (Get-Tracker) {
     Stop-Tracker
     Set-CounterAccess Remove
     sc.exe delete $name | Out-Null
   }
+}
+
+function Remove-Tracker {
+  Remove-TrackerService
   [Environment]::CurrentDirectory = $env:ProgramFiles
   # Remove-Item would follow a junction that the service has put into its data.
   if (Test-Path $directory) { [IO.Directory]::Delete($directory, $true) }
