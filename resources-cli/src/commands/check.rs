@@ -16,6 +16,7 @@ use resources_core::text::number;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
+use crate::hub::place::{PAGE_SETTINGS, Place};
 use crate::output::{json_line, print, printable};
 
 /// Attempts that run at a time. More would wait for each other, and their times would say so.
@@ -101,7 +102,9 @@ fn select(
         source.is_optional = target == DEFAULT_FILE;
         let of_unit =
             unit.filter(|_| source.is_optional).and_then(|it| it.path("RESOURCES_SETTINGS_DIR"));
-        let page = SettingsDir { settings_dir: settings_dir.clone().or(of_unit) };
+        let is_container = source.is_optional && Place::find() == Some(Place::Container);
+        let of_hub = of_unit.or_else(|| is_container.then(|| PAGE_SETTINGS.into()));
+        let page = SettingsDir { settings_dir: settings_dir.clone().or(of_hub) };
         editing::read(&ChecksFile, Some(&source), &page)?
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);

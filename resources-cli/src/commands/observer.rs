@@ -1,6 +1,6 @@
 //! `resources observer`: checks the rules file of an observer and tests its reactions.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
@@ -13,6 +13,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
+use crate::hub::place::{PAGE_SETTINGS, Place, SETTINGS};
 use crate::output::print;
 
 /// Longest test of a reaction without a timeout of its own.
@@ -88,10 +89,22 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
     }
 }
 
+/// The rules in `named`, or those of this hub's observer. A container has no unit that names them.
+fn read_rules(named: Option<&Path>, folder: &SettingsDir) -> Result<Checked, Failure> {
+    if named.is_some() || Place::find() != Some(Place::Container) {
+        return check_rules_with_page(named, None, folder);
+    }
+    let settings_dir = folder.settings_dir.clone().or_else(|| Some(PAGE_SETTINGS.into()));
+    let file = Path::new(SETTINGS).join("rules.toml");
+    let mut checked = check_rules_with_page(None, Some(&file), &SettingsDir { settings_dir })?;
+    checked.is_of_service = true;
+    Ok(checked)
+}
+
 fn check(args: &CheckArgs) -> Result<(), Failure> {
     let CheckArgs { rules, host, labels, folder } = args;
     let Checked { rules, reactions, heading, is_of_service, .. } =
-        check_rules_with_page(rules.as_deref(), None, folder)?;
+        read_rules(rules.as_deref(), folder)?;
     let labels = Labels::parse(labels.iter().map(String::as_str))
         .map_err(|error| Failure::settings(format_args!("--label: {error}")))?;
     if is_of_service {
@@ -106,8 +119,7 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
 }
 
 async fn test(args: &TestArgs) -> Result<(), Failure> {
-    let Checked { reactions, is_of_service, .. } =
-        check_rules_with_page(args.rules.as_deref(), None, &args.folder)?;
+    let Checked { reactions, is_of_service, .. } = read_rules(args.rules.as_deref(), &args.folder)?;
     if args.rules.is_none() && args.folder.settings_dir.is_none() && !is_of_service {
         return Err(Failure::settings("name the rules file with --rules <FILE>"));
     }

@@ -92,8 +92,8 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
             "Run `sudo resources setup --relay` with the address and port that the hosts use.\n"
         }
         (Place::Package, Place::Container) => {
-            "Give the container the variables of the *.env files that you still need, and publish \
-             port 4223 for hosts that do not use the relay.\n"
+            "Give the container the variables of the *.env files and systemd drop-ins that you still \
+             need, and publish port 4223 for hosts that do not use the relay.\n"
         }
         _ => "",
     };
@@ -148,7 +148,7 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
     if place == Place::Container {
         volume::make_directories().await?;
     }
-    let placed = Placed::new(&manifest, work.path(), &contents::roots(place))?;
+    let placed = Placed::new(&manifest, work.path(), &contents::roots(place), place)?;
     Ok((manifest, placed))
 }
 

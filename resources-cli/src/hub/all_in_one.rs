@@ -24,15 +24,14 @@ use tokio_util::sync::CancellationToken;
 use self::parts::{NATS, RUNTIME, WEB, WEB_PORT};
 pub(crate) use self::parts::{PARTS, Part};
 use self::supervisor::{Control, Supervisor};
-use self::volume::HOST;
-use super::address;
+use self::volume::{HOST, LOCAL_NAMES};
 use super::authority::{Authority, FOLDER};
 use super::backup::progress::say;
 use super::place::Place;
 use super::prepare::NATS_PORT;
 use super::prepare::container::{keep_renewing, variable};
 use super::record::{Editor, Record};
-use super::renewal::certify_dashboard;
+use super::renewal::{PAGE_CERTIFICATE, certify_dashboard};
 use crate::http::{ApiClient, parse_base};
 
 /// The longest wait for NATS to read its streams, and then for all parts to be ready.
@@ -138,23 +137,32 @@ fn configured_url() -> Result<Option<Via>, Failure> {
     url.map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
 }
 
-/// The dashboard's URL when none is configured: that of the last install command, unless the hub now
+/// The dashboard's URL when none is configured: that of the last host that was added, unless the hub now
 /// has another `address`.
 pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
     let last = Record::read(Path::new(FOLDER)).ok().and_then(|record| record.via);
     let last = last.and_then(|url| Via::parse(&url).ok());
     last.filter(|url| address.is_none_or(|address| address == url.host()))
-        .or_else(|| Via::parse(&format!("https://{}:{WEB_PORT}", address::in_url(address?))).ok())
 }
 
-/// Lets hosts reach the relay at `url`, which a container cannot find out by itself. Returns whether the
-/// dashboard got a new certificate.
-pub(crate) fn adopt_url(url: &Via) -> Result<bool, Failure> {
+/// Gives the dashboard a certificate for `url`, which a container cannot find out by itself. Returns
+/// whether it is a new one.
+///
+/// The web server holds that key, and browsers may trust the hub's CA. So it can ask for only one name.
+pub(crate) fn certify_url(url: &Via, is_from_page: bool) -> Result<bool, Failure> {
     let certificates = Path::new(FOLDER);
-    let is_renewed = certify_dashboard(certificates, [url.host().to_owned()])?;
-    let mut editor = Editor::open(certificates)?;
+    let names = Authority::open(certificates)?.certificate(PAGE_CERTIFICATE)?.names;
+    if is_from_page && names.iter().any(|name| !LOCAL_NAMES.contains(&name.as_str())) {
+        return Ok(false);
+    }
+    certify_dashboard(certificates, [url.host().to_owned()])
+}
+
+/// Makes `url` the default of later commands.
+pub(crate) fn remember_url(url: &Via) -> Result<(), Failure> {
+    let mut editor = Editor::open(Path::new(FOLDER))?;
     editor.record.via = Some(url.to_string());
-    editor.store().map(|()| is_renewed)
+    editor.store()
 }
 
 /// Stops and resumes parts from a command beside the supervisor.

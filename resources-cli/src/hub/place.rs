@@ -11,6 +11,9 @@ use super::files::cannot_read;
 /// The folder of the settings.
 pub(crate) const SETTINGS: &str = "/etc/resources";
 
+/// The folder of the settings that are made in the dashboard.
+pub(crate) const PAGE_SETTINGS: &str = "/etc/resources/settings";
+
 /// The URL of the services of the package, readable by root alone.
 pub(crate) const BROKER_URL: &str = "/etc/resources/broker-url";
 

@@ -205,6 +205,7 @@ impl Hub<'_> {
             self.logins.remove(before).await?;
             announce(broker, before, Some(host.clone())).await?;
         }
+        self.remember_relay();
         (self.report)(Progress::Live(host))
     }
 

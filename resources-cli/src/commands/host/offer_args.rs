@@ -24,6 +24,10 @@ pub(super) struct OfferArgs {
     #[arg(long, value_name = "URL", env = "RESOURCES_HUB_URL", value_parser = Via::parse)]
     pub(super) via: Option<Via>,
 
+    /// Whether the web server has chosen `via`.
+    #[arg(skip)]
+    pub(super) is_via_from_page: bool,
+
     /// A file of `Name: value` lines with the headers that the dashboard's reverse proxy requires.
     #[arg(long, value_name = "FILE", requires = "via")]
     pub(super) via_headers: Option<PathBuf>,

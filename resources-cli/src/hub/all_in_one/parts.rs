@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::process::Command;
 
-use crate::hub::place::{CHECKER, HUB};
+use crate::hub::place::{CHECKER, HUB, PAGE_SETTINGS};
 use crate::hub::prepare::NATS_PORT;
 
 /// Every container has a tmpfs there, so health files and check results do not wear a disk.
@@ -143,7 +143,7 @@ impl Part {
             ("RESOURCES_LOG", "warn".into()),
             // Returns freed memory at once, which an idle process would otherwise keep.
             ("MIMALLOC_PURGE_DELAY", "0".into()),
-            ("RESOURCES_SETTINGS_DIR", "/etc/resources/settings".into()),
+            ("RESOURCES_SETTINGS_DIR", PAGE_SETTINGS.into()),
             ("RESOURCES_RELAY", format!("127.0.0.1:{NATS_PORT}")),
         ]);
         command.envs(self.defaults.iter().copied());

@@ -2,23 +2,26 @@
 
 use std::fs::{self, File, Permissions, TryLockError};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 
 use super::parts::{PARTS, RUNTIME};
 use crate::hub::authority::FOLDER;
-use crate::hub::files::{cannot_write, delete, make_folder, read, share_folder, write};
+use crate::hub::files::{cannot_write, delete, list, make_folder, name, read, share_folder, write};
 use crate::hub::place::{BROKER_URL, CHECKER, SETTINGS, bus_in};
 use crate::hub::prepare::container::{has_flash_storage, variable, write_for};
 use crate::hub::prepare::{agree, flash, nats, use_own_nats};
-use crate::hub::record::Editor;
+use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::certify_dashboard;
 use crate::hub::system::{Names, run};
 use crate::hub::variables::{set_variables, value_in};
 
 pub(crate) const PATH: &str = "/data";
+
+/// The names that the dashboard's certificate always has.
+pub(super) const LOCAL_NAMES: [&str; 2] = ["localhost", "127.0.0.1"];
 
 pub(super) const HOST: &str = "RESOURCES_HOST";
 
@@ -58,6 +61,10 @@ pub(crate) fn host_name() -> String {
 /// Gives each part its directory, also on a volume that was copied without its owners.
 pub(crate) async fn make_directories() -> Result<(), Failure> {
     let volume = Path::new(PATH);
+    let directories = PARTS.iter().filter_map(|part| part.state_directory().read_link().ok());
+    if !Path::new(FOLDER).exists() {
+        check_unused(directories)?;
+    }
     let mode = volume.metadata().map_err(|error| cannot_write(volume, &error))?.mode();
     // The services must pass through it, and must not replace each other's directories.
     set_mode(volume, (mode | 0o001) & !0o002)?;
@@ -75,6 +82,17 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
     Ok(())
 }
 
+/// A share may have a directory such as `web` for something else, whose owner must not be changed.
+fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Failure> {
+    let has_files = |directory: &PathBuf| list(directory).is_ok_and(|files| !files.is_empty());
+    directories.find(has_files).map_or(Ok(()), |directory| {
+        Err(Failure::settings(format_args!(
+            "{} has files that are not of a hub; mount a new, empty directory at {PATH}",
+            directory.display()
+        )))
+    })
+}
+
 /// Everything that the parts need to start. `address` is that of the dashboard, if it is known.
 pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     let is_flash = has_flash_storage()?;
@@ -82,15 +100,29 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
         flash::check_tmpfs()?;
     }
     make_directories().await?;
+    // An interrupted backup or restore leaves a copy of the databases.
+    for path in list(Path::new(PATH))? {
+        if name(&path).starts_with(".resources-") && name(&path).ends_with(".new") {
+            delete(&path)?;
+        }
+    }
     prepare_settings()?;
     let certificates = Path::new(FOLDER);
+    let is_set_up = Path::new(BROKER_URL).exists();
     use_own_nats()?;
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
     agree(certificates, &bus_in(BROKER_URL)?).await?;
     // Not the hostname: each new container would change the certificate that browsers have accepted.
-    let names = ["localhost", "127.0.0.1"].into_iter().chain(address);
-    certify_dashboard(certificates, names.map(str::to_owned))?;
+    // After a move from the package, hosts use its address.
+    let former = Record::read(certificates)?.address;
+    let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
+    match certify_dashboard(certificates, names) {
+        // The hub must start on a full disk.
+        Err(failure) if is_set_up => tracing::warn!("the certificate was not renewed: {failure}"),
+        Err(failure) => return Err(failure),
+        Ok(_) => {}
+    }
     let mut editor = Editor::open(certificates)?;
     // For `resources setup`, after a move to the package.
     editor.record.relay = true;
@@ -137,4 +169,20 @@ fn prepare_runtime() -> Result<(), Failure> {
 fn set_mode(path: &Path, mode: u32) -> Result<(), Failure> {
     fs::set_permissions(path, Permissions::from_mode(mode))
         .map_err(|error| cannot_write(path, &error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_directory_with_foreign_files_is_refused() {
+        let volume = tempfile::tempdir().unwrap();
+        let directories = ["nats", "web"].map(|name| volume.path().join(name));
+        fs::create_dir(&directories[1]).unwrap();
+        assert!(check_unused(directories.iter().cloned()).is_ok());
+        fs::write(directories[1].join("index.html"), "").unwrap();
+        let refusal = check_unused(directories.into_iter()).unwrap_err().to_string();
+        assert!(refusal.contains("web has files"), "{refusal}");
+    }
 }

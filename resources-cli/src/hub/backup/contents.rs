@@ -19,6 +19,9 @@ use crate::output::printable;
 /// Where the container for backups has the folder of docker-compose.yml.
 const PROJECT: &str = "/compose";
 
+/// A container has no use for the drop-ins of systemd.
+pub(super) const DROP_INS: &str = "/etc/systemd";
+
 /// The group of the checker in Compose. A file of this group keeps it, or the checker could not read it.
 const CHECKER_GROUP: u32 = 10003;
 
@@ -79,9 +82,8 @@ pub(crate) fn roots(place: Place) -> Vec<Root> {
 /// Checks that a hub at `place` can use a backup. The package and the all-in-one image share their layout.
 pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failure> {
     let roots = roots(place);
-    // A container has no use for the drop-ins of systemd.
     let is_kept = |path: &Path| {
-        path.starts_with("/etc/systemd") || roots.iter().any(|root| path.starts_with(&root.path))
+        path.starts_with(DROP_INS) || roots.iter().any(|root| path.starts_with(&root.path))
     };
     let made = manifest.place.name();
     let reason = match (manifest.place, place) {

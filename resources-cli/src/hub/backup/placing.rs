@@ -11,9 +11,10 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 use resources_service::atomic_file;
 
-use super::contents::{LOGS, NEW, OLD, Root};
+use super::contents::{DROP_INS, LOGS, NEW, OLD, Root};
 use super::{Entry, Kind, Manifest};
 use crate::hub::files::{cannot_write, delete, list, make_folder, name};
+use crate::hub::place::Place;
 use crate::hub::system::Names;
 
 /// Files that wait beside their places. They are deleted unless they are swapped in.
@@ -26,15 +27,25 @@ pub(crate) struct Placed {
 
 impl Placed {
     /// Moves the unpacked files out of `folder`, and gives them their owners.
-    pub(crate) fn new(manifest: &Manifest, folder: &Path, roots: &[Root]) -> Result<Self, Failure> {
+    pub(crate) fn new(
+        manifest: &Manifest,
+        folder: &Path,
+        roots: &[Root],
+        place: Place,
+    ) -> Result<Self, Failure> {
         let roots = roots.iter().map(|root| root.path.clone()).collect();
         let mut placed = Self { roots, others: Vec::new() };
+        let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
         for root in &placed.roots {
             make_folder(root)?;
+            check_unmounted(root, &mounts)?;
             make_private(&root.join(NEW))?;
         }
         let (users, groups) = (Names::users(), Names::groups());
         for (number, entry) in manifest.entries.iter().enumerate() {
+            if place == Place::Container && entry.path.starts_with(DROP_INS) {
+                continue;
+            }
             let in_root = |root: &'_ PathBuf| {
                 Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
             };
@@ -98,6 +109,18 @@ impl Drop for Placed {
             delete(&waiting).ok();
         }
     }
+}
+
+/// A mount point cannot be renamed, which would stop the swap half way.
+pub(super) fn check_unmounted(root: &Path, mounts: &str) -> Result<(), Failure> {
+    let root = root.canonicalize().map_err(|error| cannot_write(root, &error))?;
+    let mut points = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(Path::new);
+    points.find(|point| point.parent() == Some(&root)).map_or(Ok(()), |point| {
+        Err(Failure::failed(format_args!(
+            "{} is a mount, which a restore cannot replace; restore without that mount",
+            point.display()
+        )))
+    })
 }
 
 fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -> io::Result<()> {

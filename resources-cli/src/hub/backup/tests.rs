@@ -70,7 +70,12 @@ impl Hub {
 
     fn place(&self, file: &[u8]) -> Result<Placed, Failure> {
         let work = tempfile::tempdir().unwrap();
-        Placed::new(&archive::read(file, work.path(), |_| Ok(()))?, work.path(), &self.roots())
+        Placed::new(
+            &archive::read(file, work.path(), |_| Ok(()))?,
+            work.path(),
+            &self.roots(),
+            Place::Package,
+        )
     }
 }
 
@@ -159,7 +164,8 @@ fn files_that_are_not_swapped_in_leave_no_trace() {
 
     let mut manifest = hub.manifest();
     manifest.entries[0].owner = Some(Owner { user: "0".into(), group: "no-such-group".into() });
-    let error = Placed::new(&manifest, Path::new("/nowhere"), &hub.roots()).unwrap_err();
+    let error =
+        Placed::new(&manifest, Path::new("/nowhere"), &hub.roots(), Place::Package).unwrap_err();
     assert!(error.to_string().contains("no-such-group"), "{error}");
     assert_eq!(all(), before);
 }
@@ -264,4 +270,16 @@ fn a_compose_backup_has_the_logo_that_the_status_file_names() {
     let environment = |name: &str| (name == "RESOURCES_STATUS_FILE").then(|| "status.toml".into());
     let files = contents::files_of_project(&project, environment).unwrap();
     assert!(files.contains(&status) && files.contains(&logo), "{files:?}");
+}
+
+#[test]
+fn a_mount_directly_in_a_root_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path().canonicalize().unwrap();
+    let check = |below: &str| {
+        let mounts = format!("36 35 98:0 / {}{below} rw - ext4 /dev/sda rw\n", root.display());
+        placing::check_unmounted(&root, &mounts).map_err(|failure| failure.to_string())
+    };
+    assert!(check("").is_ok() && check("/tls/own.pem").is_ok());
+    assert!(check("/rules.toml").unwrap_err().contains("rules.toml is a mount"));
 }

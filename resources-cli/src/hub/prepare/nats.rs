@@ -36,7 +36,13 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     let group = Names::groups().id(group)?;
     share_folder(&folder, group)?;
     share_folder(&certificates.join(BROKER), group)?;
-    renew(&certificates, Renew::Due)?;
+    if let Err(failure) = renew(&certificates, Renew::Due) {
+        if !folder.join("accounts.conf").exists() {
+            return Err(failure);
+        }
+        // A hub that is set up must start, as on a full disk.
+        tracing::warn!("the certificates were not renewed: {failure}");
+    }
     if !folder.join("trackers.conf").exists() {
         write(&folder.join("trackers.conf"), NO_TRACKERS, 0o640)?;
     }

@@ -44,7 +44,7 @@ impl Hub<'_> {
             ..BusConfig::in_memory(crate::NAME)
         };
         let is_container = Place::find() == Some(Place::Container);
-        let is_renewed = is_container && all_in_one::adopt_url(via)?;
+        let is_renewed = is_container && all_in_one::certify_url(via, self.args.is_via_from_page)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
         let error = loop {
             match self.logins.between_reloads(Inspector::certificate(&config)).await {
@@ -68,13 +68,25 @@ impl Hub<'_> {
         }
         let reason = error.to_string();
         if !reason.contains(Via::UNREACHABLE) {
-            return Err(Failure::failed(format_args!("hosts could not use --via: {reason}")));
+            let remedy =
+                if is_container { "; set RESOURCES_HUB_URL to the dashboard's URL" } else { "" };
+            return Err(Failure::failed(format_args!(
+                "hosts could not use --via: {reason}{remedy}"
+            )));
         }
         // A hub often cannot reach its own public address.
         let once =
             if is_container { "" } else { " once `resources setup --relay` has turned it on" };
         tracing::warn!("this host {reason}; going on, as others may reach it{once}");
         Ok(())
+    }
+
+    /// A container learns its URL from a host that has reached it there.
+    pub(super) fn remember_relay(&self) {
+        let via = self.args.via.as_ref().filter(|_| Place::find() == Some(Place::Container));
+        if let Some(Err(failure)) = via.map(all_in_one::remember_url) {
+            tracing::warn!("the dashboard's URL was not stored: {failure}");
+        }
     }
 
     /// The name in the broker's certificate, for a machine that reaches the hub by `hub`. Behind a

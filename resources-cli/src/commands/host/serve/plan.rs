@@ -77,7 +77,7 @@ impl Plan {
             Some(via) => {
                 let via = strict_via(via)?;
                 let name = via.host().to_owned();
-                args.via = Some(via);
+                (args.via, args.is_via_from_page) = (Some(via), true);
                 Some(name)
             }
             None => {
