@@ -155,8 +155,11 @@ impl Upgrade {
     /// The old tracker may have the same version, but it has been running for longer than `elapsed`.
     fn is_from_new_tracker(&self, sample: &AnalysedSample, elapsed: Duration) -> bool {
         let version = sample.analysis.system.as_ref().and_then(|it| it.tracker_version.as_deref());
-        let age_ms =
-            sample.analysis.sequence.saturating_mul(sample.sample_interval_ms.unwrap_or(0));
+        let age_ms = sample
+            .analysis
+            .sequence
+            .unwrap_or(0)
+            .saturating_mul(sample.sample_interval_ms.unwrap_or(0));
         version == Some(&self.version) && Duration::from_millis(age_ms) <= elapsed + SLACK
     }
 }
