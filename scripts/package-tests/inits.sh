@@ -40,7 +40,7 @@ for host in "${hosts[@]}"; do
   printf '[check.from-%s]\nurl = "tcp://%s:%s"\n' "$host" "$hub_name" "$broker_port" \
     >"$machines/$host/etc/resources/checks.toml"
   wait_for 60 answers checks "any(.checks[]; .name == \"from-$host\" and .verdict == \"up\")"
-  wait_for 60 answers hosts "any(.hosts[]; .labels.init == \"$host\")"
+  quiet on "$host" grep -zx "RESOURCES_LABELS=init=$host" "/proc/$(runs_as "$host" resources-tracker resources-tracker)/environ"
 done
 
 step 'upgrading all with one command'
