@@ -24,7 +24,8 @@ quiet on openrc sh -c 'cd /var/cache/apt/archives && dpkg --force-all --unpack o
 for host in openrc plain; do on $host mv /run/systemd/system /run/systemd/hidden; done
 # What OpenRC's boot would have done.
 on openrc sh -ec 'mkdir -p /run/openrc; echo default >/run/openrc/softlevel
-  printf "#!/sbin/openrc-run\n" >/etc/init.d/localmount; chmod 755 /etc/init.d/localmount'
+  printf "#!/sbin/openrc-run\n" >/etc/init.d/localmount; chmod 755 /etc/init.d/localmount
+  rc-update --update >/dev/null 2>&1'
 
 for host in "${hosts[@]}"; do
   step "adding $host"

@@ -43,7 +43,7 @@ if on_arm; then
   step 'skipped on arm64'
   exit
 fi
-mountpoint -q /proc/sys/fs/binfmt_misc || mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
+mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
 for name in aarch64 arm; do
   grep -qs '^flags:.*F' "/proc/sys/fs/binfmt_misc/qemu-$name" ||
     fail "this machine cannot run programs for $name; run: apt install qemu-user-static binfmt-support"

@@ -81,7 +81,7 @@ write_service() {
 start_service() {
   case $init in
   systemd) systemctl --quiet enable "$1.service" ;;
-  openrc) rc-update --quiet add "$1" default >/dev/null ;;
+  openrc) rc-update add "$1" default >/dev/null ;;
   launchd) launchctl enable "system/$1" ;;
   esac && restart_service "$1"
 }
@@ -89,7 +89,7 @@ start_service() {
 restart_service() {
   case $init in
   systemd) systemctl restart "$1.service" ;;
-  openrc) rc-service --quiet "$1" restart ;;
+  openrc) rc-service "$1" restart >/dev/null ;;
   launchd)
     unload "$1"
     launchctl bootstrap system "$(service_file "$1")"
