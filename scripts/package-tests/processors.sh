@@ -29,7 +29,7 @@ is_built_for() {
 
 # All machines share a kernel, and have disks of one size. Memory and disks exceed 32 bits.
 agrees_with_the_hub() {
-  answers hosts "(.hosts[] | select(.host == \"hub\")) as \$hub | .hosts[] | select(.host == \"$1\") |
+  answers "hosts/$1" "$(get /api/v1/hosts/hub | jq -c .analysis) as \$hub | .analysis |
     def root: .disks[] | select(.mount_point == \"/\") | .total_bytes;
     def near(\$other; \$limit): . - \$other | fabs < \$limit;
     .memory.total_bytes == \$hub.memory.total_bytes and root == (\$hub | root) and root > 4294967296 and

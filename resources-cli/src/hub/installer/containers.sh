@@ -28,7 +28,9 @@ stage_image() {
 }
 
 # try_in_image NAME OPTION
-try_in_image() { docker run --rm --network none --entrypoint "$bin/$1" $next_image "$2"; }
+try_in_image() {
+  docker run --rm --network none --env RESOURCES_HOST="$host" --entrypoint "$bin/$1" $next_image "$2"
+}
 
 # A container keeps the image that it was made from.
 use_image() { docker tag $next_image resources-tracker && docker rmi $next_image >/dev/null; }

@@ -80,6 +80,7 @@ stage_container() {
   user=$(docker container inspect --format '{{.Config.User}}' resources-tracker)
   results=$(container_setting RESOURCES_CHECKER_DIR)
   stage_image
+  new_image=$(docker image inspect --format '{{.Id}}' "$next_image")
 }
 
 try_container() { try_in_image resources-tracker "$1"; }
@@ -113,9 +114,7 @@ log_of_container() { docker logs --tail 3 "$1"; }
 clean_container() {
   for name in $names; do docker rm "$name-before" || true; done
   # Docker keeps an image that a container uses.
-  docker rmi "$next_image" || true
-  [ "$(docker container inspect --format '{{.Image}}' resources-tracker)" = "$old_image" ] ||
-    docker rmi "$old_image" || true
+  for image in "$next_image" "${new_image:-}" "${old_image:-}"; do docker rmi "$image" || true; done
 } >/dev/null 2>&1
 
 # is_older VERSION OTHER
