@@ -30,6 +30,17 @@ impl Host {
         let Self { name, port } = self.clone();
         spawn_blocking(move || lookup::addresses(&name, port)).await?
     }
+
+    /// What to give a library that looks up names itself. In a static program it would miss those that only
+    /// the host's `getent` knows, so it gets the addresses there. It reports a failed lookup itself.
+    pub(super) async fn for_library(&self) -> Vec<String> {
+        if cfg!(target_env = "musl")
+            && let Ok(Ok(addresses)) = timeout(TCP_LIMIT, self.addresses()).await
+        {
+            return addresses.iter().map(ToString::to_string).collect();
+        }
+        vec![self.to_string()]
+    }
 }
 
 impl fmt::Display for Host {

@@ -62,9 +62,18 @@ pub(super) async fn log_in(
 ) -> Result<Client, SessionError> {
     let mut hosts: Vec<&Host> = access.url.hosts.iter().collect();
     fastrand::shuffle(&mut hosts);
+    // The last one is tried first.
+    let mut nodes = Vec::new();
+    for host in hosts {
+        // With an address the library needs the name for the certificate, and then insists on TLS.
+        let takes_addresses = access.url.tls && access.url.via.is_none();
+        let addresses =
+            if takes_addresses { host.for_library().await } else { vec![host.to_string()] };
+        nodes.extend(addresses.into_iter().rev().map(|address| (host, address)));
+    }
     let mut reasons = BTreeSet::new();
     let mut retries = 0;
-    while let Some(host) = hosts.pop() {
+    while let Some((host, node)) = nodes.pop() {
         let on_event = on_event.clone();
         let options = options(access)?.name(name).event_callback(move |event| {
             on_event(event);
@@ -76,7 +85,8 @@ pub(super) async fn log_in(
                 let address = tunnel.address.to_string();
                 (options.tls_server_name(&host.name), address, Some(tunnel.start(None)))
             }
-            None => (options, host.to_string(), None),
+            None if node == host.to_string() => (options, node.clone(), None),
+            None => (options.tls_server_name(&host.name), node.clone(), None),
         };
         let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{address}"))).await {
             Ok(Ok(client)) => {
@@ -91,7 +101,7 @@ pub(super) async fn log_in(
                 // A server that reloads its settings refuses every login that is under way.
                 ConnectErrorKind::AuthorizationViolation if retries < RELOAD_RETRIES => {
                     retries += 1;
-                    hosts.push(host);
+                    nodes.push((host, node));
                     sleep(RELOAD_PAUSE).await;
                     continue;
                 }
