@@ -160,6 +160,8 @@ describe('limits and levels', () => {
     await chart('cpu').locator('[data-red]').waitFor({ state: 'detached' });
     await page.keyboard.press('Escape');
     await button('Undo').click();
+    // The end of the undo moves the focus, which would close the menu.
+    await page.getByText('Undone.').waitFor();
     await page.locator('[data-gauge="cpu"][data-level="HIGH"]').waitFor();
     await menuHas(chart('cpu'), 'Alert from 99%');
   });
