@@ -1,31 +1,49 @@
 /* Linux maps a program's code in pieces of 64 KiB, so a function that runs makes its neighbours resident.
    This script gathers the code that many trackers never run, by what it is for. The patterns match mangled
-   names; one that matches nothing does no harm. */
+   names; one that matches nothing does no harm. The first match counts. Those that name the arguments of
+   a generic function need the mangling v0, which the static programs have. */
 SECTIONS {
   .text.optional : {
+    /* These do run. The compiler merges equal functions and keeps any one of their names, so helpers of the
+       standard library can carry the name of a library below, and would make a piece of it resident. */
+    *(.text.*raw_vec* .text.*drop_slow* .text.*RawTableInner* .text.*hash_one* .text.*make_hash*)
+    *(.text.*3Vec*7reserve* .text.*3Vec*6resize* .text.*3Vec*5Clone5clone* .text.*from_elem* .text.*slice_contains*)
+    *(.text.*drop_in_placeINtNtC*_5alloc3vec3Vec* .text.*drop_in_place*3BoxD*5Error*)
+    *(.text.*drop_in_place*3std2io5error* .text.*3std2fs* .text.*4Path4join* .text.*bufreader*)
+    *(.text.*5alloc3str* .text.*starts_with* .text.*call_once_force*)
+    *(.text.*6String*9from_iter* .text.*4itoa* .text.*insert_tail* .text.*DisplayValue* .text.*MatchesError*)
+    /* Every tracker runs these, too, though a pattern below matches them. */
+    *(.text.*scrape_interval* .text.*6scrape8own_list* .text.*6scrape*Overview*)
+    *(.text.*4sort*7Process* .text.*regex_lite*)
     /* What the compiler expects not to run, and backtraces. */
     *(.text.unlikely.*)
-    *(.text.*gimli* .text.*addr2line* .text.*rustc_demangle* .text.*miniz_oxide* .text.*backtrace_rs*)
+    *(.text.*gimli* .text.*addr2line* .text.*rustc_demangle* .text.*miniz_oxide* .text.*backtrace_rs* .text.*libunwind*)
+    *(.text.*backtrace*_print_fmt* .text.*3fmt5Debug3fmt* .text.*fmt..Debug*)
     /* Naming the wrong field of a message. */
     *(.text.*serde_path_to_error*)
     /* Help, and mistakes on the command line. */
     *(.text.*clap_builder*output* .text.*clap_builder*5error* .text.*clap_builder..error* .text.*strsim*)
+    /* Sorting long lists. */
+    *(.text.*5slice4sort*)
     /* Exporters, traces and the listener for metrics. */
     *(.text.*ureq* .text.*resources_tracker*scrape* .text.*resources_tracker*exposition*)
     *(.text.*opentelemetry* .text.*telemetry*export* .text.*5prost*)
-    *(.text.*hyper* .text.*httparse* .text.*telemetry*listen*)
+    *(.text.*hyper* .text.*httparse* .text.*telemetry*listen* .text.*metrics6render*)
+    /* --collector sysinfo. The second line has what every tracker on Arm runs, for the model of its CPU. */
+    *(.text.*sysinfo*process* .text.*sysinfo*disk* .text.*sysinfo*network* .text.*sysinfo*component*)
+    *(.text.*sysinfo* .text.*collect*portable*)
     /* Reading measures and lists: the spool, and files of scripts. */
     *(.text.*contract*Deserialize* .text.*contract*Visitor* .text.*contract*decode* .text.*textfile*content*)
     /* Each broker, and TLS. */
     *(.text.*lapin* .text.*amq_protocol* .text.*3bus4amqp* .text.*bus..amqp* .text.*3nom* .text.*flume*)
     *(.text.*async_nats* .text.*3bus4nats* .text.*bus..nats*)
     *(.text.*3bus5relay* .text.*bus..relay* .text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
-    /* --collector sysinfo. The second line has what every tracker on Arm runs, for the model of its CPU. */
-    *(.text.*sysinfo*process* .text.*sysinfo*disk* .text.*sysinfo*network* .text.*sysinfo*component*)
-    *(.text.*sysinfo* .text.*collect*portable*)
+    *(.text.*x509_cert* .text.*_3der*)
+    *libring-*(.text .text.*)
     /* Other parts of libraries. */
-    *(.text.*multi_thread* .text.*4http* .text.*$http..* .text.*idna* .text.*icu_* .text.*regex_lite*)
+    *(.text.*multi_thread* .text.*4http* .text.*$http..* .text.*idna* .text.*icu_*)
     *(.text.*tracing_serde* .text.*format*json* .text.*prometheus*encoder*)
+    *(.text.*BalancingContext* .text.*BlockingTask* .text.*7lexical*)
     *(.text.*serde_json*value* .text.*serde_json2de* .text.*serde_json..de* .text.*serde_json*read* .text.*serde_core*de*)
   }
 } INSERT AFTER .text;
