@@ -20,14 +20,14 @@ use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::place::{BROKER_URL, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in};
+use crate::hub::place::{
+    BROKER_URL, NATS_UNIT, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in,
+};
 use crate::hub::prepare::{self, Owned, nats, rabbitmq};
 use crate::hub::record::Record;
 use crate::hub::system::{enabled, has_program, run as run_program, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::{print, time};
-
-const NATS: &str = "resources-nats";
 
 /// Adds the files that the units name and that are missing, as the package's installation does.
 const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
@@ -77,7 +77,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
         }
         Place::Container => {
             if !is_alone {
-                stop_services(place, &[&SERVICES[..], &[NATS]].concat()).await?;
+                stop_services(place, &[&SERVICES[..], &[NATS_UNIT]].concat()).await?;
             }
             swap_in(&manifest, placed, &Owned::Nats).await?;
             format!("{}Now start or restart the hub's container.\n", keep_name(&manifest)?)
@@ -191,7 +191,7 @@ fn lock_databases() -> Result<Vec<FileLock>, Failure> {
 /// Stops the hub of the package and replaces its files. Returns the broker that it had.
 async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Failure> {
     systemctl("stop", &SERVICES).await?;
-    systemctl("stop", &[NATS]).await?;
+    systemctl("stop", &[NATS_UNIT]).await?;
     let _alone = prepare::alone()?;
     let before = Owned::read()?;
     swap_in(manifest, placed, &before).await.map(|()| before)
@@ -222,7 +222,7 @@ async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     prepare::package().await?;
     match Owned::read()? {
         Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL)?).use_new_certificates().await?,
-        Owned::Nats => systemctl("start", &[NATS]).await?,
+        Owned::Nats => systemctl("start", &[NATS_UNIT]).await?,
         Owned::No => {}
     }
     systemctl("start", &enabled(&SERVICES).await).await?;

@@ -26,6 +26,9 @@ pub(crate) const CHECKER: &str = "resources-checker";
 /// `resources hub serve`, which runs as root and has root's URL of the broker.
 pub(crate) const HUB: &str = "resources-hub";
 
+/// The NATS server that the hub owns.
+pub(crate) const NATS_UNIT: &str = "resources-nats";
+
 /// In the order in which they stop without leaving work behind.
 pub(crate) const SERVICES: [&str; 6] = [
     HUB,

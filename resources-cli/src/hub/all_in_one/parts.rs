@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::process::Command;
 
-use crate::hub::place::{CHECKER, HUB, PAGE_SETTINGS};
+use crate::hub::place::{CHECKER, HUB, NATS_UNIT, PAGE_SETTINGS};
 use crate::hub::prepare::NATS_PORT;
 
 /// Every container has a tmpfs there, so health files and check results do not wear a disk.
@@ -46,7 +46,7 @@ pub(crate) struct Part {
 }
 
 pub(super) const NATS: Part = Part {
-    name: "resources-nats",
+    name: NATS_UNIT,
     user: "nats",
     command: &["nats-server", "-c", "/etc/resources/nats/server.conf"],
     // A third less heap than with Go's default.

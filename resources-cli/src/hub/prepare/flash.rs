@@ -11,7 +11,7 @@ use resources_core::service::Failure;
 use super::{Owned, nats, rabbitmq};
 use crate::hub::files::{cannot_write, delete, empty, list, make_folder, read, update};
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::place::{BROKER_URL, SETTINGS};
+use crate::hub::place::{BROKER_URL, NATS_UNIT, SETTINGS};
 use crate::hub::system::{Names, systemctl};
 
 /// Where the package and Compose mount the tmpfs.
@@ -20,7 +20,6 @@ pub(crate) const DIRECTORY: &str = "/run/resources/broker";
 const UNITS: &str = "/etc/systemd/system";
 const MOUNT_UNIT: &str = "run-resources-broker.mount";
 const RABBITMQ_UNIT: &str = "rabbitmq-server";
-const NATS_UNIT: &str = "resources-nats";
 
 /// Has a directory for each RabbitMQ node.
 const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
