@@ -79,7 +79,7 @@ wait_until_live hub web-01 shop-01
 quiet signs_in hub $page
 wait_for 60 memory_alert
 [ "$(memory_alert)" = "$alert" ] || fail 'the alert was raised again'
-quiet answers hosts/web-01/runs '.runs | length == 2 and all(.sequences[0][0] == 0)'
+wait_for 60 answers hosts/web-01/runs '.runs | length == 2 and all(.sequences[0][0] == 0)'
 
 step 'restoring the backup of the previous version on a new hub'
 mv "$machines/hub/root/previous.backup" "$machines/"
@@ -93,4 +93,4 @@ resolve $hub_name 192.0.2.4
 wait_for 60 signs_in $hub $page
 wait_until_live web-01 shop-01
 [ "$(memory_alert)" = "$alert" ] || fail 'the alert was raised again'
-quiet answers hosts/web-01/runs '.runs[-1].sequences[0][0] == 0 and (.runs | length) == 2'
+wait_for 60 answers hosts/web-01/runs '.runs[-1].sequences[0][0] == 0 and (.runs | length) == 2'
