@@ -89,6 +89,9 @@ async function take(context, url, { path, click = [], shows, width = 1100, heigh
   await page.mouse.move(0, 0);
   if (shows) await page.getByText(shows).first().waitFor();
   await loaded();
+  // The demo has just sent its history.
+  await page.getByText('back-filling').first().waitFor({ state: 'detached' });
+  await loaded();
   await page.evaluate(replaceAddresses);
   const dialog = page.getByRole('dialog');
   const box = (await dialog.count()) ? await dialog.boundingBox() : { x: 0, y: 0, width, height };
