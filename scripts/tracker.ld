@@ -1,18 +1,18 @@
 /* Linux maps a program's code in pieces of 64 KiB, so a function that runs makes its neighbours resident.
-   This script gathers the code that many trackers never run, by what it is for. The patterns match mangled
-   names; one that matches nothing does no harm. The first match counts. Those that name the arguments of
-   a generic function need the mangling v0, which the static programs have. */
+   This script groups functions by what they are for, so that the groups that a tracker never runs stay on
+   disk. The patterns match mangled names. The first match counts, and a pattern that matches nothing does no
+   harm. Patterns with the arguments of a generic function need v0 symbol mangling, as in the static programs. */
 SECTIONS {
   .text.optional : {
-    /* These do run. The compiler merges equal functions and keeps any one of their names, so helpers of the
-       standard library can carry the name of a library below, and would make a piece of it resident. */
+    /* Helpers of the standard library that always run. The compiler merges equal functions under any one of
+       their names, so a helper can match a group below and make a piece of that group resident. */
     *(.text.*raw_vec* .text.*drop_slow* .text.*RawTableInner* .text.*hash_one* .text.*make_hash*)
     *(.text.*3Vec*7reserve* .text.*3Vec*6resize* .text.*3Vec*5Clone5clone* .text.*from_elem* .text.*slice_contains*)
     *(.text.*drop_in_placeINtNtC*_5alloc3vec3Vec* .text.*drop_in_place*3BoxD*5Error*)
     *(.text.*drop_in_place*3std2io5error* .text.*3std2fs* .text.*4Path4join* .text.*bufreader*)
     *(.text.*5alloc3str* .text.*starts_with* .text.*call_once_force*)
     *(.text.*6String*9from_iter* .text.*4itoa* .text.*insert_tail* .text.*DisplayValue* .text.*MatchesError*)
-    /* Every tracker runs these, too, though a pattern below matches them. */
+    /* Other code that always runs, although a pattern below matches it. */
     *(.text.*scrape_interval* .text.*6scrape8own_list* .text.*6scrape*Overview*)
     *(.text.*4sort*7Process* .text.*regex_lite*)
     /* What the compiler expects not to run, and backtraces. */
@@ -39,7 +39,7 @@ SECTIONS {
     *(.text.*async_nats* .text.*3bus4nats* .text.*bus..nats*)
     *(.text.*3bus5relay* .text.*bus..relay* .text.*rustls* .text.*webpki* .text.*4ring* .text.*$ring..*)
     *(.text.*x509_cert* .text.*_3der*)
-    *libring-*(.text .text.*)
+    *libring-*:*(.text .text.*)
     /* Other parts of libraries. */
     *(.text.*multi_thread* .text.*4http* .text.*$http..* .text.*idna* .text.*icu_*)
     *(.text.*tracing_serde* .text.*format*json* .text.*prometheus*encoder*)

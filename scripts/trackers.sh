@@ -22,7 +22,7 @@ for arch; do
       [ -d "$sysroot/lib/rustlib/src" ] || { echo "$0: run: rustup target add $target" >&2; exit 1; }
       export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std,panic_unwind
     else
-      # For tracker.ld. RUSTC_BOOTSTRAP implies it.
+      # tracker.ld needs v0 symbol mangling, which is the default only with RUSTC_BOOTSTRAP.
       RUSTFLAGS="${RUSTFLAGS-} -C symbol-mangling-version=v0"
     fi
     # Zig compiles musl for exactly this processor. A C library for a newer ARM crashes on ARMv6.

@@ -89,7 +89,7 @@ async function take(context, url, { path, click = [], shows, width = 1100, heigh
   await page.mouse.move(0, 0);
   if (shows) await page.getByText(shows).first().waitFor();
   await loaded();
-  // The demo has just sent its history.
+  // Hosts are marked for some seconds after the demo has sent their history.
   await page.getByText('back-filling').first().waitFor({ state: 'detached' });
   await loaded();
   await page.evaluate(replaceAddresses);
