@@ -203,8 +203,6 @@ describe('limits and levels', () => {
 
     await button('Add level').click();
     await form().getByLabel('Metric').fill('disk:/var');
-    // The effective value could otherwise arrive between the selecting and the typing of `fill`.
-    await until(async () => (await form().getByLabel('High from').inputValue()) !== '');
     await form().getByLabel('High from').fill('95');
     await button('Save', form()).click();
     await shows(item('Disk /var on all hosts'), 'Medium from 80%, High from 95%');
@@ -212,6 +210,22 @@ describe('limits and levels', () => {
     await stage.isAccessible('limits-settings-narrow');
     await button('Remove: Disk /var on all hosts').click();
     await item('Disk /var').waitFor({ state: 'detached' });
+  });
+
+  it('lets typing replace a value that has just arrived', async () => {
+    const { page } = stage;
+    const held = [];
+    await hub.open('operator', '#/settings?tab=limits');
+    await page.route('**/settings/rules/threshold?*', (route) => held.push(route));
+    const thresholds = page.getByRole('row').filter({ hasText: 'at or above' });
+    await button('Edit: CPU on all hosts', thresholds).click();
+    const field = form().getByLabel('Alert at');
+    await field.and(page.locator(':focus')).waitFor();
+    await until(() => held.length > 0);
+    await held[0].continue();
+    await until(async () => (await field.inputValue()) === '99');
+    await page.keyboard.type('70');
+    assert.equal(await field.inputValue(), '70');
   });
 
   it('shows the threshold of a sensor, and changes nothing unless something is typed', async () => {

@@ -31,7 +31,17 @@
     'aria-invalid': problem !== '',
   });
 
+  let input: HTMLInputElement | undefined = $state();
+
   $effect(() => path && form?.add([...path]));
+
+  // A value may arrive just before the first keystroke, which must replace it: 70, not 9970.
+  $effect.pre(() => {
+    if (input === undefined || input.value === value || input !== document.activeElement) return;
+    if (input.selectionStart !== 0 || input.selectionEnd !== input.value.length) return;
+    input.value = value;
+    input.select();
+  });
 
   function show(message: HTMLElement) {
     message.closest('details')?.setAttribute('open', '');
@@ -51,6 +61,7 @@
       {...others}
       {...attributes}
       bind:value
+      bind:this={input}
     />
   {/if}
   <div id="{id}-about">
