@@ -89,12 +89,12 @@ test: setup ## Check and test everything, with brokers and a browser
 	@scripts/test.py test $(SELECTION)
 
 # A thousand trackers need more open files than a shell usually allows. docs/internals/benchmarks.md
-# explains ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to compare with.
+# explains PROGRAMS, ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to compare with.
 .PHONY: bench
 bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines; WRITE=1 writes docs/internals/benchmarks.md
 	ulimit -n $$(ulimit -H -n) && cargo bench --locked --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write) \
 		$(if $(ROWS),--rows $(ROWS)) $(if $(BEFORE),--before $(abspath $(BEFORE))) $(if $(WARM_UP),--warm-up $(WARM_UP)) \
-		$(if $(RECORDING),--recording $(abspath $(RECORDING)))
+		$(if $(RECORDING),--recording $(abspath $(RECORDING))) $(if $(PROGRAMS),--programs $(abspath $(PROGRAMS)))
 
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
