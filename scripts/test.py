@@ -105,6 +105,12 @@ class Report:
         return passed
 
 
+def has_tested_compiler() -> bool:
+    """Whether Rust has the version in Cargo.toml. A newer one has lints that the code was not written for."""
+    tested = re.findall(r'(?m)^rust-version = "(.+)"$', (ROOT / "Cargo.toml").read_text())[0]
+    return subprocess.check_output(["rustc", "--version"], cwd=ROOT, text=True).startswith(f"rustc {tested}.")
+
+
 def clock(seconds: float) -> str:
     return f"{int(seconds) // 60:2}:{int(seconds) % 60:02}"
 
@@ -163,7 +169,7 @@ class Suite:
         in_parallel(jobs, 2)
 
     def compile(self) -> None:
-        """A warning fails this stage, but the tests still run."""
+        """With the tested compiler a warning fails this stage, but the tests still run."""
         name = "Rust: compile, lint and check documentation"
         self.report.say(name)
         started = time.monotonic()
@@ -179,8 +185,11 @@ class Suite:
                     is_unit = target["kind"] != ["test"]
                     label = f"{crate.name} {target['kind'][0] if is_unit else target['name']}"
                     self.programs.append(TestProgram(crate, label, message["executable"], is_unit))
-        passed = cargo.returncode == 0 and not diagnostics
-        self.report.add(Stage(name, time.monotonic() - started, passed, "".join(dict.fromkeys(diagnostics))))
+        output = "".join(dict.fromkeys(diagnostics))
+        passed = cargo.returncode == 0 and not (output and has_tested_compiler())
+        if passed and output:
+            self.report.say(f"warnings that fail only with the Rust version in Cargo.toml:\n{output}")
+        self.report.add(Stage(name, time.monotonic() - started, passed, output))
 
     def tests(self, kind: str) -> list[Callable[[], bool]]:
         """A job for each program that has tests of this kind. By their names, the longest come first."""

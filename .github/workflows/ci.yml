@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: 90
     # Debian as root: `make setup` installs RabbitMQ, NATS and the browser.
     container:
-      image: rust:1-trixie
+      image: rust:1.95-trixie
       options: --shm-size=1g
     steps:
       - uses: actions/checkout@v4
@@ -60,7 +60,7 @@ jobs:
     name: the fuzz targets build
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    container: rust:1-trixie
+    container: rust:1.95-trixie
     steps:
       - uses: actions/checkout@v4
         with:
@@ -83,9 +83,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: rustup toolchain install stable --profile minimal --no-self-update
+      - run: rustup toolchain install 1.95 --profile minimal --no-self-update
       - uses: Swatinem/rust-cache@v2
-      - run: cargo +stable check --locked -p resources-tracker
+      - run: cargo +1.95 check --locked -p resources-tracker
 
   images:
     name: docker compose up
@@ -105,9 +105,8 @@ jobs:
           exit 1
       - name: Another machine can be added
         run: |
-          echo "RABBITMQ_PASSWORD=$(openssl rand -hex 16)" >.env
-          docker compose up --detach --wait --wait-timeout 300
-          docker compose exec -T rabbitmq resources host add web-01 --address 127.0.0.1 --print |
+          ./open-hub.sh "$(hostname)"
+          docker compose exec -T rabbitmq resources host add web-01 --print |
             grep -F 'amqps://tracker-web-01:' >/dev/null
       - name: The Compose file for a release can be made
         run: |
@@ -115,7 +114,7 @@ jobs:
           docker compose --project-directory "$RUNNER_TEMP/hub" config --quiet
       - name: The hub in one container starts
         run: |
-          docker build --target all-in-one --build-arg RESOURCES_BUILD_PROFILE=quick --tag resources-all-in-one .
+          docker compose build all-in-one
           scripts/check-all-in-one.sh resources-all-in-one
       - if: failure()
         run: docker compose ps && docker compose logs

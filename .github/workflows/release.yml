@@ -34,7 +34,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
+      - run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - run: rustup target add {x86_64,aarch64}-unknown-linux-musl arm-unknown-linux-musleabihf
       - run: >-
           sudo apt-get update &&
@@ -157,7 +157,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
+      - run: rustup toolchain install 1.95 --profile minimal --no-self-update && rustup default 1.95
       - run: cargo build --release --locked -p resources-tracker
       - name: The tracker reads this machine
         run: scripts/check-tracker.sh "$SYSTEM" "$PROGRAM"

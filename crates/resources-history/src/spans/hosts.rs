@@ -139,7 +139,7 @@ impl Unwritten {
     }
 
     pub(super) fn committed(&mut self) {
-        self.spans.truncate(0);
+        self.spans.clear();
         self.spans.shrink_to(1);
         self.open = self.next_open;
     }

@@ -57,8 +57,7 @@ impl Resource {
         let mut is_too_high = level.is_exceeded_by_usage(was_too_high, usage);
         if is_too_high && level.is_memory_plenty(was_too_high, &analysis.resources) {
             is_too_high = false;
-            rule.subject.note =
-                Some("memory is plenty again").filter(|_| self.too_high.alert.is_raised());
+            rule.subject.note = self.too_high.alert.is_raised().then_some("memory is plenty again");
         }
         if is_too_high {
             rule.subject.severity = level.severity(&self.name, usage.percentage, "%");
