@@ -29,7 +29,7 @@ struct Output {
     /// `None` before the first finding, and on a machine without such things.
     list: Option<List>,
     is_written: bool,
-    /// What is wrong, as it was logged.
+    /// The key of the problem that was logged.
     problem: Option<String>,
 }
 
@@ -125,12 +125,13 @@ impl Output {
 
     fn log(&mut self, problem: Option<String>) {
         let kind = &*self.outline.kind;
+        let key = problem.as_deref().map(resources_service::failure_key);
         match &problem {
-            same if *same == self.problem => return,
+            _ if key == self.problem => return,
             Some(problem) => tracing::warn!(kind, "the list {kind} is unknown: {problem}"),
             None => tracing::info!(kind, "the list {kind} is known again"),
         }
-        self.problem = problem;
+        self.problem = key;
     }
 }
 

@@ -15,7 +15,9 @@ mod mistakes;
 #[cfg(feature = "net")]
 pub mod origin;
 mod parts;
+pub mod place;
 pub mod reload;
+mod repeats;
 pub mod secrets;
 pub mod settings_file;
 mod short_help;
@@ -43,6 +45,7 @@ pub use logs::{LogArgs, LogFormat};
 pub(crate) use mistakes::Listed;
 pub use mistakes::mistakes;
 pub use parts::{PartHealth, problems};
+pub use repeats::failure_key;
 pub use resources_model::clock::now_ms;
 pub use resources_model::text::parse_duration;
 pub use settings_file::read_text;

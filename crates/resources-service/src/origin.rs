@@ -41,6 +41,13 @@ impl HostRule {
     }
 }
 
+/// As in a URL.
+impl fmt::Display for HostRule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
 impl OriginRule {
     /// Reads an origin such as `https://dashboard.example.com` or `http://192.0.2.7:3000`.
     ///

@@ -26,7 +26,7 @@ struct Kind {
     outline: List,
     /// When it was last sent, and a hash of its items then.
     sent: Option<(Instant, u64)>,
-    /// What is wrong with it, as it was logged.
+    /// The key of the problem that was logged.
     problem: Option<String>,
 }
 
@@ -138,12 +138,13 @@ impl Kind {
     /// Logs `problem` if it differs from the last one.
     fn log(&mut self, problem: Option<String>) {
         let kind = &*self.outline.kind;
+        let key = problem.as_deref().map(resources_service::failure_key);
         match &problem {
-            same if *same == self.problem => return,
+            _ if key == self.problem => return,
             Some(problem) => tracing::warn!(kind, "the list {kind} is not complete: {problem}"),
             None => tracing::info!(kind, "the list {kind} is complete again"),
         }
-        self.problem = problem;
+        self.problem = key;
     }
 }
 

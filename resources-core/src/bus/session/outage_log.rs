@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use resources_service::failure_key;
 use tokio::time::Instant;
 
 use crate::bus::lock;
@@ -12,33 +13,33 @@ use crate::bus::lock;
 /// How long a broker may take to listen when systemd starts it together with this service.
 const START_PATIENCE: Duration = Duration::from_secs(20);
 
-/// A reason that no link has met for this long begins a new outage. Longer than the wait of a link
+/// After this time without a failure, the next one begins a new outage. Longer than the wait of a link
 /// that is refused, and the time limit of its next attempt.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(120);
 
-/// Reasons that are remembered. When there are more, they begin again.
-const MAX_REASONS: usize = 16;
+/// Reasons that one outage warns of. Further ones are only debug messages.
+const MAX_REASONS: usize = 8;
 
 /// The failures of all links of one bus.
 #[derive(Debug)]
 pub(super) struct OutageLog {
     /// Until then a broker that never answered may be starting.
     patient_until: Instant,
-    /// Several, as each node of a cluster may have another one.
-    reasons: Mutex<BTreeMap<String, Warned>>,
+    outage: Mutex<Outage>,
 }
 
-#[derive(Debug)]
-struct Warned {
-    at: Instant,
-    last_met: Instant,
+#[derive(Debug, Default)]
+struct Outage {
+    /// When each reason was logged, by its key. Each node of a cluster may have another one.
+    warned: BTreeMap<String, Instant>,
+    last_failure: Option<Instant>,
 }
 
 impl OutageLog {
     /// A person at a terminal wants to know at once, so only a service `is_patient`.
     pub(super) fn new(is_patient: bool) -> Self {
         let patience = if is_patient { START_PATIENCE } else { Duration::ZERO };
-        Self { patient_until: Instant::now() + patience, reasons: Mutex::default() }
+        Self { patient_until: Instant::now() + patience, outage: Mutex::default() }
     }
 
     /// Whether a broker that has not answered yet may still be starting.
@@ -49,21 +50,16 @@ impl OutageLog {
     /// Whether `reason` is new in this outage. A link that was `healthy_for` a time has just lost its
     /// session, so warnings from before that session belong to an earlier outage.
     pub(super) fn is_new(&self, reason: &str, healthy_for: Option<Duration>) -> bool {
-        let (mut reasons, now) = (lock(&self.reasons), Instant::now());
-        reasons.retain(|_, warned| {
-            // Half of it, as the links of one outage fail moments apart.
-            let is_earlier = healthy_for.is_some_and(|time| now - warned.at > time / 2);
-            !is_earlier && now - warned.last_met < FORGOTTEN_AFTER
-        });
-        if let Some(warned) = reasons.get_mut(reason) {
-            warned.last_met = now;
-            return false;
-        }
-        if reasons.len() == MAX_REASONS {
-            reasons.clear();
-        }
-        reasons.insert(reason.to_owned(), Warned { at: now, last_met: now });
-        true
+        let (mut outage, now) = (lock(&self.outage), Instant::now());
+        let was_over =
+            outage.last_failure.replace(now).is_some_and(|at| now - at >= FORGOTTEN_AFTER);
+        // Half of it, as the links of one outage fail moments apart.
+        let is_earlier = |at: Instant| healthy_for.is_some_and(|time| now - at > time / 2);
+        outage.warned.retain(|_, at| !was_over && !is_earlier(*at));
+        let key = failure_key(reason);
+        let is_new = outage.warned.len() < MAX_REASONS && !outage.warned.contains_key(&key);
+        outage.warned.extend(is_new.then_some((key, now)));
+        is_new
     }
 }
 
@@ -84,6 +80,22 @@ mod tests {
                 advance(Duration::from_secs(3)).await;
                 assert!(!log.is_new("refused", None));
             }
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_reason_whose_text_changes_does_not_flood_the_log() {
+        let with_time = |attempt: u32| format!("certificate expired {attempt} seconds ago");
+        let with_letters = |attempt: u32| "x".repeat(attempt as usize);
+        for (reason, expected) in [(with_time as fn(_) -> _, 1), (with_letters, MAX_REASONS)] {
+            let (log, mut warnings) = (OutageLog::new(false), 0);
+            for attempt in 0..1_000 {
+                advance(Duration::from_secs(3)).await;
+                warnings += usize::from(log.is_new(&reason(attempt), None));
+            }
+            assert_eq!(warnings, expected);
+            advance(FORGOTTEN_AFTER).await;
+            assert!(log.is_new(&reason(0), None), "this is another outage");
         }
     }
 

@@ -1,0 +1,21 @@
+//! Recognises a failure that lasts, although its message differs at each attempt.
+
+/// `message` without the words that have digits, such as times, ports and ids. Messages with the same key
+/// are logged once.
+#[must_use]
+pub fn failure_key(message: &str) -> String {
+    let words = message.split(|character: char| !character.is_alphanumeric());
+    words.filter(|word| !word.contains(|character: char| character.is_ascii_digit())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_and_ids_do_not_make_another_failure() {
+        let expired = |now, id| failure_key(&format!("expired: time {now} (UNIX), request {id}"));
+        assert_eq!(expired("99", "a1f"), expired("100.5", "07c3"));
+        assert_ne!(expired("99", "a1f"), failure_key("not valid yet: time 99 (UNIX), request a1f"));
+    }
+}
