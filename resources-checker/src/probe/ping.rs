@@ -134,7 +134,11 @@ fn cause_of_socket(error: io::Error) -> Status {
     if error.kind() != ErrorKind::PermissionDenied {
         return cause(error);
     }
-    unknown("ping is not allowed here; run: sysctl -w net.ipv4.ping_group_range=\"0 2147483647\"")
+    unknown(
+        "this host does not allow ping; to allow it for good, run on the host: echo \
+         'net.ipv4.ping_group_range = 0 2147483647' | sudo tee /etc/sysctl.d/60-ping.conf && sudo \
+         sysctl --system",
+    )
 }
 
 fn request(is_v6: bool, sequence: u16, token: &Token) -> Vec<u8> {
