@@ -20,6 +20,7 @@ mod direct;
 pub mod filter;
 #[doc(hidden)]
 pub mod http;
+mod hub_certificates;
 pub mod observer;
 mod outlook;
 pub mod program;

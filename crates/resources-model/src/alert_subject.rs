@@ -73,6 +73,8 @@ pub enum AlertSubject<'a> {
     HubDisk,
     /// A database of the hub.
     HubDatabase,
+    /// A certificate of the hub.
+    HubCertificate,
     /// The way of pings to the observer.
     HubPings,
 }
@@ -94,6 +96,7 @@ impl<'a> AlertSubject<'a> {
             (AlertOwner::Hub, (AlertMessage::FAILING_REACTION, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,
+            (_, ("", AlertMessage::HUB_CERTIFICATE)) => Self::HubCertificate,
             (_, ("", AlertMessage::HUB_PINGS)) => Self::HubPings,
             (_, ("", AlertMessage::SHARED_NAME)) => Self::SharedName,
             (_, ("", AlertMessage::CUT_OFF)) => Self::CutOff,
@@ -133,7 +136,12 @@ impl<'a> AlertSubject<'a> {
     pub const fn is_of_hub(self) -> bool {
         matches!(
             self,
-            Self::Pipeline | Self::Channel(_) | Self::HubDisk | Self::HubDatabase | Self::HubPings
+            Self::Pipeline
+                | Self::Channel(_)
+                | Self::HubDisk
+                | Self::HubDatabase
+                | Self::HubCertificate
+                | Self::HubPings
         )
     }
 

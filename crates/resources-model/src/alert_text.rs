@@ -159,7 +159,9 @@ impl<'a> Words<'a> {
                 Subject::HubDatabase => format!("{name} is damaged"),
                 Subject::HubPings => format!("{name} cannot be received"),
                 Subject::Check(_) => format!("{name} is down"),
-                Subject::Certificate(_) => format!("{name} needs renewal"),
+                Subject::Certificate(_) | Subject::HubCertificate => {
+                    format!("{name} needs renewal")
+                }
                 Subject::CutOff => "cut off".to_owned(),
                 _ => format!("{name} failed"),
             },
@@ -216,7 +218,9 @@ impl<'a> Words<'a> {
                 Subject::HubDatabase => "the hub's database is repaired".to_owned(),
                 Subject::HubPings => format!("{name} can be received again"),
                 Subject::Check(_) => format!("{name} is up again"),
-                Subject::Certificate(_) => format!("{name} no longer needs renewal"),
+                Subject::Certificate(_) | Subject::HubCertificate => {
+                    format!("{name} no longer needs renewal")
+                }
                 Subject::CutOff => format!("{host} reaches its targets again"),
                 _ => format!("{host}: {name} is back to normal"),
             },
@@ -344,6 +348,7 @@ mod tests {
             (Alert::PIPELINE, "failed", "hub-pings", "Pings of jobs cannot be received"),
             (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
             (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),
+            (Alert::PIPELINE, "failed", "hub-certificate", "The hub's certificate needs renewal"),
         ] {
             let alert = AlertMessage::deserialize(json!({
                 "id": "1", "host": host, "kind": kind, "resource": resource, "state": "raised",

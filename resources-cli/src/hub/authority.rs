@@ -15,13 +15,14 @@ use rcgen::{
 };
 use resources_core::bus::inspect::certificate_ends_ms;
 use resources_core::service::{Failure, now_ms};
+use resources_service::place::ISSUED_CERTIFICATES;
 use ring::digest::{SHA256, digest};
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
-use super::files::{cannot_read, cannot_write, lock, name, read, write};
+use super::files::{cannot_read, cannot_write, lock, name, read, update, write};
 
 /// Where the hub has them.
 pub(crate) const FOLDER: &str = "/etc/resources/tls";
@@ -113,7 +114,14 @@ impl Authority {
         write(&folder.join(NAMES), &names, 0o644)?;
         certificate.ends_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
         certificate.pem = signed.pem();
-        Ok(())
+        self.list_issued()
+    }
+
+    /// Copies all certificates into one file for the observer, which cannot enter their directories.
+    pub(crate) fn list_issued(&self) -> Result<(), Failure> {
+        let all: String = certificates(&self.folder)?.into_iter().map(|one| one.pem).collect();
+        let file = self.folder.join(&*name(Path::new(ISSUED_CERTIFICATES)));
+        update(&file, &all, 0o644).map(drop)
     }
 
     /// The SHA-256 of its certificate, as browsers show it.

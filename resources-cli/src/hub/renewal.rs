@@ -49,7 +49,8 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
     if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(folder, &files)) {
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
-    Ok(renewed)
+    // Also for the certificates of an older version, or of a backup.
+    authority.list_issued().map(|()| renewed)
 }
 
 /// Gives the dashboard a certificate of the hub that includes `names`. Returns whether it is a new one.
@@ -125,6 +126,20 @@ mod tests {
         fs::write(tls.join("broker/names"), "2001:db8::7\n").unwrap();
         assert_eq!((due(), due()), (1, 0));
         assert!(has("2001:db8::7"));
+    }
+
+    #[test]
+    fn the_list_for_the_observer_follows_the_certificates() {
+        let folder = tempfile::tempdir().unwrap();
+        let tls = folder.path().join("tls");
+        let text = |name| fs::read_to_string(tls.join(name)).unwrap();
+        for which in [Renew::Due, Renew::All] {
+            renew(&tls, which).unwrap();
+            assert_eq!(text("issued.pem"), text("broker/certificate.pem"));
+        }
+        fs::remove_file(tls.join("issued.pem")).unwrap();
+        assert!(renew(&tls, Renew::Due).unwrap().is_empty());
+        assert_eq!(text("issued.pem"), text("broker/certificate.pem"));
     }
 
     #[test]

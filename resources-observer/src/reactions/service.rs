@@ -9,6 +9,7 @@ use resources_core::contract::{AlertMessage, Kind, RoutingKey, SignOfLife};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;
+use resources_service::place::ISSUED_CERTIFICATES;
 use resources_store::{Chunk, Location, Stopped, StreamReader};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::time::{Instant, sleep};
@@ -23,6 +24,7 @@ use super::sender::FAILED;
 use super::{InForce, Mode, Reactions};
 use crate::broker::Broker;
 use crate::direct::{self, DirectReceiver};
+use crate::hub_certificates::HubCertificates;
 use crate::outlook::{Outlook, SharedOutlook};
 use crate::questions::Questions;
 use crate::state_writer::StateWriter;
@@ -133,6 +135,7 @@ pub(crate) async fn run_with(
         confirms,
         is_publishing: false,
         backlog_until: Instant::now(),
+        certificates: HubCertificates::new(ISSUED_CERTIFICATES),
         writer,
         stop: stop.clone(),
     };
@@ -220,6 +223,7 @@ struct Worker {
     is_publishing: bool,
     /// Until then the stream counts as having a backlog.
     backlog_until: Instant,
+    certificates: HubCertificates,
     writer: StateWriter,
     stop: CancellationToken,
 }
@@ -310,6 +314,7 @@ impl Worker {
         let storage = &self.wiring.storage;
         storage.note(self.notifier.displaced());
         self.notifier.judge_storage(storage.disk(), storage.damage(), now_ms);
+        self.notifier.judge_certificates(self.certificates.problem(now_ms), now_ms);
         direct.into_iter().for_each(|alert| self.notifier.receive_direct(alert, now_ms));
         if self.backlog_until <= Instant::now() {
             self.notifier.clear_orphans(now_ms);

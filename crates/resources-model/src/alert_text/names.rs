@@ -32,6 +32,7 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
         Subject::Channel(name) => format!("notifications to {name}"),
         Subject::HubDisk => "the hub's disk".to_owned(),
         Subject::HubDatabase => "a database of the hub".to_owned(),
+        Subject::HubCertificate => "the hub's certificate".to_owned(),
         Subject::HubPings => "pings of jobs".to_owned(),
     }
 }

@@ -107,6 +107,9 @@ impl AlertMessage {
     /// The same while a file with the observer's state is damaged. The note names the file.
     pub const HUB_DATABASE: &str = "hub-database";
 
+    /// The same while a certificate of the hub is about to expire, or has expired. The note says when.
+    pub const HUB_CERTIFICATE: &str = "hub-certificate";
+
     /// The same while there are jobs, and no web server receives their pings.
     pub const HUB_PINGS: &str = "hub-pings";
 

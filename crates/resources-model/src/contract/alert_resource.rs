@@ -60,6 +60,7 @@ impl AlertResource {
             Self::new(AlertMessage::FAILING_REACTION, "NAME", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DISK, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DATABASE, "", &[Failed], Pipeline),
+            Self::new(AlertMessage::HUB_CERTIFICATE, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_PINGS, "", &[Failed], Pipeline),
         ]
     };

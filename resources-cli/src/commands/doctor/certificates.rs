@@ -5,11 +5,9 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_ends_ms};
 use resources_core::bus::{BusConfig, Protocol};
+use resources_service::place::RENEWAL_OVERDUE;
 
 use super::finding::{Findings, in_words};
-
-/// A certificate that ends within this time should have been renewed.
-const SOON: Duration = Duration::from_secs(14 * 24 * 3_600);
 
 /// What the broker of a hub shows to other machines. Programs on the hub reach it without TLS.
 pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.pem";
@@ -82,7 +80,7 @@ fn judge(name: &str, end_ms: u64, now_ms: u64, findings: &mut Findings) {
         let ago = Duration::from_secs(now_ms.saturating_sub(end_ms) / 1_000);
         let text = format!("{name} expired {} ago", in_words(ago));
         findings.wrong("certificate", text, RENEW);
-    } else if left < SOON {
+    } else if left < RENEWAL_OVERDUE {
         let text = format!("{name} expires in {}", in_words(left));
         findings.warning("certificate", text, RENEW);
     } else {

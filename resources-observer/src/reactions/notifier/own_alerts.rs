@@ -1,6 +1,6 @@
 //! Alerts about alerting itself: a reaction that keeps failing, a broker that is away while the
-//! engine has no host to miss, a full disk and a damaged state. They go to the router at once, and
-//! to the stream when that is possible.
+//! engine has no host to miss, a full disk, a damaged state and an expiring certificate. They go to the
+//! router at once, and to the stream when that is possible.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -120,6 +120,11 @@ impl Notifier {
             .map(|disk| format!("{disk}; make room on the observer's host"));
         self.judge_own(AlertMessage::HUB_DISK, low.as_deref(), lasts, now_ms);
         self.judge_own(AlertMessage::HUB_DATABASE, damage, damage.is_some(), now_ms);
+    }
+
+    /// Raises and clears the alert about the hub's certificates.
+    pub(in crate::reactions) fn judge_certificates(&mut self, problem: Option<&str>, now_ms: u64) {
+        self.judge_own(AlertMessage::HUB_CERTIFICATE, problem, problem.is_some(), now_ms);
     }
 
     /// Raises the alert of `resource` when there is a `cause`, and clears it unless it `lasts`.

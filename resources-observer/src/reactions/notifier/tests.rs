@@ -311,6 +311,30 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
     assert!(damage.contains("is damaged") && damage.contains("resources repair"), "{damage}");
 }
 
+#[test]
+fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let notified = |problem| -> String {
+        let mut notifier = open(&folder.path().join("reactions.sqlite"), RULES);
+        notifier.judge_certificates(problem, 1_000);
+        notifier.tick(1_000);
+        let mut texts = String::new();
+        for (receiver, formed) in notifier.take_notifications() {
+            notifier.settle(receiver, &formed.notification.id, None, 1_000);
+            texts.extend((receiver == 0).then(|| formed.notification.text()));
+        }
+        notifier.store().unwrap();
+        texts
+    };
+    let warning = notified(Some("renew it"));
+    assert!(
+        warning.contains("certificate needs renewal") && warning.contains("renew it"),
+        "{warning}"
+    );
+    assert_eq!(notified(Some("renew it")), "");
+    assert!(notified(None).contains("certificate no longer needs renewal"));
+}
+
 #[tokio::test]
 async fn alerts_are_published_again_when_the_broker_has_lost_their_stream() {
     let deliveries = stream(2).await;

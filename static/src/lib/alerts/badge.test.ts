@@ -13,6 +13,7 @@ it.each<[Pick<AlertEntry, 'kind'> & Partial<AlertEntry>, string, string]>([
   [{ kind: 'failed', resource: 'certificate:shop', level: 'MEDIUM' }, 'Expiring', 'warning'],
   [{ kind: 'failed', resource: 'list:ups' }, 'Unknown', 'warning'],
   [{ kind: 'failed', resource: 'hub-disk' }, 'Warning', 'bad'],
+  [{ kind: 'failed', resource: 'hub-certificate' }, 'Expiring', 'bad'],
   [{ kind: 'missing', resource: 'event:backup' }, 'Overdue', 'bad'],
   [{ kind: 'silent' }, 'Offline', 'bad'],
   [{ kind: 'pipeline' }, 'Down', 'bad'],

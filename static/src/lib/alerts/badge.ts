@@ -4,7 +4,16 @@ import { GRADE_TONES, type Tone } from '../../ui/tone';
 import type { AlertEntry } from '../generated/AlertEntry';
 import { LEVEL_WORDS } from '../words/common';
 import { levelOfAlert } from './colour';
-import { CERTIFICATE, CHECK, CUT_OFF, HUB_DISK, LIST, partsOf, SHARED_NAME } from './kinds';
+import {
+  CERTIFICATE,
+  CHECK,
+  CUT_OFF,
+  HUB_CERTIFICATE,
+  HUB_DISK,
+  LIST,
+  partsOf,
+  SHARED_NAME,
+} from './kinds';
 import { isDormant } from './recurrence';
 
 export interface AlertBadge {
@@ -32,7 +41,7 @@ export function badgeOf(alert: AlertEntry): AlertBadge {
     case 'missing':
       return { word: 'Overdue', tone };
     case 'failed':
-      if (family === CERTIFICATE) return { word: 'Expiring', tone };
+      if (family === CERTIFICATE || family === HUB_CERTIFICATE) return { word: 'Expiring', tone };
       if (family === LIST) return { word: 'Unknown', tone: 'warning' };
       if (tone === 'warning' || family === SHARED_NAME || family === HUB_DISK) break;
       return { word: family === CHECK || family === CUT_OFF ? 'Down' : 'Failed', tone };

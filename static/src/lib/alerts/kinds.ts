@@ -62,6 +62,9 @@ export const SHARED_NAME = 'host-name';
 /** The resource of the `failed` alert about the hub's own disk. */
 export const HUB_DISK = 'hub-disk';
 
+/** The `resource` of the alert about the hub's own certificates. */
+export const HUB_CERTIFICATE = 'hub-certificate';
+
 /** The resource of the `failed` alert while no web server receives the pings of jobs. */
 export const HUB_PINGS = 'hub-pings';
 

@@ -6,6 +6,7 @@ import {
   checkOf,
   CHECKS_HOST,
   CUT_OFF,
+  HUB_CERTIFICATE,
   HUB_DISK,
   HUB_PINGS,
   jobOf,
@@ -43,6 +44,7 @@ export const KIND_WORDS: Readonly<Record<AlertKind, string>> = {
 export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
+  if (resource === HUB_CERTIFICATE) return 'The hub’s certificate';
   if (resource === HUB_PINGS) return 'Pings of jobs';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);

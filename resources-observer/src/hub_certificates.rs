@@ -1,0 +1,77 @@
+//! Whether the hub's certificates are about to expire. Hosts could then no longer connect.
+
+use std::path::PathBuf;
+use std::time::{Duration, UNIX_EPOCH};
+
+use resources_core::bus::inspect::certificate_ends_ms;
+use resources_service::place::RENEWAL_OVERDUE;
+
+/// A renewal ends the alert after this time at the latest.
+const READ_EVERY_MS: u64 = 60_000;
+
+/// Follows the list of the certificates that the hub has issued.
+#[derive(Debug)]
+pub(crate) struct HubCertificates {
+    file: PathBuf,
+    read_ms: Option<u64>,
+    problem: Option<String>,
+}
+
+impl HubCertificates {
+    /// A host that is no hub lacks the `file`.
+    pub(crate) fn new(file: impl Into<PathBuf>) -> Self {
+        Self { file: file.into(), read_ms: None, problem: None }
+    }
+
+    /// When the first one expires and what to do, if its renewal is overdue.
+    pub(crate) fn problem(&mut self, now_ms: u64) -> Option<&str> {
+        if self.read_ms.is_none_or(|read_ms| read_ms.abs_diff(now_ms) >= READ_EVERY_MS) {
+            self.read_ms = Some(now_ms);
+            let pem = std::fs::read(&self.file).unwrap_or_default();
+            let is_overdue = |end_ms: &u64| {
+                Duration::from_millis(end_ms.saturating_sub(now_ms)) < RENEWAL_OVERDUE
+            };
+            self.problem =
+                certificate_ends_ms(&pem).into_iter().min().filter(is_overdue).map(describe);
+        }
+        self.problem.as_deref()
+    }
+}
+
+fn describe(end_ms: u64) -> String {
+    let end = humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(end_ms));
+    format!(
+        "automatic renewal has stopped, and hosts cannot connect after {end:.10}; run `resources \
+         certificate renew` on the hub",
+        end = end.to_string()
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_certificate_to_expire_is_a_problem_for_its_last_two_weeks_until_it_is_renewed() {
+        const DAY_MS: u64 = 24 * 3_600_000;
+        const START_OF_2030_MS: u64 = 1_893_456_000_000;
+        let expiring = |year| {
+            let mut params = rcgen::CertificateParams::new(["hub".to_owned()]).unwrap();
+            params.not_after = rcgen::date_time_ymd(year, 1, 1);
+            params.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap().pem()
+        };
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("issued.pem");
+        let mut certificates = HubCertificates::new(&file);
+        assert_eq!(certificates.problem(START_OF_2030_MS), None, "this is no hub");
+
+        std::fs::write(&file, expiring(2031) + &expiring(2030)).unwrap();
+        assert_eq!(certificates.problem(START_OF_2030_MS - 15 * DAY_MS), None);
+        for now_ms in [START_OF_2030_MS - 13 * DAY_MS, START_OF_2030_MS + DAY_MS] {
+            let problem = certificates.problem(now_ms).unwrap();
+            assert!(problem.contains("after 2030-01-01; run"), "{problem}");
+        }
+        std::fs::write(&file, expiring(2031)).unwrap();
+        assert_eq!(certificates.problem(START_OF_2030_MS + DAY_MS + READ_EVERY_MS), None);
+    }
+}
