@@ -13,6 +13,7 @@ mod hashing;
 mod rules;
 mod users_file;
 
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -77,8 +78,8 @@ pub(crate) enum Credential {
 pub(crate) enum NoVisitor {
     /// Somebody has to sign in, or sign in again.
     SignIn,
-    /// Others could read a password or a session on this way.
-    NeedsHttps,
+    /// Others could read a password or a session on its way from this peer.
+    NeedsHttps(IpAddr),
     /// There is no user, and there should be one.
     NoUsers,
     /// The file of users cannot be read.
@@ -199,7 +200,7 @@ impl Visitor {
             }
             // Its owner decides where a program sends it, such as in a private network.
             Credential::Token(secret) => users.token(secret, now_ms)?,
-            _ if arrival.way == Way::Plain => return Ok(Err(NoVisitor::NeedsHttps)),
+            _ if arrival.way == Way::Plain => return Ok(Err(NoVisitor::NeedsHttps(arrival.peer))),
             Credential::Session(id) => users.session(id, now_ms)?,
             Credential::None | Credential::Proxy(_) => None,
         };
@@ -241,7 +242,7 @@ impl Access {
         let found = self.visitor(Credential::of(headers, user_header), arrival).await;
         match found {
             // Once there are users, the name counts only if it comes from a trusted proxy.
-            Err(NoVisitor::SignIn | NoVisitor::NeedsHttps)
+            Err(NoVisitor::SignIn | NoVisitor::NeedsHttps(_))
                 if user_header.is_some() && !arrival.is_trusted =>
             {
                 self.visitor(Credential::of(headers, None), arrival).await
@@ -318,11 +319,14 @@ impl From<NoVisitor> for ApiError {
                 "sign in to the dashboard first; a program sends a token that is valid, as \
                  `Authorization: Bearer TOKEN`",
             ),
-            NoVisitor::NeedsHttps => Self::new(
+            NoVisitor::NeedsHttps(peer) => Self::new(
                 StatusCode::FORBIDDEN,
-                "others could read a password or session over plain HTTP: use https, with \
-                 --tls-certificate or behind a reverse proxy that is trusted (--trusted-proxy) and sends \
-                 X-Forwarded-Proto; only a token may come without it",
+                format_args!(
+                    "others could read a password or session over plain HTTP, which this request \
+                     from {peer} used: use https, with --tls-certificate or behind a reverse proxy \
+                     that is trusted (--trusted-proxy) and sends X-Forwarded-Proto; only a token may \
+                     come without it"
+                ),
             ),
             NoVisitor::NoUsers => Self::new(
                 StatusCode::UNAUTHORIZED,

@@ -16,6 +16,7 @@ use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 use resources_history::defaults::MAX_HOSTS;
 use resources_history::{Location, Retention};
+use resources_service::place::Place;
 
 use crate::base_path::BasePath;
 use crate::defaults::{
@@ -65,6 +66,11 @@ pub struct WebArgs {
     #[arg(long, value_name = "ADDRESS", env = "RESOURCES_PUBLISHED_ON")]
     pub published_on: Option<String>,
 
+    /// In a container: the port as it is published. The server then prints the dashboard's URL and the
+    /// code for the first admin on standard output, once the hub is ready.
+    #[arg(long, value_name = "PORT", env = "RESOURCES_PUBLISHED_PORT", requires = "published_on")]
+    pub published_port: Option<String>,
+
     /// A hostname under which this server may be reached, in addition to the loopback names.
     ///
     /// Repeat the flag or separate names with commas. It is required behind a reverse proxy on the same
@@ -107,7 +113,8 @@ pub struct WebArgs {
     /// A network whose reverse proxies are trusted, in addition to this host.
     ///
     /// Their `X-Forwarded-For`, `X-Forwarded-Proto` and `--user-header` headers are accepted. Repeat
-    /// the flag or separate networks with commas.
+    /// the flag or separate networks with commas. In a container, `local-subnets` means its Docker
+    /// networks, which include its host.
     #[arg(
         long,
         value_name = "NETWORK",
@@ -245,6 +252,10 @@ pub struct Settings {
     pub(crate) tls: Option<TlsPaths>,
     /// See [`personal`](Self::personal).
     pub(crate) is_personal: bool,
+    /// The kind of hub that this server belongs to, which decides the remedies that it names.
+    pub(crate) place: Option<Place>,
+    /// See [`with_temporary_settings`](Self::with_temporary_settings).
+    pub(crate) has_temporary_settings: bool,
 }
 
 impl Settings {
@@ -252,7 +263,13 @@ impl Settings {
     /// this machine, a request that comes directly from this machine is that of an admin.
     #[must_use]
     pub fn personal(self) -> Self {
-        Self { is_personal: true, ..self }
+        Self { is_personal: true, place: None, ..self }
+    }
+
+    /// Says whether the settings directory is deleted when the program ends, which the dashboard warns of.
+    #[must_use]
+    pub fn with_temporary_settings(self, has_temporary_settings: bool) -> Self {
+        Self { has_temporary_settings, ..self }
     }
 
     /// Whether other machines can reach the server.
@@ -280,13 +297,17 @@ impl WebArgs {
         }
     }
 
-    fn serves_others(&self) -> bool {
-        let is_for_others = |name: &HostRule| {
+    /// The first allowed name that is meant for other machines.
+    pub(crate) fn public_name(&self) -> Option<&HostRule> {
+        self.allowed_host.iter().find(|name| {
             let is_for_containers = self.published_on.is_some() && name.allows(NAME_IN_COMPOSE);
             !name.is_loopback() && !is_for_containers
-        };
+        })
+    }
+
+    fn serves_others(&self) -> bool {
         self.is_exposed()
-            || self.allowed_host.iter().any(is_for_others)
+            || self.public_name().is_some()
             || !self.trusted_proxy.is_empty()
             || !self.allowed_origin.is_empty()
             || self.user_header.is_some()
@@ -338,6 +359,8 @@ impl WebArgs {
             users,
             tls: self.login.tls(),
             is_personal: false,
+            place: Place::find(),
+            has_temporary_settings: false,
             history,
         })
     }

@@ -133,6 +133,10 @@ impl IntoResponse for ApiError {
     }
 }
 
+/// Marks an error that is a page for people, and so must not become JSON.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Readable;
+
 /// Replaces the body of an error from a library by one like those of all other errors.
 pub(crate) fn unify_error(response: Response) -> Response {
     let status = response.status();
@@ -140,7 +144,8 @@ pub(crate) fn unify_error(response: Response) -> Response {
         .headers()
         .get(axum::http::header::CONTENT_TYPE)
         .is_some_and(|kind| kind.as_bytes().starts_with(b"application/json"));
-    if !(status.is_client_error() || status.is_server_error()) || is_json {
+    let is_readable = response.extensions().get::<Readable>().is_some();
+    if !(status.is_client_error() || status.is_server_error()) || is_json || is_readable {
         return response;
     }
     let sentence = match status {

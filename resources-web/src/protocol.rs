@@ -75,7 +75,7 @@ pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HeldList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
 };
-pub use login::{Login, LoginState};
+pub use login::{Lack, Login, LoginState, Remedy};
 pub use look::{Look, LookError, MAX_LOOK_BYTES, PageMessage};
 pub use machine_requests::{MachineMove, MachineRefusal, MachineRequest};
 pub use machines::{

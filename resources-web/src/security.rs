@@ -3,13 +3,14 @@
 mod headers;
 mod network;
 mod refusals;
+pub(crate) mod remedies;
 
 use std::sync::Arc;
 
 use axum::extract::Request;
 use axum::http::header::{HOST, ORIGIN};
 use axum::http::uri::Authority;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
+use axum::http::{HeaderMap, HeaderName, HeaderValue};
 
 use crate::error::ApiError;
 pub(crate) use headers::add_headers;
@@ -37,21 +38,9 @@ impl Guard {
         Self { loopback, hosts, origins, refusals: Arc::default() }
     }
 
-    /// Checks the name by which the request addresses the server. A foreign page can resolve its own
+    /// Checks the name by which a request addresses the server. A foreign page can resolve its own
     /// name to this server's address to count as the same origin; the `Host` header reveals it.
-    pub(crate) fn check_host(&self, request: &Request) -> Result<(), ApiError> {
-        let authority = authority(request)?;
-        let host = authority.host();
-        if self.allows_host(host) {
-            return Ok(());
-        }
-        let sentence = format!(
-            "this server is not known as {host}; its operator can allow the name with --allowed-host"
-        );
-        Err(ApiError::new(StatusCode::MISDIRECTED_REQUEST, sentence))
-    }
-
-    fn allows_host(&self, host: &str) -> bool {
+    pub(crate) fn allows_host(&self, host: &str) -> bool {
         let any_name = !self.loopback && self.hosts.is_empty();
         any_name || is_loopback(host) || self.hosts.iter().any(|rule| rule.allows(host))
     }

@@ -6,6 +6,7 @@ mod checks;
 mod local;
 mod storage;
 mod tls;
+mod welcome;
 
 pub use tls::check_certificate;
 
@@ -143,14 +144,15 @@ impl Server {
             States { link: bus.link(), history: history.state(), pipeline: pipeline.pipeline() };
         let live = Live::new(max_hosts, args.push_interval, &args.add_host_command, board, states);
         let page = Page::new(args.page_dir.as_deref());
+        let url = welcome::published_url(&settings);
+        let url = url.unwrap_or_else(|| format!("http://{address}{}", args.base_path));
         tracing::info!(
             listen = %address,
             page = page.describe(),
             push_interval_ms = u64::try_from(args.push_interval.as_millis()).unwrap_or(u64::MAX),
             max_connections = args.max_connections,
             max_hosts,
-            "serving the dashboard on http://{address}{}",
-            args.base_path
+            "serving the dashboard on {url}"
         );
         if let Some((_, address)) = &status_listener {
             tracing::info!("serving only the status page and ping URLs on http://{address}/");
@@ -306,6 +308,10 @@ impl Server {
             let router = status_router(Arc::clone(&state));
             parts.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
         }
+        let (shared, flow) = (Arc::clone(&state), pipeline.pipeline());
+        let welcome = async move { welcome::print(&shared, flow).await };
+        // Not among the parts, as it ends by itself.
+        tokio::spawn(closing.clone().run_until_cancelled_owned(welcome));
         parts.spawn(pipeline.run(closing.clone()).map(Ok));
         let acceptors = tls.as_ref().map(Tls::acceptors);
         if let Some(tls) = tls {

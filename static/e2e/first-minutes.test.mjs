@@ -32,6 +32,22 @@ describe('a new installation', () => {
     });
   }
 
+  it('offers only what works without a broker and a history file', async () => {
+    const page = await stage.useNewPage({ width: 390, firstSteps: true });
+    await open('');
+    const steps = page.getByRole('region', { name: 'First steps' });
+    await steps.waitFor();
+    assert.doesNotMatch(await steps.textContent(), /Add a host|Add a user/);
+    await steps.getByRole('link', { name: 'Get notified' }).click();
+    await page.getByRole('dialog').getByText('start it with --history FILE').waitFor();
+
+    await page.getByRole('button', { name: 'Cancel' }).click();
+    await open('settings?tab=machines');
+    await page.getByRole('button', { name: 'Add host' }).click();
+    await page.getByRole('dialog').getByText('docker compose up').waitFor();
+    await stage.isAccessible('needs-broker');
+  });
+
   it('reads times in words', async () => {
     const { page } = stage;
     const isAgo = (atMs, agoMs) => Math.abs(Date.now() - agoMs - atMs) < 2 * MINUTE_MS;

@@ -12,7 +12,10 @@ const PHONE = { type: 'ntfy', url: 'http://127.0.0.1:9/a-secret-topic' };
 
 describe('settings on the page', () => {
   const stage = useStage();
-  const hub = useHub(stage, () => ({ rules: hub.file('rules.toml', OWN) }));
+  const hub = useHub(stage, () => ({
+    rules: hub.file('rules.toml', OWN),
+    args: ['--add-host-command', 'resources host add'],
+  }));
 
   const rules = async (role = 'admin') => (await hub.api(role, 'GET', 'settings/rules')).body;
 
@@ -28,6 +31,7 @@ describe('settings on the page', () => {
     await stage.isAccessible('first-steps');
     await steps.getByRole('link', { name: 'Get notified' }).click();
     await page.getByRole('dialog').waitFor();
+    assert.equal(await page.getByText('forgets its settings').count(), 0);
 
     assert.equal((await hub.change('admin', 'rules', ['reaction', 'phone'], PHONE)).status, 200);
     await hub.open('admin');

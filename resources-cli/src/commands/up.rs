@@ -165,7 +165,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let settings = folders.settings();
     args.web.edit.folder = settings.clone();
     // Before the other parts create their folders, which would hide a mistyped path of users.
-    let web = args.web.settings()?.personal();
+    let web = args.web.settings()?.personal().with_temporary_settings(folders.is_temporary());
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     if args.observer.state == Path::new(AUTO) {
         // Stored pings need the state of their jobs. Simulated hosts would be offline at the next start.

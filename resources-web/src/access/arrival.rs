@@ -38,6 +38,8 @@ pub(crate) struct Arrival {
     pub(crate) client: IpAddr,
     /// Whether the other end is believed when it speaks for others, as a proxy does.
     pub(crate) is_trusted: bool,
+    /// Whether it has the headers of a proxy, trusted or not.
+    pub(crate) is_forwarded: bool,
     /// Whether it was sent on this machine, to `localhost`, with no sign of a proxy.
     pub(crate) is_direct: bool,
 }
@@ -70,7 +72,7 @@ impl Arrival {
         } else {
             Way::Plain
         };
-        Self { way, peer: address, client, is_trusted, is_direct }
+        Self { way, peer: address, client, is_trusted, is_forwarded, is_direct }
     }
 }
 

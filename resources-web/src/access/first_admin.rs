@@ -1,31 +1,43 @@
 //! The code with which the first admin is added on the page. Reading the server's log proves that
 //! somebody runs the server.
 
-use resources_accounts::{Digest, Secret, digest};
+use std::fmt;
+
+use resources_accounts::{Secret, digest};
 
 /// 80 bits, in hexadecimal digits.
 const DIGITS: usize = 20;
 
 const DIGITS_IN_GROUP: usize = 4;
 
-/// A code that the server printed. Only its digest is kept.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Code(Digest);
+/// A code that the server printed. It is displayed as `3f9a-07c1-be52-d846-19ab`.
+#[derive(Clone)]
+pub(crate) struct Code(Box<str>);
 
 impl Code {
-    /// Makes a code, and returns it with its text, such as `3f9a-07c1-be52-d846-19ab`.
-    pub(super) fn random() -> std::io::Result<(Self, String)> {
-        let secret = Secret::random()?;
-        let digits = &secret.reveal()[..DIGITS];
-        let groups = (0..DIGITS).step_by(DIGITS_IN_GROUP);
-        let groups: Vec<&str> = groups.map(|at| &digits[at..at + DIGITS_IN_GROUP]).collect();
-        Ok((Self(digest(digits)), groups.join("-")))
+    pub(super) fn random() -> std::io::Result<Self> {
+        Ok(Self(Secret::random()?.reveal()[..DIGITS].into()))
     }
 
     /// Whether somebody typed this code, in any case and with any separators.
     pub(crate) fn matches(&self, typed: &str) -> bool {
         let digits: String = typed.chars().filter(char::is_ascii_alphanumeric).collect();
-        digest(digits.to_ascii_lowercase()) == self.0
+        // Comparing digests takes the same time for every guess.
+        digest(digits.to_ascii_lowercase()) == digest(&*self.0)
+    }
+}
+
+impl fmt::Display for Code {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let groups = (0..DIGITS).step_by(DIGITS_IN_GROUP);
+        let groups: Vec<&str> = groups.map(|at| &self.0[at..at + DIGITS_IN_GROUP]).collect();
+        f.write_str(&groups.join("-"))
+    }
+}
+
+impl fmt::Debug for Code {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Code").finish_non_exhaustive()
     }
 }
 
@@ -35,12 +47,13 @@ mod tests {
 
     #[test]
     fn a_code_matches_only_its_own_digits() {
-        let (code, text) = Code::random().unwrap();
+        let code = Code::random().unwrap();
+        let (text, other) = (code.to_string(), Code::random().unwrap().to_string());
         assert_eq!(text.len(), 24, "{text}");
         for typed in [text.clone(), format!(" {}\n", text.to_uppercase()), text.replace('-', " ")] {
             assert!(code.matches(&typed), "{typed:?}");
         }
-        for typed in ["", "----", &text[..23], &format!("{text}0"), &Code::random().unwrap().1] {
+        for typed in ["", "----", &text[..23], &format!("{text}0"), &other] {
             assert!(!code.matches(typed), "{typed:?}");
         }
     }

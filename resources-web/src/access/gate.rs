@@ -196,7 +196,7 @@ impl Gate {
     pub(super) fn first_admin_code(&self, has_user: bool) -> Option<Code> {
         self.served(has_user);
         let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        seen.code.filter(|_| self.may_add_first_admin(seen.had_users))
+        seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }
 
     /// A server that lost its users prints no code: more people can read its log than change its
@@ -215,8 +215,8 @@ impl Gate {
     fn print_code(&self) -> Option<Code> {
         let made = Code::random()
             .inspect_err(|error| tracing::warn!("no code for the first admin: {error}"));
-        let (code, text) = made.ok()?;
-        let line = format!("to add the first admin in the dashboard, use the code {text}");
+        let code = made.ok()?;
+        let line = format!("to add the first admin in the dashboard, use the code {code}");
         // `resources up` shows only warnings, and `optional` asks for none.
         if self.mode == LoginMode::Optional {
             tracing::info!("{line}");

@@ -16,7 +16,14 @@ async fn access(path: &std::path::Path) -> Access {
 
 fn arrival(way: Way, is_trusted: bool) -> Arrival {
     let address = Ipv4Addr::LOCALHOST.into();
-    Arrival { way, peer: address, client: address, is_trusted, is_direct: way == Way::Local }
+    Arrival {
+        way,
+        peer: address,
+        client: address,
+        is_trusted,
+        is_forwarded: false,
+        is_direct: way == Way::Local,
+    }
 }
 
 #[test]
@@ -104,5 +111,5 @@ fn once_there_are_users_only_a_trusted_proxy_names_one() {
     assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
     assert_eq!(role_of_ada(Way::Plain, true).unwrap(), (ada, Role::Viewer));
     assert!(matches!(role_of_ada(Way::Https, false), Err(NoVisitor::SignIn)));
-    assert!(matches!(role_of_ada(Way::Plain, false), Err(NoVisitor::NeedsHttps)));
+    assert!(matches!(role_of_ada(Way::Plain, false), Err(NoVisitor::NeedsHttps(_))));
 }

@@ -44,7 +44,7 @@ pub(super) fn read_secret_body<T: DeserializeOwned>(
     fields: &str,
 ) -> Result<T, ApiError> {
     if arrival.way == Way::Plain {
-        return Err(NoVisitor::NeedsHttps.into());
+        return Err(NoVisitor::NeedsHttps(arrival.peer).into());
     }
     serde_json::from_slice(&complete(body)?)
         .map_err(|_| ApiError::bad_request(format!("the body must be an object with {fields}")))

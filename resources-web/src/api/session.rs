@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::extract::{RawQuery, State};
-use axum::http::header::SET_COOKIE;
+use axum::http::header::{HOST, SET_COOKIE};
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
@@ -21,7 +22,9 @@ use crate::defaults::LOGIN_LENGTH;
 use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{Login, LoginState};
+use crate::protocol::{Lack, Login, LoginState};
+use crate::security::remedies::Refused;
+use crate::security::single;
 use crate::state::AppState;
 use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};
 
@@ -68,18 +71,33 @@ pub(super) async fn show(
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
-                sso_label: None,
+                lacks: lacks(&state),
+                ..Login::without_visitor(LoginState::On)
             }
         }
         Err(NoVisitor::SignIn) => Login {
             sso_label: state.settings.oidc.as_ref().map(|oidc| oidc.args.oidc_label.clone()),
             ..Login::without_visitor(LoginState::Needed)
         },
-        Err(NoVisitor::NeedsHttps) => Login::without_visitor(LoginState::NeedsHttps),
+        Err(NoVisitor::NeedsHttps(_)) => Login::without_visitor(LoginState::NeedsHttps),
         Err(NoVisitor::NoUsers) => Login::without_visitor(LoginState::NoUsers),
         Err(NoVisitor::Unknown(error)) => return Err(error),
     };
-    Ok(Json(login))
+    let https_remedy = (arrival.way == Way::Plain).then(|| {
+        let host = single(&headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
+        let host = host.as_ref().map_or("ADDRESS", Authority::host);
+        Refused { place: state.settings.place, host, arrival }.plain_http()
+    });
+    Ok(Json(Login { https_remedy, ..login }))
+}
+
+fn lacks(state: &AppState) -> Vec<Lack> {
+    let all = [
+        (Lack::Broker, state.bus.inspectable().is_none()),
+        (Lack::LastingSettings, state.settings.has_temporary_settings),
+        (Lack::UsersFile, state.access.users.is_none()),
+    ];
+    all.into_iter().filter_map(|(lack, applies)| applies.then_some(lack)).collect()
 }
 
 /// Signs a browser in. The answer has the cookie of its session.
@@ -108,6 +126,7 @@ pub(super) async fn begin(
         name: Some(holder.name),
         role: Some(holder.role),
         ends_ms: holder.ends_ms,
+        lacks: lacks(&state),
         ..Login::without_visitor(LoginState::On)
     };
     Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())

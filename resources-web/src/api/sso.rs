@@ -91,7 +91,7 @@ pub(super) async fn callback(
 ) -> Result<Response, ApiError> {
     let provider = provider(&state)?;
     if arrival.way == Way::Plain {
-        return Err(NoVisitor::NeedsHttps.into());
+        return Err(NoVisitor::NeedsHttps(arrival.peer).into());
     }
     let sent = sent.unwrap_or_default();
     let pending = cookie_value(&headers, &pending_name(&headers)).and_then(Pending::of_cookie);

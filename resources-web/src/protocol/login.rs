@@ -31,6 +31,38 @@ pub struct Login {
     /// in, at a server that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_label: Option<String>,
+    /// How to get HTTPS; only while others could read a password on its way to this server.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub https_remedy: Option<Remedy>,
+    /// What this server lacks, so that the dashboard offers nothing that cannot work; absent while they
+    /// have to sign in.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<Lack>>", optional))]
+    pub lacks: Vec<Lack>,
+}
+
+/// What the hub's operator can do about a refusal.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct Remedy {
+    /// The cause, and what to do.
+    pub text: String,
+    /// The command that the text ends with.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+}
+
+/// Something that a server such as `resources up` may run without.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum Lack {
+    /// Other hosts cannot send to it.
+    Broker,
+    /// Its settings are lost when it stops.
+    LastingSettings,
+    /// It cannot have users.
+    UsersFile,
 }
 
 /// Whether somebody has to sign in.
@@ -62,6 +94,8 @@ impl Login {
             ends_ms: None,
             open_to_others: None,
             sso_label: None,
+            https_remedy: None,
+            lacks: Vec::new(),
         }
     }
 }

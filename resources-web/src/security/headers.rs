@@ -25,7 +25,7 @@ const HEADERS: [(&str, &str); 6] = [
     ),
 ];
 
-/// Adds them to every response, errors included. Only the status page sets some of them itself.
+/// Adds them to every response, errors included. Only the status page and remedies set their own.
 pub(crate) async fn add_headers(response: Response) -> Response {
     let mut response = unify_error(response);
     let headers = response.headers_mut();

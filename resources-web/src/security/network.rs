@@ -2,22 +2,34 @@
 
 use std::net::IpAddr;
 
+use if_addrs::{IfAddr, Interface};
 use resources_core::text::clean;
 
 /// The addresses of a network.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Network {
+pub struct Network(Vec<Subnet>);
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Subnet {
     address: IpAddr,
     bits: u32,
 }
 
 impl Network {
-    /// Reads a network such as `172.16.0.0/12` or `fd00::/8`, or one address.
+    /// Stands for the subnets of this host's own interfaces. Those of a container change when Docker
+    /// creates its networks again.
+    pub const LOCAL_SUBNETS: &str = "local-subnets";
+
+    /// Reads a network such as `172.16.0.0/12` or `fd00::/8`, one address, or
+    /// [`LOCAL_SUBNETS`](Self::LOCAL_SUBNETS).
     ///
     /// # Errors
     /// When it is none; says how to write one.
     pub fn parse(text: &str) -> Result<Self, String> {
         let text = clean(text);
+        if text.eq_ignore_ascii_case(Self::LOCAL_SUBNETS) {
+            return Self::local_subnets().map_err(|error| format!("cannot list them: {error}"));
+        }
         let (address, bits) = match text.split_once('/') {
             Some((address, bits)) => (address, Some(bits)),
             None => (text, None),
@@ -25,12 +37,29 @@ impl Network {
         let network = address.parse().ok().and_then(|address: IpAddr| {
             let most = if address.is_ipv4() { 32 } else { 128 };
             let bits = bits.map_or(Some(most), |bits| bits.parse().ok())?;
-            (bits <= most).then_some(Self { address, bits })
+            (bits <= most).then(|| Self(vec![Subnet { address, bits }]))
         });
         network.ok_or_else(|| "write an address or a network, such as 172.16.0.0/12".to_owned())
     }
 
+    pub(crate) fn local_subnets() -> std::io::Result<Self> {
+        let subnet = |interface: Interface| {
+            let bits = match &interface.addr {
+                IfAddr::V4(address) => address.prefixlen,
+                IfAddr::V6(address) => address.prefixlen,
+            };
+            Subnet { address: interface.ip(), bits: bits.into() }
+        };
+        Ok(Self(if_addrs::get_if_addrs()?.into_iter().map(subnet).collect()))
+    }
+
     pub(crate) fn contains(&self, address: IpAddr) -> bool {
+        self.0.iter().any(|subnet| subnet.contains(address))
+    }
+}
+
+impl Subnet {
+    fn contains(&self, address: IpAddr) -> bool {
         match (self.address, address) {
             (IpAddr::V4(own), IpAddr::V4(other)) => {
                 let differing = own.to_bits() ^ other.to_bits();
@@ -59,6 +88,7 @@ mod tests {
         assert!(contains("192.0.2.7", "192.0.2.7") && !contains("192.0.2.7", "192.0.2.8"));
         assert!(contains(" 10.0.0.0/8 ", "10.9.8.7"), "after a comma in a list");
         assert!(contains("fd00::/8", "fd12::1") && !contains("fd00::/8", "fe80::1"));
+        assert!(contains("local-subnets", "127.9.8.7") && !contains("local-subnets", "224.0.0.1"));
         for text in ["", "a", "10.0.0.0/33", "10.0.0.0/", "10.0.0.0/-1", "::/129", "/8"] {
             assert!(Network::parse(text).is_err(), "{text:?}");
         }

@@ -1,4 +1,5 @@
 use axum::body::Body;
+use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 
 use super::*;
@@ -53,12 +54,12 @@ fn the_host_of_the_request_line_counts_before_the_header() {
         request
     };
     let status = |request: &Request| {
-        guard(true).check_host(request).map_err(|error| error.into_response().status())
+        let authority = authority(request).map_err(|error| error.into_response().status())?;
+        Ok(guard(true).allows_host(authority.host()))
     };
-    assert_eq!(status(&request("/", &["localhost:8888"])), Ok(()));
-    let misdirected = Err(StatusCode::MISDIRECTED_REQUEST);
-    assert_eq!(status(&request("http://evil.example.com/", &["localhost"])), misdirected);
-    assert_eq!(status(&request("/", &["evil.example.com:8888"])), misdirected);
+    assert_eq!(status(&request("/", &["localhost:8888"])), Ok(true));
+    assert_eq!(status(&request("http://evil.example.com/", &["localhost"])), Ok(false));
+    assert_eq!(status(&request("/", &["evil.example.com:8888"])), Ok(false));
     let bad = Err(StatusCode::BAD_REQUEST);
     assert_eq!(status(&request("/", &[])), bad);
     assert_eq!(status(&request("/", &["localhost", "evil.example.com"])), bad);

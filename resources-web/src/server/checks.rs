@@ -5,16 +5,17 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use axum::extract::{Request, State};
-use axum::http::header::{LOCATION, WWW_AUTHENTICATE};
+use axum::http::header::{ACCEPT, LOCATION, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
 
 use crate::access::{
-    AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, is_read,
+    AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, forwarded, is_read,
 };
 use crate::error::ApiError;
 use crate::security::authority;
+use crate::security::remedies::{self, Refused};
 use crate::state::AppState;
 
 /// Serves only requests that name this server.
@@ -23,10 +24,31 @@ pub(super) async fn host(
     request: Request,
     next: Next,
 ) -> Response {
-    match state.settings.guard.check_host(&request) {
-        Ok(()) => next.run(request).await,
-        Err(refusal) => refusal.into_response(),
+    let authority = match authority(&request) {
+        Ok(authority) => authority,
+        Err(refusal) => return refusal.into_response(),
+    };
+    let host = authority.host();
+    if state.settings.guard.allows_host(host) {
+        return next.run(request).await;
     }
+    let (status, arrival) = (StatusCode::MISDIRECTED_REQUEST, arrival(&state, &request));
+    if wants_html(&request) {
+        let remedy = Refused { place: state.settings.place, host, arrival }.unknown_name();
+        return remedies::page(status, "The hub does not know this name", &remedy);
+    }
+    let sentence = format_args!(
+        "this server is not known as {host}, which {} asks for; its operator can allow the name with \
+         --allowed-host",
+        arrival.peer
+    );
+    ApiError::new(status, sentence).into_response()
+}
+
+/// Whether a browser is about to show the response to a person.
+fn wants_html(request: &Request) -> bool {
+    let accepted = request.headers().get(ACCEPT).and_then(|types| types.to_str().ok());
+    accepted.is_some_and(|types| types.contains("text/html"))
 }
 
 /// Serves a request if its sender may send it. Handlers get an [`Arrival`] and, for what needs one,
@@ -67,7 +89,7 @@ async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Resul
     };
     let visitor = match sender {
         Ok(visitor) => Some(visitor),
-        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps | NoVisitor::NoUsers)
+        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps(_) | NoVisitor::NoUsers)
             if needed == Needed::Socket =>
         {
             None
@@ -105,15 +127,26 @@ pub(super) async fn to_https(
     let is_health = path.ends_with("/healthz") || path.ends_with("/readyz");
     // No browser sends a token, and programs may send theirs over plain HTTP.
     let is_program = is_health || bearer(request.headers()).is_some();
-    if !state.settings.has_tls() || is_program || arrival(&state, &request).way != Way::Plain {
+    if !state.settings.has_tls() || is_program {
         return next.run(request).await;
     }
+    let arrival = arrival(&state, &request);
+    if arrival.way != Way::Plain {
+        return next.run(request).await;
+    }
+    // A proxy that the server does not believe would bring the browser back here for ever.
+    let would_loop = forwarded::is_https(request.headers());
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {
-        Ok(host) if is_read(request.method()) => {
+        Ok(host) if would_loop && wants_html(&request) => {
+            let refused = Refused { place: state.settings.place, host: host.host(), arrival };
+            let heading = "The hub does not trust this reverse proxy";
+            remedies::page(StatusCode::FORBIDDEN, heading, &refused.plain_http())
+        }
+        Ok(host) if !would_loop && is_read(request.method()) => {
             let target = format!("https://{host}{target}");
             (StatusCode::TEMPORARY_REDIRECT, [(LOCATION, target)]).into_response()
         }
-        _ => ApiError::from(NoVisitor::NeedsHttps).into_response(),
+        _ => ApiError::from(NoVisitor::NeedsHttps(arrival.peer)).into_response(),
     }
 }

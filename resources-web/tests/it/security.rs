@@ -88,6 +88,17 @@ async fn an_unknown_host_name_gets_421_on_every_path() {
 }
 
 #[tokio::test]
+async fn a_browser_under_an_unknown_name_gets_a_page_with_the_name_as_text() {
+    let dashboard = Dashboard::start(&[]).await;
+    let answer = dashboard.ask("GET", "/", &[("host", "a&lt"), ("accept", "text/html,*/*")]).await;
+    assert_eq!(answer.status, 421);
+    assert_eq!(answer.header("content-type"), Some("text/html; charset=utf-8"));
+    let page = String::from_utf8_lossy(&answer.body);
+    assert!(page.contains("from 127.0.0.1 asks for a&amp;lt,"), "{page}");
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn a_head_that_is_too_large_gets_431() {
     let dashboard = Dashboard::start(&[]).await;
     let long = "x".repeat(20_000);

@@ -58,7 +58,7 @@
 </script>
 
 {#if visitor.needsHttps}
-  <EmptyState {...words.NEEDS_HTTPS} />
+  <EmptyState {...words.NEEDS_HTTPS} {...visitor.httpsRemedy} />
 {:else if visitor.hasNoUsers}
   {#await import('./settings/FirstAdmin.svelte') then { default: FirstAdmin }}
     <FirstAdmin isAlone />

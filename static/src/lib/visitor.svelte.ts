@@ -1,7 +1,9 @@
 /** Who looks at the page, what they may do, and signing in and out. */
 
 import { Backoff } from './backoff';
+import type { Lack } from './generated/Lack';
 import type { Login } from './generated/Login';
+import type { Remedy } from './generated/Remedy';
 import type { Role } from './generated/Role';
 import { apiAddress, request, RequestError } from './request';
 import { loadChoice, storeChoice } from './stored';
@@ -93,6 +95,16 @@ export class Visitor {
   /** The text of the button that leads to the OpenID Connect provider, if there is one. */
   get ssoLabel(): string | undefined {
     return this.#login?.sso_label;
+  }
+
+  /** What to do while a password typed here could be read on its way. */
+  get httpsRemedy(): Remedy | undefined {
+    return this.#login?.https_remedy;
+  }
+
+  /** Whether the server runs without this. */
+  serverLacks(lack: Lack): boolean {
+    return this.#login?.lacks?.includes(lack) === true;
   }
 
   may(role: Role): boolean {

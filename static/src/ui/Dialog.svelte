@@ -5,6 +5,7 @@
   import { holdRevisions } from '../lib/settings/part.svelte';
   import { FORM } from '../lib/words/settings';
   import FormProblem from './FormProblem.svelte';
+  import TemporaryNote from './TemporaryNote.svelte';
 
   interface Props {
     heading: string;
@@ -64,6 +65,7 @@
   <form class="form" onsubmit={submitted}>
     <h2 {id}>{heading}</h2>
     {@render children()}
+    {#if submit && !isDangerous}<TemporaryNote />{/if}
     <FormProblem {form} />
     <div class="cluster">
       {#if submit}

@@ -7,6 +7,7 @@
   import { visitor } from '../lib/visitor.svelte';
   import { SECTIONS, SETTINGS } from '../lib/words/settings';
   import Tabs from '../ui/Tabs.svelte';
+  import TemporaryNote from '../ui/TemporaryNote.svelte';
 
   type Section = keyof typeof SECTIONS;
 
@@ -63,6 +64,7 @@
         <a href={link('settings', { tab: 'people' })}>{SETTINGS.makeAdmin}</a>
       </p>
     {/if}
+    <TemporaryNote />
     {#await section}
       <p class="soft">{SETTINGS.loading}</p>
     {:then { default: Shown }}

@@ -36,6 +36,11 @@ impl Folders {
         SettingsDir { settings_dir: self.lasting.clone().or_else(temporary) }
     }
 
+    /// Whether the settings are lost when the program ends.
+    pub(super) const fn is_temporary(&self) -> bool {
+        self.lasting.is_none()
+    }
+
     /// The folder in which the checker leaves its results for the tracker.
     pub(super) fn results(&self) -> Result<&Path, Failure> {
         self.temporary.as_ref().map(TempDir::path).map_err(|error| {
@@ -52,8 +57,8 @@ impl Folders {
                 format!("Settings changed in the dashboard are stored in {}\n", folder.display())
             }
             (None, Ok(_)) => {
-                "Settings changed in the dashboard are lost when this program exits; to keep \
-                 them, add --settings-dir DIR\n"
+                "Settings changed in the dashboard are lost when this program exits, as is history; \
+                 to keep both, add --history FILE\n"
                     .to_owned()
             }
             (None, Err(error)) => format!(

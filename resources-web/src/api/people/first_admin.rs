@@ -72,7 +72,7 @@ pub(in crate::api) async fn add(
         read_secret_body(body, arrival, "`code`, `name` and `password`")?;
     may_edit(&state)?;
     let conflict = |sentence: &str| ApiError::new(StatusCode::CONFLICT, sentence);
-    let no_file = || conflict("this server has no file for users; start it with --users FILE");
+    let no_file = || conflict("this server has no file for users; start it with --history FILE");
     let file = state.access.users.as_ref().ok_or_else(no_file)?;
     let Some(printed) = state.access.first_admin_code().await? else {
         return Err(match file.with(|users| users.has_user()).await? {

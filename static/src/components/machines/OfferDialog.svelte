@@ -5,6 +5,7 @@
   import type { NewOffer } from '../../lib/generated/NewOffer';
   import type { Offer } from '../../lib/generated/Offer';
   import { readHostName } from '../../lib/host-name';
+  import { canAddHosts } from '../../lib/machines/commands';
   import { isInstalling, isOpen, machines } from '../../lib/machines/machines.svelte';
   import { link, route } from '../../lib/route.svelte';
   import { Form, refusal } from '../../lib/settings/form.svelte';
@@ -22,6 +23,7 @@
   import Field from '../../ui/Field.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import ByCommand from './ByCommand.svelte';
+  import NeedsBroker from './NeedsBroker.svelte';
   import OfferSteps from './OfferSteps.svelte';
   import OutdatedHosts from './OutdatedHosts.svelte';
 
@@ -213,7 +215,9 @@
     </p>
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
-  {#if whyCommand}
+  {#if former === undefined && !isUpgrade && !canAddHosts() && !machines.state?.is_served}
+    <NeedsBroker />
+  {:else if whyCommand}
     <ByCommand {former} {isUpgrade} why={whyCommand} />
   {:else if isHub}
     <p class="callout">{OWN_TRACKER.rename}</p>

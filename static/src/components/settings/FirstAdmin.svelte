@@ -88,7 +88,8 @@
         >
       </div>
     {:else}
-      {@const { text, command } = OBSTACLES[offer]}
+      {@const remedy = offer === 'needs_https' ? visitor.httpsRemedy : undefined}
+      {@const { text, command } = remedy ?? OBSTACLES[offer]}
       <p>{text}</p>
       {#if command}<Command {command} />{/if}
     {/if}

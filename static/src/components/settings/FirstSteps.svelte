@@ -1,9 +1,10 @@
-<!-- Three steps for a new hub, until they are done or hidden. -->
+<!-- The steps that a new hub can take, until they are done or hidden. -->
 <script lang="ts">
   import { connection } from '../../lib/connection.svelte';
   import { fleet } from '../../lib/fleet.svelte';
   import type { People } from '../../lib/generated/People';
   import { Loader } from '../../lib/loader.svelte';
+  import { canAddHosts } from '../../lib/machines/commands';
   import { link } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { tableAt } from '../../lib/settings/values';
@@ -30,12 +31,17 @@
         (table) => Object.keys(tableAt(table, ['reaction'])).length > 0,
       ),
   );
-  const steps = $derived([
-    { word: STEPS.notified, tab: 'notifications', isDone: hasNotification },
-    { word: STEPS.machine, tab: 'machines', isDone: fleet.total > 1 },
-    // Setting up a hub makes its first user.
-    { word: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1 },
-  ]);
+  const hasUsersFile = $derived(!visitor.serverLacks('users_file'));
+  /** Without an admin, each step begins with the first one. */
+  const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
+  const steps = $derived(
+    [
+      { word: STEPS.notified, tab: 'notifications', isDone: hasNotification, works: true },
+      { word: STEPS.machine, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
+      // Setting up a hub makes its first user.
+      { word: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
+    ].filter(({ works }) => works && canHaveAdmin),
+  );
   const isKnown = $derived(rules.state?.editing === 'on' && users !== undefined && fleet.known);
 
   function hide() {
@@ -53,7 +59,6 @@
           ><Shape tone="good" isColoured /> {word}<span class="unseen">: {STEPS.done}</span></span
         >
       {:else}
-        <!-- Without an admin, each step begins with the first one. -->
         <a href={link('settings', { tab: visitor.may('admin') ? tab : 'people', show: 'new' })}
           >{word}</a
         >

@@ -1,5 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
+import type { Lack } from "./Lack";
 import type { LoginState } from "./LoginState";
+import type { Remedy } from "./Remedy";
 import type { Role } from "./Role";
 
 /**
@@ -40,4 +42,13 @@ open_to_others?: boolean,
  * The text of the button that leads to the OpenID Connect provider; only while they have to sign
  * in, at a server that has one.
  */
-sso_label?: string, };
+sso_label?: string, 
+/**
+ * How to get HTTPS; only while others could read a password on its way to this server.
+ */
+https_remedy?: Remedy, 
+/**
+ * What this server lacks, so that the dashboard offers nothing that cannot work; absent while they
+ * have to sign in.
+ */
+lacks?: Array<Lack>, };

@@ -1,7 +1,12 @@
 /** The commands for a hub that takes no requests of the page. */
 
 import { connection } from '../connection.svelte';
+import { visitor } from '../visitor.svelte';
 import { BY_COMMAND } from '../words/machines';
+
+/** Other hosts need a broker, unless the operator has named a command that adds them in another way. */
+export const canAddHosts = (): boolean =>
+  !visitor.serverLacks('broker') || connection.addHostCommand !== '';
 
 /** `resources host ACTION` as it is called on this hub, which the command for adding shows. */
 export function hostCommand(

@@ -16,7 +16,7 @@ export const SIGN_IN = {
 
 export const NEEDS_HTTPS = {
   heading: 'Signing in needs HTTPS',
-  text: 'Without HTTPS, others could read your password on the network. Start the server with --tls-certificate, or use a reverse proxy that sends X-Forwarded-Proto. Name a proxy on another host in --trusted-proxy.',
+  text: 'Without HTTPS, others could read your password on the network.',
 } as const;
 
 const ADD_USER = 'resources user add NAME --role admin';

@@ -111,10 +111,16 @@ export const BY_COMMAND = {
   run: 'Run this on the hub:',
   next: 'It prints an install command. Run that on the host.',
   nextUpgrade: 'It prints an upgrade command. Run that on each host.',
-  withoutHub:
-    'Other hosts send their metrics through a broker. Install the package “resources”, which includes one, and run this on that server:',
+  withoutHub: 'Run this on the server with the broker:',
   ownName: 'For a tracker that you installed by hand, set RESOURCES_HOST there instead.',
   command: 'sudo resources host add',
+} as const;
+
+export const NEEDS_BROKER = {
+  text: 'This server monitors only its own host, because other hosts send through a broker. Docker Compose starts a hub that has one. Stop this server, and run this in the clone of Resources:',
+  start: 'docker compose up -d --wait',
+  next: 'Then open that hub to your network, under its name or IP address:',
+  open: './open-hub.sh ADDRESS',
 } as const;
 
 export const TRACKERS = {

@@ -127,14 +127,11 @@ interface Obstacle {
 
 /** Why the form for the first admin is not shown. */
 export const OBSTACLES: Readonly<Record<Exclude<FirstAdminState, 'possible'>, Obstacle>> = {
-  needs_https: {
-    text: 'Others could read a password on its way to this server. Open the dashboard on the server itself, or set up HTTPS. With the package, this command does that and adds the admin:',
-    command: 'sudo resources setup',
-  },
+  needs_https: { text: 'Others could read a password on its way to this server. Set up HTTPS.' },
   has_user: { text: 'This server has a user now. Reload the page to sign in.' },
   no_file: {
-    text: 'This server has no users file. Restart it with one:',
-    command: 'resources up --users users.sqlite',
+    text: 'This server has no users file. Start it with a history file, beside which it keeps users and settings:',
+    command: 'resources up --history history.sqlite',
   },
   locked: { text: 'Editing is locked on this hub. Add the admin there:', command: ADD_USER },
   users_lost: {

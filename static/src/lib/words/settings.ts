@@ -22,6 +22,8 @@ export const SETTINGS = {
   loading: 'Loading…',
   notLoaded: 'This section could not be loaded. Reload the page.',
   locked: 'Editing is locked on this hub. Edit its configuration files instead.',
+  temporary:
+    'This hub forgets its settings and history when it stops. To keep them, start it with --history FILE.',
   away: (service: string) =>
     `${service} is not running on this server, so changes cannot be saved here. Each form shows the text to add to its configuration file instead.`,
   firstAdmin: 'Notifications, checks and hosts need an admin.',

@@ -1,0 +1,164 @@
+//! What to do when a browser comes under a name or a scheme that the server refuses, for each kind of hub.
+
+use axum::http::StatusCode;
+use axum::http::header::CONTENT_SECURITY_POLICY;
+use axum::response::{Html, IntoResponse as _, Response};
+use resources_service::place::Place;
+
+use super::Network;
+use crate::access::Arrival;
+use crate::error::Readable;
+use crate::protocol::Remedy;
+
+/// The page has its style inside, as the server would refuse a request for a style sheet, too.
+const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
+
+/// A request that was refused.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Refused<'a> {
+    pub(crate) place: Option<Place>,
+    /// The name by which it addresses the server.
+    pub(crate) host: &'a str,
+    pub(crate) arrival: Arrival,
+}
+
+impl Refused<'_> {
+    /// For a name that is not allowed.
+    pub(crate) fn unknown_name(self) -> Remedy {
+        let (host, peer) = (self.host, self.arrival.peer);
+        let cause = format!(
+            "The request from {peer} asks for {host}, and this hub is not set up for that name. If it \
+             is your hub's name"
+        );
+        let flags = if self.arrival.is_forwarded { " --certificate proxy" } else { "" };
+        self.remedy(&cause, flags, &format!("add it to {}", self.setting("allowed-host")))
+    }
+
+    /// For a request over plain HTTP, or through a proxy that the server cannot believe about HTTPS.
+    pub(crate) fn plain_http(self) -> Remedy {
+        let Arrival { peer, is_forwarded, is_trusted, .. } = self.arrival;
+        if is_forwarded && is_trusted {
+            let text = format!(
+                "The reverse proxy at {peer} does not say that your browser uses HTTPS. Open the \
+                 dashboard with https://, and let the proxy send X-Forwarded-Proto."
+            );
+            return Remedy { text, command: None };
+        }
+        if !is_forwarded {
+            let cause = format!(
+                "The request from {peer} used plain HTTP, so others on the network could read your \
+                 password. To turn on HTTPS"
+            );
+            let by_hand = format!(
+                "set {}, or use a reverse proxy that sends X-Forwarded-Proto",
+                self.setting("tls-certificate")
+            );
+            return self.remedy(&cause, "", &by_hand);
+        }
+        let cause = format!(
+            "The request came through a reverse proxy at {peer}, which this hub does not trust. If it \
+             is your proxy"
+        );
+        // An address in Docker's network changes when that is created again.
+        let is_in_docker = matches!(self.place, Some(Place::Compose | Place::Container))
+            && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
+        let proxy = if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() };
+        let by_hand = format!("add {proxy} to {}", self.setting("trusted-proxy"));
+        self.remedy(&cause, &format!(" --trusted-proxy {proxy}"), &by_hand)
+    }
+
+    /// Continues `cause` with the hub's setup command and these `flags`, or where it has none `by_hand`.
+    fn remedy(self, cause: &str, flags: &str, by_hand: &str) -> Remedy {
+        // The sender chose the name, and somebody may paste the command into a shell.
+        let name = self.host.trim_matches(['[', ']']);
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-:".contains(&byte);
+        let name = Some(name).filter(|name| name.bytes().all(is_plain) && !name.starts_with('-'));
+        let command = self.place.and_then(|place| place.setup_command(name.unwrap_or("ADDRESS")));
+        let text = match (self.place, &command) {
+            (_, None) => format!("{cause}, {by_hand}."),
+            (Some(Place::Compose), _) => {
+                format!("{cause}, run this on the hub, in the directory of docker-compose.yml:")
+            }
+            _ => format!("{cause}, run this on the hub:"),
+        };
+        Remedy { text, command: command.map(|command| command + flags) }
+    }
+
+    /// The setting of this `flag`, as the operator of a hub without a setup command gives it.
+    fn setting(self, flag: &str) -> String {
+        if self.place == Some(Place::Container) {
+            let name = flag.to_ascii_uppercase().replace('-', "_");
+            format!("the container's environment variable RESOURCES_{name}")
+        } else {
+            format!("the server's --{flag}")
+        }
+    }
+}
+
+/// Shows `remedy` to a person.
+pub(crate) fn page(status: StatusCode, heading: &str, remedy: &Remedy) -> Response {
+    let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;");
+    let command =
+        remedy.command.as_deref().map(|command| format!("<pre>{}</pre>", escaped(command)));
+    let html = format!(
+        include_str!("remedy.html"),
+        heading = escaped(heading),
+        text = escaped(&remedy.text),
+        command = command.unwrap_or_default()
+    );
+    (status, [(CONTENT_SECURITY_POLICY, POLICY)], axum::Extension(Readable), Html(html))
+        .into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderMap;
+
+    use super::*;
+    use crate::access::Peer;
+
+    fn refused<'a>(place: Option<Place>, host: &'a str, peer: &str, is_proxy: bool) -> Refused<'a> {
+        let mut headers = HeaderMap::new();
+        if is_proxy {
+            headers.insert("x-forwarded-for", "198.51.100.1".parse().unwrap());
+        }
+        let peer = Peer { address: peer.parse().unwrap(), is_tls: false };
+        Refused { place, host, arrival: Arrival::new(peer, host, &headers, &[]) }
+    }
+
+    #[test]
+    fn each_kind_of_hub_has_its_own_remedy_which_names_the_peer() {
+        for (place, for_name, for_proxy) in [
+            (Some(Place::Compose), "./open-hub.sh nas", "nas --trusted-proxy 224.0.0.7"),
+            (
+                Some(Place::Package),
+                "sudo resources setup --address nas",
+                "--trusted-proxy 224.0.0.7",
+            ),
+            (Some(Place::Container), "RESOURCES_ALLOWED_HOST.", "RESOURCES_TRUSTED_PROXY."),
+            (None, "--allowed-host.", "224.0.0.7 to the server's --trusted-proxy."),
+        ] {
+            let name = refused(place, "nas", "224.0.0.7", false).unknown_name();
+            let proxy = refused(place, "nas", "224.0.0.7", true).plain_http();
+            for (Remedy { text, command }, expected) in [(name, for_name), (proxy, for_proxy)] {
+                assert!(text.contains("224.0.0.7"), "{text}");
+                let remedy = command.unwrap_or(text);
+                assert!(remedy.ends_with(expected), "{remedy}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_trusted_proxy_lacks_only_a_header() {
+        let remedy = refused(Some(Place::Package), "nas", "127.0.0.1", true).plain_http();
+        assert!(remedy.text.contains("X-Forwarded-Proto") && remedy.command.is_none());
+    }
+
+    #[test]
+    fn a_name_that_a_shell_would_run_is_in_no_command() {
+        for host in ["$(id)", "a;b", "a'b", "--relay"] {
+            let remedy = refused(Some(Place::Compose), host, "192.0.2.7", false).unknown_name();
+            assert_eq!(remedy.command.unwrap(), "./open-hub.sh ADDRESS");
+        }
+    }
+}

@@ -1,0 +1,13 @@
+// Generated from the code by `make reference`; do not edit.
+/**
+ * What the hub's operator can do about a refusal.
+ */
+export type Remedy = { 
+/**
+ * The cause, and what to do.
+ */
+text: string, 
+/**
+ * The command that the text ends with.
+ */
+command?: string, };
