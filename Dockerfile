@@ -1,6 +1,6 @@
 # All programs of Resources, one target each: tracker, inspector, checker, analyzer, observer, web, broker,
 # nats, hub, cli. The target `services` has all programs, for Docker Compose, and `all-in-one` is a whole hub.
-# Images that add hosts also have the trackers that are unpacked in deploy/trackers.
+# Images that add hosts also have the trackers in deploy/trackers, which the target `trackers` builds.
 #
 #   docker build --target tracker --tag resources-tracker .
 
@@ -25,7 +25,11 @@ COPY . /resources
 RUN rm -r /resources/deploy/trackers
 
 
-FROM rust:1-bookworm AS programs
+# The version in Cargo.toml.
+FROM rust:1.95-bookworm AS compiler
+
+
+FROM compiler AS programs
 WORKDIR /resources
 # `quick` compiles in about half the time; Cargo.toml has both profiles.
 ARG RESOURCES_BUILD_PROFILE=release
@@ -45,12 +49,32 @@ RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
         resources-observer resources-web /programs/
 
 
+FROM compiler AS static-programs
+WORKDIR /resources
+RUN apt-get update && apt-get install -y --no-install-recommends python3-venv && rm -r /var/lib/apt/lists/*
+RUN [ -d "$(rustc --print sysroot)/lib/rustlib/src" ] \
+    || rustup target add x86_64-unknown-linux-musl aarch64-unknown-linux-musl arm-unknown-linux-musleabihf
+COPY --from=source /resources .
+RUN --mount=type=cache,id=resources-registry,target=/usr/local/cargo/registry \
+    --mount=type=cache,id=resources-static-target,target=/resources/target,sharing=locked \
+    find resources-* crates -type f -exec touch {} + \
+    && rm -rf target/trackers && scripts/trackers.sh && cp -r target/trackers /trackers
+
+
+# Copies the static trackers for all processors into the directory at /destination, for its owner.
+FROM debian:bookworm-slim AS trackers
+COPY --from=static-programs /trackers /trackers
+WORKDIR /trackers
+CMD ["sh", "-ec", "chown -R --reference=/destination . && cp -a --remove-destination * /destination && ls"]
+
+
 FROM debian:bookworm-slim AS runtime
 # The certificates that amqps:// trusts.
 COPY --from=programs /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 RUN groupadd --gid 10001 resources \
     && useradd --uid 10001 --gid resources --no-create-home --home-dir /nonexistent \
-        --shell /usr/sbin/nologin resources
+        --shell /usr/sbin/nologin resources \
+    && groupadd --gid 10011 resources-page
 # Volumes for the settings that are made on the page take their group and mode from these folders.
 RUN install -d /etc/resources/settings \
     && cd /etc/resources/settings \
@@ -74,6 +98,7 @@ RUN groupadd --gid 10003 checker \
     && install -d -o checker -g checker -m 755 /run/resources-checker \
     && install -d -o checker -g checker -m 700 /var/lib/resources-checker \
     && install -d -m 755 /var/lib/resources-inspector \
+    && install -d -o 2 -g 10001 -m 700 /var/lib/resources-tracker \
     && install -d -o 10001 -g 10001 -m 700 /var/lib/resources /var/lib/resources-observer /var/lib/resources-web
 # For the Compose file of a release, which comes without settings files.
 COPY --chmod=644 deploy/packages/*.toml /etc/resources/
@@ -186,7 +211,8 @@ COPY --from=programs /programs/resources /programs/resources-tracker /programs/r
     /programs/resources-checker /usr/bin/
 COPY deploy/trackers /usr/lib/resources/trackers
 # The volume through which the page asks for machines takes its group and mode from this folder.
-RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines
+RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines \
+    && groupadd --gid 10011 resources-page
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
 ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]
@@ -229,7 +255,7 @@ LABEL org.opencontainers.image.title="resources-all-in-one" \
 USER root
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -r /var/lib/apt/lists/*
 # The package's names and paths, so that a backup moves between the two. Volumes store the numbers.
-RUN for group in page:10011 settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
+RUN for group in settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
         settings-web:10015; do groupadd --gid "${group#*:}" "resources-${group%:*}" || exit; done \
     && add() { groupadd --gid "$2" "$1" && useradd --uid "$2" --gid "$1" --groups "$3" --no-create-home \
         --home-dir /nonexistent --shell /usr/sbin/nologin "$1"; } \

@@ -60,8 +60,24 @@ test-packages: packages ## Use the packages on booted Debian machines, with both
 test-checks: build ## Check real servers from one and three locations, and break targets, paths and the hub
 	scripts/test-checks.py $(TARGET_DIR)/release
 
+# Apart from `make test`, as it needs Docker and root. scripts/test-compose.sh has its options.
+.PHONY: test-compose
+test-compose: static/node_modules/.installed ## Follow the guides for Compose in a fresh clone, on booted Debian machines
+	scripts/test-compose.sh $(ONLY)
+
+# A hub looks for them beside its program.
+.PHONY: trackers
+trackers: ## Build the static trackers for all processors, for a hub that runs from this clone
+	scripts/trackers.sh
+	for profile in debug release; do mkdir -p $(TARGET_DIR)/$$profile && ln -sfn ../trackers $(TARGET_DIR)/$$profile/trackers; done
+
+# Settings and users are stored beside history. Simulated hosts would stay in it, so such a run keeps nothing.
+ifeq ($(findstring --simulate-hosts,$(ARGS)),)
+run: export RESOURCES_HISTORY ?= data/history.sqlite
+endif
+
 .PHONY: run
-run: page ## Show this machine on http://localhost:8888/ (options: ARGS="--interval 500ms")
+run: page ## Show this host on http://localhost:8888/, with its data in data/ (options: ARGS="--interval 500ms")
 	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)
 
 .PHONY: reference
@@ -132,7 +148,7 @@ chaos: instruments build ## Kill and disconnect every part for CHAOS_MINUTES=10;
 		$(if $(IN_CLUSTER),--ignored cluster::,--include-ignored --skip cluster:: --skip a_short_run)
 
 .PHONY: clean
-clean: ## Remove everything that was built
+clean: ## Remove everything that was built; data/ stays
 	cargo clean
 	rm -rf static/node_modules
 	find static/dist -mindepth 1 ! -name .gitignore -delete

@@ -1,14 +1,15 @@
 # NATS in place of RabbitMQ. It changes docker-compose.yml, and needs Compose 2.24.4 or newer:
 #
 #   echo COMPOSE_FILE=docker-compose.yml:docker-compose.nats.yml >> .env
-#   docker compose up --build -d --wait
-#   docker compose exec nats resources host add web-01      adds a host: docs/add-hosts.md
+#   docker compose up
 #
-# The broker generates its passwords at its first start. Environment variables, in place of RABBITMQ_…:
-#   NATS_PORT    4222        the broker; other hosts use it with TLS
-#   NATS_BIND    0.0.0.0     address it is published on, and port 5670, which is used while
-#                            a host is added; 127.0.0.1 closes both to other hosts
-#   NATS_IMAGE   nats:2.15   with `--build`: another version of the broker, 2.10 or newer
+# The broker generates its passwords at its first start. .env.example lists its settings.
+
+x-started: &started { condition: service_started }
+
+x-image-and-broker: &image-and-broker
+  image: *started
+  nats: { condition: service_healthy }
 
 x-client: &client
   volumes:
@@ -20,6 +21,8 @@ services:
   nats:
     image: resources-nats
     build: { context: ., target: nats, args: ["RESOURCES_BUILD_PROFILE=${RESOURCES_BUILD_PROFILE:-quick}", NATS_IMAGE] }
+    pull_policy: never
+    attach: false
     restart: unless-stopped
     stop_grace_period: 1m
     security_opt: ["no-new-privileges:true"]
@@ -42,27 +45,29 @@ services:
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
+      - spool:/var/lib/resources-tracker
+      - ./deploy/trackers:/usr/lib/resources/trackers:ro
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: "3" }
 
   resources-analyzer:
     <<: *client
-    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
+    depends_on: !override { <<: *image-and-broker, resources-observer: *started, resources-web: *started }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-observer:
     <<: *client
-    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
+    depends_on: !override { <<: *image-and-broker }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-web:
     <<: *client
-    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
+    depends_on: !override { <<: *image-and-broker }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
@@ -70,7 +75,7 @@ services:
 
   resources-tracker:
     <<: *client
-    depends_on: !override { image: { condition: service_started }, nats: { condition: service_healthy } }
+    depends_on: !override { <<: *image-and-broker, resources-analyzer: *started }
     environment:
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-of-machine
@@ -78,6 +83,7 @@ services:
   hub:
     <<: *client
     environment:
+      RABBITMQ_DEFAULT_PASS: !reset null
       RESOURCES_BROKER_URL: !reset null
       RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 

@@ -1,57 +1,9 @@
-# Resources on one host: a broker, the services, and a tracker and a checker for this host.
+# A hub on one host: a broker, the services, and a tracker and a checker for this host.
 #
-#   docker compose up --build -d --wait      then open http://localhost:8888/
-#   docker compose up -d --scale resources-analyzer=3
-#   docker compose logs resources-web        has the code for creating the first admin
-#   docker compose exec rabbitmq resources host add web-01      adds a host, once RABBITMQ_PASSWORD
-#                                            is set: docs/add-hosts.md
-#   docker compose run --rm -T hub backup - > FILE      and `restore`: docs/backup.md
-#   docker compose down                      with -v, also deletes the broker's data, certificates,
-#                                            history, alerts and the settings made in the dashboard
+#   docker compose up          starts it, and prints the dashboard's URL
+#   ./open-hub.sh ADDRESS      opens it to your network, with HTTPS and sign-in
 #
-# docker-compose.nats.yml replaces RabbitMQ with NATS.
-#
-# Environment variables, from the shell or from a file named .env beside this one:
-#   RESOURCES_FLASH_STORAGE     false      `true` spares an SD card: docs/flash-storage.md
-#   RESOURCES_BUILD_PROFILE     quick      with `--build`: `release` compiles longer, for a large fleet
-#   RESOURCES_WEB_PORT          8888       the dashboard's port
-#   RESOURCES_WEB_BIND          127.0.0.1  the address the dashboard is published on; add a user
-#                                          before you change it: docs/users.md
-#   RESOURCES_LOGIN             auto       `required` keeps the dashboard closed without a user, also
-#                                          after `down -v`; `optional` opens it without a warning
-#   RESOURCES_EDITING           on         `off` makes the dashboard's settings read-only
-#   RESOURCES_OIDC_…                       single sign-on with OpenID Connect: docs/sso.md
-#   RESOURCES_ALLOWED_HOST      localhost  the host names that browsers use, separated by commas;
-#                                          loopback names are always allowed
-#   RESOURCES_TRUSTED_PROXY                addresses of reverse proxies: docs/reverse-proxy.md
-#   RESOURCES_RELAY                        rabbitmq:5671 lets hosts send through the dashboard's
-#                                          port: docs/reference/hosts.md#relay-over-https
-#   RABBITMQ_TLS_PORT           5671       the broker's TLS port, for other hosts; closed while
-#                                          the password is the default
-#   RABBITMQ_TLS_BIND           0.0.0.0    the address for that port and for port 5670, which
-#                                          serves the installer while a host is added
-#   RABBITMQ_PORT               5672       the broker's port without TLS
-#   RABBITMQ_BIND               127.0.0.1  the address for that port; set a password before you
-#                                          change it
-#   RABBITMQ_MANAGEMENT_PORT    15672      RabbitMQ's management UI, always on 127.0.0.1
-#   RABBITMQ_IMAGE              rabbitmq:4.2-management   with `--build`: another version of the
-#                                          broker, see docs/internals/brokers.md#upgrade-rabbitmq
-#   RABBITMQ_USER               guest      the services' credentials for the broker; both go into
-#   RABBITMQ_PASSWORD           guest      a URL, so use only letters and digits
-#   RESOURCES_HOST                         this host's name in Resources, by default its hostname
-#   RESOURCES_LABELS                       this host's labels, such as role=web,zone=eu-1
-#   RESOURCES_INTERVAL          1s         the time between samples
-#   DOCKER_SOCKET               /var/run/docker.sock   for the inspector: docs/reference/inspector.md
-#   RESOURCES_RULES_FILE        deploy/rules.toml   alert rules: docs/alerts.md
-#   RESOURCES_CHECKS_FILE       deploy/checks.toml  checks: docs/checks.md
-#   RESOURCES_HOSTS_FILE        deploy/hosts.toml   labels and notes of hosts
-#   RESOURCES_STATUS_FILE       deploy/status.toml  the public status page: docs/status-page.md
-#   RESOURCES_LOG               info       the services' log level
-#   RESOURCES_METRICS_LISTEN               the address for the tracker's own metrics, such as
-#                                          172.17.0.1:9464, where Prometheus can reach the host
-#   PROMETHEUS_PORT             9090       with `--profile observability`: Prometheus and Grafana,
-#   GRAFANA_PORT                3000       always on 127.0.0.1 because they have no login.
-#                                          Once the dashboard has users: docs/grafana.md
+# .env.example lists the settings, and docs/compose.md is the guide.
 
 name: resources
 
@@ -60,8 +12,10 @@ x-image: &image
   pull_policy: never
   depends_on: [image]
 
+x-started: &started { condition: service_started }
+
 x-image-and-broker: &image-and-broker
-  image: { condition: service_started }
+  image: *started
   rabbitmq: { condition: service_healthy }
 
 x-healthcheck: &healthcheck { interval: 10s, timeout: 5s, start_period: 30s, retries: 3 }
@@ -80,18 +34,22 @@ x-service: &service
 # Each settings-… volume holds one kind of the settings made in the dashboard:
 # docs/reference/settings.md. Only the web server and the service that applies them mount it, and this
 # group owns it.
-x-settings-group: &settings-group ["10004"]
+x-settings-group: &settings-group "10004"
 
 services:
   # Runs no container. It builds the one image of all services except the broker.
   image:
     image: resources-services
     build: { context: ., target: services, args: [&profile "RESOURCES_BUILD_PROFILE=${RESOURCES_BUILD_PROFILE:-quick}"] }
+    pull_policy: never
     deploy: { replicas: 0 }
 
   rabbitmq:
     image: resources-broker
     build: { context: ., target: broker, args: [*profile, RABBITMQ_IMAGE] }
+    pull_policy: never
+    # Its start takes 300 lines, which `docker compose logs rabbitmq` shows.
+    attach: false
     # RabbitMQ derives the node's name, and so its data directory, from this.
     hostname: rabbitmq
     restart: unless-stopped
@@ -119,6 +77,10 @@ services:
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
+      # Gives the files of an older version's tracker to its present user.
+      - spool:/var/lib/resources-tracker
+      # Filled by the service `trackers`.
+      - ./deploy/trackers:/usr/lib/resources/trackers:ro
     # Both listeners are open and the broker responds. rabbitmq-diagnostics would check the same, but
     # takes half a second of CPU each time, which the dashboard would show.
     healthcheck:
@@ -140,7 +102,9 @@ services:
     <<: *service
     entrypoint: [resources-analyzer]
     healthcheck: { <<: *healthcheck, test: [CMD, resources-analyzer, --health-check] }
-    depends_on: *image-and-broker
+    # Services stop in the order in which samples pass them. So the tracker's last sample is stored
+    # before a broker with the flash storage setting forgets it.
+    depends_on: { <<: *image-and-broker, resources-observer: *started, resources-web: *started }
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
@@ -150,7 +114,7 @@ services:
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       # Within the network of these services only.
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
-    group_add: *settings-group
+    group_add: [*settings-group]
     volumes:
       - ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}:/etc/resources/hosts.toml:ro
       - settings-hosts:/etc/resources/settings/hosts
@@ -171,11 +135,13 @@ services:
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
-    group_add: *settings-group
+    group_add: [*settings-group]
     volumes:
       - ${RESOURCES_RULES_FILE:-./deploy/rules.toml}:/etc/resources/rules.toml:ro
       - settings-rules:/etc/resources/settings/rules
       - alerts:/var/lib/resources
+      # For the alert about their expiry. It can read no key.
+      - certificates:/etc/resources/tls:ro
 
   resources-web:
     <<: *service
@@ -193,6 +159,11 @@ services:
       # dashboard.
       RESOURCES_ALLOW_REMOTE: "true"
       RESOURCES_PUBLISHED_ON: ${RESOURCES_WEB_BIND:-127.0.0.1}
+      RESOURCES_PUBLISHED_PORT: ${RESOURCES_WEB_PORT:-8888}
+      RESOURCES_HUB_IN_COMPOSE: "true"
+      RESOURCES_TLS_CERTIFICATE:
+      RESOURCES_TLS_KEY:
+      RESOURCES_BASE_PATH:
       RESOURCES_LOGIN:
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_EDITING:
@@ -218,8 +189,10 @@ services:
       RESOURCES_RELAY_MAX_PER_ADDRESS:
       RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec rabbitmq resources host add}
     ulimits: { nofile: 16384 }
-    group_add: *settings-group
+    # The second group can read the dashboard's private key, and no other one.
+    group_add: [*settings-group, "10011"]
     volumes:
+      - certificates:/etc/resources/tls:ro
       - ${RESOURCES_STATUS_FILE:-./deploy/status.toml}:/etc/resources/status.toml:ro
       - settings-checks:/etc/resources/settings/checks
       - settings-hosts:/etc/resources/settings/hosts
@@ -239,7 +212,12 @@ services:
     <<: *service
     entrypoint: [resources-tracker]
     healthcheck: { <<: *healthcheck, test: [CMD, resources-tracker, --health-check] }
-    depends_on: *image-and-broker
+    depends_on: { <<: *image-and-broker, resources-analyzer: *started }
+    # D-Bus reports failed services only to a user that the host knows. Every distribution has user 2,
+    # as `bin` or `daemon`. `nobody` would share the broker's password with the host's other such processes.
+    user: "2:10001"
+    # Docker's AppArmor profile keeps containers from D-Bus.
+    security_opt: ["no-new-privileges:true", "apparmor=unconfined"]
     network_mode: host
     uts: host
     pid: host
@@ -250,7 +228,7 @@ services:
       RESOURCES_HOST_ROOT: /host
       RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_INSPECTOR_DIR: /var/lib/resources-inspector/inspector
-      RESOURCES_SPOOL_DIR: /var/lib/resources
+      RESOURCES_SPOOL_DIR: /var/lib/resources-tracker
       RESOURCES_COLLECTORS_INCLUDE:
       RESOURCES_COLLECTORS_EXCLUDE:
       RESOURCES_SERVICES_WANTED:
@@ -272,7 +250,7 @@ services:
       - inspector:/var/lib/resources-inspector:ro
       - checker:/run/resources-checker:ro
       # Unconfirmed samples, and the traffic of this month.
-      - spool:/var/lib/resources
+      - spool:/var/lib/resources-tracker
 
   # Asks Docker for the names, health and exits of its containers, and writes them to a volume for the
   # tracker. Access to Docker's socket is equivalent to root on the host, so this service has no
@@ -298,8 +276,8 @@ services:
       - inspector:/var/lib/resources-inspector
 
   # Runs the checks, and writes the results to a volume for the tracker. It uses the host's network, so
-  # `localhost` is the host, and IPv6 works if the host has it. Ping needs the group 10003 in the host's
-  # net.ipv4.ping_group_range.
+  # `localhost` is the host, and IPv6 works if the host has it. The host must allow ping:
+  # docs/reference/checker.md.
   resources-checker:
     <<: *service
     entrypoint: [resources-checker]
@@ -312,7 +290,7 @@ services:
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     ulimits: { nofile: 16384 }
-    group_add: *settings-group
+    group_add: [*settings-group]
     volumes:
       - ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}:/etc/resources/checks.toml:ro
       - settings-checks:/etc/resources/settings/checks
@@ -320,7 +298,7 @@ services:
       # The last valid checks, for a start while the checks file has an error.
       - last-checks:/var/lib/resources-checker
 
-  # Runs only for `backup` and `restore`: docs/backup.md.
+  # Runs only for open-hub.sh, and for `backup` and `restore`: docs/backup.md.
   hub:
     <<: *image
     # Root reads the key of the certificate authority.
@@ -330,6 +308,15 @@ services:
     environment:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_HUB_IN_COMPOSE: "true"
+      # The settings that `setup` keeps or changes.
+      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:-guest}
+      RESOURCES_WEB_BIND:
+      RESOURCES_WEB_PORT:
+      RESOURCES_ALLOWED_HOST:
+      RESOURCES_TRUSTED_PROXY:
+      RESOURCES_TLS_CERTIFICATE:
+      RESOURCES_BASE_PATH:
+      RESOURCES_RELAY:
       RESOURCES_RULES_FILE: ${RESOURCES_RULES_FILE:-./deploy/rules.toml}
       RESOURCES_CHECKS_FILE: ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}
       RESOURCES_HOSTS_FILE: ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}
@@ -349,6 +336,23 @@ services:
       - alerts:/var/lib/resources-observer
     # Docker would keep a copy of a backup that goes to standard output.
     logging: { driver: none }
+
+  # `docker compose run --rm --build trackers` builds the trackers for all processors: docs/systems.md.
+  trackers:
+    image: resources-trackers
+    build: { context: ., target: trackers }
+    pull_policy: never
+    profiles: [build]
+    network_mode: none
+    volumes:
+      - ./deploy/trackers:/destination
+
+  # `docker compose build all-in-one` builds the hub in one container: docs/docker.md.
+  all-in-one:
+    image: resources-all-in-one
+    build: { context: ., target: all-in-one, args: [*profile, NATS_IMAGE] }
+    profiles: [build]
+    deploy: { replicas: 0 }
 
   # Metrics and traces: docs/grafana.md.
   prometheus:

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Writes the Compose files of a release, which need no checkout and no compiler."""
+"""Writes the Compose files of a release, which need no clone and no compiler."""
 
 import argparse
 import re
+import shutil
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -12,11 +13,13 @@ def for_release(text: str, repository: str, version: str) -> str:
     replacements = [
         (r"(?m)^( +image:) resources-(\w+)$", rf"\1 {repository}/\2:{version}"),
         (r"(?m)^ +(build|pull_policy):.*\n", ""),
-        (r"up --build", "up"),
         (r"It builds the", "It names the"),
-        # Settings that need the source, with their further lines.
-        (r"(?m)^#   (.*with `--build`|PROMETHEUS_PORT|GRAFANA_PORT).*\n(#    .*\n)*", ""),
-        (r"(?s)  # Metrics and traces:.*?(\nvolumes:\n)  prometheus:\n", r"\1"),
+        (r"\.env\.example", "env.example"),
+        # The images have the trackers.
+        (r"(?m)^( +#.*\n)? +- \./deploy/trackers:.*\n", ""),
+        # Services and settings that need the source.
+        (r"(?s)  # `docker compose run --rm --build trackers`.*?(\nvolumes:\n)  prometheus:\n", r"\1"),
+        (r"(?s)\n# --- Only in a clone.*", ""),
     ]
     # A service reads the image's settings file, unless .env names one of the operator.
     for name in ["rules", "checks", "hosts", "status"]:
@@ -26,7 +29,7 @@ def for_release(text: str, repository: str, version: str) -> str:
             (f": /etc/resources/{file}", f": /etc/resources/${{{variable}:+own-}}{file}"),
             (f"{default}:/etc/resources/", f"${{{variable}:-/dev/null}}:/etc/resources/own-"),
             (f": {default}", ":"),
-            (f" deploy/{file} +", f" {'':11}such as ./{file}: "),
+            (f"{variable}=./deploy/", f"{variable}=./"),
         ]
     for pattern, replacement in replacements:
         text = re.sub(pattern, replacement, text)
@@ -44,9 +47,11 @@ def main() -> None:
     if arguments.directory.resolve() == ROOT:
         parser.error("that would overwrite the source files; name another directory")
     arguments.directory.mkdir(parents=True, exist_ok=True)
-    for name in ["docker-compose.yml", "docker-compose.nats.yml"]:
-        text = for_release((ROOT / name).read_text(), arguments.repository, arguments.version)
-        (arguments.directory / name).write_text(text)
+    for name in ["docker-compose.yml", "docker-compose.nats.yml", ".env.example", "open-hub.sh"]:
+        # The name of a release's file cannot begin with a dot.
+        file = arguments.directory / name.lstrip(".")
+        file.write_text(for_release((ROOT / name).read_text(), arguments.repository, arguments.version))
+        shutil.copymode(ROOT / name, file)
 
 
 if __name__ == "__main__":

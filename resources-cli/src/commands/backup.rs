@@ -20,7 +20,7 @@ use crate::hub::authority::{AUTHORITY, FOLDER};
 use crate::hub::backup::progress::{self, Counter, say};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::files::{cannot_write, list, read};
-use crate::hub::place::{BROKER_URL, HUB, Place, SERVICES, WEB_STATE, bus_in};
+use crate::hub::place::{BROKER_URL, HUB, Place, SERVICES, WEB_STATE, bus_in, hub_for_root};
 use crate::hub::prepare::{self, Owned};
 use crate::hub::system::{enabled, systemctl};
 use crate::hub::{all_in_one, closure};
@@ -48,7 +48,7 @@ pub(crate) struct BackupArgs {
 }
 
 pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let place = Place::for_root()?;
+    let place = hub_for_root()?;
     let target = Target::new(&args.file, place)?;
     let work = async {
         if args.moves {

@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::authority::FOLDER;
-use crate::hub::place::{Place, SETTINGS};
+use crate::hub::place::{Place, SETTINGS, hub_for_root};
 use crate::hub::prepare::rabbitmq::{self, Opening};
 use crate::hub::prepare::{self, container, nats};
 use crate::hub::{all_in_one, closure};
@@ -50,7 +50,7 @@ enum Action {
     /// Refuse all hosts until the broker's next start, before moving a Docker Compose hub.
     Close,
 
-    /// Remove the services' user and the TLS settings from RabbitMQ. Its data is kept.
+    /// Remove the services' user and the TLS settings from RabbitMQ, which may restart. Its data is kept.
     Withdraw,
 
     /// Create the certificate and the accounts for your own NATS server. Existing files are kept.
@@ -91,7 +91,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
     let work = async {
         match &args.action {
             Action::Prepare if is_package && certificates == Path::new(FOLDER) => {
-                Place::for_root()?;
+                hub_for_root()?;
                 prepare::package().await
             }
             Action::Prepare => prepare::agree(certificates, &config()?).await,
@@ -132,7 +132,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
 
 /// Checks that this is the hub of the package, and keeps other commands from preparing it.
 fn in_package() -> Result<std::fs::File, Failure> {
-    match Place::for_root()? {
+    match hub_for_root()? {
         Place::Package => prepare::alone(),
         Place::Compose => Err(Failure::failed("with Docker Compose, .env configures the broker")),
         Place::Container => Err(Failure::failed("this hub has NATS, and no RabbitMQ")),

@@ -21,7 +21,8 @@ use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{
-    BROKER_URL, NATS_UNIT, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE, bus_in,
+    BROKER_URL, NATS_UNIT, OBSERVER_STATE, Place, SERVICES, SETTINGS, TRACKER_SPOOL, WEB_STATE,
+    bus_in, hub_for_root,
 };
 use crate::hub::prepare::{self, Owned, nats, rabbitmq};
 use crate::hub::record::Record;
@@ -33,8 +34,6 @@ use crate::output::{print, time};
 const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
                             add_example hosts.toml 644 root; add_example rules.toml 644 root; \
                             add_example status.toml 644 root";
-
-const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
 
 /// Restore a backup on this hub.
 ///
@@ -52,7 +51,7 @@ pub(crate) struct RestoreArgs {
 }
 
 pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let place = Place::for_root()?;
+    let place = hub_for_root()?;
     if place == Place::Package && Unit::read("resources-web")?.is_none() {
         return Err(Failure::failed("systemd does not run here; run this when it does"));
     }

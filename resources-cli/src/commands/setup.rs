@@ -1,9 +1,10 @@
 //! `resources setup`: opens the page of this hub to other people.
 
+mod compose;
 mod page;
 mod questions;
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -25,7 +26,7 @@ use crate::hub::authority::{AUTHORITY, Authority, FOLDER, is_for};
 use crate::hub::files::{delete, make_folder, read, share_folder, update};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in};
+use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in, hub_for_root};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::{PAGE_GROUP, certify_dashboard, copy_for_page, page_copy};
@@ -43,7 +44,8 @@ const START_LIMIT: Duration = Duration::from_secs(60);
 /// Set up this hub: its address, the first admin and HTTPS.
 ///
 /// This makes the dashboard reachable from other hosts. In a terminal it asks for anything that the
-/// flags omit. Running it again keeps the previous answers. Run it as root.
+/// flags omit. Running it again keeps the previous answers. Run it as root. With Docker Compose,
+/// `./open-hub.sh ADDRESS` runs it, and passes further flags on.
 #[derive(Debug, Args)]
 pub(crate) struct SetupArgs {
     /// The hostname by which browsers and hosts reach this hub, such as hub.example.com.
@@ -111,6 +113,31 @@ enum Source {
     Proxy,
 }
 
+impl SetupArgs {
+    /// Where the certificate comes from, if a flag says or implies that.
+    fn source(&self) -> Result<Option<Source>, Failure> {
+        let mut source = self.certificate;
+        for (is_given, flag, needed, name) in [
+            (self.tls_key.is_some(), "--tls-key", Source::Files, "files"),
+            (self.trusted_proxy.is_some(), "--trusted-proxy", Source::Proxy, "proxy"),
+        ] {
+            if is_given && *source.get_or_insert(needed) != needed {
+                return Err(Failure::settings(format_args!("{flag} needs --certificate {name}")));
+            }
+        }
+        Ok(source)
+    }
+}
+
+fn warn_of_bare_address(address: &str) {
+    if address.parse::<IpAddr>().is_ok() {
+        tracing::warn!(
+            "with the bare address {address}, a move of the hub means adding every host again; a \
+             name in the DNS avoids that"
+        );
+    }
+}
+
 fn parse_base_path(text: &str) -> Result<String, String> {
     BasePath::parse(text).map(|_| clean(text).to_string())
 }
@@ -120,13 +147,9 @@ fn parse_network(text: &str) -> Result<String, String> {
 }
 
 pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let unit = match Place::for_root()? {
+    let unit = match hub_for_root()? {
         Place::Package => Unit::read(WEB)?,
-        Place::Compose => {
-            return Err(Failure::failed(
-                "with Docker Compose, the dashboard is configured in .env: see docs/compose.md",
-            ));
-        }
+        Place::Compose => return compose::run(&args),
         Place::Container => {
             return Err(Failure::failed(
                 "the container's environment variables configure this hub: see docs/docker.md",

@@ -27,7 +27,7 @@ use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
 use super::authority::{Authority, FOLDER};
 use super::backup::progress::say;
-use super::place::Place;
+use super::place::{Place, hub_for_root};
 use super::prepare::NATS_PORT;
 use super::prepare::container::{keep_renewing, variable};
 use super::record::{Editor, Record};
@@ -45,7 +45,7 @@ const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 
 /// Runs all parts until `stop`.
 pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
-    if Place::for_root()? != Place::Container {
+    if hub_for_root()? != Place::Container {
         return Err(Failure::settings(
             "only the image `all-in-one` runs a whole hub; name a program",
         ));

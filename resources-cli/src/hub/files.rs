@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, lchown};
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, lchown};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
@@ -47,6 +47,16 @@ pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure
         return Ok(false);
     }
     write(path, text, mode).map(|()| true)
+}
+
+/// Like [`update`], for a file of the operator. It keeps its owner and its mode, as it may have secrets.
+pub(crate) fn update_own(path: &Path, text: &str) -> Result<(), Failure> {
+    let Ok(before) = path.metadata() else { return update(path, text, 0o644).map(drop) };
+    if update(path, text, before.mode() & 0o777)? {
+        lchown(path, Some(before.uid()), Some(before.gid()))
+            .map_err(|error| cannot_write(path, &error))?;
+    }
+    Ok(())
 }
 
 pub(crate) fn make_folder(path: &Path) -> Result<(), Failure> {

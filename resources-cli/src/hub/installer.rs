@@ -10,6 +10,8 @@ use resources_core::bus::{RELAY_PATH, Via};
 use resources_core::contract::HostName;
 
 pub(crate) use self::programs::Programs;
+use super::place::Place;
+use super::platform::static_trackers_advice;
 
 const COMMON: &str = include_str!("installer/common.sh");
 const INSPECTOR: &str = include_str!("../../../deploy/packages/inspector.sh");
@@ -187,6 +189,7 @@ impl Installer<'_> {
             .replace("@HAS_INSPECTOR@", has(inspector))
             .replace("@HAS_CHECKER@", has(checker))
             .replace("@HAS_LIBRARIES@", has(libraries))
+            .replace("@STATIC_TRACKERS_ADVICE@", &quoted(static_trackers_advice(Place::find())))
             // The last one, as a header may look like any of the others.
             .replacen("@VARIABLES@", &self.variables(), 1);
         let programs = PROGRAMS
@@ -220,13 +223,9 @@ pub(crate) fn refusal(runner: Runner, reason: &str) -> String {
     if runner == Runner::Windows {
         return windows::refusal(reason);
     }
-    let mut quoted = String::new();
-    for character in reason.chars() {
-        // In single quotes only they end the text.
-        let is_plain = character != '\'' && !character.is_control();
-        quoted.push(if is_plain { character } else { '?' });
-    }
-    format!("echo 'resources: {quoted}' >&2\nexit 1\n")
+    // A terminal would obey control characters.
+    let message = format!("resources: {}", reason.replace(char::is_control, "?"));
+    format!("printf '%s\\n' {} >&2\nexit 1\n", quoted(&message))
 }
 
 #[cfg(test)]
@@ -244,3 +243,17 @@ mod uninstall_tests;
 #[cfg(test)]
 #[cfg(unix)]
 mod upgrade_tests;
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_prints_its_reason_as_written() {
+        let script = refusal(Runner::Linux, "the hub's `clone` $HOME \\n\x1b");
+        let output = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
+        assert_eq!(output.stderr, b"resources: the hub's `clone` $HOME \\n?\n");
+        assert_eq!(output.status.code(), Some(1));
+    }
+}

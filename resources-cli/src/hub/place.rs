@@ -1,10 +1,10 @@
-//! How the hub on this machine was installed, and where it has its files.
+//! Where the hub on this machine has its files and services.
 
 use std::path::Path;
 
 use resources_core::bus::{BrokerUrl, BusConfig};
 use resources_core::service::{Failure, read_text};
-use serde::{Deserialize, Serialize};
+pub(crate) use resources_service::place::Place;
 
 use super::files::cannot_read;
 
@@ -17,6 +17,10 @@ pub(crate) const PAGE_SETTINGS: &str = "/etc/resources/settings";
 /// The URL of the services of the package, readable by root alone.
 pub(crate) const BROKER_URL: &str = "/etc/resources/broker-url";
 
+/// Where the container `hub` of Compose has the directory of docker-compose.yml.
+pub(crate) const PROJECT: &str = "/compose";
+
+pub(crate) const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
 pub(crate) const WEB_STATE: &str = "/var/lib/resources-web";
 pub(crate) const OBSERVER_STATE: &str = "/var/lib/resources-observer";
 
@@ -39,61 +43,23 @@ pub(crate) const SERVICES: [&str; 6] = [
     "resources-web",
 ];
 
-/// Only the package has it.
-const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";
-
-/// Only the image `all-in-one` has it.
-const ALL_IN_ONE: &str = "/usr/lib/resources/all-in-one";
-
-/// Set in the images that Compose uses for the hub.
-const CONTAINER_VARIABLE: &str = "RESOURCES_HUB_IN_COMPOSE";
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum Place {
-    Package,
-    Compose,
-    /// The image `all-in-one`.
-    Container,
-}
-
-impl Place {
-    pub(crate) fn find() -> Option<Self> {
-        if std::env::var_os(CONTAINER_VARIABLE).is_some() {
-            Some(Self::Compose)
-        } else if Path::new(ALL_IN_ONE).exists() {
-            Some(Self::Container)
-        } else {
-            Path::new(PACKAGE_UNIT).exists().then_some(Self::Package)
-        }
+/// The hub that a command of root is about to read or change.
+pub(crate) fn hub_for_root() -> Result<Place, Failure> {
+    let place = Place::find().ok_or_else(|| {
+        Failure::failed(
+            "this host is not a hub; install the package `resources` first, or see \
+             docs/compose.md for Docker Compose",
+        )
+    })?;
+    if !rustix::process::geteuid().is_root() {
+        return Err(Failure::failed(match place {
+            Place::Container => {
+                "run the container as root, without --user; it gives each service its own user"
+            }
+            Place::Package | Place::Compose => "run this as root",
+        }));
     }
-
-    /// The hub that a command of root is about to read or change.
-    pub(crate) fn for_root() -> Result<Self, Failure> {
-        let place = Self::find().ok_or_else(|| {
-            Failure::failed(
-                "this host is not a hub; install the package `resources` first, or see \
-                 docs/compose.md for Docker Compose",
-            )
-        })?;
-        if !rustix::process::geteuid().is_root() {
-            return Err(Failure::failed(match place {
-                Self::Container => {
-                    "run the container as root, without --user; it gives each service its own user"
-                }
-                Self::Package | Self::Compose => "run this as root",
-            }));
-        }
-        Ok(place)
-    }
-
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Package => "the package",
-            Self::Compose => "Docker Compose",
-            Self::Container => "the all-in-one image",
-        }
-    }
+    Ok(place)
 }
 
 /// The settings of the bus for the URL in `file`.

@@ -53,7 +53,7 @@ impl Platform {
         self.tracker_of(&own, Path::new(TRACKERS)).ok_or_else(|| self.advice(&own))
     }
 
-    /// A release's tracker comes first, as that of a source build is not static.
+    /// The tracker beside this program comes last, as it may not be static.
     fn tracker_of(&self, own: &Path, trackers: &Path) -> Option<PathBuf> {
         let file = match self.system() {
             "windows" => "resources-tracker.exe",
@@ -79,19 +79,38 @@ impl Platform {
         }
         if !RELEASED.contains(&self.0.as_str()) {
             return format!(
-                "no release has a tracker for {self}; build one, and name it with --tracker on the hub"
+                "the hub has no tracker for {self}; build one, and name it with --tracker on the hub"
             );
         }
-        let place = match Place::find() {
-            None | Some(Place::Package) => format!("{TRACKERS} on the hub"),
-            Some(_) => {
-                "deploy/trackers in the hub's checkout, and build its image again".to_owned()
-            }
+        let place = Place::find();
+        if self.system() == "linux" {
+            return format!("the hub has no tracker for {self}; {}", static_trackers_advice(place));
+        }
+        let (directory, then) = match place {
+            None | Some(Place::Package) => (TRACKERS, ""),
+            Some(Place::Compose) => ("deploy/trackers", ""),
+            Some(Place::Container) => ("deploy/trackers", ", and build the image again"),
         };
         format!(
-            "the hub has no tracker for {self}; unpack the release's archive {} into {place}",
+            "the hub has no tracker for {self}; build one on such a host, or take it from a release, \
+             put it into {directory}/{} on the hub{then}; see docs/systems.md",
             self.archive()
         )
+    }
+}
+
+/// How a hub that was built from a clone gets the static trackers for all of Linux.
+pub(crate) fn static_trackers_advice(place: Option<Place>) -> &'static str {
+    match place {
+        Some(Place::Compose) => {
+            "in the hub's clone, run `docker compose run --rm --build trackers`, and try again"
+        }
+        Some(Place::Container) => {
+            "in the hub's clone, run `docker compose run --rm --build trackers`, then build the image \
+             and replace the container"
+        }
+        Some(Place::Package) => "install the hub's package again, which has one",
+        None => "in the hub's clone, run `make trackers`, and try again",
     }
 }
 
@@ -122,6 +141,17 @@ mod tests {
             assert_eq!(Platform::new("linux", processor).0, format!("linux-{expected}"));
         }
         assert_eq!(Platform::new("windows", "ARM64").0, "windows-amd64");
+    }
+
+    #[test]
+    fn a_missing_tracker_for_linux_is_built_by_a_documented_command() {
+        let guide = include_str!("../../../docs/systems.md");
+        for place in [None, Some(Place::Compose), Some(Place::Container)] {
+            let command = static_trackers_advice(place).split('`').nth(1).unwrap();
+            assert!(guide.contains(command), "{command}");
+        }
+        let advice = Platform::released("linux-armv6").advice(Path::new("resources"));
+        assert!(advice.ends_with(static_trackers_advice(Place::find())), "{advice}");
     }
 
     #[test]

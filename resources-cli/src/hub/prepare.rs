@@ -16,7 +16,7 @@ use resources_accounts::Secret;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
 
-use self::rabbitmq::Opening;
+use self::rabbitmq::{Opening, erlang_ports};
 use super::authority::FOLDER;
 use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
 use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
@@ -90,6 +90,10 @@ pub(crate) async fn package() -> Result<(), Failure> {
     let certificates = Path::new(FOLDER);
     match Owned::read()? {
         Owned::RabbitMq(password) => {
+            // The services must get their credentials in any case.
+            if let Err(failure) = erlang_ports::prepare().await {
+                tracing::warn!("RabbitMQ's ports 4369 and 25672 were not checked: {failure}");
+            }
             let contents = Contents::read().await?;
             contents.make_login(&password).await?;
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
@@ -197,6 +201,10 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
                 "RabbitMQ does not respond; once it runs: rabbitmqctl delete_user {USER}"
             );
         }
+    }
+    // A broker that does not start again must not keep the package from being removed.
+    if let Err(failure) = erlang_ports::withdraw().await {
+        tracing::warn!("RabbitMQ was not restarted with its own settings: {failure}");
     }
     Ok(())
 }

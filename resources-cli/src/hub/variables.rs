@@ -1,23 +1,21 @@
 //! Changes single variables in a file of settings, and leaves the operator's other lines.
 
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use resources_core::service::Failure;
 
-use super::files::{read, update};
+use super::files::{read, update_own};
 
-/// Changes `variables` in `file`, which keeps its mode: it may have secrets.
+/// Changes `variables` in `file`.
 pub(crate) fn set_variables(
     file: &Path,
     variables: &[(&str, Option<String>)],
 ) -> Result<(), Failure> {
-    let text = with_variables(&read(file)?.unwrap_or_default(), variables);
-    update(file, &text, file.metadata().map_or(0o644, |found| found.mode() & 0o777)).map(drop)
+    update_own(file, &with_variables(&read(file)?.unwrap_or_default(), variables))
 }
 
 /// The value that `text` gives the variable `name`, unless that is empty.
-pub(super) fn value_in<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+pub(crate) fn value_in<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     let mut assignments = text.lines().filter_map(|line| line.split_once('='));
     let (_, value) = assignments.rfind(|(found, _)| found.trim() == name)?;
     Some(value.trim().trim_matches(['"', '\''])).filter(|value| !value.is_empty())
@@ -26,6 +24,8 @@ pub(super) fn value_in<'a>(text: &'a str, name: &str) -> Option<&'a str> {
 /// `text` with these variables set, or removed for `None`. Values need no quotes.
 pub(crate) fn with_variables(text: &str, variables: &[(&str, Option<String>)]) -> String {
     let is_replaced = |line: &str| {
+        // Compose also accepts the shell's way to write one.
+        let line = line.trim_start().strip_prefix("export ").unwrap_or(line);
         let name = line.split_once('=').map(|(name, _)| name.trim());
         variables.iter().any(|(wanted, _)| name == Some(*wanted))
     };
@@ -42,7 +42,7 @@ mod tests {
     #[test]
     fn other_lines_stay_and_a_repeat_changes_nothing() {
         let variables = [("A", Some("new".to_owned())), ("B", None)];
-        let text = with_variables("# A=comment\n A = old\nAB=1\nB=2\nA=again", &variables);
+        let text = with_variables("# A=comment\n A = old\nAB=1\nexport B=2\nA=again", &variables);
         assert_eq!(text, "# A=comment\nAB=1\nA=new\n");
         assert_eq!((value_in(&text, "A"), value_in(&text, "B")), (Some("new"), None));
         assert_eq!(with_variables(&text, &variables), text);

@@ -196,3 +196,17 @@ async fn no_example_of_the_documentation_is_refused() {
     join_all(pages.iter().map(|(name, page)| try_page(&stage, name, page))).await;
     assert_eq!(installation.terminate().await.0.code(), Some(0));
 }
+
+#[test]
+fn the_images_and_workflows_use_the_version_of_rust_that_is_tested() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
+    for file in ["Dockerfile", ".github/workflows/ci.yml", ".github/workflows/release.yml"] {
+        let text = fs::read_to_string(root.join(file)).expect("a file");
+        let markers = [" rust:", "toolchain install ", "rustup default ", "cargo +"];
+        let rests = markers.iter().flat_map(|marker| text.split(marker).skip(1));
+        let versions: Vec<_> =
+            rests.filter_map(|rest| rest.split(['-', ' ', '\n']).next()).collect();
+        let is_tested = |version: &&str| *version == env!("CARGO_PKG_RUST_VERSION");
+        assert!(!versions.is_empty() && versions.iter().all(is_tested), "{file}: {versions:?}");
+    }
+}

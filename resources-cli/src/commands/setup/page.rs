@@ -52,7 +52,7 @@ impl Page {
     }
 
     /// Whether only a proxy on this machine is to reach the server.
-    fn is_local(&self) -> bool {
+    pub(super) fn is_local(&self) -> bool {
         self.https == Https::Proxy { trusted: None }
     }
 
@@ -74,22 +74,12 @@ impl Page {
         certificates: &Path,
         broker_port: Option<u16>,
     ) -> Vec<(&'static str, Option<String>)> {
-        let folder = match self.https {
-            Https::Hub => Some(certificates.join(PAGE_CERTIFICATE)),
-            Https::Files(_) => Some(page_copy(certificates)),
-            Https::Proxy { .. } => None,
-        };
-        let file = |name: &str| Some(folder.as_ref()?.join(name).display().to_string());
         let is_local = self.is_local();
         let mut variables = vec![
             ("RESOURCES_LISTEN", Some(self.listen().to_string())),
             ("RESOURCES_ALLOW_REMOTE", (!is_local).then(|| "true".to_owned())),
-            ("RESOURCES_LOGIN", Some("required".to_owned())),
-            ("RESOURCES_ALLOWED_HOST", self.allowed_hosts(is_local)),
-            ("RESOURCES_TLS_CERTIFICATE", file("certificate.pem")),
-            ("RESOURCES_TLS_KEY", file("key.pem")),
-            ("RESOURCES_BASE_PATH", self.base_path.clone()),
         ];
+        variables.extend(self.access_variables(certificates, is_local));
         if broker_port.is_some() || !self.relay {
             let target = broker_port.filter(|_| self.relay).map(|port| format!("127.0.0.1:{port}"));
             variables.push(("RESOURCES_RELAY", target));
@@ -100,15 +90,34 @@ impl Page {
         variables
     }
 
-    /// A server that others reach accepts any name until it has a list.
-    fn allowed_hosts(&self, is_local: bool) -> Option<String> {
+    /// The variables that the package and Compose share. A server that `needs_names` accepts only
+    /// those in its list, even if that is empty.
+    pub(super) fn access_variables(
+        &self,
+        certificates: &Path,
+        needs_names: bool,
+    ) -> [(&'static str, Option<String>); 5] {
+        let folder = match self.https {
+            Https::Hub => Some(certificates.join(PAGE_CERTIFICATE)),
+            Https::Files(_) => Some(page_copy(certificates)),
+            Https::Proxy { .. } => None,
+        };
+        let file = |name: &str| Some(folder.as_ref()?.join(name).display().to_string());
+        [
+            ("RESOURCES_LOGIN", Some("required".to_owned())),
+            ("RESOURCES_ALLOWED_HOST", self.allowed_hosts(needs_names)),
+            ("RESOURCES_TLS_CERTIFICATE", file("certificate.pem")),
+            ("RESOURCES_TLS_KEY", file("key.pem")),
+            ("RESOURCES_BASE_PATH", self.base_path.clone()),
+        ]
+    }
+
+    /// The hub's address comes first, as the server takes that name for its URL.
+    fn allowed_hosts(&self, needs_names: bool) -> Option<String> {
         let own = in_url(&self.address);
-        let Some(before) = &self.allowed_hosts else { return is_local.then_some(own) };
-        let mut names: Vec<&str> = before.split(',').map(str::trim).collect();
-        if !names.contains(&own.as_str()) {
-            names.push(&own);
-        }
-        Some(names.join(","))
+        let Some(before) = &self.allowed_hosts else { return needs_names.then_some(own) };
+        let others = before.split(',').map(str::trim).filter(|name| *name != own);
+        Some([own.as_str()].into_iter().chain(others).collect::<Vec<_>>().join(","))
     }
 
     /// What the unit of the web server needs in addition.
@@ -178,7 +187,7 @@ mod tests {
     fn names_of_the_operator_stay_allowed() {
         for before in ["old", "old, hub.example.com"] {
             let page = Page { allowed_hosts: Some(before.to_owned()), ..page(Https::Hub) };
-            assert_eq!(page.allowed_hosts(false).unwrap(), "old,hub.example.com");
+            assert_eq!(page.allowed_hosts(false).unwrap(), "hub.example.com,old");
         }
     }
 

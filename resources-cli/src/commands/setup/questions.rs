@@ -11,7 +11,7 @@ use resources_core::text::parse_switch;
 use tokio_util::sync::CancellationToken;
 
 use super::page::{Https, Page};
-use super::{SetupArgs, Source, parse_name};
+use super::{SetupArgs, Source, parse_name, warn_of_bare_address};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
@@ -20,7 +20,8 @@ use crate::hub::prepare::Owned;
 use crate::hub::record::{PageFiles, Record};
 use crate::hub::renewal::PAGE_CERTIFICATE;
 
-const DEFAULT_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
+pub(super) const DEFAULT_LISTEN: SocketAddr =
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
 
 const SOURCES: &str = "The dashboard's TLS certificate comes from
   hub    this hub's certificate authority; browsers warn until they trust it
@@ -76,22 +77,15 @@ impl<'a> Questions<'a> {
                 self.ask(question, "--address", default, address::parse).await?
             }
         };
-        if address.parse::<IpAddr>().is_ok() {
-            tracing::warn!(
-                "with the bare address {address}, a move of the hub means adding every host \
-                 again; a name in the DNS avoids that"
-            );
-        }
+        warn_of_bare_address(&address);
         Ok(address)
     }
 
     async fn https(&mut self, record: &Record, unit: &Unit) -> Result<Https, Failure> {
         let args = self.args;
         let (former, former_files) = former_source(record, unit);
-        let source = match args.certificate {
+        let source = match args.source()? {
             Some(source) => source,
-            None if args.tls_key.is_some() => Source::Files,
-            None if args.trusted_proxy.is_some() => Source::Proxy,
             None => {
                 let default = former.to_possible_value().map(|value| value.get_name().to_owned());
                 let parse = |text: &str| {
@@ -100,14 +94,6 @@ impl<'a> Questions<'a> {
                 self.ask(SOURCES, "--certificate", default, parse).await?
             }
         };
-        for (is_given, flag, needed, name) in [
-            (args.tls_key.is_some(), "--tls-key", Source::Files, "files"),
-            (args.trusted_proxy.is_some(), "--trusted-proxy", Source::Proxy, "proxy"),
-        ] {
-            if is_given && source != needed {
-                return Err(Failure::settings(format_args!("{flag} needs --certificate {name}")));
-            }
-        }
         Ok(match source {
             Source::Hub => Https::Hub,
             Source::Proxy => {

@@ -12,12 +12,9 @@ use resources_core::service::{Failure, Unit, read_text};
 
 use super::{BrokerKind, Entry, Kind, Manifest, Owner, page_files};
 use crate::hub::files::{cannot_read, list, name};
-use crate::hub::place::{CHECKER, OBSERVER_STATE, Place, SERVICES, SETTINGS, WEB_STATE};
+use crate::hub::place::{CHECKER, OBSERVER_STATE, PROJECT, Place, SERVICES, SETTINGS, WEB_STATE};
 use crate::hub::system::Names;
 use crate::output::printable;
-
-/// Where the container for backups has the folder of docker-compose.yml.
-const PROJECT: &str = "/compose";
 
 /// A container has no use for the drop-ins of systemd.
 pub(super) const DROP_INS: &str = "/etc/systemd";

@@ -23,6 +23,7 @@ hub_inspector='@HAS_INSPECTOR@'
 hub_checker='@HAS_CHECKER@'
 hub_libraries='@HAS_LIBRARIES@'
 sends_logs=
+static_trackers_advice=@STATIC_TRACKERS_ADVICE@
 
 fail() {
   echo "resources: $*" >&2

@@ -55,11 +55,13 @@ relay_options() {
 
 # run_tracker USER RESULTS: the directory in which the checker has its results.
 run_tracker() {
+  # Docker's AppArmor profile would keep it from D-Bus, which reports failed services.
   # shellcheck disable=SC2046 # Several options.
   docker run --detach --name resources-tracker --restart unless-stopped --user "$1" \
     --network host --uts host --pid host --volume /:/host:ro --volume "$folder:$folder:ro" \
     --volume "$spool:$spool" --volume "$textfile:$textfile:ro" --read-only --tmpfs /tmp \
-    --cap-drop ALL --security-opt no-new-privileges --env-file "$folder/tracker.env" \
+    --cap-drop ALL --security-opt no-new-privileges --security-opt apparmor=unconfined \
+    --env-file "$folder/tracker.env" \
     --env RESOURCES_HOST="$host" --env RESOURCES_HOST_ROOT=/host \
     --env RESOURCES_INSPECTOR_DIR="$inspector_lists" --env RESOURCES_CHECKER_DIR="/host$2" \
     --env RESOURCES_BROKER_URL_FILE="$folder/tracker-broker-url" \

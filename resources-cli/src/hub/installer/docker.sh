@@ -3,6 +3,9 @@
 check_machine() {
   check base64 gzip sha256sum tar docker
   docker ps >/dev/null || fail 'Docker does not run here'
+  case $(command -v docker) in
+  /snap/*) fail 'Docker from the snap cannot run the tracker; use the install command for Linux instead' ;;
+  esac
 }
 
 show_log() {

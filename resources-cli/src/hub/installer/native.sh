@@ -89,9 +89,7 @@ main() {
     check_package
     mkdir -p "$folder"
   else
-    stage_program resources-tracker ||
-      fail 'a hub that was built from source has no static tracker; unpack the archive of a release' \
-        'into /usr/lib/resources/trackers there'
+    stage_program resources-tracker || fail_without_static_tracker
     mkdir -p "$folder"
     install_service resources-tracker
   fi

@@ -170,3 +170,8 @@ stage_program() {
   echo "resources: the hub's $1 does not run here" >&2
   return 1
 }
+
+fail_without_static_tracker() {
+  fail "nothing was changed. If this host's C library is too old or is musl, it needs a static tracker:" \
+    "$static_trackers_advice"
+}

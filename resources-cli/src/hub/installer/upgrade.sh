@@ -35,7 +35,7 @@ has_service() { [ -e "$bin/$1" ]; }
 
 stage_service() {
   add_user resources-tracker
-  for name in $names; do stage_program "$name" || fail 'nothing was changed'; done
+  for name in $names; do stage_program "$name" || fail_without_static_tracker; done
 }
 
 try_service() { "$bin/resources-tracker.next" "$1"; }

@@ -1,6 +1,7 @@
 //! The start of a broker's container in Docker Compose.
 
-use std::os::unix::fs::chown;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::Command;
@@ -13,19 +14,23 @@ use tokio::net::TcpStream;
 use tokio::time::sleep;
 
 use super::{agree, flash, nats, rabbitmq};
+use crate::hub::address;
 use crate::hub::authority::{BROKER, FOLDER};
 use crate::hub::files::{cannot_write, read, update};
 use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::logins::reload_nats;
-use crate::hub::place::{SETTINGS, bus_in};
-use crate::hub::renewal::{Renew, renew};
-use crate::hub::system::Names;
+use crate::hub::place::{SETTINGS, TRACKER_SPOOL, bus_in};
+use crate::hub::renewal::{Renew, certify_dashboard, renew};
+use crate::hub::system::{Names, run};
 
 const NATS_PORT: u16 = 4222;
 
-/// A volume that the containers of the services read, as this user.
+/// A volume that the containers of the services read, with this group.
 const SHARED: &str = "/etc/resources/broker";
-const SERVICES_USER: &str = "resources";
+const SERVICES_GROUP: &str = "resources";
+
+/// As in docker-compose.yml.
+const TRACKER_USER: u32 = 2;
 
 const DEFINITIONS: &str = "/etc/rabbitmq/resources-login.json";
 
@@ -49,8 +54,7 @@ pub(super) fn why_closed() -> &'static str {
         return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
     }
     "the broker still has the default password, so it is closed to other hosts; in the directory \
-     of docker-compose.yml, run: echo \"RABBITMQ_PASSWORD=$(openssl rand -hex 16)\" >> .env && \
-     docker compose up -d --wait"
+     of docker-compose.yml, run `./open-hub.sh ADDRESS` with the hub's name or address"
 }
 
 pub(in crate::hub) fn has_flash_storage() -> Result<bool, Failure> {
@@ -91,10 +95,26 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
         false
     };
     if is_broker {
+        prepare_services().await;
         let own = std::env::current_exe().map_err(Failure::failed)?;
         Command::new(own).args(["hub", "maintain"]).spawn().map_err(Failure::failed)?;
     }
     Err(Failure::failed(format_args!("cannot start {program}: {}", command.exec())))
+}
+
+/// Does for the other containers what they lack the privileges for. The broker starts in any case.
+async fn prepare_services() {
+    // Also after `down -v`, which keeps the settings that name this certificate.
+    let address = address::parse(variable("RESOURCES_HUB_ADDRESS", "").trim());
+    if let Ok(Err(failure)) = address.map(|it| certify_dashboard(Path::new(FOLDER), [it])) {
+        tracing::warn!("the dashboard's certificate was not renewed: {failure}");
+    }
+    let spool = Path::new(TRACKER_SPOOL).metadata();
+    if spool.is_ok_and(|spool| spool.uid() != TRACKER_USER)
+        && let Err(failure) = run("chown", &["-hR", &TRACKER_USER.to_string(), TRACKER_SPOOL]).await
+    {
+        tracing::warn!("the tracker cannot use its spool: {failure}");
+    }
 }
 
 async fn prepare_nats() -> Result<(), Failure> {
@@ -108,7 +128,12 @@ async fn prepare_nats() -> Result<(), Failure> {
     // The tracker has the network of the machine.
     let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
     for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
-        write_for(SERVICES_USER, &Path::new(SHARED).join(name), &format!("{login}@{address}\n"))?;
+        let file = Path::new(SHARED).join(name);
+        update(&file, &format!("{login}@{address}\n"), 0o440)?;
+        // Also for an unchanged file, which an older version gave to one user.
+        chown(&file, None, Some(Names::groups().id(SERVICES_GROUP)?))
+            .and_then(|()| fs::set_permissions(&file, Permissions::from_mode(0o440)))
+            .map_err(|error| cannot_write(&file, &error))?;
     }
     Ok(())
 }
@@ -117,19 +142,19 @@ async fn prepare_nats() -> Result<(), Failure> {
 fn prepare_rabbitmq() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     rabbitmq::configure(rabbitmq::DISK)?;
+    if let Err(failure) = rabbitmq::make_certificate() {
+        tracing::warn!("the certificate of the broker was not renewed: {failure}");
+    }
     let user = variable("RABBITMQ_DEFAULT_USER", GUEST);
     let password = variable("RABBITMQ_DEFAULT_PASS", GUEST);
     if password == GUEST {
-        tracing::warn!("other hosts cannot connect until you set RABBITMQ_PASSWORD");
+        tracing::warn!("other hosts cannot connect until ./open-hub.sh sets RABBITMQ_PASSWORD");
         return Ok(());
     }
     // A volume that was made with another password, such as the default one, would still accept that.
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
     let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
     rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
-    if let Err(failure) = rabbitmq::make_certificate() {
-        tracing::warn!("the certificate of the broker was not renewed: {failure}");
-    }
     let folder = Path::new(FOLDER).join(BROKER);
     if ["certificate.pem", "key.pem"].iter().all(|name| folder.join(name).is_file()) {
         rabbitmq::configure(rabbitmq::TLS)?;
@@ -152,11 +177,10 @@ pub(crate) async fn maintain(config: &BusConfig) {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
         }
-        if has_default_password() {
-            // The page can still remove machines, and learns why it cannot add one.
-            return keep_serving().await;
-        }
-        while let Err(failure) = agree(Path::new(FOLDER), config).await {
+        // With the default password, the dashboard can still remove hosts, and learns why it cannot add one.
+        while !has_default_password()
+            && let Err(failure) = agree(Path::new(FOLDER), config).await
+        {
             tracing::warn!("the broker may lack the credentials of hosts: {failure}");
             sleep(RETRY_AFTER_FAILURE).await;
         }
@@ -202,6 +226,6 @@ pub(in crate::hub) fn write_for(user: &str, path: &Path, text: &str) -> Result<(
     chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
 }
 
-pub(in crate::hub) fn variable(name: &str, default: &str) -> String {
+pub(crate) fn variable(name: &str, default: &str) -> String {
     std::env::var(name).ok().filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
 }

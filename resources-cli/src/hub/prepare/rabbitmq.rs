@@ -1,7 +1,9 @@
 //! The configuration that opens RabbitMQ to other machines over TLS.
 
+pub(super) mod erlang_ports;
+
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 
@@ -42,7 +44,11 @@ pub(crate) enum Opening {
 }
 
 pub(crate) fn is_open() -> bool {
-    Path::new(CONFIGURATION).join(format!("{PREFIX}{}", TLS.0)).exists()
+    has_part(TLS)
+}
+
+fn has_part((name, _): Part<'_>) -> bool {
+    Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")).exists()
 }
 
 /// Has the RabbitMQ of this machine accept others over TLS, which restarts it.
@@ -127,13 +133,16 @@ pub(super) async fn shut_out_guest(contents: &Contents) -> Result<(), Failure> {
     if contents.is_shared() { Ok(()) } else { configure(GUEST) }
 }
 
-/// Whether a file in or below `path` has one of `words` outside of comments.
+/// Whether a file in or below `path` has one of `words` outside of comments and of our own settings.
 fn is_configured(path: &Path, words: &[&str]) -> bool {
     if path.is_dir() {
-        return list(path).unwrap_or_default().iter().any(|path| is_configured(path, words));
+        let is_foreign = |path: &PathBuf| !name(path).starts_with(PREFIX);
+        let mut files = list(path).unwrap_or_default().into_iter().filter(is_foreign);
+        return files.any(|path| is_configured(&path, words));
     }
     let text = fs::read_to_string(path).unwrap_or_default();
-    let mut settings = text.lines().filter_map(|line| line.split(['#', '%']).next());
+    let lines = text.lines().filter(|line| *line != erlang_ports::VARIABLES);
+    let mut settings = lines.filter_map(|line| line.split(['#', '%']).next());
     settings.any(|setting| words.iter().any(|word| setting.contains(word)))
 }
 

@@ -176,6 +176,7 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     let (add, line) = hub.offer(&replace).await;
     let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
     assert!(errors(&output).contains("does not run here"), "{output:?}");
+    assert!(errors(&output).contains("in the hub's clone, run `make trackers`"), "{output:?}");
     assert_eq!(state(), before);
 
     // The tracker cannot be started.

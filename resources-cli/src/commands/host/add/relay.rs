@@ -43,7 +43,8 @@ impl Hub<'_> {
             tls,
             ..BusConfig::in_memory(crate::NAME)
         };
-        let is_container = Place::find() == Some(Place::Container);
+        let place = Place::find();
+        let is_container = place == Some(Place::Container);
         let is_renewed = is_container && all_in_one::certify_url(via, self.args.is_via_from_page)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
         let error = loop {
@@ -68,15 +69,18 @@ impl Hub<'_> {
         }
         let reason = error.to_string();
         if !reason.contains(Via::UNREACHABLE) {
-            let remedy =
-                if is_container { "; set RESOURCES_HUB_URL to the dashboard's URL" } else { "" };
+            let has_url = std::env::var_os("RESOURCES_HUB_URL").is_some_and(|url| !url.is_empty());
             return Err(Failure::failed(format_args!(
-                "hosts could not use --via: {reason}{remedy}"
+                "hosts could not use {via}: {reason}{}",
+                remedy_in_container(place, &reason, has_url)
             )));
         }
         // A hub often cannot reach its own public address.
-        let once =
-            if is_container { "" } else { " once `resources setup --relay` has turned it on" };
+        let once = match place {
+            Some(Place::Container) => "",
+            Some(Place::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
+            _ => " once `resources setup --relay` has turned it on",
+        };
         tracing::warn!("this host {reason}; going on, as others may reach it{once}");
         Ok(())
     }
@@ -93,5 +97,36 @@ impl Hub<'_> {
     /// relay it need not lead anywhere, so `--address` may name that of the operator's certificate.
     pub(super) fn broker_name<'a>(&'a self, hub: &'a str) -> &'a str {
         self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub)
+    }
+}
+
+/// What a hub in containers must do about a relay that responded, and failed for this `reason`.
+fn remedy_in_container(place: Option<Place>, reason: &str, has_url: bool) -> &'static str {
+    // The name of an error of rustls.
+    let has_private_certificate = reason.contains("UnknownIssuer");
+    match place {
+        Some(Place::Container | Place::Compose) if has_private_certificate => {
+            ", on each host and on the hub, which needs the file mounted in /etc/ssl/certs of its \
+             container; see docs/reverse-proxy.md"
+        }
+        Some(Place::Container) if !has_url => "; set RESOURCES_HUB_URL to the dashboard's URL",
+        _ => "",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hubs_url_is_the_remedy_only_while_it_is_missing_and_tls_works() {
+        let remedy = |reason, has_url| remedy_in_container(Some(Place::Container), reason, has_url);
+        assert!(remedy("status 404", false).contains("RESOURCES_HUB_URL"));
+        assert_eq!(remedy("status 404", true), "");
+        for has_url in [false, true] {
+            assert!(
+                remedy("invalid peer certificate: UnknownIssuer", has_url).contains("/etc/ssl")
+            );
+        }
     }
 }

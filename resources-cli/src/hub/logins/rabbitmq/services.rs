@@ -1,8 +1,9 @@
 //! The login of the hub's own services at RabbitMQ, and the other users that a hub must know of.
 
 use resources_core::service::Failure;
+use serde::Deserialize;
 
-use super::control::run;
+use super::control::{run, run_json};
 use super::definitions::{Definitions, Named};
 use super::{delete, export, import};
 use crate::hub::logins::PREFIX;
@@ -112,6 +113,20 @@ pub(crate) async fn prepare_queues(
         }
         done => done.map(drop),
     }
+}
+
+/// Whether RabbitMQ is in no cluster, and no other Erlang program shares this host's port mapper.
+pub(crate) async fn is_only_node() -> Result<bool, Failure> {
+    #[derive(Deserialize)]
+    struct Cluster {
+        disk_nodes: Vec<String>,
+        #[serde(default)]
+        ram_nodes: Vec<String>,
+    }
+    const LOCAL_NODES: &str = r#"{ok, Nodes} = erl_epmd:names(),
+        length([Name || {Name, _} <- Nodes, not lists:prefix("rabbitmqcli", Name)])."#;
+    let Cluster { disk_nodes, ram_nodes } = run_json(&["cluster_status"]).await?;
+    Ok(disk_nodes.len() + ram_nodes.len() == 1 && run(&["eval", LOCAL_NODES]).await?.trim() == "1")
 }
 
 /// Definitions for RabbitMQ's start, which make `user` its administrator.

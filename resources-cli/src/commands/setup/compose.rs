@@ -1,0 +1,167 @@
+//! `resources setup` with Docker Compose: the settings go into `.env`, and `open-hub.sh` applies them.
+
+use std::fs::{self, Permissions};
+use std::net::{IpAddr, SocketAddr};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+use std::path::Path;
+
+use resources_accounts::Secret;
+use resources_core::service::Failure;
+use resources_web::Network;
+
+use super::page::{Https, Page};
+use super::questions::DEFAULT_LISTEN;
+use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
+use crate::hub::address::in_url;
+use crate::hub::authority::FOLDER;
+use crate::hub::backup::progress::say;
+use crate::hub::files::{cannot_write, write};
+use crate::hub::logins::rabbitmq::services::GUEST;
+use crate::hub::place::PROJECT;
+use crate::hub::prepare::container::variable;
+use crate::hub::record::{Editor, Record};
+use crate::hub::variables::set_variables;
+use crate::output::print;
+
+const PASSWORD: &str = "RABBITMQ_PASSWORD";
+
+/// Reads a present setting. Compose passes them to this container, from `.env` or from the shell.
+type Settings<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+type Variables = Vec<(&'static str, Option<String>)>;
+
+pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
+    let (project, certificates) = (Path::new(PROJECT), Path::new(FOLDER));
+    if !project.is_dir() {
+        return Err(Failure::failed(
+            "with Docker Compose, run `./open-hub.sh ADDRESS` in the directory of docker-compose.yml",
+        ));
+    }
+    let settings = |name: &str| Some(variable(name, "")).filter(|value| !value.is_empty());
+    let address = args.address.clone().or(Record::read(certificates)?.address);
+    let page = page(args, address.ok_or_else(|| Failure::settings("give --address"))?, &settings)?;
+    warn_of_bare_address(&page.address);
+    let variables = variables(args, &page, &settings)?;
+
+    let fingerprint = provide_certificate(&page, certificates)?;
+    let mut editor = Editor::open(certificates)?;
+    editor.record.address = Some(page.address.clone());
+    editor.store()?;
+    let has_new_password = variables.iter().any(|(name, _)| *name == PASSWORD);
+    let file = project.join(".env");
+    prepare_file(&file, project, has_new_password)?;
+    set_variables(&file, &variables)?;
+    say("Saved the settings in .env. They apply from the next `docker compose up -d`.\n");
+    print(&summary(&page, &fingerprint, has_new_password))
+}
+
+/// Takes each setting from its flag, or else keeps it.
+fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Page, Failure> {
+    if args.admin.is_some() {
+        return Err(Failure::settings(
+            "with Docker Compose, leave out --admin: the hub prints a code, with which you create the \
+             first admin in the dashboard",
+        ));
+    }
+    let bind = settings("RESOURCES_WEB_BIND");
+    let bind = bind.and_then(|text| text.trim_matches(['[', ']']).parse::<IpAddr>().ok());
+    let port = settings("RESOURCES_WEB_PORT").and_then(|text| text.parse().ok());
+    let former =
+        SocketAddr::new(bind.unwrap_or(DEFAULT_LISTEN.ip()), port.unwrap_or(DEFAULT_LISTEN.port()));
+    let proxy = settings("RESOURCES_TRUSTED_PROXY");
+    let had_proxy = proxy.is_some() && settings("RESOURCES_TLS_CERTIFICATE").is_none();
+    let https = match args.source()?.unwrap_or(if had_proxy { Source::Proxy } else { Source::Hub })
+    {
+        Source::Hub => Https::Hub,
+        Source::Proxy => {
+            // A proxy that reaches a port on loopback is local, whichever address was written for it.
+            let remote = proxy.filter(|_| !former.ip().is_loopback());
+            let trusted = args.trusted_proxy.clone().or(remote);
+            Https::Proxy { trusted: trusted.filter(|proxy| proxy != Network::LOCAL_SUBNETS) }
+        }
+        Source::Files => {
+            return Err(Failure::settings(
+                "with Docker Compose, leave out the certificate files here, and mount them in \
+                 docker-compose.override.yml: see docs/users.md",
+            ));
+        }
+    };
+    Ok(Page {
+        address,
+        https,
+        port: args.port.unwrap_or(former.port()),
+        former,
+        relay: args.relay || (settings("RESOURCES_RELAY").is_some() && !args.no_relay),
+        allowed_hosts: settings("RESOURCES_ALLOWED_HOST"),
+        base_path: args.base_path.clone().or_else(|| settings("RESOURCES_BASE_PATH")),
+    })
+}
+
+/// The lines for `.env`; `None` for those that it must not have.
+fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Variables, Failure> {
+    // NATS makes its own passwords.
+    let password = settings("RABBITMQ_DEFAULT_PASS");
+    let broker = if password.is_some() { "rabbitmq:5671" } else { "nats:4222" };
+    let relay =
+        page.relay.then(|| settings("RESOURCES_RELAY").unwrap_or_else(|| broker.to_owned()));
+    let proxy = match &page.https {
+        Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
+        // On a published port, strangers can arrive from the address of Docker's gateway.
+        _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !page.former.ip().is_loopback()),
+    };
+    let mut variables = vec![
+        ("RESOURCES_HUB_ADDRESS", Some(page.address.clone())),
+        ("RESOURCES_WEB_BIND", Some(in_url(&page.listen().ip().to_string()))),
+        ("RESOURCES_WEB_PORT", Some(page.port.to_string())),
+        ("RESOURCES_TRUSTED_PROXY", proxy),
+        ("RESOURCES_RELAY", relay),
+    ];
+    variables.extend(page.access_variables(Path::new(FOLDER), true));
+    if args.flash_storage || args.no_flash_storage {
+        variables.push(("RESOURCES_FLASH_STORAGE", Some(args.flash_storage.to_string())));
+    }
+    if password.as_deref() == Some(GUEST) {
+        let password = Secret::random().map_err(Failure::failed)?;
+        variables.push((PASSWORD, Some(password.reveal().to_owned())));
+    }
+    Ok(variables)
+}
+
+/// Compose reads `file` as the operator, who is usually not root. Nobody else may read a password.
+fn prepare_file(file: &Path, project: &Path, gets_password: bool) -> Result<(), Failure> {
+    let unwritable = |error| cannot_write(file, &error);
+    if !file.exists() {
+        write(file, "", 0o600)?;
+        let project = project.metadata().map_err(unwritable)?;
+        chown(file, Some(project.uid()), Some(project.gid())).map_err(unwritable)?;
+    }
+    if gets_password {
+        fs::set_permissions(file, Permissions::from_mode(0o600)).map_err(unwritable)?;
+    }
+    Ok(())
+}
+
+fn summary(page: &Page, fingerprint: &str, has_new_password: bool) -> String {
+    let password = if has_new_password {
+        format!("The broker has a new password: {PASSWORD} in .env.\n")
+    } else {
+        String::new()
+    };
+    let port = page.port;
+    let https = match page.https {
+        Https::Proxy { .. } if page.is_local() => format!(
+            "Let the reverse proxy forward to 127.0.0.1:{port}, or from a container to \
+             resources-web:8888; see docs/reverse-proxy.md."
+        ),
+        Https::Proxy { .. } => {
+            format!("Let the reverse proxy forward to port {port} of this host.")
+        }
+        _ => format!(
+            "Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}"
+        ),
+    };
+    format!("{password}{https}\n")
+}
+
+#[cfg(test)]
+mod tests;

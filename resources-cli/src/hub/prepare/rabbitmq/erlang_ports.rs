@@ -1,0 +1,141 @@
+//! Keeps Erlang's ports 4369 and 25672 on loopback, for a RabbitMQ that the package has set up.
+//!
+//! Whoever reaches them and knows the Erlang cookie can run any code as RabbitMQ. Only a cluster needs them.
+
+use std::path::Path;
+
+use resources_core::service::Failure;
+
+use super::{LOOPBACK, Part, SETTINGS, configure, has_part, is_configured, remove};
+use crate::hub::files::{delete, make_folder, read, update, update_own};
+use crate::hub::logins::rabbitmq::services::is_only_node;
+use crate::hub::system::systemctl;
+
+const UNIT: &str = "rabbitmq-server";
+
+const DISTRIBUTION: Part<'_> = (
+    "distribution.conf",
+    include_str!("../../../../../deploy/broker/15-resources-distribution.conf"),
+);
+
+const DROP_INS: [(&str, &str); 2] = [
+    (
+        "/etc/systemd/system/epmd.socket.d/resources-loopback.conf",
+        include_str!("../../../../../deploy/broker/epmd.socket.conf"),
+    ),
+    (
+        "/etc/systemd/system/rabbitmq-server.service.d/resources-loopback.conf",
+        include_str!("../../../../../deploy/broker/rabbitmq-server.service.conf"),
+    ),
+];
+
+/// `rabbitmqctl` takes its environment only from this file, which has no directory for drop-ins.
+const ENVIRONMENT: &str = "/etc/rabbitmq/rabbitmq-env.conf";
+
+/// Our line in it. The port mapper reads the second variable where Erlang starts it instead of systemd.
+pub(super) const VARIABLES: &str =
+    "export ERL_INETRC=/run/resources-rabbitmq.inetrc ERL_EPMD_ADDRESS=127.0.0.1 # for Resources";
+
+/// With any of these in its settings, the operator has decided how RabbitMQ's node is reached.
+const OPERATORS_SETTINGS: [&str; 8] = [
+    "distribution",
+    "inet_dist",
+    "cluster_",
+    "ERL_EPMD",
+    "ERL_INETRC",
+    "DIST_PORT",
+    "NODENAME",
+    "USE_LONGNAME",
+];
+
+fn are_closed() -> bool {
+    Path::new(DROP_INS[0].0).exists()
+}
+
+/// Closes the ports, or opens them for an operator who has configured them since. That restarts RabbitMQ.
+pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
+    if is_configured(Path::new(SETTINGS), &OPERATORS_SETTINGS) {
+        return withdraw().await;
+    }
+    let is_ours = has_part(LOOPBACK) && Path::new("/run/systemd/system").is_dir();
+    if !is_ours || (are_closed() && has_part(DISTRIBUTION)) || !is_only_node().await? {
+        return Ok(());
+    }
+    if let Err(failure) = switch(true, true).await {
+        tracing::warn!("RabbitMQ keeps ports 4369 and 25672 open to other hosts: {failure}");
+        switch(false, true).await?;
+    }
+    Ok(())
+}
+
+/// Restarts a running RabbitMQ, which `rabbitmqctl` could no longer reach otherwise.
+pub(in crate::hub::prepare) async fn withdraw() -> Result<(), Failure> {
+    if !are_closed() {
+        return Ok(());
+    }
+    switch(false, systemctl("is-active", &[UNIT]).await.is_ok()).await
+}
+
+async fn switch(closes: bool, restarts: bool) -> Result<(), Failure> {
+    if restarts {
+        // First, as systemd stops it with `rabbitmqctl`.
+        systemctl("stop", &[UNIT]).await?;
+    }
+    write_files(closes)?;
+    // These fail without a running systemd, or where Erlang has no such units.
+    systemctl("daemon-reload", &[]).await.ok();
+    systemctl("stop", &["epmd.service"]).await.ok();
+    systemctl("try-restart", &["epmd.socket"]).await.ok();
+    if restarts {
+        // Without the unit that RabbitMQ wants, which would prepare the hub once more.
+        systemctl("start", &["--job-mode=ignore-requirements", UNIT]).await?;
+    }
+    Ok(())
+}
+
+fn write_files(closes: bool) -> Result<(), Failure> {
+    let environment = Path::new(ENVIRONMENT);
+    let before = read(environment)?;
+    if closes || before.is_some() {
+        update_own(environment, &with_variables(&before.unwrap_or_default(), closes))?;
+    }
+    if closes { configure(DISTRIBUTION) } else { remove(DISTRIBUTION) }?;
+    for (file, text) in DROP_INS {
+        let file = Path::new(file);
+        let directory = file.parent().unwrap_or(file);
+        if closes {
+            make_folder(directory)?;
+            update(file, text, 0o644)?;
+        } else {
+            delete(file)?;
+            // It stays if it has other files.
+            std::fs::remove_dir(directory).ok();
+        }
+    }
+    Ok(())
+}
+
+fn with_variables(text: &str, are_wanted: bool) -> String {
+    let others = text.lines().filter(|line| *line != VARIABLES);
+    others.chain(are_wanted.then_some(VARIABLES)).map(|line| format!("{line}\n")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn our_own_settings_are_not_taken_for_the_operators() {
+        let folder = tempfile::tempdir().unwrap();
+        let write = |name, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+        let before = "#NODENAME=rabbit\n";
+        let closed = with_variables(&with_variables(before, true), true);
+        assert_eq!(closed.lines().count(), 2);
+        assert_eq!(with_variables(&closed, false), before);
+        write("rabbitmq-env.conf", &closed);
+        write("15-resources-distribution.conf", DISTRIBUTION.1);
+        assert!(!is_configured(folder.path(), &OPERATORS_SETTINGS));
+        write("rabbitmq.conf", "distribution.listener.interface = 0.0.0.0");
+        assert!(is_configured(folder.path(), &OPERATORS_SETTINGS));
+    }
+}
