@@ -137,13 +137,15 @@ make_machine() {
 power_on() {
   local cgroup=$TEST_CGROUPS-$1
   mkdir "$cgroup"
+  # The network outlasts a reboot, and a kernel begins with this.
+  ip netns exec "$1" sh -c 'echo 1 0 >/proc/sys/net/ipv4/ping_group_range'
   # This machine may have cgroups of version 1, which a new systemd refuses. In namespaces of its own,
   # nspawn sees only the machine's cgroup of version 2.
   # shellcheck disable=SC2016
   setsid --fork sh -ec 'echo 0 >"$0/cgroup.procs"; exec "$@"' "$cgroup" \
     unshare --cgroup --mount --pid --mount-proc --fork \
     sh -ec 'umount --lazy /sys/fs/cgroup; mount -t cgroup2 cgroup2 /sys/fs/cgroup; exec "$@"' - \
-    env SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 systemd-nspawn --boot --machine="$1" \
+    env SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --boot --machine="$1" \
     --directory="$machines/$1" --network-namespace-path="/run/netns/$1" \
     --bind-ro="$machines/hosts:/etc/hosts" --resolv-conf=off --timezone=off \
     --register=no --keep-unit --link-journal=no --console=read-only "${nspawn_options[@]}" \
@@ -191,6 +193,37 @@ on() (
 offline() {
   unshare --mount --pid --fork --mount-proc="$machines/$1/proc" \
     chroot "$machines/$1" "${clean_environment[@]}" "${@:2}"
+}
+
+on_arm() { [ "$(uname -m)" = aarch64 ]; }
+
+# pretend MACHINE PROCESSOR BITS
+pretend() {
+  # shellcheck disable=SC2016
+  printf '#!/bin/sh\n[ "$*" = -m ] || exec /bin/uname "$@"\necho %s\n' "$2" |
+    install /dev/stdin "$machines/$1/usr/local/bin/uname"
+  printf '#!/bin/sh\necho %s\n' "$3" | install /dev/stdin "$machines/$1/usr/local/bin/getconf"
+  # QEMU writes the code that it runs. The processor is that of the first Raspberry Pi.
+  local settings=$'[Service]\nMemoryDenyWriteExecute=no\nMemoryMax=512M' name
+  [ "$3" = 64 ] || settings+=$'\nEnvironment=QEMU_CPU=arm1176'
+  for name in tracker checker; do
+    install -D -m 644 /dev/stdin "$machines/$1/etc/systemd/system/resources-$name.service.d/qemu.conf" <<<"$settings"
+  done
+}
+
+# is_built_for MACHINE PATTERN
+is_built_for() {
+  quiet readelf --file-header "$machines/$1/usr/local/bin/resources-tracker"
+  printed "Machine: *$2\$" || fail "$1 has a tracker for another processor than $2"
+}
+
+check_qemu() {
+  local name
+  mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
+  for name in aarch64 arm; do
+    grep -qs '^flags:.*F' "/proc/sys/fs/binfmt_misc/qemu-$name" ||
+      fail "this machine cannot run programs for $name; run: apt install qemu-user-static binfmt-support"
+  done
 }
 
 save_journal() {

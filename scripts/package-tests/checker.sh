@@ -34,13 +34,11 @@ check_off() {
   ! on "$1" test -e $results || fail 'its results are left'
 }
 
-# The setting belongs to the machine's network, which the machine itself may not change.
-allow_ping() { ip netns exec "$1" sh -c 'echo "$0" >/proc/sys/net/ipv4/ping_group_range' "$2"; }
+ping_range() { on "$1" xargs -a /proc/sys/net/ipv4/ping_group_range; }
 
 boot hub 192.0.2.1
 boot web-01 192.0.2.2
 resolve $hub_name 192.0.2.1
-allow_ping hub '1 0'
 
 step 'the checker of the hub'
 install_hub
@@ -54,11 +52,17 @@ add_check hub shop "http://$hub_name/" 'contains = "nginx"'
 add_check hub router ping://192.0.2.2
 wait_for 60 has_state hub shop ok
 wait_for 60 arrives hub shop
-wait_for 60 has_state hub router unknown
-wait_for 60 on hub grep ping_group_range $results
-group=$(on hub id -g $unit)
-allow_ping hub "$group $group"
 wait_for 60 has_state hub router ok
+group=$(on hub id -g $unit)
+[ "$(ping_range hub)" = "$group $group" ] || fail 'other groups may ping, too'
+reboot hub
+wait_for 60 has_state hub router ok
+for range in '0 2147483647:0 2147483647' "0 5:0 $group" "2000 3000:$group 3000"; do
+  quiet on hub sh -c "sysctl 'net.ipv4.ping_group_range=${range%:*}' && systemctl restart $unit"
+  [ "$(ping_range hub)" = "${range#*:}" ] || fail "the range ${range%:*} became $(ping_range hub)"
+done
+fail_unit hub nightly-backup
+wait_for 180 alert_id hub nightly-backup
 grep -qx 'CapEff:.0*' <(on hub cat "/proc/$(main_pid hub)/status") || fail 'the checker has capabilities'
 
 step 'a replaced file, secrets, and a reload'
@@ -119,9 +123,11 @@ is_on web-01 || fail 'the checker does not run'
 check_secret web-01
 ! grep -v -e '^#' -e '^$' "$machines/web-01$file" || fail 'the installer brought targets'
 add_check web-01 store "http://$hub_name/"
+add_check web-01 gateway ping://192.0.2.1
 wait_for 60 arrives web-01 store
 reboot web-01
 wait_for 60 has_state web-01 store ok
+wait_for 60 has_state web-01 gateway ok
 quiet on web-01 /etc/resources/uninstall-tracker
 printed "checks stay in $file" || fail 'the uninstaller does not name the checks'
 check_off web-01

@@ -36,6 +36,11 @@ has_virtual_host() {
   printed '^resources$'
 }
 
+check_erlang_ports() {
+  quiet on hub rabbitmqctl status
+  ! reaches web-01 4369 && ! reaches web-01 25672 || fail "Erlang's ports are open to other machines"
+}
+
 boot hub 192.0.2.1
 boot web-01 192.0.2.2
 boot shop-01 192.0.2.3
@@ -80,6 +85,7 @@ else
   grep -q '^amqp://resources-services:[^@]\{32,\}@localhost:5672/resources$' "$settings/broker-url" ||
     fail 'the URL of the broker is wrong'
   ! reaches web-01 5672 || fail 'the broker accepts plain text from other machines'
+  check_erlang_ports
   limit=$(on hub rabbitmqctl eval 'rabbit_disk_monitor:get_disk_free_limit().')
   [ "$limit" -ge 1000000000 ] || fail 'the broker may fill its disk'
 fi
@@ -153,6 +159,9 @@ wait_for 60 lacks web-01
 ! broker_has web-01 || fail 'the login of web-01 is still there'
 
 step 'renewing the certificate'
+quiet on hub openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=hub -days 10 \
+  -keyout /dev/null -out /etc/resources/tls/issued.pem
+wait_for 180 answers 'alerts?resource=hub-certificate' '.alerts | length == 1'
 serial=$(stored_serial)
 broker=$(on hub systemctl show --property MainPID $broker_unit)
 quiet on hub systemctl start resources-certificates.service
@@ -161,14 +170,27 @@ reloads=$(nats_reloads)
 quiet on hub resources certificate renew
 [ "$serial" != "$(stored_serial)" ] || fail 'the certificate was not renewed'
 wait_for 180 offers_stored_certificate
+wait_for 180 answers 'alerts?resource=hub-certificate' '.alerts | length == 0'
 [ "$broker" = "$(on hub systemctl show --property MainPID $broker_unit)" ] || fail 'the broker restarted'
 
 step 'rebooting'
 url=$(cat "$settings/broker-url")
+# As on many rented servers, the hostname leads to no loopback address.
+resolve hub 192.0.2.1
 reboot hub
 # One run is from before it was renamed. The other one connects with the new certificate.
 wait_for_all_samples store-01 2
 wait_for_all_samples hub 2
+if [ "$BROKER" = rabbitmq ]; then
+  check_erlang_ports
+  step "leaving Erlang's ports to an operator who sets them"
+  echo 'distribution.listener.interface = 0.0.0.0' >"$machines/hub/etc/rabbitmq/conf.d/20-cluster.conf"
+  quiet on hub resources hub prepare
+  reaches web-01 4369 && reaches web-01 25672 || fail 'the nodes of a cluster cannot connect'
+  rm "$machines/hub/etc/rabbitmq/conf.d/20-cluster.conf"
+  quiet on hub resources hub prepare
+  check_erlang_ports
+fi
 
 step 'installing the package again'
 # As in an installation by hand.
@@ -220,5 +242,5 @@ prints_nothing files hub
 if [ "$BROKER" = rabbitmq ]; then
   ! has_virtual_host || fail 'the queues are still there'
   quiet on hub systemctl restart rabbitmq-server
-  reaches web-01 5672 || fail 'the broker is not as it was before'
+  reaches web-01 5672 && reaches web-01 25672 || fail 'the broker is not as it was before'
 fi

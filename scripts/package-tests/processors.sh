@@ -5,28 +5,6 @@ set -euo pipefail
 . scripts/machines.sh
 . scripts/hub.sh
 
-on_arm() { [ "$(uname -m)" = aarch64 ]; }
-
-# pretend MACHINE PROCESSOR BITS
-pretend() {
-  # shellcheck disable=SC2016
-  printf '#!/bin/sh\n[ "$*" = -m ] || exec /bin/uname "$@"\necho %s\n' "$2" |
-    install /dev/stdin "$machines/$1/usr/local/bin/uname"
-  printf '#!/bin/sh\necho %s\n' "$3" | install /dev/stdin "$machines/$1/usr/local/bin/getconf"
-  # QEMU writes the code that it runs. The processor is that of the first Raspberry Pi.
-  local settings=$'[Service]\nMemoryDenyWriteExecute=no\nMemoryMax=512M' name
-  [ "$3" = 64 ] || settings+=$'\nEnvironment=QEMU_CPU=arm1176'
-  for name in tracker checker; do
-    install -D -m 644 /dev/stdin "$machines/$1/etc/systemd/system/resources-$name.service.d/qemu.conf" <<<"$settings"
-  done
-}
-
-# is_built_for MACHINE PATTERN
-is_built_for() {
-  quiet readelf --file-header "$machines/$1/usr/local/bin/resources-tracker"
-  printed "Machine: *$2\$" || fail "$1 has a tracker for another processor than $2"
-}
-
 # All machines share a kernel, and have disks of one size. Memory and disks exceed 32 bits.
 agrees_with_the_hub() {
   answers "hosts/$1" "$(get /api/v1/hosts/hub | jq -c .analysis) as \$hub | .analysis |
@@ -43,11 +21,7 @@ if on_arm; then
   step 'skipped on arm64'
   exit
 fi
-mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
-for name in aarch64 arm; do
-  grep -qs '^flags:.*F' "/proc/sys/fs/binfmt_misc/qemu-$name" ||
-    fail "this machine cannot run programs for $name; run: apt install qemu-user-static binfmt-support"
-done
+check_qemu
 
 boot hub 192.0.2.1
 boot pi-64 192.0.2.2

@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# A hub with NATS behind a reverse proxy, first on its host and then in a container. Both go on working when
+# Docker gives the hub's network other addresses.
+set -euo pipefail
+. scripts/machines.sh
+. scripts/compose.sh
+
+name=dashboard.example.com
+url=https://$name/
+
+# configure_nginx UPSTREAM: prints the guide's configuration.
+configure_nginx() { sed -n '/^```nginx/,/^```$/{//!p}' "$clone/docs/reverse-proxy.md" | sed "s/127.0.0.1:8888/$1/"; }
+
+# Another network takes the addresses that the hub had.
+move_network() {
+  quiet anna "docker compose down && docker network create $1 && docker compose up -d --wait"
+  wait_for 60 signs_in web-01 "${url%/}" --insecure
+}
+
+boot_hub
+boot web-01 192.0.2.2
+start_phone
+resolve $name 192.0.2.1
+check_out HEAD "${PROGRAMS-}"
+apt_install hub nginx-light
+quiet on hub openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=$name \
+  -keyout /etc/nginx/dashboard-key.pem -out /etc/nginx/dashboard-cert.pem
+configure_nginx 127.0.0.1:8888 >"$machines/hub/etc/nginx/conf.d/resources.conf"
+quiet on hub systemctl restart nginx
+grep -h '^#COMPOSE_FILE=' "$clone/.env.example" | cut -c 2- | quiet anna 'cat >.env'
+quiet anna 'docker compose up -d --wait'
+
+step 'the remedies before the hub is set up'
+quiet phone read "$url" "./open-hub.sh $name --certificate proxy"
+quiet anna "echo RESOURCES_ALLOWED_HOST=$name >>.env && echo RESOURCES_LOGIN=required >>.env && docker compose up -d --wait"
+quiet phone read "$url" "./open-hub.sh $name --trusted-proxy local-subnets"
+printed 'reverse proxy at 172\.' || fail 'the refusal does not name the proxy'
+
+follow docs/reverse-proxy.md ./open-hub.sh
+printed "^Open $url\$" || fail "the URL is missing: $(cat "$output")"
+quiet phone create-admin "$url" "$(printed_code)"
+! reaches web-01 8888 || fail 'the dashboard can be reached without the proxy'
+! grep RABBITMQ "$clone/.env" || fail 'NATS got a password for RabbitMQ'
+make_token
+add_host web-01 "$url"
+fail_unit hub nightly-backup
+wait_for 120 alert_id hub nightly-backup
+move_network first
+
+step 'the proxy in a container'
+quiet on hub systemctl disable --now nginx
+configure_nginx resources-web:8888 >"$machines/hub/etc/nginx/conf.d/resources.conf"
+# The hub's own nginx is the image.
+quiet on hub sh -c 'tar -c -C / bin etc lib lib64 sbin usr/bin usr/lib usr/lib64 usr/sbin var/lib/nginx var/log/nginx run/lock |
+  docker import --change "CMD [\"nginx\", \"-g\", \"daemon off;\"]" - nginx'
+sed -n '/^```yaml/,/^```$/{//!p}' "$clone/docs/reverse-proxy.md" >"$clone/docker-compose.override.yml"
+quiet anna "sed -i 's/^COMPOSE_FILE=.*/&:docker-compose.override.yml/' .env && docker network create proxy"
+quiet anna 'docker compose up -d --wait'
+quiet on hub docker run --detach --name proxy --network proxy --publish 443:443 nginx
+wait_for 60 signs_in web-01 "${url%/}" --insecure
+move_network second
+wait_until_live hub web-01

@@ -1,0 +1,136 @@
+#!/usr/bin/env bash
+# From a clone to notifications on a phone, with the commands of the README and the quick start. Then an arm64
+# host, a host with Docker, a restart with the flash storage setting, a restore and a reboot.
+set -euo pipefail
+. scripts/machines.sh
+. scripts/compose.sh
+
+url=https://$hub_name:8888/
+log=$machines/up.log
+
+has_started() {
+  tail -n 30 "$log"
+  kill -0 "$1" 2>/dev/null || fail "docker compose up has ended:"$'\n'"$(tail -n 30 "$log")"
+  grep -q 'The hub ' "$log"
+}
+
+is_healthy() { anna 'docker compose ps' | tee /dev/stderr | { ! grep -E 'starting|unhealthy|Restarting'; }; }
+
+check_ping() { answers checks "any(.checks[]; .name == \"router\" and .verdict == \"$1\")"; }
+
+boot_hub
+boot web-01 192.0.2.2
+start_phone
+check_out HEAD "${PROGRAMS-}"
+changes=$(anna 'git status --porcelain')
+
+up=$(documented README.md 'docker compose up')
+step "$up"
+started=$SECONDS
+anna "$up" </dev/null &>"$log" &
+wait_for 3600 has_started $!
+step "the first start took $((SECONDS - started)) s"
+wait_for 120 is_healthy
+quiet tail -n 4 "$log"
+printed 'The hub is ready' && printed 'Open http://localhost:8888/$' && printed_code >/dev/null ||
+  fail "the output does not end with the URL and the code:"$'\n'"$(tail -n 20 "$log")"
+wait_until_live hub
+quiet on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
+! reaches web-01 8888 || fail 'the dashboard is open to other hosts by default'
+
+follow docs/quick-start.md ./open-hub.sh
+cat "$output"
+printed "^Open $url\$" || fail 'the URL is missing'
+code=$(printed_code)
+fingerprint=$(sed -n 's/.*SHA-256 //p' "$output")
+[ "$(anna 'stat -c "%U %a" .env')" = 'anna 600' ] || fail '.env has another owner or mode'
+[ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
+! on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami 2>/dev/null ||
+  fail 'the open broker has the default password'
+anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/authority.pem"
+quiet openssl x509 -noout -fingerprint -sha256 -in "$machines/authority.pem"
+printed "=$fingerprint\$" || fail 'the fingerprint is not that of the certificate authority'
+[ "$(on_phone curl -sS --cacert "$machines/authority.pem" -o /dev/null -w '%{http_code}' "${url}api/v1/hosts")" = 401 ] ||
+  fail 'the hub needs no sign-in'
+for service in web observer; do
+  ! anna "docker compose exec -T resources-$service sh -c 'cd /etc/resources/tls; cat authority-key.pem || cat broker/key.pem'" \
+    &>/dev/null || fail "the $service can read the key of the CA or of the broker"
+done
+
+step 'the phone'
+quiet phone read https://192.0.2.1:8888/ './open-hub.sh 192.0.2.1'
+printed $phone_address || fail 'the refusal does not name the peer'
+quiet phone create-admin "http://$hub_name:8888/" "$code"
+printed "^$url" || fail 'the browser was not sent to HTTPS'
+make_token
+add_host web-01 "$url"
+wait_until_live web-01
+quiet phone add-channel "$url" "http://$phone_address:8080/topic"
+
+step 'failed services, on the hub through its D-Bus'
+fail_unit hub nightly-backup
+fail_unit web-01 shop
+wait_for 180 phone_has 'nightly-backup.*hub'
+wait_for 180 phone_has 'shop.*web-01'
+
+step 'a host with Docker'
+boot shop-01 192.0.2.4
+apt_install shop-01 docker.io
+add_host shop-01 "$url" Docker
+fail_unit shop-01 cart
+wait_for 120 alert_id shop-01 cart
+
+if ! on_arm; then
+  step 'an arm64 host'
+  check_qemu
+  boot pi 192.0.2.3
+  pretend pi aarch64 64
+  install_command=$(phone add-host "$url" Linux)
+  ! on pi bash -o pipefail -c "$install_command" >"$output" 2>&1 || fail 'the hub has a tracker for arm64'
+  printed "in the hub's clone, run .$(documented docs/systems.md 'docker compose run')" ||
+    fail "the error does not name the command: $(cat "$output")"
+  started=$SECONDS
+  follow docs/systems.md 'docker compose run'
+  step "the trackers took $((SECONDS - started)) s"
+  quiet on pi bash -o pipefail -c "$install_command"
+  is_built_for pi AArch64
+  wait_until_live pi
+fi
+
+step 'down and up with the flash storage setting'
+quiet anna 'echo RESOURCES_FLASH_STORAGE=true >>.env && docker compose up -d --wait'
+wait_until_live hub
+since_ms=$(date +%s%3N)
+for _ in 1 2; do
+  quiet anna 'docker compose down && docker compose up -d --wait'
+  wait_until_live hub web-01
+done
+quiet answers "alerts?kind=restarted" ".alerts | all(.since_ms < $since_ms)"
+
+step 'a certificate that is no longer renewed'
+quiet openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=hub -days 10 \
+  -keyout /dev/null -out "$machines/expiring.pem"
+quiet anna 'docker compose exec -T rabbitmq tee /etc/resources/tls/issued.pem' <"$machines/expiring.pem"
+wait_for 180 phone_has 'certificate needs renewal'
+quiet anna 'docker compose exec -T rabbitmq resources certificate renew'
+wait_for 180 phone_has 'certificate no longer needs renewal'
+
+step 'a backup, the loss of all volumes, and a restore'
+follow docs/backup.md '(umask 077; docker compose run'
+quiet anna 'docker compose down --volumes && docker compose up -d --wait && docker compose down'
+follow docs/backup.md 'docker compose run --rm -T hub restore'
+follow docs/backup.md 'docker compose up'
+wait_until_live hub web-01
+quiet on_phone curl -fsS --cacert "$machines/authority.pem" "$url"
+[ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
+
+step 'ping, with the remedy that the check shows, and a reboot'
+printf '[check.router]\nurl = "ping://192.0.2.2"\nevery = "1s"\n' >>"$clone/deploy/checks.toml"
+wait_for 120 check_ping unknown
+remedy=$(get /api/v1/checks | jq -er '[.. | strings | capture("run on the host: (?<it>.*)").it][0]')
+quiet on hub bash -c "$remedy"
+wait_for 120 check_ping up
+reboot hub
+wait_until_live hub web-01
+quiet on hub grep -x '0.2147483647' /proc/sys/net/ipv4/ping_group_range
+wait_for 120 check_ping up

@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# A hub of PREVIOUS_COMMIT keeps its hosts, users and samples over an upgrade, and when it is opened afterwards.
+set -euo pipefail
+. scripts/machines.sh
+. scripts/compose.sh
+
+boot_hub
+boot web-01 192.0.2.2
+check_out "$PREVIOUS_COMMIT" "${PREVIOUS_PROGRAMS-}"
+quiet anna "printf '%s\n' RABBITMQ_PASSWORD=$(openssl rand -hex 16) RESOURCES_HUB_ADDRESS=$hub_name >.env"
+quiet anna 'docker compose up --build -d --wait'
+quiet anna 'docker compose exec -T resources-web resources user add anna --role admin' <<<"$password"
+make_token
+anna 'docker compose exec -T rabbitmq resources host add web-01 --print' >"$machines/installer"
+quiet on web-01 sh <"$machines/installer"
+wait_until_live hub web-01
+
+step 'samples wait in the spool of the old tracker'
+quiet anna 'docker compose stop rabbitmq'
+wait_for 60 anna 'docker compose exec -T resources-tracker find /var/lib/resources -type f -size +1 | grep .'
+
+step upgrading
+check_out HEAD "${PROGRAMS-}"
+quiet anna 'docker compose up --build -d --wait'
+wait_for_all_samples hub 2
+wait_for_all_samples web-01 1
+fail_unit hub nightly-backup
+wait_for 120 alert_id hub nightly-backup
+
+before=$(grep RABBITMQ_PASSWORD "$clone/.env")
+follow docs/compose.md ./open-hub.sh
+! printed_code || fail 'a hub with users prints a code'
+grep -qxF "$before" "$clone/.env" || fail 'the password has changed'
+anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/web-01/root/authority.pem"
+quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
+wait_for_all_samples web-01 1

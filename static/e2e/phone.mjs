@@ -1,0 +1,76 @@
+/**
+ * A new user's phone, for scripts/compose-tests: `phone.mjs ACTION URL [ARGUMENT]`. Each action does in a
+ * browser what the quick start says, and prints what the user would copy or read.
+ */
+
+import assert from 'node:assert/strict';
+import { launchBrowser } from './browser.mjs';
+
+const [action, url, argument] = process.argv.slice(2);
+const [NAME, PASSWORD] = ['anna', process.env.PASSWORD];
+
+const browser = await launchBrowser();
+// As a user who has compared the fingerprint, and accepts the browser's warning.
+const page = await browser.newPage({
+  viewport: { width: 390, height: 844 },
+  ignoreHTTPSErrors: true,
+});
+page.setDefaultTimeout(90_000);
+
+const field = (label) => page.getByLabel(label, { exact: true });
+const press = (name) => page.getByRole('button', { name, exact: true }).click();
+const step = (name) =>
+  page.getByRole('region', { name: 'First steps' }).getByRole('link', { name });
+
+async function signIn() {
+  await field('Name').fill(NAME);
+  await field('Password').fill(PASSWORD);
+  await press('Sign in');
+}
+
+const ACTIONS = {
+  async read() {
+    await page.getByText(argument).first().waitFor();
+    return page.locator('main').innerText();
+  },
+
+  async 'create-admin'() {
+    await field('Setup code').fill(argument);
+    await field('Name').fill(NAME);
+    await field('Password').fill(PASSWORD);
+    await field('Confirm password').fill(PASSWORD);
+    await press('Create and sign in');
+    await step('Add a host').waitFor();
+    return page.url();
+  },
+
+  /** The argument is a tab of the dialog. */
+  async 'add-host'() {
+    await signIn();
+    await press('Add host');
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText(argument, { exact: true }).click();
+    return dialog.locator('code').first().textContent();
+  },
+
+  async 'add-channel'() {
+    await signIn();
+    await step('Get notified').click();
+    await field('Topic URL').fill(argument);
+    await press('Test');
+    await page.getByText('Test sent').waitFor();
+    await press('Save');
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    return 'saved';
+  },
+};
+
+try {
+  await page.goto(url);
+  process.stdout.write(`${await ACTIONS[action]()}\n`);
+  const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+  assert.ok(overflow <= 0, `the page is ${overflow} px too wide`);
+} finally {
+  await page.screenshot({ path: `${process.env.SCREENSHOTS}/${Date.now()}-${action}.png` });
+  await browser.close();
+}
