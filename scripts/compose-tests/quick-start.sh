@@ -39,7 +39,6 @@ quiet on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
 ! reaches web-01 8888 || fail 'the dashboard is open to other hosts by default'
 
 follow docs/quick-start.md ./open-hub.sh
-cat "$output"
 printed "^Open $url\$" || fail 'the URL is missing'
 code=$(printed_code)
 fingerprint=$(sed -n 's/.*SHA-256 //p' "$output")
@@ -70,8 +69,8 @@ quiet phone add-channel "$url" "http://$phone_address:8080/topic"
 step 'failed services, on the hub through its D-Bus'
 fail_unit hub nightly-backup
 fail_unit web-01 shop
-wait_for 180 phone_has 'nightly-backup.*hub'
-wait_for 180 phone_has 'shop.*web-01'
+wait_for 180 phone_has 'hub: nightly-backup.service failed'
+wait_for 180 phone_has 'web-01: shop.service failed'
 
 step 'a host with Docker'
 boot shop-01 192.0.2.4
