@@ -17,7 +17,10 @@ esac
 
 # The file keeps its owner, and gets a password.
 [ -e .env ] || (umask 077 && : >.env)
-summary=$(docker compose run --rm -T hub setup --address "$@" </dev/null)
+summary=$(docker compose run --rm -T hub setup --address "$@" </dev/null) || {
+  [ ! -e Dockerfile ] || echo 'If you have updated this clone, first run: docker compose build' >&2
+  exit 1
+}
 # A new container prints the URL and a valid code even if no setting has changed.
 docker compose rm --stop --force resources-web >/dev/null
 docker compose up --detach --wait

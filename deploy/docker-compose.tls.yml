@@ -1,6 +1,7 @@
 # Gives the broker your own certificate instead of the one it generates:
 #
-#   docker compose -f docker-compose.yml -f deploy/docker-compose.tls.yml up --build -d --wait
+#   echo COMPOSE_FILE=docker-compose.yml:deploy/docker-compose.tls.yml >> .env
+#   docker compose up -d --wait
 #
 # RABBITMQ_TLS_DIR holds ca.pem, cert.pem and key.pem, readable by user 999 of the container.
 # Needs a RABBITMQ_PASSWORD other than the default. See docs/internals/brokers.md#your-own-certificate.

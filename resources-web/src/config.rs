@@ -36,7 +36,7 @@ pub(crate) use resources_accounts::oidc::OidcSettings;
 pub use status_page::StatusPageArgs;
 
 /// What the other containers of Docker Compose call the server.
-const NAME_IN_COMPOSE: &str = "resources-web";
+pub(crate) const NAME_IN_COMPOSE: &str = "resources-web";
 
 /// Settings of the dashboard as given on the command line or in the environment.
 #[derive(Debug, Clone, Args)]

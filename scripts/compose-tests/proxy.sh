@@ -31,7 +31,8 @@ grep -h '^#COMPOSE_FILE=' "$clone/.env.example" | cut -c 2- | quiet anna 'cat >.
 quiet anna 'docker compose up -d --wait'
 
 step 'the remedies before the hub is set up'
-quiet phone read "$url" "./open-hub.sh $name --certificate proxy"
+quiet phone read "$url" 'does not know this name'
+printed "./open-hub.sh $name --trusted-proxy local-subnets" || fail "the remedy is wrong: $(cat "$output")"
 quiet anna "echo RESOURCES_ALLOWED_HOST=$name >>.env && echo RESOURCES_LOGIN=required >>.env && docker compose up -d --wait"
 quiet phone read "$url" "./open-hub.sh $name --trusted-proxy local-subnets"
 printed 'reverse proxy at 172\.' || fail 'the refusal does not name the proxy'

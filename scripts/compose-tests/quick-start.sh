@@ -14,7 +14,7 @@ has_started() {
   grep -q 'The hub ' "$log"
 }
 
-is_healthy() { anna 'docker compose ps' | tee /dev/stderr | { ! grep -E 'starting|unhealthy|Restarting'; }; }
+is_healthy() { anna 'docker compose ps --all' | tee /dev/stderr | { ! grep -E 'Created|Exited|starting|unhealthy'; }; }
 
 check_ping() { answers checks "any(.checks[]; .name == \"router\" and .verdict == \"$1\")"; }
 
@@ -52,8 +52,10 @@ printed "=$fingerprint\$" || fail 'the fingerprint is not that of the certificat
 [ "$(on_phone curl -sS --cacert "$machines/authority.pem" -o /dev/null -w '%{http_code}' "${url}api/v1/hosts")" = 401 ] ||
   fail 'the hub needs no sign-in'
 for service in web observer; do
-  ! anna "docker compose exec -T resources-$service sh -c 'cd /etc/resources/tls; cat authority-key.pem || cat broker/key.pem'" \
-    &>/dev/null || fail "the $service can read the key of the CA or of the broker"
+  for key in authority-key.pem broker/key.pem; do
+    anna "docker compose exec -T resources-$service cat /etc/resources/tls/$key" &>"$output" || true
+    printed 'Permission denied' || fail "the $service is not denied $key"
+  done
 done
 
 step 'the phone'
@@ -104,7 +106,10 @@ for _ in 1 2; do
   quiet anna 'docker compose down && docker compose up -d --wait'
   wait_until_live hub web-01
 done
-quiet answers "alerts?kind=restarted" ".alerts | all(.since_ms < $since_ms)"
+has_restarted() { answers 'alerts?kind=restarted&host=hub' ".alerts | any(.since_ms >= $since_ms) == $1"; }
+quiet has_restarted false
+quiet anna 'docker compose kill resources-tracker && docker compose up -d --wait'
+wait_for 120 has_restarted true
 
 step 'a certificate that is no longer renewed'
 quiet openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=hub -days 10 \

@@ -55,8 +55,9 @@ function isExecutable(path) {
   }
 }
 
-/** Starts a browser without a window. The caller closes it. */
-export const launchBrowser = () => chromium.launch(options());
+/** Starts a browser without a window. The caller closes it. `flags` override the usual ones. */
+export const launchBrowser = (...flags) =>
+  chromium.launch({ ...options(), args: [...ARGUMENTS, ...flags] });
 
 /** Starts a browser that several processes can use, with `connectBrowser` and its `wsEndpoint()`. */
 export const startBrowserServer = () => chromium.launchServer(options());

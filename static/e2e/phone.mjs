@@ -9,7 +9,8 @@ import { launchBrowser } from './browser.mjs';
 const [action, url, argument] = process.argv.slice(2);
 const [NAME, PASSWORD] = ['anna', process.env.PASSWORD];
 
-const browser = await launchBrowser();
+// Every name leads to the hub that /etc/hosts has for it.
+const browser = await launchBrowser('--host-resolver-rules=');
 // As a user who has compared the fingerprint, and accepts the browser's warning.
 const page = await browser.newPage({
   viewport: { width: 390, height: 844 },

@@ -1,11 +1,16 @@
 //! Recognises a failure that lasts, although its message differs at each attempt.
 
-/// `message` without the words that have digits, such as times, ports and ids. Messages with the same key
-/// are logged once.
+/// `message` without the words that have digits, such as times, ports and ids. The code of a status or an
+/// error stays. Messages with the same key are logged once.
 #[must_use]
 pub fn failure_key(message: &str) -> String {
+    let mut previous = "";
     let words = message.split(|character: char| !character.is_alphanumeric());
-    words.filter(|word| !word.contains(|character: char| character.is_ascii_digit())).collect()
+    let is_lasting = |word: &_| {
+        let is_code = ["status", "error"].contains(&std::mem::replace(&mut previous, *word));
+        is_code || !previous.contains(|character: char| character.is_ascii_digit())
+    };
+    words.filter(is_lasting).collect()
 }
 
 #[cfg(test)]
@@ -17,5 +22,6 @@ mod tests {
         let expired = |now, id| failure_key(&format!("expired: time {now} (UNIX), request {id}"));
         assert_eq!(expired("99", "a1f"), expired("100.5", "07c3"));
         assert_ne!(expired("99", "a1f"), failure_key("not valid yet: time 99 (UNIX), request a1f"));
+        assert_ne!(failure_key("it has status 502"), failure_key("it has status 401"));
     }
 }

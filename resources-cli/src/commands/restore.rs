@@ -215,7 +215,10 @@ async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     match Owned::read()? {
         Owned::RabbitMq(_) => prepare::open_rabbitmq(Path::new(FOLDER)).await?,
         // It could not read the key of its certificate any more.
-        _ if matches!(before, Owned::RabbitMq(_)) => rabbitmq::unconfigure()?,
+        _ if matches!(before, Owned::RabbitMq(_)) => {
+            rabbitmq::unconfigure()?;
+            rabbitmq::erlang_ports::withdraw().await?;
+        }
         _ => {}
     }
     prepare::package().await?;

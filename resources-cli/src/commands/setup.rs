@@ -143,7 +143,7 @@ fn parse_base_path(text: &str) -> Result<String, String> {
 }
 
 fn parse_network(text: &str) -> Result<String, String> {
-    Network::parse(text).map(|_| clean(text).to_string())
+    Network::parse(text).map(|_| clean(text).to_ascii_lowercase())
 }
 
 pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), Failure> {
@@ -190,6 +190,12 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
 
 /// Finds what would fail, before anything is changed.
 async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
+    if args.trusted_proxy.as_deref() == Some(Network::LOCAL_SUBNETS) {
+        return Err(Failure::settings(
+            "outside of a container, local-subnets would trust your whole network; give \
+             --trusted-proxy the proxy's address",
+        ));
+    }
     if let Https::Files(files) = &page.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;
         if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &page.address) {

@@ -5,8 +5,9 @@ use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
 use resources_service::place::Place;
 
-use super::Network;
+use super::{Network, is_loopback};
 use crate::access::Arrival;
+use crate::config::NAME_IN_COMPOSE;
 use crate::error::Readable;
 use crate::protocol::Remedy;
 
@@ -30,8 +31,12 @@ impl Refused<'_> {
             "The request from {peer} asks for {host}, and this hub is not set up for that name. If it \
              is your hub's name"
         );
-        let flags = if self.arrival.is_forwarded { " --certificate proxy" } else { "" };
-        self.remedy(&cause, flags, &format!("add it to {}", self.setting("allowed-host")))
+        let flags = match self.arrival {
+            Arrival { is_forwarded: false, .. } => String::new(),
+            Arrival { is_trusted: true, .. } => " --certificate proxy".to_owned(),
+            _ => format!(" --trusted-proxy {}", self.proxy()),
+        };
+        self.remedy(&cause, &flags, &format!("add it to {}", self.setting("allowed-host")))
     }
 
     /// For a request over plain HTTP, or through a proxy that the server cannot believe about HTTPS.
@@ -59,12 +64,20 @@ impl Refused<'_> {
             "The request came through a reverse proxy at {peer}, which this hub does not trust. If it \
              is your proxy"
         );
-        // An address in Docker's network changes when that is created again.
+        let proxy = self.proxy();
+        let mut by_hand = format!("add {proxy} to {}", self.setting("trusted-proxy"));
+        if proxy == Network::LOCAL_SUBNETS {
+            by_hand += ", and publish the container's port only on 127.0.0.1";
+        }
+        self.remedy(&cause, &format!(" --trusted-proxy {proxy}"), &by_hand)
+    }
+
+    /// How to name the peer as a trusted proxy. Its address changes with a Docker network.
+    fn proxy(self) -> String {
+        let peer = self.arrival.peer;
         let is_in_docker = matches!(self.place, Some(Place::Compose | Place::Container))
             && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
-        let proxy = if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() };
-        let by_hand = format!("add {proxy} to {}", self.setting("trusted-proxy"));
-        self.remedy(&cause, &format!(" --trusted-proxy {proxy}"), &by_hand)
+        if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() }
     }
 
     /// Continues `cause` with the hub's setup command and these `flags`, or where it has none `by_hand`.
@@ -72,7 +85,10 @@ impl Refused<'_> {
         // The sender chose the name, and somebody may paste the command into a shell.
         let name = self.host.trim_matches(['[', ']']);
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-:".contains(&byte);
-        let name = Some(name).filter(|name| name.bytes().all(is_plain) && !name.starts_with('-'));
+        // A proxy may send its own name for the server, which must not become the address for hosts.
+        let is_internal = is_loopback(self.host) || name == NAME_IN_COMPOSE;
+        let name = Some(name)
+            .filter(|name| name.bytes().all(is_plain) && !name.starts_with('-') && !is_internal);
         let command = self.place.and_then(|place| place.setup_command(name.unwrap_or("ADDRESS")));
         let text = match (self.place, &command) {
             (_, None) => format!("{cause}, {by_hand}."),
@@ -149,14 +165,25 @@ mod tests {
     }
 
     #[test]
+    fn a_new_name_keeps_the_hub_open_to_the_proxy_that_asked_for_it() {
+        for (peer, flags) in [
+            ("224.0.0.7", "nas --trusted-proxy 224.0.0.7"),
+            ("127.0.0.1", "nas --certificate proxy"),
+        ] {
+            let remedy = refused(Some(Place::Package), "nas", peer, true).unknown_name();
+            assert!(remedy.command.unwrap().ends_with(flags), "{peer}");
+        }
+    }
+
+    #[test]
     fn a_trusted_proxy_lacks_only_a_header() {
         let remedy = refused(Some(Place::Package), "nas", "127.0.0.1", true).plain_http();
         assert!(remedy.text.contains("X-Forwarded-Proto") && remedy.command.is_none());
     }
 
     #[test]
-    fn a_name_that_a_shell_would_run_is_in_no_command() {
-        for host in ["$(id)", "a;b", "a'b", "--relay"] {
+    fn a_name_that_a_shell_would_run_or_no_host_could_use_is_in_no_command() {
+        for host in ["$(id)", "a;b", "a'b", "--relay", "127.0.0.1", "[::1]", "resources-web"] {
             let remedy = refused(Some(Place::Compose), host, "192.0.2.7", false).unknown_name();
             assert_eq!(remedy.command.unwrap(), "./open-hub.sh ADDRESS");
         }

@@ -179,8 +179,8 @@ impl UnreadableCode {
                 "failed services",
                 "are not reported: D-Bus refuses the user of the tracker",
                 "give the tracker a system user: install the current package resources-tracker, \
-                 or add the host again. For a container of your own, create a user with its id on \
-                 the host",
+                 or add the host again. Give a container of your own --user 2:10001 and \
+                 --security-opt apparmor=unconfined",
             ),
             Self::DbusFailed => (
                 "failed services",

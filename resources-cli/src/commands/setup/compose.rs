@@ -25,6 +25,10 @@ use crate::output::print;
 
 const PASSWORD: &str = "RABBITMQ_PASSWORD";
 
+/// Where the relay finds either broker.
+const RABBITMQ: &str = "rabbitmq:5671";
+const NATS: &str = "nats:4222";
+
 /// Reads a present setting. Compose passes them to this container, from `.env` or from the shell.
 type Settings<'a> = &'a dyn Fn(&str) -> Option<String>;
 
@@ -101,9 +105,10 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
 fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Variables, Failure> {
     // NATS makes its own passwords.
     let password = settings("RABBITMQ_DEFAULT_PASS");
-    let broker = if password.is_some() { "rabbitmq:5671" } else { "nats:4222" };
-    let relay =
-        page.relay.then(|| settings("RESOURCES_RELAY").unwrap_or_else(|| broker.to_owned()));
+    let broker = if password.is_some() { RABBITMQ } else { NATS };
+    // The hub may have had the other broker before.
+    let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
+    let relay = page.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
     let proxy = match &page.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
         // On a published port, strangers can arrive from the address of Docker's gateway.
@@ -160,7 +165,7 @@ fn summary(page: &Page, fingerprint: &str, has_new_password: bool) -> String {
             "Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}"
         ),
     };
-    format!("{password}{https}\n")
+    format!("{password}Hosts that you add from now on connect to {}.\n{https}\n", page.address)
 }
 
 #[cfg(test)]

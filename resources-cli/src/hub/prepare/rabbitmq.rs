@@ -1,6 +1,6 @@
 //! The configuration that opens RabbitMQ to other machines over TLS.
 
-pub(super) mod erlang_ports;
+pub(crate) mod erlang_ports;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -133,12 +133,15 @@ pub(super) async fn shut_out_guest(contents: &Contents) -> Result<(), Failure> {
     if contents.is_shared() { Ok(()) } else { configure(GUEST) }
 }
 
-/// Whether a file in or below `path` has one of `words` outside of comments and of our own settings.
+/// Whether a configuration file in or below `path` has one of `words`, apart from comments and our settings.
 fn is_configured(path: &Path, words: &[&str]) -> bool {
     if path.is_dir() {
         let is_foreign = |path: &PathBuf| !name(path).starts_with(PREFIX);
         let mut files = list(path).unwrap_or_default().into_iter().filter(is_foreign);
         return files.any(|path| is_configured(&path, words));
+    }
+    if !path.extension().is_some_and(|extension| extension == "conf" || extension == "config") {
+        return false;
     }
     let text = fs::read_to_string(path).unwrap_or_default();
     let lines = text.lines().filter(|line| *line != erlang_ports::VARIABLES);

@@ -59,7 +59,7 @@ fn only_a_proxy_on_another_host_gets_a_published_port() {
     assert_eq!(access("RESOURCES_TRUSTED_PROXY=172.18.0.1", &[]), "127.0.0.1 local-subnets http");
     let remote = set_up(&local, &["--trusted-proxy", "192.0.2.7"]).unwrap();
     assert_eq!(access(&remote, &[]), "0.0.0.0 192.0.2.7 http");
-    let flags = ["--trusted-proxy", "local-subnets"];
+    let flags = ["--trusted-proxy", "Local-Subnets"];
     assert_eq!(access(&remote, &flags), "127.0.0.1 local-subnets http");
 }
 
@@ -70,6 +70,7 @@ fn the_operators_address_port_and_relay_stay() {
     assert!(before.lines().all(|line| after.lines().any(|kept| kept == line)), "{after}");
     assert!(!set_up(before, &["--no-relay"]).unwrap().contains("RELAY"));
     assert!(set_up("", &["--relay"]).unwrap().contains("RESOURCES_RELAY=rabbitmq:5671\n"));
+    assert!(set_up("RESOURCES_RELAY=nats:4222", &[]).unwrap().contains("RELAY=rabbitmq:5671\n"));
 }
 
 #[test]

@@ -37,10 +37,11 @@ pub(super) const VARIABLES: &str =
     "export ERL_INETRC=/run/resources-rabbitmq.inetrc ERL_EPMD_ADDRESS=127.0.0.1 # for Resources";
 
 /// With any of these in its settings, the operator has decided how RabbitMQ's node is reached.
-const OPERATORS_SETTINGS: [&str; 8] = [
+const OPERATORS_SETTINGS: [&str; 9] = [
     "distribution",
     "inet_dist",
-    "cluster_",
+    "cluster_formation",
+    "cluster_nodes",
     "ERL_EPMD",
     "ERL_INETRC",
     "DIST_PORT",
@@ -54,22 +55,33 @@ fn are_closed() -> bool {
 
 /// Closes the ports, or opens them for an operator who has configured them since. That restarts RabbitMQ.
 pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
-    if is_configured(Path::new(SETTINGS), &OPERATORS_SETTINGS) {
-        return withdraw().await;
-    }
-    let is_ours = has_part(LOOPBACK) && Path::new("/run/systemd/system").is_dir();
-    if !is_ours || (are_closed() && has_part(DISTRIBUTION)) || !is_only_node().await? {
+    if !has_part(LOOPBACK) || !Path::new("/run/systemd/system").is_dir() {
         return Ok(());
     }
-    if let Err(failure) = switch(true, true).await {
-        tracing::warn!("RabbitMQ keeps ports 4369 and 25672 open to other hosts: {failure}");
+    let warn = |cause: &str| {
+        tracing::warn!(
+            "RabbitMQ's ports 4369 and 25672 are left to you, as {cause}; close them in the firewall"
+        );
+    };
+    let is_set = |word: &&str| is_configured(Path::new(SETTINGS), &[word]);
+    if let Some(word) = OPERATORS_SETTINGS.into_iter().find(is_set) {
+        warn(&format!("a file in {SETTINGS} sets {word}"));
+        return withdraw().await;
+    }
+    if are_closed() && has_part(DISTRIBUTION) {
+        return Ok(());
+    }
+    if !is_only_node().await? {
+        warn("it is in a cluster, or this host has other Erlang nodes");
+    } else if let Err(failure) = switch(true, true).await {
+        warn(&format!("it does not start with them on loopback ({failure})"));
         switch(false, true).await?;
     }
     Ok(())
 }
 
 /// Restarts a running RabbitMQ, which `rabbitmqctl` could no longer reach otherwise.
-pub(in crate::hub::prepare) async fn withdraw() -> Result<(), Failure> {
+pub(crate) async fn withdraw() -> Result<(), Failure> {
     if !are_closed() {
         return Ok(());
     }
@@ -134,6 +146,8 @@ mod tests {
         assert_eq!(with_variables(&closed, false), before);
         write("rabbitmq-env.conf", &closed);
         write("15-resources-distribution.conf", DISTRIBUTION.1);
+        write("rabbitmq.conf", "cluster_name = hub");
+        write("rabbitmq.conf.bak", DISTRIBUTION.1);
         assert!(!is_configured(folder.path(), &OPERATORS_SETTINGS));
         write("rabbitmq.conf", "distribution.listener.interface = 0.0.0.0");
         assert!(is_configured(folder.path(), &OPERATORS_SETTINGS));
