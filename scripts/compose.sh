@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash disable=SC2031,SC2034,SC2154
 # A hub with Docker, its operator and her phone, for scripts that source this after machines.sh.
 
 BROKER=rabbitmq
@@ -55,11 +55,24 @@ replace_stage() {
 # anna COMMAND: runs a line of shell in the clone.
 anna() { on hub runuser -u anna -- bash -o pipefail -c "cd ~/resources && $1"; }
 
+# refused COMMAND…: like `quiet`, for a command that must fail.
+refused() { ! "$@" >"$output" 2>&1 || fail "this succeeds: $*"; }
+
+# expect PATTERN: the output of the last quiet or refused command has it.
+expect() { printed "$1" || fail "this output lacks: $1"$'\n'"$(tail -n 30 "$output")"; }
+
+# printed_after PATTERN: the rest of the last line of that output that has it.
+printed_after() { sed -n "s/.*$1//p" "$output" | tail -n 1 | grep .; }
+
+printed_code() { printed_after 'Create the first admin.* with the code '; }
+
+# code_blocks FILE LANGUAGE: their lines, in a page of the clone.
+code_blocks() { sed -n "/^\`\`\`$2\$/,/^\`\`\`\$/{//!p}" "$clone/$1"; }
+
 # documented FILE START: the first command in a code block of the file that starts so, without its remark.
 documented() {
   local commands
-  commands=$(sed -n '/^```console/,/^```$/p' "$clone/$1" | sed -z 's/ \\\n *\(>  *\)\?/ /g' |
-    sed -nE 's/^\$ //; T; s/ {2,}[(#].*//; p')
+  commands=$(code_blocks "$1" console | sed -z 's/ \\\n */ /g' | sed -nE 's/^\$ //; T; s/ {2,}[(#].*//; p')
   awk -v start="$2" 'index($0, start) == 1 { print; found = 1; exit } END { exit !found }' <<<"$commands" ||
     fail "$1 has no command that starts with: $2"
 }
@@ -71,9 +84,6 @@ follow() {
   step "$command"
   quiet anna "$command"
 }
-
-# The code for the first admin in the output of the last quiet command.
-printed_code() { sed -n 's/.*Create the first admin.* with the code //p' "$output" | tail -n 1 | grep .; }
 
 # Gives the API's checks a token, after the first admin exists.
 make_token() { token=$(anna 'docker compose exec -T resources-web resources user token tests' 2>/dev/null); }

@@ -33,15 +33,16 @@ quiet on hub sh -ec "cd /etc/nginx; new='openssl req -x509 -newkey ec -pkeyopt e
   \$new -subj /CN=private -keyout ca.key -out ca.pem
   \$new -subj /CN=$hub_name -addext subjectAltName=DNS:$hub_name -addext basicConstraints=CA:FALSE \
     -CA ca.pem -CAkey ca.key -keyout dashboard-key.pem -out dashboard-cert.pem"
-sed -n '/^```nginx/,/^```$/{//!p}' "$clone/docs/reverse-proxy.md" >"$machines/hub/etc/nginx/conf.d/resources.conf"
+code_blocks docs/reverse-proxy.md nginx >"$machines/hub/etc/nginx/conf.d/resources.conf"
 quiet on hub systemctl restart nginx
 restart_behind_proxy
 quiet phone read "https://$hub_name/" 'add local-subnets to'
 trusted=(-e RESOURCES_TRUSTED_PROXY=local-subnets)
 restart_behind_proxy "${trusted[@]}"
 print_installer='docker exec resources resources host add db-01 --print >/dev/null'
-! anna "$print_installer" 2>"$output" || fail 'the hub trusts a private certificate'
-if ! printed /etc/ssl/certs || printed RESOURCES_HUB_URL; then fail "the cause is wrong: $(cat "$output")"; fi
+refused anna "$print_installer"
+expect 'mounted in /etc/ssl/certs'
+! printed RESOURCES_HUB_URL || fail 'the error asks for a variable that is set'
 restart_behind_proxy "${trusted[@]}" -v /etc/nginx/ca.pem:/etc/ssl/certs/proxy-ca.pem:ro
 quiet anna "$print_installer"
 quiet signs_in web-01 "https://$hub_name" --insecure

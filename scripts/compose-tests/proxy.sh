@@ -9,7 +9,7 @@ name=dashboard.example.com
 url=https://$name/
 
 # configure_nginx UPSTREAM: prints the guide's configuration.
-configure_nginx() { sed -n '/^```nginx/,/^```$/{//!p}' "$clone/docs/reverse-proxy.md" | sed "s/127.0.0.1:8888/$1/"; }
+configure_nginx() { code_blocks docs/reverse-proxy.md nginx | sed "s/127.0.0.1:8888/$1/"; }
 
 # Another network takes the addresses that the hub had.
 move_network() {
@@ -32,13 +32,13 @@ quiet anna 'docker compose up -d --wait'
 
 step 'the remedies before the hub is set up'
 quiet phone read "$url" 'does not know this name'
-printed "./open-hub.sh $name --trusted-proxy local-subnets" || fail "the remedy is wrong: $(cat "$output")"
+expect "./open-hub.sh $name --trusted-proxy local-subnets"
 quiet anna "echo RESOURCES_ALLOWED_HOST=$name >>.env && echo RESOURCES_LOGIN=required >>.env && docker compose up -d --wait"
 quiet phone read "$url" "./open-hub.sh $name --trusted-proxy local-subnets"
-printed 'reverse proxy at 172\.' || fail 'the refusal does not name the proxy'
+expect 'reverse proxy at 172\.'
 
 follow docs/reverse-proxy.md ./open-hub.sh
-printed "^Open $url\$" || fail "the URL is missing: $(cat "$output")"
+expect "^Open $url\$"
 quiet phone create-admin "$url" "$(printed_code)"
 ! reaches web-01 8888 || fail 'the dashboard can be reached without the proxy'
 ! grep RABBITMQ "$clone/.env" || fail 'NATS got a password for RabbitMQ'
@@ -51,13 +51,12 @@ move_network first
 step 'the proxy in a container'
 quiet on hub systemctl disable --now nginx
 configure_nginx resources-web:8888 >"$machines/hub/etc/nginx/conf.d/resources.conf"
-# The hub's own nginx is the image.
-quiet on hub sh -c 'tar -c -C / bin etc lib lib64 sbin usr/bin usr/lib usr/lib64 usr/sbin var/lib/nginx var/log/nginx run/lock |
-  docker import --change "CMD [\"nginx\", \"-g\", \"daemon off;\"]" - nginx'
-sed -n '/^```yaml/,/^```$/{//!p}' "$clone/docs/reverse-proxy.md" >"$clone/docker-compose.override.yml"
+code_blocks docs/reverse-proxy.md yaml >"$clone/docker-compose.override.yml"
 quiet anna "sed -i 's/^COMPOSE_FILE=.*/&:docker-compose.override.yml/' .env && docker network create proxy"
 quiet anna 'docker compose up -d --wait'
-quiet on hub docker run --detach --name proxy --network proxy --publish 443:443 nginx
+# It runs the hub's nginx.
+quiet on hub docker run --detach --network proxy --publish 443:443 --tmpfs /var/lib/nginx --tmpfs /var/log/nginx \
+  --volume /usr:/usr:ro --volume /etc/nginx:/etc/nginx:ro debian:bookworm-slim nginx -g 'daemon off;'
 wait_for 60 signs_in web-01 "${url%/}" --insecure
 move_network second
 wait_until_live hub web-01

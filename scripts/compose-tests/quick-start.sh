@@ -14,7 +14,7 @@ has_started() {
   grep -q 'The hub ' "$log"
 }
 
-is_healthy() { anna 'docker compose ps --all' | tee /dev/stderr | { ! grep -E 'Created|Exited|starting|unhealthy'; }; }
+is_healthy() { anna 'docker compose ps --all' | awk '{ print } /Created|Exited|starting|unhealthy/ { exit 1 }'; }
 
 check_ping() { answers checks "any(.checks[]; .name == \"router\" and .verdict == \"$1\")"; }
 
@@ -32,29 +32,30 @@ wait_for 3600 has_started $!
 step "the first start took $((SECONDS - started)) s"
 wait_for 120 is_healthy
 quiet tail -n 4 "$log"
-printed 'The hub is ready' && printed 'Open http://localhost:8888/$' && printed_code >/dev/null ||
-  fail "the output does not end with the URL and the code:"$'\n'"$(tail -n 20 "$log")"
+expect 'The hub is ready'
+expect 'Open http://localhost:8888/$'
+expect 'Create the first admin in Settings > Users, with the code'
 wait_until_live hub
 quiet on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
 ! reaches web-01 8888 || fail 'the dashboard is open to other hosts by default'
 
 follow docs/quick-start.md ./open-hub.sh
-printed "^Open $url\$" || fail 'the URL is missing'
+expect "^Open $url\$"
 code=$(printed_code)
-fingerprint=$(sed -n 's/.*SHA-256 //p' "$output")
+fingerprint=$(printed_after 'SHA-256 ')
 [ "$(anna 'stat -c "%U %a" .env')" = 'anna 600' ] || fail '.env has another owner or mode'
 [ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
-! on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami 2>/dev/null ||
-  fail 'the open broker has the default password'
+refused on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
+expect 'error: 401'
 anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/authority.pem"
 quiet openssl x509 -noout -fingerprint -sha256 -in "$machines/authority.pem"
 printed "=$fingerprint\$" || fail 'the fingerprint is not that of the certificate authority'
-[ "$(on_phone curl -sS --cacert "$machines/authority.pem" -o /dev/null -w '%{http_code}' "${url}api/v1/hosts")" = 401 ] ||
-  fail 'the hub needs no sign-in'
+refused on_phone curl -fsS --cacert "$machines/authority.pem" "${url}api/v1/hosts"
+expect 'error: 401'
 for service in web observer; do
   for key in authority-key.pem broker/key.pem; do
-    anna "docker compose exec -T resources-$service cat /etc/resources/tls/$key" &>"$output" || true
-    printed 'Permission denied' || fail "the $service is not denied $key"
+    refused anna "docker compose exec -T resources-$service cat /etc/resources/tls/$key"
+    expect 'Permission denied'
   done
 done
 
@@ -87,9 +88,8 @@ if ! on_arm; then
   boot pi 192.0.2.3
   pretend pi aarch64 64
   install_command=$(phone add-host "$url" Linux)
-  ! on pi bash -o pipefail -c "$install_command" >"$output" 2>&1 || fail 'the hub has a tracker for arm64'
-  printed "in the hub's clone, run .$(documented docs/systems.md 'docker compose run')" ||
-    fail "the error does not name the command: $(cat "$output")"
+  refused on pi bash -o pipefail -c "$install_command"
+  expect "in the hub's clone, run .$(documented docs/systems.md 'docker compose run')"
   started=$SECONDS
   follow docs/systems.md 'docker compose run'
   step "the trackers took $((SECONDS - started)) s"
