@@ -61,6 +61,6 @@ describe('the page without a host', () => {
     await page.getByRole('heading', { name: 'first-host' }).waitFor();
     // This server has no command of its own for that.
     await page.getByRole('button', { name: 'Add host' }).click();
-    await page.getByRole('dialog').getByText('Install the package').waitFor();
+    await page.getByRole('dialog').getByText('has the package').waitFor();
   });
 });

@@ -80,7 +80,7 @@ describe('a page with users', () => {
     stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
     await page.goto(server.url.replace('127.0.0.1', NAME));
     await page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor();
-    await page.getByText('Start the server with --tls-certificate').waitFor();
+    await page.getByText(/request from 127.0.0.1 used plain HTTP.*--tls-certificate/).waitFor();
     await stage.isAccessible('sign-in-needs-https');
     assert.equal(await form().count(), 0);
   });

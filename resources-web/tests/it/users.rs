@@ -124,6 +124,7 @@ async fn without_a_user_nobody_has_to_sign_in() {
     assert_eq!(dashboard.connect().await.next().await["type"], "snapshot");
     let off = json!({
         "state": "off", "can_sign_out": false, "can_sign_out_everywhere": false, "role": "operator",
+        "lacks": ["broker"],
     });
     assert_eq!(login(&dashboard, &[]).await, off);
     dashboard.stop().await;
@@ -371,7 +372,7 @@ async fn a_link_shows_the_page_until_its_end() {
     let headers = [("cookie", &*cookie)];
     let lobby = json!({
         "state": "on", "can_sign_out": true, "can_sign_out_everywhere": false, "name": "lobby",
-        "role": "viewer", "ends_ms": ends_ms,
+        "role": "viewer", "ends_ms": ends_ms, "lacks": ["broker"],
     });
     assert_eq!(login(&dashboard, &headers).await, lobby);
     let silence = r#"{"host":"web","for_ms":60000}"#;

@@ -111,7 +111,7 @@ export const BY_COMMAND = {
   run: 'Run this on the hub:',
   next: 'It prints an install command. Run that on the host.',
   nextUpgrade: 'It prints an upgrade command. Run that on each host.',
-  withoutHub: 'Run this on the server with the broker:',
+  withoutHub: 'If the broker’s server has the package “resources”, run this there:',
   ownName: 'For a tracker that you installed by hand, set RESOURCES_HOST there instead.',
   command: 'sudo resources host add',
 } as const;
