@@ -137,7 +137,7 @@ fn cause_of_socket(error: io::Error) -> Status {
     unknown(
         "this host does not allow ping; to allow it for good, run on the host: echo \
          'net.ipv4.ping_group_range = 0 2147483647' | sudo tee /etc/sysctl.d/60-ping.conf && sudo \
-         sysctl --system",
+         sysctl -p /etc/sysctl.d/60-ping.conf",
     )
 }
 

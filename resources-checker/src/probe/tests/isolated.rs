@@ -63,7 +63,7 @@ async fn ping_is_unknown_without_the_right_and_keeps_loss_apart_from_latency() {
     if !is_isolated(&[]) {
         return;
     }
-    assert_unknown(&attempt("ping://127.0.0.1", "").await, "60-ping.conf && sudo sysctl --system");
+    assert_unknown(&attempt("ping://127.0.0.1", "").await, "sysctl -p /etc/sysctl.d/60-ping.conf");
     run("echo 0 0 >/proc/sys/net/ipv4/ping_group_range");
     for url in ["ping://127.0.0.1", "ping://[::1]"] {
         let outcome = attempt(url, "count = 1").await;
