@@ -44,7 +44,8 @@ check_out() {
 
 # replace_stage STAGE DIRECTORY NAME: the stage gets the directory as /NAME, and compiles nothing.
 replace_stage() {
-  local prebuilt=crates/prebuilt/$1
+  # A name that .dockerignore lets in.
+  local prebuilt=resources-prebuilt/$1
   rm -rf "${clone:?}/$prebuilt"
   mkdir -p "$clone/$prebuilt/$3"
   find "$2/" -mindepth 1 -maxdepth 1 -name 'resources*' ! -name '*.d' -exec cp -r {} "$clone/$prebuilt/$3" \;

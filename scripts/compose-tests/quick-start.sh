@@ -8,11 +8,8 @@ set -euo pipefail
 url=https://$hub_name:8888/
 log=$machines/up.log
 
-has_started() {
-  tail -n 30 "$log"
-  kill -0 "$1" 2>/dev/null || fail "docker compose up has ended:"$'\n'"$(tail -n 30 "$log")"
-  grep -q 'The hub ' "$log"
-}
+# has_started_or_ended PROCESS
+has_started_or_ended() { grep -q 'The hub \(is\|gets\)' "$log" || ! kill -0 "$1"; }
 
 is_healthy() { anna 'docker compose ps --all' | awk '{ print } /Created|Exited|starting|unhealthy/ { exit 1 }'; }
 
@@ -28,7 +25,9 @@ up=$(documented README.md 'docker compose up')
 step "$up"
 started=$SECONDS
 anna "$up" </dev/null &>"$log" &
-wait_for 3600 has_started $!
+wait_for 3600 has_started_or_ended $!
+quiet cat "$log"
+expect 'The hub is ready'
 step "the first start took $((SECONDS - started)) s"
 wait_for 120 is_healthy
 quiet tail -n 4 "$log"
