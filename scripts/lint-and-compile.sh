@@ -4,7 +4,8 @@
 # dependencies once more.
 set -euo pipefail
 
-clippy-driver "$@"
+# A newer clippy may have a new lint that is an error. test.py decides whether a warning fails.
+clippy-driver "$@" --cap-lints warn
 
 # The libraries and the program `resources` have documentation.
 [[ -n ${CARGO_CRATE_NAME-} && " $* " != *" --test "* ]] || exit 0
