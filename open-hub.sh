@@ -25,7 +25,7 @@ summary=$(docker compose run --rm -T hub setup --address "$@" </dev/null) || {
 docker compose rm --stop --force resources-web >/dev/null
 docker compose up --detach --wait
 
-# The web server's log is on standard error. Within 30 s it prints what to do next on standard output.
+# The web server's log is on standard error. Within 35 s it prints what to do next on standard output.
 web=$(docker compose ps --quiet resources-web)
 for _ in $(seq 40); do
   docker logs "$web" 2>/dev/null | grep . >/dev/null && break

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::access::Served;
 use crate::config::Settings;
@@ -15,11 +15,16 @@ use crate::state::AppState;
 /// How long the first sample may take. `open-hub.sh` waits a little longer for these lines.
 const START_LIMIT: Duration = Duration::from_secs(30);
 
-/// Prints them once a sample has passed all services, which have logged their start by then.
+/// The services log the last lines of their start within this time after the first sample. Their
+/// containers have no event for that.
+const LAST_LOG_LINES: Duration = Duration::from_secs(3);
+
+/// Prints them once a sample has passed all services.
 pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeline>) {
     let Some(url) = published_url(&state.settings) else { return };
     let flowing = pipeline.wait_for(|pipeline| pipeline.state == PipelineState::Flowing);
     let mut text = if timeout(START_LIMIT, flowing).await.is_ok() {
+        sleep(LAST_LOG_LINES).await;
         format!("\nThe hub is ready.\nOpen {url}\n")
     } else {
         format!("\nThe hub gets no samples; `docker compose logs` says why.\nOpen {url}\n")
