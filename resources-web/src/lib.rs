@@ -43,6 +43,7 @@ mod pipeline;
 pub mod protocol;
 mod rejecter;
 mod relay;
+mod remedies;
 mod replay;
 mod security;
 mod seldom_log;

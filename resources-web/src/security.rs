@@ -3,7 +3,6 @@
 mod headers;
 mod network;
 mod refusals;
-pub(crate) mod remedies;
 
 use std::sync::Arc;
 

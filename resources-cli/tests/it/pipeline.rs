@@ -46,7 +46,7 @@ async fn up_shows_this_machine_and_stops_on_request() {
     assert!(body(&address, "/").await.expect("the page is served").contains("<html"));
     let (status, rest) = running.terminate().await;
     assert_eq!(status.code(), Some(0));
-    assert!(matches!(&rest[..], [note] if note.contains("--settings-dir")), "{rest:?}");
+    assert!(matches!(&rest[..], [note] if note.contains("--history FILE")), "{rest:?}");
 }
 
 #[tokio::test]

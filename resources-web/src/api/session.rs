@@ -23,7 +23,7 @@ use crate::error::ApiError;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Lack, Login, LoginState};
-use crate::security::remedies::Refused;
+use crate::remedies::Refused;
 use crate::security::single;
 use crate::state::AppState;
 use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};

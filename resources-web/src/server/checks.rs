@@ -14,8 +14,8 @@ use crate::access::{
     AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, forwarded, is_read,
 };
 use crate::error::ApiError;
+use crate::remedies::{self, Refused};
 use crate::security::authority;
-use crate::security::remedies::{self, Refused};
 use crate::state::AppState;
 
 /// Serves only requests that name this server.

@@ -5,11 +5,11 @@ use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
 use resources_service::place::Place;
 
-use super::{Network, is_loopback};
 use crate::access::Arrival;
 use crate::config::NAME_IN_COMPOSE;
 use crate::error::Readable;
 use crate::protocol::Remedy;
+use crate::security::{Network, is_loopback};
 
 /// The page has its style inside, as the server would refuse a request for a style sheet, too.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
