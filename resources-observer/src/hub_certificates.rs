@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, UNIX_EPOCH};
 
 use resources_core::bus::inspect::certificate_ends_ms;
-use resources_service::place::RENEWAL_OVERDUE;
+use resources_service::hub_kind::RENEWAL_OVERDUE;
 
 /// A renewal ends the alert after this time at the latest.
 const READ_EVERY_MS: u64 = 60_000;

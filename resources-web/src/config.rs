@@ -16,7 +16,7 @@ use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 use resources_history::defaults::MAX_HOSTS;
 use resources_history::{Location, Retention};
-use resources_service::place::Place;
+use resources_service::hub_kind::Place;
 
 use crate::base_path::BasePath;
 use crate::defaults::{

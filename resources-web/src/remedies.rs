@@ -3,7 +3,7 @@
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
-use resources_service::place::Place;
+use resources_service::hub_kind::Place;
 
 use crate::access::Arrival;
 use crate::config::NAME_IN_COMPOSE;
@@ -39,7 +39,7 @@ impl Refused<'_> {
         self.remedy(&cause, &flags, &format!("add it to {}", self.setting("allowed-host")))
     }
 
-    /// For a request over plain HTTP, or through a proxy that the server cannot believe about HTTPS.
+    /// For a request over plain HTTP, or through an untrusted reverse proxy.
     pub(crate) fn plain_http(self) -> Remedy {
         let Arrival { peer, is_forwarded, is_trusted, .. } = self.arrival;
         if is_forwarded && is_trusted {

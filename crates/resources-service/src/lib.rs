@@ -8,6 +8,7 @@ mod exit;
 mod file_lock;
 mod file_watch;
 mod hidden;
+pub mod hub_kind;
 mod journal;
 mod logs;
 pub mod lookup;
@@ -15,7 +16,6 @@ mod mistakes;
 #[cfg(feature = "net")]
 pub mod origin;
 mod parts;
-pub mod place;
 pub mod reload;
 mod repeats;
 pub mod secrets;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use resources_core::bus::{BrokerUrl, BusConfig};
 use resources_core::service::{Failure, read_text};
-pub(crate) use resources_service::place::Place;
+pub(crate) use resources_service::hub_kind::Place;
 
 use super::files::cannot_read;
 

@@ -9,7 +9,7 @@ use resources_core::contract::{AlertMessage, Kind, RoutingKey, SignOfLife};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
 use resources_rules::Rules;
-use resources_service::place::ISSUED_CERTIFICATES;
+use resources_service::hub_kind::ISSUED_CERTIFICATES;
 use resources_store::{Chunk, Location, Stopped, StreamReader};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::time::{Instant, sleep};
@@ -314,7 +314,7 @@ impl Worker {
         let storage = &self.wiring.storage;
         storage.note(self.notifier.displaced());
         self.notifier.judge_storage(storage.disk(), storage.damage(), now_ms);
-        self.notifier.judge_certificates(self.certificates.problem(now_ms), now_ms);
+        self.notifier.evaluate_certificates(self.certificates.problem(now_ms), now_ms);
         direct.into_iter().for_each(|alert| self.notifier.receive_direct(alert, now_ms));
         if self.backlog_until <= Instant::now() {
             self.notifier.clear_orphans(now_ms);

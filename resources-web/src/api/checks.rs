@@ -77,7 +77,7 @@ async fn add_results(
 }
 
 /// By the default rule where the rules cannot be read: the list must not fail for that.
-async fn judge_certificates(state: &AppState, checks: &mut [Check]) {
+async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
     if checks.iter().flat_map(|check| &check.places).all(|place| place.certificate_left.is_none()) {
         return;
     }
@@ -146,7 +146,7 @@ async fn complete(
     period: Option<Period>,
     now_ms: u64,
 ) -> Result<(), ApiError> {
-    judge_certificates(state, checks).await;
+    evaluate_certificates(state, checks).await;
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
     // The verdicts are shown also while the file is damaged or busy, as the hosts are.
     let wanted = subjects.clone();

@@ -134,7 +134,7 @@ pub(super) async fn to_https(
     if arrival.way != Way::Plain {
         return next.run(request).await;
     }
-    // A proxy that the server does not believe would bring the browser back here for ever.
+    // Behind an untrusted reverse proxy, the redirect would loop.
     let would_loop = forwarded::is_https(request.headers());
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_ends_ms};
 use resources_core::bus::{BusConfig, Protocol};
-use resources_service::place::RENEWAL_OVERDUE;
+use resources_service::hub_kind::RENEWAL_OVERDUE;
 
 use super::finding::{Findings, in_words};
 

@@ -123,7 +123,11 @@ impl Notifier {
     }
 
     /// Raises and clears the alert about the hub's certificates.
-    pub(in crate::reactions) fn judge_certificates(&mut self, problem: Option<&str>, now_ms: u64) {
+    pub(in crate::reactions) fn evaluate_certificates(
+        &mut self,
+        problem: Option<&str>,
+        now_ms: u64,
+    ) {
         self.judge_own(AlertMessage::HUB_CERTIFICATE, problem, problem.is_some(), now_ms);
     }
 

@@ -316,7 +316,7 @@ fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
     let folder = tempfile::tempdir().unwrap();
     let notified = |problem| -> String {
         let mut notifier = open(&folder.path().join("reactions.sqlite"), RULES);
-        notifier.judge_certificates(problem, 1_000);
+        notifier.evaluate_certificates(problem, 1_000);
         notifier.tick(1_000);
         let mut texts = String::new();
         for (receiver, formed) in notifier.take_notifications() {

@@ -1,6 +1,6 @@
 //! Keeps Erlang's ports 4369 and 25672 on loopback, for a RabbitMQ that the package has set up.
 //!
-//! Whoever reaches them and knows the Erlang cookie can run any code as RabbitMQ. Only a cluster needs them.
+//! With the Erlang cookie, they allow running any code as RabbitMQ. Only a cluster needs them.
 
 use std::path::Path;
 
