@@ -1,6 +1,11 @@
-//! Waiting and skipping in tests. Feature `test-support`; never part of a service.
+//! Waiting, skipping and generated files in tests. Feature `test-support`; never part of a service.
+
+pub mod generated;
+mod programs;
 
 use std::time::{Duration, Instant};
+
+pub use programs::installed;
 
 /// Longest wait for a condition: far above the usual time, as test machines are slow.
 pub const EVENTUALLY: Duration = Duration::from_secs(120);

@@ -1,10 +1,7 @@
 //! Instruments of tests and benches. No program that users run depends on this crate.
 
 pub mod client;
-pub mod generated;
-mod programs;
 
-pub use programs::installed;
 pub use resources_web::protocol;
 
 /// The `src` directory of every crate that is part of a program.

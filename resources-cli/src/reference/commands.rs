@@ -2,7 +2,7 @@
 
 use clap::builder::StyledStr;
 use clap::{Arg, Command};
-use resources_testkit::generated::{Page, code, codes, escaped, link};
+use resources_service::test_support::generated::{Page, code, codes, escaped, link};
 
 const SHARED: &str = "Shared flags";
 

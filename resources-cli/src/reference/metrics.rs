@@ -2,7 +2,7 @@
 
 use resources_core::contract::{Column, Item, ItemState, List};
 use resources_core::metric::Family;
-use resources_testkit::generated::{Page, code, codes, escaped, link};
+use resources_service::test_support::generated::{Page, code, codes, escaped, link};
 use resources_tracker::{Description, collector_descriptions};
 use resources_web::{HostMetric, host_metrics};
 

@@ -3,7 +3,7 @@
 use resources_analyzer::Resource;
 use resources_observer::alerts::Rules;
 use resources_observer::reactions::Reactions;
-use resources_testkit::generated::{Page, code, codes, escaped};
+use resources_service::test_support::generated::{Page, code, codes, escaped};
 
 /// Tests of the observer keep the values in this file equal to the defaults.
 const RULES: &str = include_str!("../../../resources-observer/rules.example.toml");

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use resources_testkit::generated::{Page, code, codes};
+use resources_service::test_support::generated::{Page, code, codes};
 
 use super::commands::{Flag, Named};
 

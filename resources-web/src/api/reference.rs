@@ -5,7 +5,7 @@ mod markdown;
 mod openapi;
 mod schemas;
 
-use resources_testkit::generated::keep_current;
+use resources_service::test_support::generated::keep_current;
 
 use super::routes;
 

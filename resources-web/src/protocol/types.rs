@@ -7,8 +7,8 @@ use resources_core::contract::{
     Acknowledgement, Analysis, DisplayName, MAX_HOST_BYTES, MAX_TIME_MS, Silence,
 };
 use resources_core::metric::Family;
+use resources_service::test_support::generated::{NOTICE, keep_folder_current};
 use resources_status::defaults::MAX_LOGO_BYTES;
-use resources_testkit::generated::{NOTICE, keep_folder_current};
 use ts_rs::{Config, TS};
 
 use super::{

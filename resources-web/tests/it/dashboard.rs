@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use crate::client::{Update, View};
 use clap::Parser;
 use futures_util::{SinkExt as _, StreamExt as _};
 use resources_core::bus::{Bus, BusConfig, Message as BusMessage};
@@ -9,7 +10,6 @@ use resources_core::contract::{Analysis, Topic, TraceParent};
 use resources_core::service::Failure;
 use resources_core::test_support::in_time;
 use resources_history::History;
-use resources_testkit::client::{Update, View};
 use resources_web::protocol::Alerts;
 use resources_web::{Server, Settings, WebArgs};
 use serde_json::{Value, json};

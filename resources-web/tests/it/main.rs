@@ -8,6 +8,9 @@ mod archive;
 mod assets;
 mod broker;
 mod check_import;
+// Not a dependency: Cargo would build it, and with it this crate a second time, for the unit tests.
+#[path = "../../../crates/resources-testkit/src/client.rs"]
+pub mod client;
 mod dashboard;
 mod feed;
 mod figures;
@@ -28,3 +31,5 @@ mod status_page;
 mod tls;
 mod uptime;
 mod users;
+
+use resources_web::protocol;

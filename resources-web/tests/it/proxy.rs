@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::client::View;
 use resources_core::test_support::{eventually, free_port, in_time};
-use resources_testkit::client::View;
-use resources_testkit::installed;
+use resources_service::test_support::installed;
 use tempfile::TempDir;
 use tokio::net::TcpStream;
 

@@ -8,10 +8,10 @@ mod sso;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
+use crate::client::View;
 use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time};
-use resources_testkit::client::View;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio_tungstenite::tungstenite::Message;
@@ -450,7 +450,8 @@ async fn guesses_are_limited_but_keep_nobody_out_elsewhere() {
 #[tokio::test]
 async fn no_password_or_session_is_taken_over_plain_http_from_another_machine() {
     let team = Team::new();
-    let allowed = ["--allowed-origin", "http://dashboard.example.com"];
+    let allowed =
+        ["--allowed-origin=http://dashboard.example.com", "--allowed-host=dashboard.example.com"];
     let dashboard = team.dashboard(&allowed).await;
     let cookie = sign_in(&dashboard, "ada").await;
     let token = team.secret("script", AccountKind::Token, Role::Viewer, None);
@@ -458,6 +459,10 @@ async fn no_password_or_session_is_taken_over_plain_http_from_another_machine() 
     let from = ("x-forwarded-for", "192.0.2.7");
     assert_eq!(try_to_sign_in(&dashboard, "ada", PASSWORD, &[from]).await.status, 403);
     assert_eq!(login(&dashboard, &[from]).await["state"], "needs_https");
+    let direct = login(&dashboard, &[("host", "dashboard.example.com")]).await;
+    let remedy = direct["https_remedy"]["text"].as_str().unwrap();
+    assert!(remedy.contains("request from 127.0.0.1 used plain HTTP"), "{remedy}");
+    assert!(remedy.contains("--tls-certificate"), "{remedy}");
     let page = ("origin", "http://dashboard.example.com");
     let refused = try_to_sign_in(&dashboard, "ada", PASSWORD, &[page]).await;
     assert!(refused.status == 403 && refused.text().contains("https"), "{}", refused.text());

@@ -1,23 +1,10 @@
-use std::path::Path;
-
 use resources_service::reload::Format as _;
+use resources_service::test_support::generated::keep_current;
 use serde_json::{Value, json};
 
 use super::*;
 use crate::ChecksFile;
 use crate::file::kinds::STARTTLS;
-
-/// As `keep_current` of resources-testkit, which would make these tests compile the web server.
-fn keep_current(path: &str, generate: impl FnOnce(&str) -> String) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path);
-    let found = std::fs::read_to_string(&file).unwrap_or_default();
-    let text = generate(&found);
-    if text != found {
-        let is_rewriting = std::env::var_os("REWRITE_GENERATED").is_some();
-        assert!(is_rewriting, "{path} is outdated: run `make reference`");
-        std::fs::write(file, text).unwrap();
-    }
-}
 
 /// The default of `key` in TOML.
 fn default_of(key: &Key) -> Option<&'static str> {
@@ -33,17 +20,15 @@ fn generated_key_tables_are_current() {
         let row = format!("| `{}` | {} | {}", key.name, key.default, key.meaning);
         format!("{row}{secret}{inherited} |").replace("|  |", "| |")
     };
-    keep_current("docs/reference/checks.md", |found| {
-        let mut page = found.to_owned();
-        for group in GROUPS {
-            let section = page.find(&format!("\n## {}\n", group.heading)).expect(group.heading);
-            let start = section + page[section..].find(HEAD).expect(group.heading) + HEAD.len();
-            let end = start + page[start..].find("\n\n").expect(group.heading);
-            let rows: Vec<_> = group.keys.iter().map(row).collect();
-            page.replace_range(start..end, &rows.join("\n"));
-        }
-        page
-    });
+    let mut page = include_str!("../../../../docs/reference/checks.md").to_owned();
+    for group in GROUPS {
+        let section = page.find(&format!("\n## {}\n", group.heading)).expect(group.heading);
+        let start = section + page[section..].find(HEAD).expect(group.heading) + HEAD.len();
+        let end = start + page[start..].find("\n\n").expect(group.heading);
+        let rows: Vec<_> = group.keys.iter().map(row).collect();
+        page.replace_range(start..end, &rows.join("\n"));
+    }
+    keep_current("docs/reference/checks.md", &page);
 }
 
 #[test]
@@ -64,7 +49,7 @@ fn generated_form_is_current() {
         described
     };
     let keys: Vec<_> = all().map(describe).map(|key: Value| format!("  {key}")).collect();
-    keep_current("static/src/lib/checks/keys.json", |_| format!("[\n{}\n]\n", keys.join(",\n")));
+    keep_current("static/src/lib/checks/keys.json", &format!("[\n{}\n]\n", keys.join(",\n")));
 }
 
 #[test]

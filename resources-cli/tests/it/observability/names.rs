@@ -93,7 +93,7 @@ fn used(text: &str) -> Names {
 
 #[test]
 fn the_rules_for_prometheus_fire_when_a_part_fails() {
-    let Some(promtool) = resources_testkit::installed("promtool") else { return };
+    let Some(promtool) = resources_service::test_support::installed("promtool") else { return };
     let tests = in_repository("deploy/observability/rules.test.yml");
     let run = std::process::Command::new(promtool).args(["test", "rules"]).arg(tests).output();
     let run = run.expect("promtool runs");

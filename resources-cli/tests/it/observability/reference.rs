@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use prometheus_parse::{Scrape, Value};
 use resources_core::bus::Bus;
 use resources_core::test_support::{bus_config, eventually};
-use resources_testkit::generated::{Page, code, codes, escaped};
+use resources_service::test_support::generated::{Page, code, codes, escaped};
 use tokio::net::TcpListener;
 
 use super::installation::Installation;

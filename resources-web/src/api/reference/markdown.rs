@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_testkit::generated::{Page, code, codes, escaped, link};
+use resources_service::test_support::generated::{Page, code, codes, escaped, link};
 use serde_json::Value;
 
 use super::CONVENTIONS;

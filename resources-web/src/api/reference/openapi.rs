@@ -1,7 +1,7 @@
 //! The OpenAPI document.
 
 use axum::http::Method;
-use resources_testkit::generated::NOTICE;
+use resources_service::test_support::generated::NOTICE;
 use schemars::SchemaGenerator;
 use serde_json::{Map, Value, json};
 

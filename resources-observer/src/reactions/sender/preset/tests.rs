@@ -243,5 +243,5 @@ fn generated_forms_are_current() {
     let forms: Value =
         forms.into_iter().map(|(name, form)| form.into_json(name, is_secret)).collect();
     let file = "static/src/lib/notifications/services.json";
-    resources_testkit::generated::keep_current(file, &format!("{forms:#}\n"));
+    resources_service::test_support::generated::keep_current(file, &format!("{forms:#}\n"));
 }

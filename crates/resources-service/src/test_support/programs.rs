@@ -1,7 +1,8 @@
 //! Programs of others that tests run.
 
-use std::io::Write as _;
 use std::path::PathBuf;
+
+use super::skip;
 
 /// The path of `program`. Without it the test is skipped with a note, as some systems have no package
 /// of it; on Debian and in CI the test fails.
@@ -15,11 +16,7 @@ pub fn installed(program: &str) -> Option<PathBuf> {
         let system = std::fs::read_to_string("/etc/os-release").unwrap_or_default();
         let has_package = system.lines().any(|line| line == "ID=debian");
         assert!(!has_package && std::env::var_os("CI").is_none(), "{missing}");
-        // The test harness hides what `eprintln!` of a passed test prints.
-        let mut errors = std::io::stderr();
-        let thread = std::thread::current();
-        writeln!(errors, "NOT TESTED: {}: {missing}", thread.name().unwrap_or(program))
-            .expect("an open stderr");
+        skip(&missing);
     }
     found
 }
