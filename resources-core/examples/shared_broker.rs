@@ -1,12 +1,16 @@
-//! Runs a RabbitMQ node until standard input is closed. Test programs share the node when they have the
-//! environment variable that this prints.
+//! Runs two RabbitMQ nodes until standard input is closed. Test programs share the nodes when they have
+//! the environment variables that this prints.
 
 use std::io::{self, Write as _};
 
-use resources_core::test_support::{RabbitMq, SHARED_BROKER_FOLDER};
+use resources_core::test_support::{EXCLUSIVE_BROKER_FOLDER, RabbitMq, SHARED_BROKER_FOLDER};
 
 fn main() -> io::Result<()> {
-    let broker = RabbitMq::start();
-    writeln!(io::stdout(), "{SHARED_BROKER_FOLDER}={}", broker.folder().display())?;
+    let nodes =
+        [SHARED_BROKER_FOLDER, EXCLUSIVE_BROKER_FOLDER].map(|name| (name, RabbitMq::start()));
+    for (variable, node) in &nodes {
+        writeln!(io::stdout(), "{variable}={}", node.folder().display())?;
+    }
+    writeln!(io::stdout())?;
     io::copy(&mut io::stdin(), &mut io::sink()).map(drop)
 }

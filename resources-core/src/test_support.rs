@@ -2,6 +2,7 @@
 //! for a condition, and sample messages. Feature `test-support`; never part of a service.
 #![expect(clippy::expect_used, clippy::panic, reason = "a test whose setup fails has failed")]
 
+mod exclusive_node;
 mod metrics;
 mod nats;
 mod ports;
@@ -13,6 +14,7 @@ mod virtual_host;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+pub use exclusive_node::{EXCLUSIVE_BROKER_FOLDER, ExclusiveNode};
 pub use metrics::served_metrics;
 pub use nats::Nats;
 pub use ports::free_port;

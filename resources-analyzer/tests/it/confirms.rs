@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Subscription};
-use resources_core::test_support::{RabbitMq, eventually, open_bus};
+use resources_core::test_support::{ExclusiveNode, RabbitMq, eventually, open_bus};
 use tokio::time::timeout;
 
 use crate::support::{Analyzer, analyses, next_analysis, publish_sample};
@@ -59,7 +59,7 @@ async fn another_analyzer_takes_over(broker: &RabbitMq, bus: Bus, mut results: S
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_measure_is_lost_while_the_broker_confirms_nothing() {
-    let broker = RabbitMq::start();
+    let broker = ExclusiveNode::acquire();
     no_measure_is_acknowledged_without_a_confirm(&broker).await;
     a_stop_still_ends_in_time(&broker).await;
 }

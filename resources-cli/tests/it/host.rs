@@ -58,11 +58,8 @@ impl Broker for RabbitMq {
         let tls_port = Url::parse(&self.tls_url()).expect("a URL").port().expect("a port");
         command
             .env("RESOURCES_HUB_BROKER_PORT", tls_port.to_string())
-            .env("PATH", format!("/usr/lib/rabbitmq/bin:/opt/rabbitmq/sbin:{path}"))
-            .env("RABBITMQ_NODENAME", format!("resources-{}@localhost", self.port()))
-            .env("RABBITMQ_CONF_ENV_FILE", self.folder().join("env.conf"))
-            // The cookie of the node is there.
-            .env("HOME", self.folder());
+            .env("PATH", format!("/usr/lib/rabbitmq/bin:/opt/rabbitmq/sbin:{path}"));
+        self.environment(command.as_std_mut());
     }
 }
 

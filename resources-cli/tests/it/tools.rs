@@ -5,7 +5,7 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use futures_util::StreamExt as _;
-use resources_core::test_support::{Nats, RabbitMq, in_time, shared_broker};
+use resources_core::test_support::{ExclusiveNode, Nats, in_time, shared_broker};
 use serde_json::Value;
 use tokio::io::AsyncWriteExt as _;
 
@@ -180,7 +180,7 @@ async fn a_program_that_hangs_is_ended() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_for_a_slow_program_outlast_the_time_limit_of_the_broker() {
-    let broker = RabbitMq::start();
+    let broker = ExclusiveNode::acquire();
     // Less than all eight runs take, and far more than one.
     let impatient = "application:set_env(rabbit, consumer_timeout, 12000), \
                      application:set_env(rabbit, channel_tick_interval, 500)";

@@ -159,6 +159,11 @@ impl RabbitMq {
         Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: None }
     }
 
+    /// The node in the folder that the environment `variable` names, or else a new one.
+    pub(super) fn attach_or_start(variable: &str) -> Self {
+        std::env::var_os(variable).map_or_else(Self::start, |folder| Self::attach(folder.as_ref()))
+    }
+
     /// The folder by which other processes [`attach`](Self::attach).
     #[must_use]
     pub fn folder(&self) -> &Path {
@@ -213,6 +218,13 @@ impl RabbitMq {
     pub fn set_memory_alarm(&self, is_raised: bool) {
         let share = if is_raised { "0.000001" } else { "0.8" };
         self.evaluate(&format!("ok = vm_memory_monitor:set_vm_memory_high_watermark({share})"));
+    }
+
+    /// Creates a user without any right.
+    pub fn add_user(&self, name: &str, password: &str) {
+        self.evaluate(&format!(
+            "ok = rabbit_auth_backend_internal:add_user(<<{name:?}>>, <<{password:?}>>, <<\"test\">>)"
+        ));
     }
 
     /// Closes every connection, as an operator would.
@@ -303,7 +315,8 @@ impl RabbitMq {
         format!("resources-{}@localhost", self.port)
     }
 
-    fn environment(&self, command: &mut Command) {
+    /// Sets the variables with which RabbitMQ's scripts find this node.
+    pub fn environment(&self, command: &mut Command) {
         let file = |name: &str| self.folder.join(name);
         command
             .env("HOME", &self.folder)

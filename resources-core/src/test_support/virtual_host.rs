@@ -17,10 +17,7 @@ const ACTOR: &str = r#"<<"test">>"#;
 /// [`SHARED_BROKER_FOLDER`] is set.
 pub(super) fn shared_node() -> &'static RabbitMq {
     static NODE: OnceLock<RabbitMq> = OnceLock::new();
-    NODE.get_or_init(|| match std::env::var_os(SHARED_BROKER_FOLDER) {
-        Some(folder) => RabbitMq::attach(folder.as_ref()),
-        None => RabbitMq::start(),
-    })
+    NODE.get_or_init(|| RabbitMq::attach_or_start(SHARED_BROKER_FOLDER))
 }
 
 /// A virtual host with queues, users and rights of its own: for tests that need more than an
@@ -57,10 +54,22 @@ impl VirtualHost {
     #[must_use]
     pub fn add_user(&self, rights: [&str; 3]) -> String {
         let user = unique_exchange();
-        let [name, password] = [&user, "secret"].map(binary);
-        shared_node().evaluate(&format!("ok = {LOGINS}:add_user({name}, {password}, {ACTOR})"));
+        shared_node().add_user(&user, "secret");
         self.set_rights(&user, rights);
         user
+    }
+
+    /// How many of its connections have a name that ends with `end`.
+    #[must_use]
+    pub fn count_connections(&self, end: &str) -> u64 {
+        let count = shared_node().evaluate(&format!(
+            "length([Name || [{{vhost, {}}}, {{_, Properties}}] \
+               <- rabbit_networking:connection_info_all([vhost, client_properties]), \
+               {{<<\"connection_name\">>, _, Name}} <- Properties, \
+               lists:suffix({end:?}, binary_to_list(Name))])",
+            binary(&self.0)
+        ));
+        count.parse().expect("a number")
     }
 
     fn set_rights(&self, user: &str, [configure, write, read]: [&str; 3]) {

@@ -1,4 +1,4 @@
-//! Links to a RabbitMQ that is killed, frozen, blocked or refuses. Each test has a broker of its own.
+//! Links to a RabbitMQ that is killed, frozen, blocked or refuses.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use resources_core::bus::inspect::{Flow, Inspector};
 use resources_core::bus::{Bus, BusArgs, LinkState, Message, Pattern, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
-use resources_core::test_support::{RabbitMq, bus_config, in_time, open_bus};
+use resources_core::test_support::{ExclusiveNode, RabbitMq, bus_config, in_time, open_bus};
 use tokio::time::timeout;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
@@ -88,7 +88,7 @@ async fn a_link_waits_for_a_broker_that_starts_later(broker: &mut RabbitMq) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn links_survive_refusals_alarms_and_foreign_declarations() {
-    let broker = RabbitMq::start();
+    let broker = ExclusiveNode::acquire();
     wrong_credentials_are_refused_without_showing_the_password(&broker).await;
     a_tracker_can_publish_only_its_own_measures(&broker).await;
     a_queue_with_other_arguments_is_used_as_it_is(&broker).await;
@@ -111,13 +111,15 @@ async fn wrong_credentials_are_refused_without_showing_the_password(broker: &Rab
 }
 
 async fn a_tracker_can_publish_only_its_own_measures(broker: &RabbitMq) {
-    for command in [
-        &["add_user", "tracker", "secret"][..],
-        &["set_permissions", "tracker", "", "^resources$", ""],
-        &["set_topic_permissions", "tracker", "resources", r"^web-1\.ex\.org\.measure$", ""],
-    ] {
-        broker.ctl(command);
-    }
+    broker.add_user("tracker", "secret");
+    broker.ctl(&["set_permissions", "tracker", "", "^resources$", ""]);
+    broker.ctl(&[
+        "set_topic_permissions",
+        "tracker",
+        "resources",
+        r"^web-1\.ex\.org\.measure$",
+        "",
+    ]);
     // Declares the exchange, which a tracker may not.
     let analyzer = open_bus(&broker.url(), "resources");
     let mut measures = analyzer.subscribe(Source::Measures, PREFETCH);
@@ -256,7 +258,7 @@ async fn a_link_that_the_broker_closes_comes_back(broker: &RabbitMq) {
 }
 
 async fn a_new_password_needs_no_restart(broker: &RabbitMq) {
-    broker.ctl(&["add_user", "anna", "old"]);
+    broker.add_user("anna", "old");
     broker.ctl(&["set_permissions", "anna", ".*", ".*", ".*"]);
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("broker-url");

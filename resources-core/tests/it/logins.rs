@@ -7,7 +7,7 @@ use std::time::Duration;
 use resources_core::bus::inspect::{Glimpse, InspectError, Inspector, Presence, Right};
 use resources_core::bus::{Bus, LinkState, Message, Position, PublishError, Source, Start};
 use resources_core::contract::{Topic, TraceParent};
-use resources_core::test_support::{RabbitMq, bus_config, in_time, open_bus};
+use resources_core::test_support::{ExclusiveNode, RabbitMq, bus_config, in_time, open_bus};
 
 use crate::frame_proxy::{self, Change};
 
@@ -49,7 +49,7 @@ fn documented_commands() -> Vec<Vec<String>> {
 /// Makes the logins and policies of the documentation.
 fn configure(broker: &RabbitMq) {
     for user in [TRACKER, "resources", "observer", "page", "pager"] {
-        broker.ctl(&["add_user", user, "secret"]);
+        broker.add_user(user, "secret");
     }
     for command in documented_commands() {
         if command[0].starts_with("set_") {
@@ -61,7 +61,7 @@ fn configure(broker: &RabbitMq) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_documented_logins_and_policies_work_also_without_the_right_to_look() {
-    let broker = RabbitMq::start();
+    let broker = ExclusiveNode::acquire();
     configure(&broker);
     let analyzer = open_bus(&broker.url_of("resources", "secret"), "resources");
     let refusing = frame_proxy::start(broker.port(), Change::RefusedLooks).await;

@@ -10,7 +10,7 @@ use resources_core::bus::{Bus, Message, Publisher, Source, Start};
 use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
-    Mode, Proxy, RabbitMq, eventually, in_time, open_bus, past_reports, shared_broker,
+    ExclusiveNode, Mode, Proxy, eventually, in_time, open_bus, past_reports, shared_broker,
     unique_exchange,
 };
 use tokio::time::timeout;
@@ -173,7 +173,7 @@ async fn a_broker_outage_is_one_alert_and_no_host_is_silent() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_only_host_is_not_called_silent_while_the_broker_blocks() {
-    let broker = RabbitMq::start();
+    let broker = ExclusiveNode::acquire();
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();
     let folder = tempfile::tempdir().expect("a folder");

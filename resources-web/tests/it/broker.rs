@@ -8,7 +8,7 @@ use resources_core::bus::Source;
 use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{
-    Mode, Proxy, RabbitMq, eventually, in_time, open_bus, shared_broker, unique_exchange,
+    ExclusiveNode, Mode, Proxy, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
 
 use crate::dashboard::{Dashboard, analysis, publish, publish_raw, sampled_ms};
@@ -37,7 +37,7 @@ async fn after_a_restart_the_hosts_of_the_last_minutes_are_back() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browsers_see_the_broker_leave_and_return_and_stay_connected() {
-    let mut broker = blocking(RabbitMq::start).await;
+    let mut broker = blocking(ExclusiveNode::acquire).await;
     let exchange = unique_exchange();
     let tracker = open_bus(&broker.url(), &exchange);
     let dashboard = Dashboard::start_over(open_bus(&broker.url(), &exchange), &[]).await;
@@ -63,7 +63,7 @@ async fn browsers_see_the_broker_leave_and_return_and_stay_connected() {
     browser.until("a", sampled_ms(2)).await;
     let bus = dashboard.stop().await;
     in_time("the buses close", async { tokio::join!(bus.close(), tracker.close()) }).await;
-    blocking(move || drop(broker)).await;
+    drop(broker);
 }
 
 #[tokio::test(flavor = "multi_thread")]

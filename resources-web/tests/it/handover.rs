@@ -75,14 +75,9 @@ impl Hub {
 async fn rabbitmq_has_one_reader_and_a_new_stream_is_read_from_its_beginning() {
     let host = spawn_blocking(VirtualHost::new).await.unwrap();
     let url = host.url();
-    let (_, name) = url.rsplit_once('/').unwrap();
     let mut hub = Hub::new(open_bus(&url, "hub"));
-    let readers = async || {
-        // RabbitMQ counts the closed consumers of a stream for up to two more minutes.
-        let all = block_in_place(|| host.ctl(&["list_connections", "vhost", "client_properties"]));
-        all.lines().filter(|line| line.starts_with(name) && line.contains(" analyses\"")).count()
-            as u64
-    };
+    // RabbitMQ counts the closed consumers of a stream for up to two more minutes.
+    let readers = async || block_in_place(|| host.count_connections(" analyses"));
     hub.send(20).await;
     let dashboard = hub.serve(open_bus(&url, "hub")).await;
     hub.settle(readers).await;
