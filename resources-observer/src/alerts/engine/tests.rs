@@ -29,6 +29,7 @@ mod world;
 mod worse;
 
 use std::collections::{BTreeMap, HashSet};
+use std::sync::LazyLock;
 
 use resources_core::contract::{AlertState, Level, Measure, Removal, ResourceLevel};
 
@@ -41,22 +42,23 @@ const WEEK_MS: u64 = 7 * 24 * 60 * MINUTE_MS;
 
 /// A sample of `host` at `at_ms` after the start.
 fn sample(host: &str, sequence: u64, at_ms: u64, cpu: f64) -> Analysis {
-    let measure = Measure::new(HostName::new(host).unwrap(), START_MS + at_ms, cpu);
+    // Decoded once: these tests make millions of samples.
+    static BLANK: LazyLock<Analysis> = LazyLock::new(|| {
+        let mut value =
+            serde_json::to_value(Measure::new(HostName::new("web").unwrap(), 0, 0.0)).unwrap();
+        value["cpu_result"] = "LOW".into();
+        value["level"] = "LOW".into();
+        serde_json::from_value(value).unwrap()
+    });
     let level = if cpu >= 75.0 { Level::High } else { Level::Low };
-    Analysis {
-        run: Some("r".into()),
-        sequence: Some(sequence),
-        interval_ms: Some(SECOND_MS),
-        ..analysis_of(&measure, vec![ResourceLevel { name: "cpu".into(), percentage: cpu, level }])
-    }
-}
-
-fn analysis_of(measure: &Measure, resources: Vec<ResourceLevel>) -> Analysis {
-    let mut value = serde_json::to_value(measure).unwrap();
-    value["cpu_result"] = "LOW".into();
-    value["level"] = "LOW".into();
-    let mut analysis: Analysis = serde_json::from_value(value).unwrap();
-    analysis.resources = resources;
+    let mut analysis = BLANK.clone();
+    analysis.host = HostName::new(host).unwrap();
+    analysis.run = Some("r".into());
+    analysis.sequence = Some(sequence);
+    analysis.timestamp_ms = START_MS + at_ms;
+    analysis.interval_ms = Some(SECOND_MS);
+    analysis.cpu_percentage = cpu;
+    analysis.resources = vec![ResourceLevel { name: "cpu".into(), percentage: cpu, level }];
     analysis
 }
 
