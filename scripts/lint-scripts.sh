@@ -19,7 +19,9 @@ list_scripts() {
   } | sort -u | grep -vxFf scripts/unlinted-scripts.txt
 }
 
-list_scripts sh '(ba)?sh' | xargs -d '\n' shellcheck --external-sources
+# The parts of the installer are checked as it is assembled, by shellcheck_tests.rs beside them. The
+# launcher is a whole script, which the installer only writes to a file.
+list_scripts sh '(ba)?sh' | grep -vP '/hub/installer/(?!launcher\.sh)' | xargs -d '\n' shellcheck --external-sources
 mapfile -t python < <(list_scripts py 'python3?')
 "$tools/bin/ruff" check --no-cache "${python[@]}"
 "$tools/bin/ruff" format --no-cache --diff "${python[@]}"

@@ -236,6 +236,9 @@ mod checker_tests;
 mod inspector_tests;
 #[cfg(test)]
 #[cfg(unix)]
+mod shellcheck_tests;
+#[cfg(test)]
+#[cfg(unix)]
 mod test_machine;
 #[cfg(test)]
 #[cfg(unix)]

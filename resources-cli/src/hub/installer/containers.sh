@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154 # The parts of an installer share their variables.
 # Runs the programs in containers, from an image that is made here, so that no registry has to be reached.
 
 spool=/var/lib/resources/tracker

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # The parts of an installer share their variables.
 # Installs the programs as services of the host.
 
 check_machine() {

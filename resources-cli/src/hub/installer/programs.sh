@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Before the programs, which take long to arrive.
 check_machine
 

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154 # The parts of an installer share their variables.
 # Each function prints a file for the program NAME.
 
 user_file() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # The parts of an installer share their variables.
 # Starts and stops the programs in /usr/local/bin with what the host has. NAME is that of a program.
 
 bin=/usr/local/bin

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # The parts of an installer share their variables.
 # Replaces the programs that an installer has put here, and puts them back unless they keep running and the
 # hub gets a sample of the new tracker. It changes no login, setting or spool.
 
