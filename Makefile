@@ -76,9 +76,12 @@ ifeq ($(findstring --simulate-hosts,$(ARGS)),)
 run: export RESOURCES_HISTORY ?= data/history.sqlite
 endif
 
+# What the tests enable in third-party packages. With the same features, `make test` reuses the packages.
+TEST_FEATURES := tokio/test-util,serde_json/alloc
+
 .PHONY: run
 run: page ## Show this host on http://localhost:8888/, with its data in data/ (options: ARGS="--interval 500ms")
-	cargo run --locked -p resources-cli --bin resources -- up $(ARGS)
+	cargo run --locked -p resources-cli --bin resources --features $(TEST_FEATURES) -- up $(ARGS)
 
 .PHONY: reference
 reference: linters ## Rewrite what is generated from the code: docs/reference and the page's types
@@ -92,17 +95,27 @@ screenshots: setup page ## Take docs/images from a demo fleet; ONLY="hosts map" 
 # ONLY is a crate, or rust, dashboard, browser or scripts. FILTER selects tests within it.
 SELECTION = $(if $(ONLY),--only '$(ONLY)') $(if $(FILTER),--filter '$(FILTER)')
 
+# BASE is the branch or commit to compare with; without it the upstream branch, or else main.
+.PHONY: quick
+quick: linters ## Run the unit tests of the crates and dashboard modules that have changed
+	@scripts/test.py quick $(SELECTION) $(if $(BASE),--base='$(BASE)')
+
 .PHONY: lint
 lint: linters ## Check format, lints, documentation and types
 	@scripts/test.py lint $(SELECTION)
 
 .PHONY: check
-check: linters ## The same with the unit tests; ONLY=resources-web or ONLY=dashboard limits it
+check: linters ## Check format and types, and run all unit tests; ONLY=resources-web or ONLY=dashboard limits it
 	@scripts/test.py check $(SELECTION)
 
+# These two install brokers and a browser while they compile.
 .PHONY: test
-test: setup ## Check and test everything, with brokers and a browser
+test: linters ## Lint and test, with both brokers and the journeys in a browser
 	@scripts/test.py test $(SELECTION)
+
+.PHONY: test-slow
+test-slow: linters ## The second tier: chaos over RabbitMQ, the other browser tests, rustdoc and benchmarks
+	@scripts/test.py test-slow $(SELECTION)
 
 # A thousand trackers need more open files than a shell usually allows. docs/internals/benchmarks.md
 # explains PROGRAMS, ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to compare with.

@@ -16,19 +16,20 @@ env:
   CARGO_TERM_COLOR: always
 
 jobs:
-  # Together, these jobs are `make test`.
+  # Together, these jobs are `make test` and `make test-slow`.
   test:
     strategy:
       fail-fast: false
       matrix:
         only: [rust, browser, dashboard, scripts]
-    name: make test ONLY=${{ matrix.only }}
+    name: both tiers, ONLY=${{ matrix.only }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # Debian as root: `make setup` installs RabbitMQ, NATS and the browser.
     container:
       image: rust:1.95-trixie
-      options: --shm-size=1g
+      # The privilege is for the tests that make network namespaces and mount a small disk.
+      options: --shm-size=1g --privileged
     steps:
       - uses: actions/checkout@v4
         with:
@@ -45,7 +46,8 @@ jobs:
         with:
           path: ~/.npm
           key: npm-${{ hashFiles('static/package-lock.json') }}
-      - run: .ci/run
+      - name: make test, then make test-slow
+        run: .ci/run
         env:
           ONLY: ${{ matrix.only }}
       - if: failure()

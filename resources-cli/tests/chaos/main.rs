@@ -42,7 +42,7 @@ async fn faults_lose_no_sample_and_each_episode_has_one_alert() {
     stage.finish().await;
 }
 
-/// So that `make test` covers NATS and `--send-every`, too. Planned episodes would double its time.
+/// The one that `make test` runs. It covers NATS and `--send-every`, too. Planned episodes would double its time.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_short_run_over_nats_loses_no_sample_and_raises_no_false_alert() {
     let _alone = ALONE.lock().await;
