@@ -1,5 +1,6 @@
 //! The program as its users see it: everything in one process, and the tools over a broker.
 
+mod api;
 mod audit;
 #[cfg(target_os = "linux")]
 mod bad_days;
@@ -9,6 +10,7 @@ mod doctor;
 #[cfg(unix)]
 mod documented;
 #[cfg(unix)]
+mod features;
 mod host;
 mod imports;
 mod jobs;

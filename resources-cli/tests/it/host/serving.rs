@@ -4,7 +4,9 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use clap::Parser;
+use reqwest::header::{HeaderMap, HeaderName};
 use reqwest::{Client, Method};
+use resources_accounts::{AccountKind, HashedPassword, Role, Secret, Users};
 use resources_analyzer::{Settings, ThresholdRules};
 use resources_core::bus::{Bus, Message, Source};
 use resources_core::contract::{Alert, TraceParent};
@@ -117,12 +119,20 @@ impl<B: Broker> Hub<B> {
 
     /// Starts an analyzer and a web server, which run until `stop`.
     async fn routes(&self, stop: &CancellationToken) -> Routes {
+        self.routes_with(&[], stop).await
+    }
+
+    async fn routes_with(&self, arguments: &[&str], stop: &CancellationToken) -> Routes {
         let bus = open_bus(&self.broker.services_url(), "resources");
         let settings = Settings::new(ThresholdRules::default());
         tokio::spawn(resources_analyzer::run(settings, bus.clone(), stop.clone()));
         let folder = self.path("settings");
         let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--settings-dir", &folder];
-        let settings = Web::parse_from(args).args.settings().expect("settings").personal();
+        let settings = Web::parse_from([&args, arguments].concat())
+            .args
+            .settings()
+            .expect("settings")
+            .personal();
         let server = Server::bind(settings, bus).await.expect("a free port");
         let url = format!("http://{}/api/v1/machines", server.address());
         tokio::spawn(server.run(stop.clone()));
@@ -288,6 +298,34 @@ async fn a_line_takes_no_odd_name_of_the_hub_and_a_closed_hub_gives_no_line() {
         let (status, refusal) = routes.post(path, json!({"host": "web-02"})).await;
         assert!(status == 503 && refusal.to_string().contains("closed for a move"), "{refusal}");
     }
+    assert!(serving.terminate().await.0.success());
+    stop.cancel();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_line_is_sent_over_a_connection_that_others_could_read() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let (file, token) = (hub.path("users.sqlite"), Secret::random().expect("a secret"));
+    let users = Users::open(file.as_ref()).expect("a file");
+    let password = HashedPassword::new("correct horse").expect("a password");
+    users.add_user("ada", Role::Admin, &password, now_ms()).expect("a user");
+    let kind = (AccountKind::Token, Role::Admin);
+    users.add_secret("script", kind, &token, now_ms(), None).expect("a token");
+    let (url, serving) = (hub.routes_with(&["--users", &file], &stop).await.url, hub.serve().await);
+    let [plain, encrypted] = ["http", "https"].map(|scheme| {
+        let bearer = format!("Bearer {}", token.reveal());
+        let headers = [("authorization", &*bearer), ("x-forwarded-proto", scheme)]
+            .map(|(name, value)| (HeaderName::from_static(name), value.parse().expect("ASCII")));
+        let client = Client::builder().no_proxy().default_headers(HeaderMap::from_iter(headers));
+        Routes { url: url.clone(), client: client.build().expect("a client") }
+    });
+
+    let request = json!({"host": "web", "replace": true});
+    assert_eq!(plain.post("/offers", request.clone()).await.0, 403);
+    encrypted.line("/offers", request).await;
+    let seen = plain.until("ready").await;
+    assert!(seen["lines"].is_null(), "{seen}");
     assert!(serving.terminate().await.0.success());
     stop.cancel();
 }

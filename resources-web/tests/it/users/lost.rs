@@ -43,6 +43,7 @@ async fn a_mistyped_path_opens_no_page_at_the_first_start_after_an_upgrade() {
     let typo = folder.path().join("user.sqlite");
     let dashboard = Dashboard::start(&["--users", typo.to_str().unwrap()]).await;
     assert!(is_closed(&dashboard).await);
+    assert_eq!(dashboard.get("/api/v1/first-admin").await.json()["state"], "users_lost");
     dashboard.stop().await;
 }
 
