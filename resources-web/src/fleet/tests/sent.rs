@@ -148,6 +148,17 @@ fn an_update_of_a_host_takes_at_most_60_bytes() {
     let mut walks: Vec<[f64; 5]> = (0..HOSTS)
         .map(|_| [rng.f64() * 35.0, 25.0 + rng.f64() * 45.0, 60.0, rng.f64() * 1e7, 0.5])
         .collect();
+    let resources = [("cpu", "LOW"), ("memory", "MEDIUM"), ("swap", "LOW"), ("disk:/", "MEDIUM")]
+        .map(|(name, level)| json!({"name": name, "percentage": 0, "level": level}));
+    let blank: Analysis = serde_json::from_value(json!({
+        "host": "sim", "timestamp_ms": 0, "interval_ms": 1_000,
+        "cpu_percentage": 0, "cpu_result": "LOW", "level": "MEDIUM", "resources": resources,
+        "networks": [{
+            "interface": "eth0", "received_bytes_per_second": 0, "transmitted_bytes_per_second": 0,
+        }],
+        "temperatures": [{"label": "core", "celsius": 0}],
+    }))
+    .unwrap();
     let mut fleet = Fleet::new(HOSTS);
     let (mut bytes, mut rows) = (0, 0);
     for round in 0..ROUNDS {
@@ -161,25 +172,20 @@ fn an_update_of_a_host_takes_at_most_60_bytes() {
             let [cpu, memory, disk, network, load] = *walk;
             // A timer is a millisecond early or late now and then.
             let timestamp_ms = 1_800_000_000_000 + round * 1_000 + u64::from(rng.bool());
-            let body = json!({
-                "host": format!("sim-{number:05}"), "timestamp_ms": timestamp_ms,
-                "interval_ms": 1_000, "uptime_seconds": 100_000 + round,
-                "cpu_percentage": cpu, "cpu_result": "LOW", "level": "MEDIUM",
-                "resources": [
-                    {"name": "cpu", "percentage": cpu, "level": "LOW"},
-                    {"name": "memory", "percentage": memory, "level": "MEDIUM"},
-                    {"name": "swap", "percentage": 3.0, "level": "LOW"},
-                    {"name": "disk:/", "percentage": disk, "level": "MEDIUM"},
-                ],
-                "load_average": [load, load, load],
-                "networks": [{
-                    "interface": "eth0", "received_bytes_per_second": network,
-                    "transmitted_bytes_per_second": network * 0.4,
-                }],
-                "temperatures": [{"label": "core", "celsius": 35.0 + cpu * 0.45}],
-            });
+            let mut analysis = blank.clone();
+            analysis.host = format!("sim-{number:05}").parse().unwrap();
+            analysis.timestamp_ms = timestamp_ms;
+            analysis.uptime_seconds = Some(100_000 + round);
+            analysis.cpu_percentage = cpu;
+            for (resource, value) in analysis.resources.iter_mut().zip([cpu, memory, 3.0, disk]) {
+                resource.percentage = value;
+            }
+            analysis.load_average = Some([load; 3]);
+            analysis.networks[0].received_bytes_per_second = network;
+            analysis.networks[0].transmitted_bytes_per_second = network * 0.4;
+            analysis.temperatures[0].celsius = 35.0 + cpu * 0.45;
             let received_ms = timestamp_ms + 5;
-            fleet.receive(serde_json::from_value(body).unwrap(), received_ms);
+            fleet.receive(analysis, received_ms);
             if number % (HOSTS / 10) == HOSTS / 10 - 1 {
                 let changes = fleet.take_changes(1, received_ms + 50);
                 // The first round introduces every host.
