@@ -224,6 +224,8 @@ def main() -> int:
         parser.error("`make quick` selects by what has changed; ONLY works with `make check`")
     LOGS.mkdir(parents=True, exist_ok=True)
     os.environ["RUSTC_WORKSPACE_WRAPPER"] = str(ROOT / "scripts/lint-and-compile.sh")
+    # With Node's small default, a quarter of the CPU of ESLint and TypeScript goes into collecting garbage.
+    os.environ.setdefault("NODE_OPTIONS", "--max-semi-space-size=64")
     # The jobs of the calling make are not available here.
     os.environ.pop("MAKEFLAGS", None)
 

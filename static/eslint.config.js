@@ -6,6 +6,8 @@ import globals from 'globals';
 import ts from 'typescript-eslint';
 import svelteConfig from './svelte.config.js';
 
+// `npm run lint` turns on the parser's `ts.sys` hook. Without it, TypeScript's program is updated for each
+// component, which takes about as long as all rules.
 export default defineConfig(
   globalIgnores(['dist/', 'node_modules/', 'e2e/screenshots/', 'src/lib/generated/']),
   js.configs.recommended,

@@ -124,12 +124,30 @@ export default defineConfig({
   // The tests need Svelte's runtime for browsers, not the one for servers.
   resolve: process.env.VITEST ? { conditions: ['browser'] } : {},
   test: {
-    include: ['src/**/*.test.ts'],
-    environment: './test-environment.js',
     // Long, because the tests also run on busy machines.
     testTimeout: 60_000,
     // A new worker for each file takes ten times as long as the tests.
     isolate: false,
     setupFiles: 'src/test-setup.ts',
+    projects: [
+      {
+        extends: true,
+        test: {
+          name: 'unit',
+          include: ['src/{lib,ui}/**/*.test.ts'],
+          environment: './test-environment.js',
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'components',
+          include: ['src/**/*.test.ts'],
+          exclude: ['src/{lib,ui}/**'],
+          environment: 'happy-dom',
+          setupFiles: 'src/testing/setup.ts',
+        },
+      },
+    ],
   },
 });

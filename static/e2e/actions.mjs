@@ -5,7 +5,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
+import { it, journey } from './tiers.mjs';
 
 /** A control that needs more is not within reach. */
 const MOST_TABS = 150;
@@ -67,12 +67,13 @@ class Hands {
 }
 
 /**
- * Two tests of a job, which may take `most` actions. `work` gets the hands for `stage.page`, opens the
+ * Two tests of a job, which may take `most` actions: a journey by mouse, and a test by keyboard.
+ * `work` gets the hands for `stage.page`, opens the
  * fleet, and checks the result. `hands.way` makes its names differ.
  */
 export function job(stage, name, most, work) {
-  for (const way of ['mouse', 'keyboard']) {
-    it(`${name} in at most ${most} actions by ${way}`, async (test) => {
+  for (const [way, register] of Object.entries({ mouse: journey, keyboard: it })) {
+    register(`${name} in at most ${most} actions by ${way}`, async (test) => {
       const hands = new Hands(stage.page, way);
       await work(hands);
       test.diagnostic(`${hands.count} actions`);

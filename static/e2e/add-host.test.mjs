@@ -1,9 +1,11 @@
 /** The first screen of one machine, and how an admin adds another with a command for the server. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import {
   brokerUrl,
+  it,
+  journey,
   overflow,
   startAnalyzer,
   startSimulation,
@@ -47,7 +49,7 @@ describe('adding a host', () => {
     assert.ok((await overflow(page)) <= 0);
   });
 
-  it('takes one command, which has the name and is copied with one click', async () => {
+  journey('takes one command, which has the name and is copied with one click', async () => {
     // Browsers share the clipboard, so no other file may use it.
     const page = await stage.useNewPage({ permissions: ['clipboard-read', 'clipboard-write'] });
     await page.goto(web.url);
@@ -95,7 +97,7 @@ describe('adding a host', () => {
     assert.equal(await machine().count(), 1);
     await link('Show all 2 hosts').click();
     await until(async () => (await rows().count()) === 2);
-    await stage.isAccessible('add-host-quiet');
+    await stage.picture('add-host-quiet');
     await offer().click();
     await dialog().waitFor();
   });

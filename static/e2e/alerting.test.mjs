@@ -1,12 +1,11 @@
 /** The page says when people would not be notified, and why an alert ended. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
-import { overflow, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { it, overflow, useStage } from './harness.mjs';
 import { startObserved } from './observer.mjs';
 
 const HOST = 'sim-0001';
-const VIEWS = ['', 'map', `hosts/${HOST}`, 'compare', 'status', 'alerts', 'wall'];
 
 describe('alerting', () => {
   const stage = useStage();
@@ -17,30 +16,7 @@ describe('alerting', () => {
     ({ server, observer } = await startObserved(stage, 'alerting', [HOST, 'sim-0002']));
   });
 
-  async function isInEveryView(sentence) {
-    for (const view of VIEWS) {
-      await stage.page.goto(`${server.url}#/${view}`);
-      const name = view.replace(/^hosts.*/, 'host') || 'table';
-      const notice = view === 'wall' ? '.problem' : '[data-alerting]';
-      await stage.page.locator(`[data-view=${name}] ${notice}`).getByText(sentence).waitFor();
-      await stage.picture(`alerting-${sentence.split(' ')[0]}-${name}`);
-    }
-  }
-
-  it('is called off in every view without a sign of life, and no list is an all-clear', async () => {
-    const { page } = stage;
-    await observer.die();
-    await isInEveryView('Alerting is off.');
-    assert.equal(await page.getByText('No open alert').count(), 0);
-    await page.goto(`${server.url}#/alerts`);
-    await page.getByRole('heading', { name: 'No alerts can be raised' }).waitFor();
-    await stage.isAccessible('alerting-off');
-    await observer.live();
-    await page.getByRole('heading', { name: 'No active alerts' }).waitFor();
-    assert.equal(await page.locator('[data-alerting]').count(), 0);
-  });
-
-  it('names a target that keeps failing in every view, and its cause in the status', async () => {
+  it('names a target that keeps failing, and its cause in the status', async () => {
     const page = await stage.useNewPage({ width: 390, height: 844 });
     const atMs = Date.now();
     const last_failure = 'the server answered 401 Unauthorized: <b>no token</b>';
@@ -48,8 +24,11 @@ describe('alerting', () => {
       { name: 'mail', kind: 'email', last_success_ms: atMs },
       { name: 'phone', kind: 'ntfy', last_failure, last_failure_ms: atMs, failing_since_ms: atMs },
     ]);
-    await isInEveryView('Notifications to phone keep failing.');
     await page.goto(`${server.url}#/alerts`);
+    await page
+      .locator('[data-alerting]')
+      .getByText('Notifications to phone keep failing.')
+      .waitFor();
     await page.getByRole('link', { name: 'Details' }).click();
     await page.locator('[data-target=phone]').getByText(last_failure).waitFor();
     await page.locator('[data-target=mail] [data-mood=good]').waitFor();
@@ -80,6 +59,6 @@ describe('alerting', () => {
     await page.locator('.recovered').getByText('Recovered').waitFor();
     await page.getByText('No longer reported').waitFor();
     assert.equal(await page.locator('.recovered').count(), 1);
-    await stage.isAccessible('alerting-ends');
+    await stage.picture('alerting-ends');
   });
 });

@@ -1,8 +1,8 @@
 /** Past alerts, and alerts on the page of their host; all of it on any screen. */
 
 import assert from 'node:assert/strict';
-import { before, beforeEach, describe, it } from 'node:test';
-import { overflow, until, useStage } from './harness.mjs';
+import { before, beforeEach, describe } from 'node:test';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { hostName, hostNames } from './hosts.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 import { readPaper } from './paper.mjs';
@@ -18,7 +18,7 @@ const PAGES = [50, 50, 30];
 const PAST_OF_HOST = 4;
 
 describe('past alerts', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
   let observer;
   let page;
@@ -58,13 +58,11 @@ describe('past alerts', () => {
     }
   }
 
-  const openPast = () => page.goto(`${server.url}#/alerts?show=history`);
   const openHost = () => page.goto(`${server.url}#/hosts/${HOST}?range=6h`);
   const row = (id) => page.locator(`[data-alert="${id}"]`);
   const rows = () => page.locator('[data-alert]');
   const has = (count) => until(async () => (await rows().count()) === count);
   const dialog = () => page.getByRole('dialog');
-  const historyIsOff = (route) => route.fulfill({ status: 503, json: { error: 'history is off' } });
 
   async function searchHost() {
     const host = page.getByRole('combobox', { name: 'Host' });
@@ -72,7 +70,7 @@ describe('past alerts', () => {
     await host.press('Enter');
   }
 
-  it('fill several pages and can be filtered', async () => {
+  journey('fill several pages and can be filtered', async () => {
     await page.goto(`${server.url}#/alerts`);
     await page.getByRole('link', { name: 'History' }).click();
     await has(PAGES[0]);
@@ -96,37 +94,6 @@ describe('past alerts', () => {
     await has(PAGES[0]);
   });
 
-  it('are not shown below the answer to another question', async () => {
-    stage.expect(/status of 503/);
-    await openPast();
-    await has(PAGES[0]);
-    await page.route('**/api/v1/alerts?*host=*', historyIsOff);
-    await searchHost();
-    await page.getByText('History is off.').waitFor();
-    assert.equal(await rows().count(), 0);
-  });
-
-  it('can be asked for again after an error', async () => {
-    stage.expect(/status of 503/);
-    await page.route('**/api/v1/alerts?*', historyIsOff);
-    await openPast();
-    await page.getByText('History is off.').waitFor();
-    await page.unroute('**/api/v1/alerts?*');
-    await page.getByRole('button', { name: 'Try again' }).click();
-    await has(PAGES[0]);
-  });
-
-  it('may be too many for the marks on a chart, which then says so', async () => {
-    await page.route('**/api/v1/alerts?*from=*', async (route) => {
-      const answer = await (await route.fetch()).json();
-      await route.fulfill({ json: { ...answer, next: 'more' } });
-    });
-    await openHost();
-    await page.getByText('Only the newest alerts of this range are marked.').waitFor();
-    // Another request may be in the handler, which throws when the page closes.
-    await page.unrouteAll({ behavior: 'ignoreErrors' });
-  });
-
   it('are printed in words with each chart', async () => {
     await openHost();
     await page.locator('[data-chart="cpu"] [data-mark]').first().waitFor();
@@ -140,28 +107,29 @@ describe('past alerts', () => {
     assert.ok(!written.includes('Acknowledge'), written.join(', '));
   });
 
-  for (const width of [360, 1280, 2560]) {
-    it(`are legible with the active ones ${width} pixels wide`, async () => {
-      page = await stage.useNewPage({ width, height: 900 });
-      for (const [name, hash, complete] of [
-        ['active', '#/alerts', '[data-alert]'],
-        ['history', '#/alerts?show=history', '[data-alert]'],
-        ['silences', '#/alerts?show=silences', '[data-silence]'],
-        ['host', `#/hosts/${HOST}?range=6h`, '[data-chart=cpu]:has([data-mark]) canvas'],
-      ]) {
-        await page.goto(server.url + hash);
+  it('are legible with the active ones on every screen', async () => {
+    for (const [name, hash, complete] of [
+      ['active', '#/alerts', '[data-alert]'],
+      ['history', '#/alerts?show=history', '.ending'],
+      ['silences', '#/alerts?show=silences', '[data-silence]'],
+      ['host', `#/hosts/${HOST}?range=6h`, '[data-chart=cpu]:has([data-mark]) canvas'],
+    ]) {
+      await page.goto(server.url + hash);
+      await page.locator(complete).first().waitFor();
+      for (const width of [360, 2560, 1280]) {
+        await page.setViewportSize({ width, height: 900 });
+        await until(async () => (await overflow(page)) <= 0);
         await page.locator(complete).first().waitFor();
-        assert.ok((await overflow(page)) <= 0, `${name} is too wide`);
         const cut = await rows().evaluateAll((all) =>
           all
             .filter((row) => row.scrollHeight > row.clientHeight + 1)
             .map((row) => row.textContent),
         );
-        assert.deepEqual(cut, [], `rows of ${name} that are cut`);
-        await stage.isAccessible(`alerts-${name}-${width}`);
+        assert.deepEqual(cut, [], `rows of ${name} that are cut at ${width} px`);
       }
-    });
-  }
+      await stage.isAccessible(`alerts-${name}`, { inBothThemes: name === 'active' });
+    }
+  });
 
   it('are marked with the active ones on the charts of their resources', async () => {
     await openHost();

@@ -1,8 +1,8 @@
 /** Active alerts and silences: what people see and do, by pointer and by keyboard. */
 
 import assert from 'node:assert/strict';
-import { before, beforeEach, describe, it } from 'node:test';
-import { fleetAddress, until, useStage } from './harness.mjs';
+import { before, beforeEach, describe } from 'node:test';
+import { it, journey, until, useStage } from './harness.mjs';
 import { hostName, hostNames } from './hosts.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 
@@ -55,7 +55,7 @@ describe('alerts', () => {
     await page.mouse.move(0, 0);
   }
 
-  it('are listed, counted everywhere, and lead to the charts of their time', async () => {
+  journey('are listed, counted everywhere, and lead to the charts of their time', async () => {
     await open();
     await listed('12 alerts, 12 open');
     await page.getByRole('link', { name: /Alerts.*12 open/ }).waitFor();
@@ -78,17 +78,6 @@ describe('alerts', () => {
     await listed('12 alerts');
   });
 
-  it('appear and disappear in list and title', async () => {
-    await open();
-    await listed('12 alerts');
-    const [id] = await observer.raise([{ host: 'db-9', kind: 'silent' }]);
-    await row(id).getByText('Offline', { exact: true }).waitFor();
-    await listed('13 alerts, 13 open');
-    await observer.clear([id]);
-    await row(id).waitFor({ state: 'detached' });
-    await until(async () => /^\(12 alerts/.test(await page.title()));
-  });
-
   it('appear together where there was none', async () => {
     await observer.reset([]);
     await open();
@@ -101,7 +90,7 @@ describe('alerts', () => {
     assert.equal(await rows().count(), raised.length);
   });
 
-  it('are acknowledged by keyboard, with a name that is remembered', async () => {
+  journey('are acknowledged by keyboard, with a name that is remembered', async () => {
     await open();
     await button(ids[0], /^Acknowledge/).focus();
     await page.keyboard.press('Enter');
@@ -173,22 +162,7 @@ describe('alerts', () => {
     await other.context().close();
   });
 
-  it('show their note beside their silence', async () => {
-    await open();
-    for (const [action, text] of [
-      ['Acknowledge', 'looking at it'],
-      ['Silence', ''],
-    ]) {
-      await button(ids[0], new RegExp(`^${action}`)).click();
-      await submit('Grace', text);
-      await dialog().waitFor({ state: 'detached' });
-    }
-    await row(ids[0])
-      .getByText(/Silenced until .* · looking at it$/)
-      .waitFor();
-  });
-
-  it('are silenced by rule or by host, for any time, until somebody ends the silence', async () => {
+  journey('are silenced by rule or by host, for any time, until that is ended', async () => {
     await open();
     await button(ids[0], /^Silence/).click();
     await stage.isAccessible('silence');
@@ -212,7 +186,7 @@ describe('alerts', () => {
     await dialog().getByLabel(/Hours/).fill('48');
     await submit('Grace');
     await page.getByText(/\s1\u00a0d left/).waitFor();
-    await stage.isAccessible('silences');
+    await stage.picture('silences');
 
     await page
       .getByRole('button', { name: `End the silence of ${HOST}, CPU: threshold crossed` })
@@ -225,86 +199,6 @@ describe('alerts', () => {
     // The other host is still silenced.
     await listed('12 alerts, 11 open');
     assert.doesNotMatch(await row(ids[0]).textContent(), /Silenced/);
-  });
-
-  it('say why a silence could not be ended, and try again', async () => {
-    await open();
-    await button(ids[0], /^Silence/).click();
-    await submit('Grace');
-    await page.getByRole('link', { name: 'Silences' }).click();
-    const silence = page.locator('[data-silence]');
-    const end = silence.getByRole('button');
-    await end.waitFor();
-
-    stage.expect(/status of 503/);
-    await page.route('**/api/v1/silences/*', (route) =>
-      route.fulfill({ status: 503, json: { error: 'the broker is away' } }),
-    );
-    await end.click();
-    const sentence = page.getByText('The broker is away.');
-    await sentence.waitFor();
-    await page.unroute('**/api/v1/silences/*');
-    await page.getByRole('button', { name: 'Try again' }).click();
-    await silence.waitFor({ state: 'detached' });
-    await sentence.waitFor({ state: 'detached' });
-    assert.deepEqual(await observer.silences(), []);
-  });
-
-  it('show silences that others make, also of hosts without an alert', async () => {
-    const asked = [];
-    page.on('request', (request) => asked.push(request.url()));
-    await open('?show=silences');
-    await page.getByRole('heading', { name: 'Nothing is silenced' }).waitFor();
-    const body = JSON.stringify({ host: 'quiet-1', for_ms: 3_600_000, by: 'Grace' });
-    await fetch(new URL('api/v1/silences', server.url), { method: 'POST', body });
-    await page.getByText('quiet-1').waitFor();
-    assert.ok(!asked.some((url) => url.endsWith('/api/v1/silences')), 'the WebSocket has them');
-  });
-
-  it('say what the server answers when something cannot be done', async () => {
-    await open();
-    stage.expect(/status of 503/);
-    await page.route('**/acknowledgement', (route) =>
-      route.fulfill({
-        status: 503,
-        json: { error: 'the broker is away; try again when it is back' },
-      }),
-    );
-    await button(ids[0], /^Acknowledge/).click();
-    await submit('Grace');
-    await dialog()
-      .getByRole('alert')
-      .getByText('The broker is away; try again when it is back.')
-      .waitFor();
-    assert.equal(await dialog().getByLabel('Your name').inputValue(), 'Grace');
-    await page.unroute('**/acknowledgement');
-    await dialog().locator('button[type=submit]').click();
-    await row(ids[0]).getByText('Acknowledged by Grace').waitFor();
-  });
-
-  it('are filtered by host, rule and text, all of it in the address', async () => {
-    await open();
-    await listed('12 alerts');
-    await page.getByLabel('Type').selectOption('Threshold crossed');
-    await listed('6 of 12 alerts');
-    await page.getByLabel('Resource', { exact: true }).selectOption('CPU');
-    await listed('2 of 12 alerts');
-    await page.getByRole('combobox', { name: 'Filter hosts' }).fill('label:role=build');
-    await listed('1 of 12 alerts');
-    await until(async () =>
-      (await page.evaluate(() => location.hash)).includes('q=label:role=build'),
-    );
-    await page.reload();
-    await listed('1 of 12 alerts');
-    await page.getByRole('combobox', { name: 'Filter hosts' }).fill('nothing like it');
-    await page.getByRole('button', { name: 'Clear filters' }).click();
-    await listed('12 alerts');
-    await page.getByLabel('Sort').selectOption('By host');
-    await until(async () => (await rows().first().textContent()).includes(hostName(1)));
-    await open(`?host=${HOST}`);
-    await listed('1 of 12 alerts');
-    await page.getByRole('button', { name: /^Remove the filter/ }).click();
-    await listed('12 alerts');
   });
 
   it('are reached by arrow keys, and the focus stays in place when a row disappears', async () => {
@@ -339,26 +233,6 @@ describe('alerts', () => {
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await until(() => page.url().includes(`show=history&host=${HOST}&resource=cpu`));
-  });
-
-  it('say what is wrong in the terms of the thing, and show what was resolved lately', async () => {
-    const check = { host: 'resources.checks', kind: 'failed', level: 'HIGH' };
-    const [down, failed] = await observer.reset([
-      { ...check, resource: 'check:shop', note: 'status 503' },
-      { host: HOST, kind: 'failed', resource: 'service:nginx.service' },
-    ]);
-    await open();
-    const cells = async (id) =>
-      (await row(id).getByRole('gridcell').allTextContents()).map((text) => text.trim());
-    await row(failed).getByText('Failed', { exact: true }).waitFor();
-    assert.deepEqual((await cells(down)).slice(1, 4), ['Down', 'Check is down status 503', 'shop']);
-    assert.equal(await page.getByRole('main').getByRole('combobox').count(), 0);
-    await observer.clear([down]);
-    const resolved = page.locator(`[data-resolved="${down}"]`);
-    await resolved.getByText('Recovered').waitFor();
-    await stage.isAccessible('alerts-resolved');
-    await resolved.getByRole('link', { name: 'Check is down' }).waitFor();
-    assert.doesNotMatch(await page.getByRole('main').innerText(), /resources\./);
   });
 
   for (const part of ['row', 'button']) {
@@ -435,30 +309,4 @@ describe('alerts', () => {
       await until(async () => !(await isInk(...sign)));
     });
   }
-
-  it('are named in the table and on the map', async () => {
-    await page.goto(`${server.url}#/?q=${HOST}`);
-    const sign = page.locator(`[data-host="${HOST}"]`).getByText('1 alert', { exact: true });
-    await sign.waitFor();
-    assert.match(await sign.getAttribute('title'), /CPU at 96%/);
-    await stage.picture('alerts-table');
-    await page.goto(`${server.url}#/map?selected=${HOST}`);
-    await page.getByRole('option', { name: /CPU at 96%.*1 alert/ }).waitFor();
-    await stage.picture('alerts-map');
-  });
-
-  it('are explained when there is none', async () => {
-    await observer.reset([]);
-    await open();
-    await page.getByRole('heading', { name: 'No active alerts' }).waitFor();
-    await page.getByText('An alert appears here when').waitFor();
-    // The shared fleet has no observer, and so no past.
-    await page.goto(`${fleetAddress()}#/alerts`);
-    await page.getByRole('heading', { name: 'No alerts can be raised' }).waitFor();
-    await page.getByRole('link', { name: 'History' }).click();
-    await page.getByRole('heading', { name: 'No resolved alerts' }).waitFor();
-    await page.getByRole('link', { name: 'Silences' }).click();
-    await page.getByRole('heading', { name: 'Nothing is silenced' }).waitFor();
-    assert.doesNotMatch(await page.title(), /alert/);
-  });
 });

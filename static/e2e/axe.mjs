@@ -7,14 +7,13 @@ const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe
 
 const GRAVE = ['serious', 'critical'];
 
-/** Both themes have the same elements, so in the second one only colours can be wrong. */
-const THEMES = [
-  ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }],
-  ['light', {}],
-];
+const LIGHT = ['light', {}];
 
-/** Serious and critical findings on `page` in both themes, one line each. It is left light. */
-export async function graveFindings(page) {
+/** Both themes have the same elements, so in the second one only colours can be wrong. */
+const DARK = ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }];
+
+/** Serious and critical findings on `page`, one line each. It is left light. */
+export async function graveFindings(page, inBothThemes) {
   // The page's policy allows no script of ours in its document; the debugger may run one.
   const session = await page.context().newCDPSession(page);
   const run = async (expression) => {
@@ -29,7 +28,7 @@ export async function graveFindings(page) {
   const findings = [];
   try {
     if (await run('globalThis.axe === undefined')) await run(`${source}; undefined`);
-    for (const [theme, options] of THEMES) {
+    for (const [theme, options] of inBothThemes ? [DARK, LIGHT] : [LIGHT]) {
       await page.emulateMedia({ colorScheme: theme });
       // What fades in has its full contrast only at the end. In a closed `details` that never comes.
       await run(`Promise.allSettled(

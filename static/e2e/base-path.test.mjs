@@ -1,8 +1,8 @@
 /** The page under a path other than its server's root, as behind a proxy with other sites. */
 
 import assert from 'node:assert/strict';
-import { beforeEach, describe, it } from 'node:test';
-import { fleetAddress, useStage } from './harness.mjs';
+import { beforeEach, describe } from 'node:test';
+import { fleetAddress, it, useStage } from './harness.mjs';
 
 const BASE_PATH = '/monitor/';
 

@@ -1,10 +1,10 @@
 /** The page while the server cannot use its broker, which is a node of this file alone. */
 
 import assert from 'node:assert/strict';
-import { before, beforeEach, describe, it } from 'node:test';
+import { before, beforeEach, describe } from 'node:test';
 import { Broker } from './broker.mjs';
 import { Publisher } from './bus.mjs';
-import { startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
+import { it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { Observer } from './observer.mjs';
 import { LAST_KNOWN, LATE, NO_ANALYSES, SILENT, Signs } from './signs.mjs';
 
@@ -47,6 +47,7 @@ describe('the page of a server without its broker', () => {
       notice: [happened, /Reason: .+\./, /The server keeps reconnecting\./, LAST_KNOWN],
       link: ['broker', 'not connected', 'bad'],
     });
+    await stage.isAccessible('notice', { inBothThemes: true });
     for (const [view, complete] of [
       ['map', '[role="listbox"] canvas'],
       [`hosts/${HOST}`, '[data-chart="disks-0"] canvas'],
@@ -54,7 +55,7 @@ describe('the page of a server without its broker', () => {
       await open(`/${view}`);
       await page.locator(complete).waitFor();
       await signs.sentence(happened).waitFor();
-      await stage.isAccessible(`no-broker-${view.split('/')[0]}`);
+      await stage.picture(`no-broker-${view.split('/')[0]}`);
     }
     await open('/alerts');
     stage.expect(/status of 503/);

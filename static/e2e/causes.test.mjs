@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { chartMenu, menuHas, shareOfLine, strengthsAt } from './charts.mjs';
-import { brokerUrl, fleetAddress, overflow, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, overflow, startAll, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 
 const HOST = 'db-1.fra.example.com';
@@ -33,7 +33,7 @@ to = ["diary"]
 `;
 
 describe('a host in trouble', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
   let publisher;
 
@@ -139,7 +139,7 @@ describe('a host in trouble', () => {
   });
 
   it('has the usual range as a band, and complete charts without it', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     stage.expect(/status of 503/);
     // A real band needs three weeks of history.
     await page.route('**/usual?*', (route) => {
@@ -163,10 +163,5 @@ describe('a host in trouble', () => {
     await chartMenu(chart('load')).click();
     assert.equal(await chart('load').getByText('usual range').count(), 0);
     await stage.picture('host-explained', { fullPage: true });
-  });
-
-  it('says so when no observer has reported its rules', async () => {
-    await stage.page.goto(`${fleetAddress()}#/hosts/this-machine?tab=rules`);
-    await stage.page.getByText('The thresholds of this host are not known yet.').waitFor();
   });
 });

@@ -5,8 +5,8 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { before, describe, it } from 'node:test';
-import { overflow, until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
@@ -46,7 +46,7 @@ describe('the import of checks and jobs', () => {
   const isUp = async (name) =>
     (await hub.api('admin', 'GET', `checks/${name}`)).body.verdict === 'up';
 
-  it('previews a pasted file of Gatus, and saves what the checker accepts', async () => {
+  journey('previews a pasted file of Gatus, and saves what the checker accepts', async () => {
     stage.expect(/status of 400/);
     await hub.open('admin', '#/checks');
     await button('Import…').click();
@@ -95,7 +95,7 @@ describe('the import of checks and jobs', () => {
     await stage.page.locator('input[type=file]').setInputFiles(file);
     await row('backup', 'Job');
     assert.ok((await overflow(stage.page)) <= 0);
-    await stage.isAccessible('check-import-phone');
+    await stage.picture('check-import-phone');
     await button('Import 2').click();
     await stage.page.getByRole('dialog').waitFor({ state: 'detached' });
     assert.equal((await stored('checks')).check.buro.display_name, 'Büro');
@@ -106,10 +106,5 @@ describe('the import of checks and jobs', () => {
     const isGone = async () =>
       !(await stored('checks')).check.buro && !(await stored('rules')).job?.backup;
     await until(isGone);
-  });
-
-  it('is only for admins', async () => {
-    assert.equal((await hub.api('operator', 'POST', 'check-import', { checks: [] })).status, 403);
-    assert.equal((await hub.api('admin', 'POST', 'check-import', { checks: [] })).status, 200);
   });
 });

@@ -6,9 +6,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
-import { brokerUrl, overflow, startAll, UNREACHABLE, until, useStage } from './harness.mjs';
+import {
+  brokerUrl,
+  it,
+  journey,
+  overflow,
+  startAll,
+  UNREACHABLE,
+  until,
+  useStage,
+} from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 
 const PLACES = ['ams', 'fra', 'nyc'];
@@ -55,7 +64,7 @@ function measureAt(place, atMs) {
 }
 
 describe('checks', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let folder;
   let server;
 
@@ -82,7 +91,7 @@ describe('checks', () => {
   const names = () =>
     stage.page.locator('[data-check]').evaluateAll((all) => all.map((one) => one.dataset.check));
 
-  it('lists the worst first, with groups, causes, locations, certificates and uptime', async () => {
+  journey('lists the worst first, with causes, locations, certificates and uptime', async () => {
     const { page } = stage;
     await open('/checks');
     await shows(row('shop'), /Down.*Web.*status 503.*\d\d(\.\d+)?%.*0 of 3 up/s);
@@ -95,7 +104,7 @@ describe('checks', () => {
     await shows(row('blog').locator('[data-renew]'), /4\sd left/);
     await page.getByRole('link', { name: 'Checks 1 down' }).waitFor();
     assert.match(await page.title(), /1 check down/);
-    await stage.isAccessible('checks');
+    await stage.isAccessible('checks', { inBothThemes: true });
 
     await page.getByLabel('History shown').selectOption('Last 7 days');
     const bars = page.getByRole('slider', { name: 'Uptime of shop in the last 7 days' });
@@ -109,7 +118,7 @@ describe('checks', () => {
     await until(async () => (await names()).join() === 'mail');
   });
 
-  it('leads from an alert to its check, whose maintenance can be planned', async () => {
+  journey('leads from an alert to its check, whose maintenance can be planned', async () => {
     const { page } = stage;
     await open('/alerts');
     await page.getByRole('link', { name: 'Check is down' }).click();
@@ -149,7 +158,7 @@ describe('checks', () => {
     await page.getByRole('link', { name: 'Checks 1 down' }).tap();
     await row('shop').getByRole('slider').waitFor();
     assert.ok((await overflow(page)) <= 0);
-    await stage.isAccessible('checks-phone');
+    await stage.picture('checks-phone');
     await row('shop').getByRole('link').tap();
     await page.getByText('Response time by phase').tap();
     await page.locator('[data-chart="phases"]').waitFor();
@@ -157,7 +166,7 @@ describe('checks', () => {
   });
 
   it('follows a real check from its two lines, and never shows it as up without a server', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     let status = 200;
     const target = createServer((_, response) => response.writeHead(status).end());
     await once(target.listen(0, '127.0.0.1'), 'listening');

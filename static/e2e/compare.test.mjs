@@ -1,16 +1,15 @@
 /** Several hosts on one chart. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { FaultProxy } from './fault-proxy.mjs';
+import { describe } from 'node:test';
 import { chooseRange } from './charts.mjs';
-import { fleetAddress, overflow, SIMULATED, until, useStage } from './harness.mjs';
+import { fleetAddress, it, journey, overflow, SIMULATED, until, useStage } from './harness.mjs';
 import { WAYS } from './menu.mjs';
 
 const [ONE, TWO, THREE] = ['sim-0001', 'sim-0002', 'sim-0003'];
 
 describe('comparing hosts', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
 
   const open = (query, address = fleetAddress()) => stage.page.goto(`${address}#/compare?${query}`);
   const hash = () => stage.page.evaluate(() => location.hash);
@@ -41,7 +40,7 @@ describe('comparing hosts', () => {
     });
   }
 
-  it('is live, and keeps hosts, figure and range in the address', async () => {
+  journey('is live, and keeps hosts, figure and range in the address', async () => {
     const { page } = stage;
     await open(`hosts=${ONE},${TWO}&range=5m`);
     await page.locator('[data-chart] canvas').waitFor();
@@ -75,29 +74,8 @@ describe('comparing hosts', () => {
     }
     await add('this-machine');
     await says('A chart has room for 8 hosts. Remove one first.');
-    await stage.isAccessible('compare');
+    await stage.isAccessible('compare', { inBothThemes: true });
     await page.setViewportSize({ width: 360, height: 740 });
     await until(async () => (await overflow(page)) <= 0);
-  });
-
-  it('says which hosts and labels do not exist', async () => {
-    stage.expect(/status of 404/);
-    await open(`hosts=${ONE},nobody,%3Cb%3E&resource=received`);
-    for (const host of ['nobody', '<b>'])
-      await row(host).getByText('No host has this name').waitFor();
-    await hasFigure(ONE, /B\/s$/);
-    await add('sim-O002');
-    await says('No host has the name or label “sim-O002”.');
-    await open('label=role=none');
-    await says('There is no host with the label role=none.');
-  });
-
-  it('draws live samples while history is off', async () => {
-    const proxy = stage.use(await FaultProxy.start(fleetAddress()));
-    proxy.rewrite((sent) => (sent.history ? { ...sent, history: { state: 'off' } } : sent));
-    await open(`hosts=${ONE},nobody`, proxy.url);
-    await says('History is off on this server.');
-    await hasFigure(ONE);
-    await row('nobody').getByText('No host has this name').waitFor();
   });
 });

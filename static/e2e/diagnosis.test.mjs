@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
-import { brokerUrl, overflow, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, journey, overflow, startAll, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 import { PASSWORD, useHub, USERS } from './settings.mjs';
 
@@ -47,7 +47,6 @@ describe('the view of an alert', () => {
   const calls = [];
   let phone;
   let publisher;
-  let crash;
   const hub = useHub(stage, async () => {
     const server = createServer(async (request, response) => {
       calls.push({ link: request.headers.click, body: await text(request) });
@@ -98,13 +97,13 @@ describe('the view of an alert', () => {
       load_average: [3, 1, 1],
       lists: [list('container', 'Container', CRASHED)],
     });
-    crash = await alertOf('web-1', 'container:app');
+    await alertOf('web-1', 'container:app');
     await until(async () =>
       (await get('hosts/web-1/changes')).metrics?.some(({ peak }) => peak === 97),
     );
   });
 
-  it('opens from a notification after sign-in, with the cause on the first screen', async () => {
+  journey('opens from a notification after sign-in, with the cause in sight', async () => {
     stage.expect(/status of 401/);
     const page = await stage.useNewPage({ width: 390, height: 700 });
     await until(() => calls.length > 0);
@@ -121,7 +120,7 @@ describe('the view of an alert', () => {
     await shows(/phone: alert delivered/);
     await control('rowheader', 'postgres').waitFor();
     await page.locator('[data-moved=cpu]', { hasText: /12%.*→ 97%/ }).waitFor();
-    await stage.isAccessible('alert-390');
+    await stage.isAccessible('alert-390', { inBothThemes: true });
     await stage.picture('alert-390-whole', { fullPage: true });
     assert.ok((await overflow(page)) <= 0);
     await action('Acknowledge').click();
@@ -137,34 +136,6 @@ describe('the view of an alert', () => {
     await page.locator('.host [data-moved=cpu]').waitFor();
     await stage.picture('host-changes', { fullPage: true });
   });
-
-  for (const role of ['viewer', 'link']) {
-    it(`gives a ${role} no log line`, async () => {
-      const frames = [];
-      stage.page.on('websocket', (socket) =>
-        socket.on('framereceived', ({ payload }) => frames.push(payload)),
-      );
-      await hub.open(role, `#/alerts/${crash.id}`);
-      await shows(/phone: alert delivered/);
-      const changed = { ...CRASHED, text: `seen by a ${role}` };
-      await send('web-1', { lists: [list('container', 'Container', changed)] });
-      await until(() => frames.some((frame) => frame.includes(changed.text)));
-      assert.ok(!frames.join().includes(SECRET));
-      assert.equal(await stage.page.locator('pre, article header button').count(), 0);
-
-      const tables = ['hosts', 'hosts/web-1', 'items', 'alerts', 'export'];
-      for (const path of [
-        ...tables.flatMap((one) => [one, `${one}?format=csv`]),
-        ...['changes', 'series', 'rules', 'processes'].map((one) => `hosts/web-1/${one}`),
-        ...[`alerts/${crash.id}`, 'alerts?state=all', 'alerting', 'outages', '../../metrics'],
-      ]) {
-        const { status, body } = await hub.api(role, 'GET', path);
-        assert.equal(status, 200, path);
-        assert.ok(!JSON.stringify(body).includes(SECRET), path);
-      }
-      assert.deepEqual((await get(`alerts/${crash.id}`)).log_lines, LOG_LINES);
-    });
-  }
 
   it('counts episodes, and shows no failure between them', async () => {
     const { page } = stage;
@@ -194,7 +165,7 @@ describe('the view of an alert', () => {
     await hub.open('viewer', '#/wall');
     await shows(/not failing now, 4 times since/);
     await page.locator('[data-host=db-1][data-state=LOW]:not(.alerted)').waitFor();
-    await stage.isAccessible('wall-recurring');
+    await stage.picture('wall-recurring');
   });
 
   it('has its whole state and its actions on a phone', async () => {
@@ -210,7 +181,7 @@ describe('the view of an alert', () => {
     await page.setViewportSize({ width: 1280, height: 800 });
   });
 
-  it('dismisses a missing drive, and stops alerting on an unknown list', async () => {
+  journey('dismisses a missing drive, and stops alerting on an unknown list', async () => {
     const drives = ['A1', 'B2'].map((name) => ({ name, state: 'failed', missing: true }));
     const ups = list('ups', 'UPS');
     await send('nas', { lists: [{ ...ups, items: [{ name: 'rack', state: 'ok' }] }] });
@@ -250,25 +221,6 @@ describe('the view of an alert', () => {
     await shows('Stopped alerting on missing “ups” data on nas.');
   });
 
-  it('shows an alert of the hub, and no recovery where a warning remains', async () => {
-    const times = { since_ms: Date.now() - HOUR_MS, timestamp_ms: Date.now() };
-    const alert = {
-      id: 'own',
-      host: 'resources.pipeline',
-      kind: 'failed',
-      resource: 'notification:chat',
-      ...times,
-    };
-    await publisher.events('alert', [
-      { ...alert, state: 'raised' },
-      { ...alert, state: 'cleared', reason: 'improved' },
-    ]);
-    await until(async () => (await get('alerts/own')).alert?.reason === 'improved');
-    await hub.open('operator', '#/alerts/own');
-    await hasState('Reduced to a warning');
-    await shows('No other alert began then.');
-  });
-
   it('works without history', async () => {
     const rules = hub.file('low.toml', 'default.memory = { raise = 0.1, hold = "0s" }');
     const server = stage.use(await startAll({ rules, args: ['--history', 'off'] }));
@@ -279,12 +231,6 @@ describe('the view of an alert', () => {
     assert.equal(await stage.page.locator('.episodes').count(), 0);
     await stage.page.locator('[data-chart=memory]').waitFor();
     await stage.picture('alert-without-history');
-  });
-
-  it('says that an alert does not exist', async () => {
-    stage.expect(/status of 404/);
-    await hub.open('viewer', '#/alerts/none');
-    await control('heading', 'This alert does not exist').waitFor();
   });
 
   it('stores the delay, log lines and summary of a channel', async () => {

@@ -2,11 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { job } from './actions.mjs';
 import { Publisher } from './bus.mjs';
-import { chartMenu } from './charts.mjs';
-import { brokerUrl, until, useStage } from './harness.mjs';
+import { brokerUrl, it, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 import { useHub } from './settings.mjs';
 
@@ -158,14 +157,5 @@ describe('downloads', () => {
         `${what}: ${rows.join('\n')}`,
       );
     }
-  });
-
-  it('says why there is no file', async () => {
-    await hub.open('viewer', '#/hosts/web-1?from=1000&to=9000');
-    await chartMenu(stage.page.locator('[data-chart=cpu]')).click();
-    await button('CPU').click();
-    await stage.page.getByRole('alert').getByText('There are no stored values').waitFor();
-    await stage.isAccessible('download-refused');
-    assert.equal((await fetch(`${hub.url}api/v1/hosts?format=csv`)).status, 401);
   });
 });

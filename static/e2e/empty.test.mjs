@@ -1,8 +1,8 @@
 /** The page before there is a host: the command that it shows adds or starts one. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
-import { brokerUrl, Program, startAnalyzer, startWeb, until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { brokerUrl, journey, Program, startAnalyzer, startWeb, useStage } from './harness.mjs';
 
 /** The default virtual host, as in the command. */
 const BROKER = brokerUrl('%2f');
@@ -22,28 +22,7 @@ describe('the page without a host', () => {
   const command = () => stage.page.locator('main code').textContent();
   const isShown = () => stage.page.getByRole('heading', { name: 'No hosts yet' }).waitFor();
 
-  it('shows how to add a machine where the server has a command for that', async () => {
-    const add = 'sudo resources host add';
-    const hub = stage.use(await startWeb(BROKER, { args: ['--add-host-command', add] }));
-    await stage.page.goto(hub.url);
-    await isShown();
-    await until(async () => (await command()) === add);
-    await stage.isAccessible('no-host-on-a-hub');
-  });
-
-  it('suggests the broker at the address of the page', async () => {
-    const { page } = stage;
-    // Chromium remarks on plain HTTP.
-    stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
-    await page.goto(web.url.replace('127.0.0.1', NAME));
-    await isShown();
-    await page.getByText(`amqp://USER:PASSWORD@${NAME} for RabbitMQ`).waitFor();
-    await page
-      .getByText(`Replace USER and PASSWORD, and ${NAME} if the broker runs elsewhere.`)
-      .waitFor();
-  });
-
-  it('shows a command that starts the first host', async () => {
+  journey('shows a command that starts the first host', async () => {
     const { page } = stage;
     await page.goto(web.url);
     await isShown();

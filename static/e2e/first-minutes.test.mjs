@@ -1,9 +1,9 @@
-/** What a new user meets first: young charts, and what they type into fields. */
+/** What a new user meets first: young charts, first steps, and the table. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
-import { chooseRange, rangeButton } from './charts.mjs';
-import { startAll, until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { chooseRange } from './charts.mjs';
+import { it, startAll, until, useStage } from './harness.mjs';
 
 const MINUTE_MS = 60_000;
 
@@ -46,36 +46,6 @@ describe('a new installation', () => {
     await page.getByRole('button', { name: 'Add host' }).click();
     await page.getByRole('dialog').getByText('docker compose up').waitFor();
     await stage.isAccessible('needs-broker');
-  });
-
-  it('reads times in words', async () => {
-    const { page } = stage;
-    const isAgo = (atMs, agoMs) => Math.abs(Date.now() - agoMs - atMs) < 2 * MINUTE_MS;
-    await open('hosts/hub');
-    await rangeButton(page).click();
-    await page.getByLabel('What ran at').fill('10 minutes ago');
-    await page.keyboard.press('Enter');
-    await until(() => isAgo(Number(/at=(\d+)/.exec(page.url())?.[1]), 10 * MINUTE_MS));
-
-    await rangeButton(page).click();
-    await page.getByLabel('From', { exact: true }).fill('yesterday 14:00');
-    await page.getByLabel('To', { exact: true }).fill('soon');
-    await page.keyboard.press('Enter');
-    await page.getByText('“soon” is not a time. Type 03:00').waitFor();
-    await stage.isAccessible('typed-range');
-    await page.getByLabel('To', { exact: true }).fill('2h ago');
-    await page.keyboard.press('Enter');
-    await until(async () => isAgo((await span())[1], 120 * MINUTE_MS));
-    assert.equal(new Date((await span())[0]).getHours(), 14);
-  });
-
-  it('suggests a negated term, and leaves its hosts out', async () => {
-    const { page } = stage;
-    await open('');
-    await page.getByRole('combobox', { name: 'Filter hosts' }).pressSequentially('!sim -state:o');
-    await page.getByRole('option', { name: '-state:offline' }).click();
-    await page.getByText('1 of 3 hosts').waitFor();
-    await page.locator('[data-host="hub"]').waitFor();
   });
 
   it('has the size of the memory next to its usage', async () => {

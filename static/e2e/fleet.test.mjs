@@ -1,10 +1,9 @@
 /** Finding hosts in a fleet of which every figure is known, and the actions that common jobs take. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
-import { FaultProxy } from './fault-proxy.mjs';
-import { brokerUrl, overflow, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, overflow, startAll, until, useStage } from './harness.mjs';
 import { hostNames, measureOf } from './hosts.mjs';
 import { tabTo } from './menu.mjs';
 import { Observer } from './observer.mjs';
@@ -51,7 +50,6 @@ describe('a known fleet', () => {
   const box = (host) => stage.page.getByRole('checkbox', { name: `Compare ${host}` });
   const link = (name) => stage.page.getByRole('link', { name, exact: true });
   const heading = (column) => stage.page.locator(`[data-column="${column}"]`);
-  const isSortedBy = (column) => heading(column).and(stage.page.locator('[data-order]')).waitFor();
   const options = () =>
     stage.page.getByRole('listbox', { name: 'Suggestions' }).getByRole('option');
   const hash = () => stage.page.evaluate(() => decodeURIComponent(location.hash));
@@ -147,37 +145,6 @@ describe('a known fleet', () => {
     await isAt(`#/hosts/${DB_1}`);
   });
 
-  it('opens the first result with Enter, in the table and on the map', async () => {
-    await open('sort=name&order=descending');
-    await search('role:db\n')();
-    await isAt(`#/hosts/${named('db-20')}`);
-    await load('/map');
-    await stage.page.locator(`[aria-setsize="${NAMES.length + 1}"]`).waitFor({ state: 'attached' });
-    await search('role:web\n')();
-    await isAt(`#/hosts/${WEB_1}`);
-  });
-
-  it('understands a search as people type it, or says what to write', async () => {
-    await open();
-    for (const [text, count] of [
-      ['db', 20],
-      ['web-?', 9],
-      ['role:db', 20],
-      ['web-1,web-2', 2],
-      ['example cpu > 80', BUSY.length],
-    ]) {
-      await filter().fill(text);
-      await hasRows(count);
-    }
-    for (const [text, advice] of [
-      ['rol:db', 'Unknown field “rol”. Use place, role, level, state or has:alerts.'],
-      ['place:rome', 'No host has “place:rome”. Hosts have ams, fra, gru, nyc, sin.'],
-    ]) {
-      await filter().fill(text);
-      await stage.page.getByRole('alert').filter({ hasText: advice }).waitFor();
-    }
-  });
-
   it('suggests fields and labels', async () => {
     const { page } = stage;
     await open();
@@ -201,15 +168,6 @@ describe('a known fleet', () => {
     assert.equal(await filter().inputValue(), 'role:db place:ams le');
   });
 
-  it('offers to compare and to silence one label', async () => {
-    await load('/?q=role:DB');
-    assert.equal(await link('Compare').getAttribute('href'), '#/compare?label=role=db');
-    const silence = await link('Silence').getAttribute('href');
-    assert.deepEqual(silence.split(/[?&]/).sort(), ['#/alerts', 'label=role=db', 'show=silences']);
-    await filter().fill('role:db place:ams');
-    await link('Silence').waitFor({ state: 'detached' });
-  });
-
   it('picks at most eight hosts by keyboard', async () => {
     const { page } = stage;
     await open('sort=name');
@@ -225,17 +183,9 @@ describe('a known fleet', () => {
     }
     const hosts = named(...Array.from({ length: 9 }, (_, i) => `web-${i + 1}`));
     assert.ok(await box(hosts.pop()).isDisabled());
-    await stage.isAccessible('picked');
+    await stage.picture('picked');
     await enter(link('Compare 8 hosts'))();
     await isAt(`#/compare?hosts=${hosts}`);
-  });
-
-  it('filters by having alerts', async () => {
-    await open();
-    await stage.page.getByRole('button', { name: 'Has alerts 2' }).click();
-    await lists(ALERTED);
-    await load('/map?q=has:alerts');
-    await stage.page.locator('[aria-setsize="2"]').waitFor({ state: 'attached' });
   });
 
   it('has a column for each label where there is room, and cuts names last', async () => {
@@ -251,30 +201,6 @@ describe('a known fleet', () => {
       await until(() => link(longest).evaluate((name) => name.scrollWidth <= name.clientWidth));
       await heading('label:role').waitFor({ state: 'detached' });
     }
-  });
-
-  it('remembers order, columns and theme, unless the address names them', async () => {
-    const { page } = stage;
-    const hasTheme = (theme) => page.locator(`html[data-theme="${theme}"]`).waitFor();
-    await open();
-    await heading('disk').getByRole('button').click();
-    await page.goBack();
-    await isSortedBy('level');
-    await page.getByRole('button', { name: 'Table options' }).click();
-    await page.getByRole('checkbox', { name: /^Load/ }).uncheck();
-    await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'More views' }).click();
-    await page.getByRole('button', { name: /dark/i }).click();
-
-    await open('sort=name&columns=name,load&theme=light');
-    await isSortedBy('name');
-    await heading('load').waitFor();
-    await hasTheme('light');
-
-    await open();
-    await isSortedBy('disk');
-    assert.equal(await heading('load').count(), 0);
-    await hasTheme('dark');
   });
 
   it('returns to the same scroll position and focus', async () => {
@@ -325,51 +251,6 @@ describe('a known fleet', () => {
     assert.ok(sheets.length <= 8, `${sheets.length} sheets`);
     // The margin below the table may reach one more sheet.
     for (const text of texts.slice(0, -1)) assert.match(text, /Memory.*example\.com/);
-  });
-
-  it('says what is wrong with a host, and has filters only for the states that occur', async () => {
-    await open('sort=level');
-    await row(FULL)
-      .getByText(/^Disk \/ at \d+%$/)
-      .waitFor();
-    const counts = stage.page.getByRole('group', { name: 'Filter by status' });
-    assert.equal(await counts.getByRole('button', { name: /^Offline/ }).count(), 0);
-    await filter().fill('has:alerts');
-    await row(ALERTED[0]).getByText('Warning', { exact: true }).waitFor();
-  });
-
-  it('shows and finds a host by its display name, and keeps its name in the address', async () => {
-    const { page } = stage;
-    const proxy = stage.use(await FaultProxy.start(server.url));
-    proxy.rewrite((message) => {
-      for (const [, info] of message.type === 'snapshot' ? message.hosts : [])
-        if (info.host === WEB_1) info.display_name = 'Büro NAS';
-      return message;
-    });
-    const views = {
-      'wall?q=büro': 'heading',
-      [`compare?hosts=${WEB_1}`]: 'link',
-      '?q=büro': 'link',
-    };
-    for (const [address, role] of Object.entries(views)) {
-      await page.goto(`${proxy.url}#/${address}`);
-      await page.getByRole(role, { name: 'Büro NAS', exact: true }).waitFor();
-    }
-    await link('Büro NAS').click();
-    await isAt(`#/hosts/${WEB_1}`);
-    await until(async () => (await page.title()).endsWith('Büro NAS · Resources'));
-  });
-
-  it('marks the section of a host and of an alert, and counts open alerts', async () => {
-    const main = stage.page.getByRole('navigation', { name: 'Main' });
-    const isCurrent = (name) =>
-      main.getByRole('link', { name }).and(main.locator('[aria-current]')).waitFor();
-    await load(`/hosts/${WEB_1}`);
-    await isCurrent('Hosts');
-    await main.getByRole('link', { name: 'Alerts 2 open' }).click();
-    await stage.page.locator('main a[href^="#/alerts/"]').first().click();
-    await stage.page.locator('[data-view="alert"]').waitFor();
-    await isCurrent('Alerts');
   });
 
   it('begins in the first third of a phone, with five hosts above the navigation', async () => {

@@ -1,9 +1,9 @@
 /** Where the keyboard focus and the address go when one view replaces another. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe } from 'node:test';
 import { rangeButton } from './charts.mjs';
-import { fleetAddress, until, useStage } from './harness.mjs';
+import { fleetAddress, it, until, useStage } from './harness.mjs';
 
 /** What a filter for `sim-00` shows and hides. */
 const MATCH = 'sim-0012';
@@ -40,23 +40,6 @@ describe('going from view to view', () => {
     await getsFocus(grid());
     assert.equal(await selected().getAttribute('data-host'), host);
     assert.doesNotMatch(await page.title(), /·/);
-  });
-
-  it('has the count of hosts read aloud after typing, and not with every figure', async () => {
-    const { page } = stage;
-    await open('/?q=cpu>1');
-    await page.locator('.listed[aria-live=off]').waitFor();
-    // It is read aloud only for a moment, which a busy machine may miss.
-    const seen = await page.evaluateHandle(() => {
-      const listed = document.querySelector('.listed');
-      const noted = [];
-      new MutationObserver(() => noted.push(listed.ariaLive)).observe(listed, {
-        attributeFilter: ['aria-live'],
-      });
-      return noted;
-    });
-    await page.getByRole('combobox', { name: 'Filter hosts' }).fill('cpu>2');
-    await until(async () => (await seen.jsonValue()).join(' ') === 'polite off');
   });
 
   it('leads from the map to a host and back to the map', async () => {

@@ -17,8 +17,11 @@ import { browserAddress } from './shared.mjs';
 
 export * from './programs.mjs';
 export * from './shared.mjs';
+export * from './tiers.mjs';
 
 const SCREENSHOTS = fileURLToPath(new URL('./screenshots', import.meta.url));
+
+const SCREEN = { width: 1280, height: 800 };
 
 const TAKES_PICTURES = process.env.E2E_PICTURES === '1';
 
@@ -37,6 +40,13 @@ export class Stage {
   #expected = [];
   #untilFileEnds = [];
   #untilTestEnds = [];
+  #sharesPage;
+  /** The page that outlives a test. */
+  #sharedPage;
+
+  constructor({ sharesPage }) {
+    this.#sharesPage = sharesPage;
+  }
 
   /** Stops `program` after the last test of the file. */
   keep(program) {
@@ -63,7 +73,8 @@ export class Stage {
   async begin() {
     this.problems = [];
     this.#expected = [];
-    this.page = await this.newPage();
+    if (this.#sharesPage) this.#sharedPage ??= await this.newPage();
+    this.page = this.#sharedPage ?? (await this.newPage());
   }
 
   async end({ name, passed }) {
@@ -71,9 +82,15 @@ export class Stage {
       if (!passed && !this.page.isClosed()) await this.#screenshot(`failed/${fileName(name)}`);
       assert.deepEqual(this.problems, []);
     } finally {
-      await this.page.context().close();
+      if (this.page === this.#sharedPage && passed) await leaveView(this.page);
+      else await this.#closePage();
       await stopAll(this.#untilTestEnds);
     }
+  }
+
+  async #closePage() {
+    if (this.page === this.#sharedPage) this.#sharedPage = undefined;
+    await this.page.context().close();
   }
 
   /** Allows errors that match, for the rest of this test. */
@@ -81,9 +98,9 @@ export class Stage {
     this.#expected.push(pattern);
   }
 
-  /** Replaces the page of this test by one with other options. */
+  /** Replaces the page of this test by a new one, which may have other options. */
   async useNewPage(options) {
-    await this.page.context().close();
+    if (this.page !== this.#sharedPage) await this.#closePage();
     this.page = await this.newPage(options);
     return this.page;
   }
@@ -93,8 +110,8 @@ export class Stage {
    * caller closes it.
    */
   async newPage({
-    width = 1280,
-    height = 800,
+    width = SCREEN.width,
+    height = SCREEN.height,
     theme = 'light',
     firstSteps = false,
     ...others
@@ -135,10 +152,13 @@ export class Stage {
     if (TAKES_PICTURES) await this.#screenshot(name, page, fullPage);
   }
 
-  /** Checks that everybody can use what is on the screen, in both themes. */
-  async isAccessible(name, page = this.page) {
-    await this.picture(name, { page });
-    assert.deepEqual(await graveFindings(page), [], name);
+  /**
+   * Checks that everybody can use what is on the screen. This takes a second of CPU, so call it once for
+   * each view and dialog, and in both themes only where colours have a meaning.
+   */
+  async isAccessible(name, { inBothThemes = false } = {}) {
+    await this.picture(name);
+    assert.deepEqual(await graveFindings(this.page, inBothThemes), [], name);
   }
 
   /** Waits until `read`, called in the page with `argument`, returns something else than now. */
@@ -150,6 +170,17 @@ export class Stage {
   async #screenshot(name, page = this.page, fullPage = false) {
     await page.screenshot({ path: `${SCREENSHOTS}/${name}.png`, fullPage });
   }
+}
+
+/** Undoes what a test may do to a shared page, and shows an empty view, so that the next one is new. */
+async function leaveView(page) {
+  await page.mouse.move(0, 0);
+  await page.setViewportSize(SCREEN);
+  await page.emulateMedia({ colorScheme: 'light' });
+  if (page.url() === 'about:blank') return;
+  await page.evaluate(() => (location.hash = '#/compare'));
+  await page.locator('[data-view=compare] input').waitFor();
+  await page.evaluate(() => scrollTo(0, 0));
 }
 
 /** They would stand above every fleet of the tests. */
@@ -167,9 +198,13 @@ async function stopAll(programs) {
 
 const fileName = (text) => text.replaceAll(/[^a-zA-Z0-9]+/g, '-').toLowerCase();
 
-/** A stage for the tests of this `describe`, with a new page for each test. */
-export function useStage() {
-  const stage = new Stage();
+/**
+ * A stage for the tests of this `describe`, with a new page for each test. With `sharesPage` they have
+ * one page, and `goto` only changes its hash. That is for tests that only read: one that adds a route, a
+ * script or a stored choice calls `useNewPage`.
+ */
+export function useStage({ sharesPage = false } = {}) {
+  const stage = new Stage({ sharesPage });
   before(() => stage.open());
   after(() => stage.close());
   beforeEach(() => stage.begin());

@@ -1,10 +1,10 @@
 /** What history knows and the live view does not: samples of long ago, roll-ups, late samples. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { chooseRange, menuHas, newestInstants, pixelsAt, strengthsAt } from './charts.mjs';
-import { brokerUrl, startAll, startSimulation, until, useStage } from './harness.mjs';
+import { brokerUrl, it, startAll, startSimulation, until, useStage } from './harness.mjs';
 
 const BROKER = brokerUrl('history');
 
@@ -26,7 +26,7 @@ const POINT_MS = 100;
 const LATE_MS = 2_000;
 
 describe('history on the page of a host', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
   let publisher;
 
@@ -179,7 +179,7 @@ describe('history on the page of a host', () => {
   });
 
   it('has no gap where only a frozen tab missed samples', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     const firstMs = Date.now() - 60 * INTERVAL_MS;
     const sample = (sequence) => [
       'awake',

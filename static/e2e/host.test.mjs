@@ -1,7 +1,7 @@
 /** The page of one host: any stretch of time, by pointer and by keyboard, and on paper. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import {
   chooseRange,
@@ -11,7 +11,7 @@ import {
   rangeButton,
   strengthsAt,
 } from './charts.mjs';
-import { brokerUrl, overflow, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, journey, overflow, startAll, until, useStage } from './harness.mjs';
 import { LiveHost, measureOf } from './hosts.mjs';
 import { contrastOnWhite, readPaper } from './paper.mjs';
 
@@ -35,7 +35,7 @@ const AFTER_MS = 1_000;
 const LINE_ON_PAPER = [0x1f, 0x6f, 0xb2];
 
 describe('the page of a host', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
 
   before(async () => {
@@ -85,7 +85,7 @@ describe('the page of a host', () => {
   };
 
   it('draws history, and adds every sample live', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     // A roll-up of 10 s is drawn in its middle, which must be in the past.
     const samples = new URL(`api/v1/hosts/${MACHINE}/history`, server.url);
     const from = String(Date.now() - 5 * MINUTE_MS);
@@ -137,7 +137,7 @@ describe('the page of a host', () => {
     await stage.page.getByText('in sync with the hub').waitFor();
   });
 
-  it('has a chart for each kind of figure, and new figures every second', async () => {
+  journey('has a chart for each kind of figure, and new figures every second', async () => {
     const { page } = stage;
     await open(FULL, '?range=1h&tab=all');
     await hasHeading(FULL);
@@ -250,7 +250,7 @@ describe('the page of a host', () => {
     await hasRange('Last hour');
   });
 
-  it('zooms all charts to what is drawn with the pointer, and back', async () => {
+  journey('zooms all charts to what is drawn with the pointer, and back', async () => {
     const { page } = stage;
     const area = chart('cpu').locator('.u-over');
     let box;
@@ -307,70 +307,6 @@ describe('the page of a host', () => {
     await until(() => hash().endsWith('?range=1h'));
     const isFocused = await plot('cpu').evaluate((one) => one === document.activeElement);
     assert.ok(isFocused, 'the chart lost the focus');
-  });
-
-  it('shows any range, and says why it cannot', async () => {
-    const { page } = stage;
-    await open(FULL);
-    await hasRange('Last 15 minutes');
-    await rangeButton(page).click();
-    const field = (name) => page.getByLabel(name, { exact: true });
-    const show = () => page.getByRole('button', { name: 'Apply range' }).click();
-    const yesterdayMs = Date.now() - DAY_MS;
-    await field('From').fill(localTime(yesterdayMs - 30 * MINUTE_MS));
-    await field('To').fill(localTime(yesterdayMs - 90 * MINUTE_MS));
-    await show();
-    await page.getByText('The start must be before the end.').waitFor();
-    await field('To').fill(localTime(yesterdayMs + 60 * MINUTE_MS));
-    await show();
-    await hashHas('from=');
-    assert.equal(Number(query().get('to')) - Number(query().get('from')), 90 * MINUTE_MS);
-    await hasAverage('cpu');
-  });
-
-  it('has the dates of the range shown in From and To', async () => {
-    const { page } = stage;
-    await open(FULL, `?from=${DAY_MS}&to=${2 * DAY_MS}`);
-    await rangeButton(page).click();
-    await page.getByRole('button', { name: 'Later' }).click();
-    await hashHas(`from=${1.5 * DAY_MS}`);
-    const from = page.getByLabel('From', { exact: true });
-    await until(async () => new Date(await from.inputValue()).getTime() === 1.5 * DAY_MS);
-  });
-
-  it('asks few questions at a time, and cancels those without use', async () => {
-    const { page } = stage;
-    await page.addInitScript(() => {
-      const ask = globalThis.fetch;
-      const asked = { now: 0, most: 0, cancelled: 0 };
-      globalThis.asked = asked;
-      globalThis.fetch = async (address, options) => {
-        if (!address.includes('/history?')) return ask(address, options);
-        asked.now += 1;
-        asked.most = Math.max(asked.most, asked.now);
-        options?.signal?.addEventListener('abort', () => (asked.cancelled += 1));
-        try {
-          return await ask(address, options);
-        } finally {
-          asked.now -= 1;
-        }
-      };
-    });
-    // No answer arrives before all questions are asked, however long that takes.
-    let answer;
-    const allAsked = new Promise((resolve) => (answer = resolve));
-    await page.route('**/history?*', async (route) => {
-      await allAsked;
-      await route.continue().catch(() => {});
-    });
-    await open(FULL, '?range=1h&tab=all');
-    await plot('cpu').waitFor();
-    for (const name of ['7 d', '30 d', '1 y', '6 h']) await chooseRange(page, name);
-    answer();
-    await hasAverage('temperatures-0');
-    const { most, cancelled } = await page.evaluate(() => globalThis.asked);
-    assert.ok(most <= 3, `${most} at once`);
-    assert.ok(cancelled > 0, 'none was cancelled');
   });
 
   it('has a minimum and a maximum of several interfaces together, and of each', async () => {
@@ -458,17 +394,11 @@ describe('the page of a host', () => {
     await open(TERSE);
     await page.getByText('This host sends only its CPU').waitFor();
     assert.equal(await page.locator('figure').count(), 1);
-    await stage.isAccessible('host-terse');
+    await stage.picture('host-terse');
     await open(SILENT);
     await page.locator('[data-freshness="late"]').waitFor();
     await page.getByText('one is due every').waitFor();
     await page.getByRole('heading', { name: 'Last known metrics' }).waitFor();
-    await stage.isAccessible('host-silent');
+    await stage.picture('host-silent');
   });
 });
-
-/** As a field for date and time takes it. */
-function localTime(timeMs) {
-  const offsetMs = new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
-  return new Date(timeMs - offsetMs).toISOString().slice(0, 19);
-}

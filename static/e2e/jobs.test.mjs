@@ -1,9 +1,9 @@
 /** Jobs in the dashboard, with real pings. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe } from 'node:test';
 import { job } from './actions.mjs';
-import { overflow, until, useStage } from './harness.mjs';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 const HOSTILE = '<img src=x onerror=alert(1)>';
@@ -42,10 +42,12 @@ describe('jobs', () => {
   }
 
   job(stage, 'adds a job and shows its URL', 3, async (hands) => {
+    const name = `buro-${hands.way}`;
+    await addJob(name);
     await hub.open('admin');
     await hands.use(control('navigation', 'Main').getByRole('link', { name: /^Checks/ }));
     await hands.use(button('Add job'));
-    await hands.type(field('Name'), 'Büro backup');
+    await hands.type(field('Name'), `Büro ${hands.way}`);
     await hands.use(button('Save'));
     const url = await shownUrl();
     await shows(`; curl -fsS -m 10 --retry 5 -o /dev/null ${url}/$?`);
@@ -56,7 +58,8 @@ describe('jobs', () => {
     await shows('The first ping has arrived');
     await button('Done').click();
     await verdict('up');
-    await shows(hands.way === 'mouse' ? /^ID: job:buro-backup$/ : 'ID: job:buro-backup-2');
+    // Its name was taken.
+    await shows(`ID: job:${name}-2`);
     assert.ok(!(await stage.page.content()).includes(url.split('/').pop()));
   });
 
@@ -81,7 +84,7 @@ describe('jobs', () => {
     await shows('0 3 * * SAT#1 (America/New_York)');
   });
 
-  it('shows runs and their alert, and output as text and only to operators', async () => {
+  journey('shows runs and their alert, and output as text and only to operators', async () => {
     const url = await addJob('borg', { display_name: 'Borg' });
     await hub.open('operator', '#/checks/job:borg');
     await ping(`${url}/start`);
@@ -112,7 +115,7 @@ describe('jobs', () => {
     await hub.open('admin', '#/checks');
     await stage.page.locator('[data-check="job:borg"]').getByText('last ping').waitFor();
     await button('Add job').waitFor();
-    await stage.isAccessible('jobs-phone');
+    await stage.picture('jobs-phone');
     assert.ok((await overflow(stage.page)) <= 0);
   });
 
@@ -152,7 +155,7 @@ describe('jobs', () => {
     await stage.picture('job-changes');
     await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
     await button('Actions for sync').waitFor();
-    await stage.isAccessible('job-settings');
+    await stage.picture('job-settings');
   });
 
   it('shows a late job from the rules file, and offers no way to change it', async () => {

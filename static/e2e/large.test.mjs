@@ -1,9 +1,8 @@
 /** A thousand hosts, and more alerts than a page lists. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
-import { FaultProxy } from './fault-proxy.mjs';
-import { startAll, until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { it, startAll, until, useStage } from './harness.mjs';
 import { hostNames } from './hosts.mjs';
 import { startObserved } from './observer.mjs';
 
@@ -63,13 +62,12 @@ describe('a thousand alerts', () => {
 
   let server;
   let observer;
-  let oldIds;
 
   before(async () => {
     assert.equal(TOTAL, 1_022);
     ({ server, observer } = await startObserved(stage, 'large', [...HOSTS, OLD_HOST]));
     const old = { host: OLD_HOST, since_ms: Date.now() - 7_200_000 };
-    oldIds = await observer.raise([
+    await observer.raise([
       { ...old, kind: 'silent' },
       { ...old, kind: 'level', resource: 'cpu', level: 'HIGH', percentage: 96 },
     ]);
@@ -114,51 +112,5 @@ describe('a thousand alerts', () => {
     await row(id).waitFor();
     await observer.clear([id]);
     await row(id).waitFor({ state: 'detached' });
-  });
-
-  it('are counted at their hosts, also those that are not listed', async () => {
-    const { page } = stage;
-    await page.goto(`${server.url}#/?q=example.com`);
-    const marks = page.locator('[data-host] .alerts');
-    const count = `${ALERTS_OF_EACH} alerts`;
-    await marks.getByText(count).first().waitFor();
-    assert.equal(await marks.filter({ hasNotText: count }).count(), 0);
-  });
-
-  it('are asked for by host or rule when they are not listed', async () => {
-    const { page } = stage;
-    await page.goto(`${server.url}#/hosts/${OLD_HOST}`);
-    const table = page.getByRole('table', { name: 'Active alerts' });
-    await until(async () => (await table.getByRole('row').count()) === 2);
-    await page.goto(`${server.url}#/alerts?host=${OLD_HOST}`);
-    await listed('2 of 1,022 alerts');
-    assert.equal(await page.getByText(/Only the newest/).count(), 0);
-    await observer.clear([oldIds[0]]);
-    await row(oldIds[0]).waitFor({ state: 'detached' });
-    await listed('1 of 1,021 alerts');
-    // A text is compared with the listed ones only.
-    await page.goto(`${server.url}#/alerts?q=${OLD_HOST}`);
-    await page.getByRole('heading', { name: 'No matches among the newest alerts' }).waitFor();
-    await page.getByText(/newest 1,000/).waitFor();
-    await page.goto(`${server.url}#/alerts?host=nobody`);
-    await page.getByRole('heading', { name: 'No matching alerts' }).waitFor();
-  });
-
-  it('are marked as incomplete while the server cannot store them', async () => {
-    const { page } = stage;
-    const proxy = stage.use(await FaultProxy.start(server.url));
-    const pretend = (status) =>
-      proxy.rewrite((message) => (message.type === 'alerts' ? { ...message, status } : message));
-    pretend({ state: 'halted', reason: 'the disk is full', after_ms: Date.now() });
-    await page.goto(`${proxy.url}#/alerts`);
-    await page.locator('[data-link="alerts"]').getByText('halted').waitFor();
-    const sentence =
-      /^Alerts cannot be stored: the disk is full\. Alerts after .+ are shown once they can be stored\.$/;
-    await page.getByRole('status').filter({ hasText: sentence }).waitFor();
-    await stage.isAccessible('alerts-halted');
-    proxy.rewrite();
-    await page.locator('[data-link="alerts"]').waitFor({ state: 'detached' });
-    pretend({ state: 'reading' });
-    await page.getByRole('heading', { name: 'Loading alerts…' }).waitFor();
   });
 });

@@ -1,11 +1,11 @@
 /** Limits and levels on the page, with a real observer and analyzer. */
 
 import assert from 'node:assert/strict';
-import { before, beforeEach, describe, it } from 'node:test';
+import { before, beforeEach, describe } from 'node:test';
 import { job } from './actions.mjs';
 import { Publisher } from './bus.mjs';
 import { chartMenu, menuHas } from './charts.mjs';
-import { brokerUrl, overflow, until, useStage } from './harness.mjs';
+import { brokerUrl, it, journey, overflow, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 import { useHub } from './settings.mjs';
 
@@ -15,6 +15,9 @@ cpu = { raise = 99, clear = 97 }
 load = { hold = "0s", clear_hold = "0s" }
 flapping.enabled = false
 
+# The real load of this machine would raise an alert.
+[host.hub]
+paused = true
 [host.web-2]
 cpu.raise = 98
 `;
@@ -146,13 +149,13 @@ describe('limits and levels', () => {
     // Swap is far below memory, so a line across would seem to be that of memory.
     const marked = chart('memory').locator('small:has(.arrow)');
     await marked.getByText('Swap threshold 80%').waitFor();
-    await stage.isAccessible('limits-host');
+    await stage.picture('limits-host');
     await button(/^Threshold \d+%$/, chart('cpu')).click();
     await form().getByRole('radio', { name: 'role=web' }).check();
     await form().getByLabel('Alert at').fill('95');
     await form().getByLabel('Also show High (red) from 95% instead of 75%').check();
     await shows(form(), /Would have fired/);
-    await stage.isAccessible('limits-form');
+    await stage.isAccessible('limits-form', { inBothThemes: true });
     await button('Save', form()).click();
     await page.locator('[data-gauge="cpu"][data-level="MEDIUM"]').waitFor();
     await chartMenu(chart('cpu')).click();
@@ -166,7 +169,7 @@ describe('limits and levels', () => {
     await menuHas(chart('cpu'), 'Alert from 99%');
   });
 
-  it('lists limits and levels, and adds, turns off and removes them', async () => {
+  journey('lists limits and levels, and adds, turns off and removes them', async () => {
     stage.expect(/status of 4(00|22)/);
     const page = await stage.useNewPage({ width: 390, theme: 'dark' });
     const item = (text) => page.getByRole('row').filter({ hasText: text });
@@ -183,7 +186,7 @@ describe('limits and levels', () => {
     assert.equal(await form().getByLabel('Alert below').getAttribute('aria-invalid'), 'true');
     await form().getByLabel('Alert below').fill('10GiB');
     await shows(form(), /Would not have fired/);
-    await stage.isAccessible('limits-form-narrow');
+    await stage.picture('limits-form-narrow');
     await button('Save', form()).click();
     await shows(item(/Free space of \/var on db-1\s+custom/), 'below 10GiB');
     await until(async () => (await ruleOf('db-1', 'disk_free /var'))?.limit.below === 10 * 2 ** 30);
@@ -261,26 +264,4 @@ describe('limits and levels', () => {
     await button('Silence 1 host').click();
     await shows(stage.page.locator('[data-silence]'), 'web-2');
   });
-
-  it('warns of a threshold that can never match', async () => {
-    await hub.change('operator', 'rules', ['default', 'metrics', 'Memory'], { raise: 5 });
-    await hub.open('operator', '#/settings?tab=limits');
-    await shows(stage.page, /Warning: .*Memory can never match/);
-  });
-
-  for (const role of ['viewer', 'link']) {
-    it(`refuses a ${role}, and offers no control`, async () => {
-      const limit = await hub.change(role, 'rules', ['default', 'cpu'], { raise: 50 });
-      const level = await hub.change(role, 'levels', ['default', 'cpu'], { medium: 1, high: 2 });
-      assert.deepEqual([limit.status, level.status], [403, 403]);
-      await hub.open(role, '#/hosts/db-1');
-      await menuHas(chart('cpu'), 'Alert from 99%');
-      await chartMenu(chart('cpu')).click();
-      assert.equal(await button(/threshold/i).count(), 0);
-      await hub.open(role, '#/settings?tab=limits');
-      await shows(stage.page, 'A threshold for one host');
-      if (role === 'viewer') await shows(stage.page, 'on web-2');
-      assert.equal(await button(/^(Add (thr|lev)|Edit:|Remove:)/).count(), 0);
-    });
-  }
 });

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { chooseRange, menuHas } from './charts.mjs';
-import { brokerUrl, overflow, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, journey, overflow, startAll, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 
 const [ONE, TWO, LATE] = ['box-1', 'box-2', 'box-3'];
@@ -71,7 +71,7 @@ const REBOOT = {
 };
 
 describe('lists', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
   let publisher;
 
@@ -128,7 +128,7 @@ describe('lists', () => {
     await stage.picture(`${name}-phone`, { fullPage: true });
   }
 
-  it('have a panel with states first, which is sorted and searched', async () => {
+  journey('have a panel with states first, which is sorted and searched', async () => {
     const { page } = stage;
     await open(`/hosts/${ONE}`);
     const problems = page.getByRole('list', { name: 'Problems without an alert' });
@@ -212,15 +212,6 @@ describe('lists', () => {
     await hasValue('Memory', '5.0 GiB');
   });
 
-  it('that are facts about a host are under System, and have no tab', async () => {
-    const main = stage.page.getByRole('main');
-    await open(`/hosts/${TWO}`);
-    await main.getByRole('link', { name: 'System' }).click();
-    await panel('reboot').getByText('no package asks for a reboot').waitFor();
-    assert.equal(await main.getByRole('navigation').getByText('Pending reboots').count(), 0);
-    assert.equal(await main.getByText('required').count(), 0);
-  });
-
   it('say in two clicks which container of the fleet uses the most memory', async () => {
     const { page } = stage;
     await open('/');
@@ -233,7 +224,7 @@ describe('lists', () => {
     await lists(page, 'item', HOSTILE, 'web', 'db', 'db', 'mail');
   });
 
-  it('are in one view of the fleet, which is live', async () => {
+  journey('are in one view of the fleet, which is live', async () => {
     const { page } = stage;
     const tab = (name) =>
       page.getByRole('navigation', { name: 'Types' }).getByRole('link', { name });
@@ -251,7 +242,7 @@ describe('lists', () => {
     await toggleGroups();
     await page.getByRole('row', { name: 'postgres:17 · 2 on 2 hosts' }).waitFor();
     await lists(page, 'item', 'mail', 'web', HOSTILE, 'db', 'db');
-    await stage.isAccessible('items');
+    await stage.isAccessible('items', { inBothThemes: true });
     await toggleGroups();
     await fitsAPhone('items');
     await page.getByRole('button', { name: /^Failed/ }).click();
@@ -269,7 +260,7 @@ describe('lists', () => {
   });
 
   it('give the table columns, and the search metrics and items', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     const cell = (host) => page.locator(`[data-host="${host}"] [data-cell^="metric:"]`);
     const search = page.getByRole('combobox', { name: 'Filter hosts' });
     await open('/?q=box');
@@ -277,7 +268,7 @@ describe('lists', () => {
     await page.getByLabel('Add a metric as a column').fill('container:db:memory');
     await page.keyboard.press('Enter');
     await cell(ONE).getByText('3.0 GiB').waitFor();
-    await stage.isAccessible('metric-column');
+    await stage.picture('metric-column');
     await page.keyboard.press('Escape');
     const heading = page.getByRole('button', { name: /^Container db memory/ });
     await heading.click();

@@ -1,21 +1,22 @@
 /** Adding, renaming, removing, pausing, silencing and labelling machines, with a real broker. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { job } from './actions.mjs';
 import { connectPublisher } from './demo/nats.mjs';
-import { overflow, until, useStage } from './harness.mjs';
+import { it, overflow, until, useStage } from './harness.mjs';
 import { measureOf, VERSION } from './hosts.mjs';
 import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
 import { useHub } from './settings.mjs';
 
 const FLEET = '#/?show=table';
+/** The dialogs and lists; other screens are states of these. */
+const SCANNED = ['add', 'labels', 'list', 'upgrade', 'remove'];
 const EDIT = 'Edit name, labels and note…';
 
 describe('machines', () => {
   const stage = useStage();
   let brokerUrl;
-  let serving;
   const hub = useHub(stage, async (hub) => {
     brokerUrl = await startNats(stage, hub);
     const command = ['--add-host-command', 'sudo resources host add'];
@@ -23,7 +24,7 @@ describe('machines', () => {
     return { brokerUrl, rules: hub.file('rules.toml', ''), args };
   });
   before(async () => {
-    serving = stage.keep(await startServing(hub, brokerUrl));
+    stage.keep(await startServing(hub, brokerUrl));
   });
 
   const trackers = new Map();
@@ -45,7 +46,9 @@ describe('machines', () => {
   /** Checks the screen on a desk and on a telephone. */
   async function looksRight(hands, name) {
     if (hands.way === 'keyboard') await stage.page.setViewportSize({ width: 390, height: 800 });
-    await stage.isAccessible(`machines-${name}-${hands.way}`);
+    await stage.picture(`machines-${name}-${hands.way}`);
+    if (hands.way === 'mouse' && SCANNED.includes(name))
+      await stage.isAccessible(`machines-${name}`);
     assert.ok((await overflow(stage.page)) <= 0);
   }
 
@@ -74,21 +77,6 @@ describe('machines', () => {
     await hands.use(dialog().getByRole('link', { name: `Open ${host}` }));
     await dialog().waitFor({ state: 'detached' });
     await stage.page.getByRole('heading', { name: host, exact: true }).waitFor();
-  });
-
-  it('sends log lines only if its checkbox is ticked', async () => {
-    const asked = async () => (await hub.api('admin', 'GET', 'machines')).body.offer.asked;
-    await hub.open('admin', FLEET);
-    await button('Add host').click();
-    await dialog().getByText('Waiting for the host').waitFor();
-    assert.equal((await asked()).failure_logs, undefined);
-    await dialog().getByText('Options').click();
-    await dialog().getByLabel('Send the last log lines of failures').check();
-    await button('Get command').click();
-    await dialog().getByText('Waiting for the host').waitFor();
-    assert.equal((await asked()).failure_logs, true);
-    await button('Revoke command').click();
-    await button('Get command').waitFor();
   });
 
   job(stage, 'gives a host labels and a note', 4, async (hands) => {
@@ -154,45 +142,6 @@ describe('machines', () => {
     assert.equal((await pageOf('rules')).host?.[host]?.paused, undefined);
   });
 
-  it('refuses and offers nothing to those who may not', async () => {
-    for (const role of ['operator', 'viewer', 'link']) {
-      for (const [method, path, body] of [
-        ['GET', 'machines'],
-        ['GET', 'machines/changes'],
-        ['POST', 'machines/offers', {}],
-        ['DELETE', 'machines/offers/1'],
-        ['POST', 'machines/removals', { host: 'shop-mouse' }],
-        ['POST', 'machines/changes/3/undo'],
-      ]) {
-        assert.equal((await hub.api(role, method, path, body)).status, 403, `${role} ${path}`);
-      }
-      await hub.open(role, FLEET);
-      await row('shop-mouse').waitFor();
-      assert.equal(await button('Add host').count(), 0);
-      await row('shop-mouse').getByRole('link', { name: 'shop-mouse' }).click();
-      await stage.page.getByRole('note').waitFor();
-      await button('Actions for shop-mouse').click();
-      const offered = stage.page
-        .locator(':popover-open')
-        .getByRole('button', { name: /^(Silence|Pause|Edit|Change|Remove)/ });
-      if (role === 'operator') {
-        await button('Pause alerts').waitFor();
-        assert.deepEqual(await offered.allTextContents(), ['Silence…', 'Pause alerts', EDIT]);
-        continue;
-      }
-      assert.equal(await offered.count(), 0);
-      const refused = [
-        await hub.change(role, 'rules', ['host', 'own', 'paused'], true),
-        await hub.change(role, 'hosts', ['host', 'own', 'note'], 'mine'),
-        await hub.api(role, 'POST', 'silences', { host: 'own', for_ms: 60_000 }),
-      ];
-      assert.deepEqual(
-        refused.map(({ status }) => status),
-        [403, 403, 403],
-      );
-    }
-  });
-
   it('shows no command for other values, resumes one that waits, and revokes it', async () => {
     stage.expect(/status of 400/);
     await hub.open('admin', '#/settings?tab=machines&show=new');
@@ -203,7 +152,7 @@ describe('machines', () => {
     await button('Get command').click();
     await dialog().getByRole('alert').getByText('without a port').waitFor();
     await dialog().getByLabel('Hub address').fill('localhost');
-    await dialog().getByLabel('Host name').fill('shop-mouse');
+    await dialog().getByLabel('Host name').fill('shop-keyboard');
     await button('Get command').click();
     await dialog().getByRole('alert').getByText('would lose its credentials').waitFor();
     await dialog().getByLabel('Replace the existing host').check();
@@ -227,21 +176,21 @@ describe('machines', () => {
     await fetch(`${hub.url}api/v1/machines/offers`, {
       method: 'POST',
       headers: { authorization: `Bearer ${token}` },
-      body: JSON.stringify({ host: 'never', former_host: 'shop-mouse' }),
+      body: JSON.stringify({ host: 'never', former_host: 'shop-keyboard' }),
     });
     await hub.open('admin', '#/settings?tab=machines&show=new');
-    await dialog().getByText('The unused command for shop-mouse no longer works').waitFor();
+    await dialog().getByText('The unused command for shop-keyboard no longer works').waitFor();
     await fetchInstaller(await line(), 'slow');
     await button('Close').click();
 
-    await button('Actions for shop-mouse').click();
+    await button('Actions for shop-keyboard').click();
     await button('Change host name…').click();
     await dialog().getByLabel('New host name').fill('never');
     await button('Get command').click();
     await dialog().getByText('The installer is running on slow').waitFor();
     assert.equal((await offer()).stage, 'fetched');
     await button('Cancel that installation').click();
-    await dialog().getByText('Run this on shop-mouse').waitFor();
+    await dialog().getByText('Run this on shop-keyboard').waitFor();
     await button('Revoke command').click();
     await dialog().getByText('The command was revoked').waitFor();
   });
@@ -314,38 +263,5 @@ describe('machines', () => {
     assert.deepEqual([newest.by, newest.host, newest.can_undo], ['ada', host, false]);
     await stage.page.keyboard.press('Escape');
     await until(() => !stage.page.url().includes(host));
-  });
-
-  it('gives no command over a connection that others could read', async () => {
-    const token = await hub.user('token', 'script', '--role', 'admin');
-    const send = async (method, path, headers) => {
-      const answer = await fetch(`${hub.url}api/v1/${path}`, {
-        method,
-        headers: { authorization: `Bearer ${token}`, ...headers },
-        body: method === 'POST' ? '{"host": "web", "replace": true}' : undefined,
-      });
-      return { status: answer.status, body: await answer.json() };
-    };
-    const plain = { 'x-forwarded-proto': 'http' };
-    assert.equal((await send('POST', 'machines/offers', plain)).status, 403);
-    assert.equal((await send('POST', 'machines/offers')).status, 201);
-    await until(async () => (await send('GET', 'machines')).body.offer.lines !== undefined);
-    assert.equal((await send('GET', 'machines', plain)).body.offer.lines, undefined);
-  });
-
-  it('offers the commands where nothing serves the page', async () => {
-    await serving.stop();
-    await hub.open('admin', '#/settings?tab=machines&show=new');
-    await dialog().getByText('“resources hub serve” is not running').waitFor();
-    assert.equal(await line(), 'sudo resources host add');
-    await button('Close').click();
-    await button('Upgrade trackers').click();
-    await dialog().getByText('“resources hub serve” is not running').waitFor();
-    assert.equal(await line(), 'sudo resources host upgrade');
-    await button('Close').click();
-    await button('Actions for own').click();
-    await button('Remove…').click();
-    await dialog().getByText('reappears with its next sample').waitFor();
-    assert.equal(await line(), 'sudo resources host remove own');
   });
 });

@@ -1,8 +1,8 @@
 /** The manual, which the dashboard serves itself. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { fleetAddress, overflow, until, useStage } from './harness.mjs';
+import { describe } from 'node:test';
+import { fleetAddress, it, journey, overflow, until, useStage } from './harness.mjs';
 import { WAYS } from './menu.mjs';
 
 describe('the manual', () => {
@@ -18,7 +18,7 @@ describe('the manual', () => {
       }),
     );
 
-  it('opens from the menu, answers a question, and follows links to headings', async () => {
+  journey('opens from the menu, answers a question, and follows links to headings', async () => {
     const { page } = stage;
     const requests = [];
     page.on('request', (request) => requests.push(new URL(request.url())));
@@ -40,7 +40,7 @@ describe('the manual', () => {
     assert.ok(
       await image.evaluate((one) => one.naturalWidth === Number(one.getAttribute('width'))),
     );
-    await stage.isAccessible('manual-page');
+    await stage.isAccessible('manual-page', { inBothThemes: true });
 
     await page.getByRole('link', { name: 'usual range' }).click();
     await page.waitForURL('**/#/manual/alerts?heading=unusual-metrics');
@@ -64,12 +64,6 @@ describe('the manual', () => {
     await hasFocus('Install the package');
     await page.getByRole('link', { name: 'Previous Concepts' }).click();
     await hasFocus('Concepts');
-  });
-
-  it('opens the new page at a former address', async () => {
-    await stage.page.goto(`${fleetAddress()}#/manual/disks`);
-    await heading('Monitor drives and hardware').waitFor();
-    assert.match(stage.page.url(), /#\/manual\/hardware/);
   });
 
   it('fits a phone, folds its contents there, and names a page that it lacks', async () => {

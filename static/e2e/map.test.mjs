@@ -1,15 +1,15 @@
 /** The fleet as a map. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { fleetAddress, HOSTS, overflow, until, useStage } from './harness.mjs';
+import { describe } from 'node:test';
+import { fleetAddress, HOSTS, it, journey, overflow, until, useStage } from './harness.mjs';
 import { contrastOnWhite, readPaper } from './paper.mjs';
 
 /** Any host but the first. */
 const HOST = 'sim-0042';
 
 describe('the map', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
 
   const cells = () => stage.page.getByRole('listbox', { name: 'Map of hosts' });
   const focused = () => cells().locator('[role="option"]');
@@ -37,7 +37,7 @@ describe('the map', () => {
 
   const image = () => document.querySelector('[role="listbox"] canvas').toDataURL();
 
-  it('has a cell for each host, and they change', async () => {
+  journey('has a cell for each host, and they change', async () => {
     await open();
     await hasCells(HOSTS);
     await stage.changes(image);
@@ -46,7 +46,7 @@ describe('the map', () => {
   });
 
   it('fills the room with 60 hosts, and writes their names', async () => {
-    const { page } = stage;
+    const page = await stage.useNewPage();
     await page.addInitScript(() => {
       globalThis.written = new Set();
       const { fillText } = CanvasRenderingContext2D.prototype;
@@ -63,14 +63,6 @@ describe('the map', () => {
     const { y, height } = await cells().boundingBox();
     const below = page.viewportSize().height - y - height;
     assert.ok(below >= 0 && below < 130, `${below} px are empty`);
-  });
-
-  it('has each host in words, with its level', async () => {
-    await open(`?selected=${HOST}`);
-    assert.match(
-      await focused().getAttribute('aria-label'),
-      /^\S+, (High|Medium|OK), .*CPU \d+\.\d+%, Memory \d+\.\d+%, .*Age /,
-    );
   });
 
   it('leads by keys from host to host and opens one', async () => {
@@ -100,7 +92,7 @@ describe('the map', () => {
     await until(async () => (await nameOfFocused()) === next);
   });
 
-  it('names the host under the pointer, and a click opens it', async () => {
+  journey('names the host under the pointer, and a click opens it', async () => {
     const { page } = stage;
     await open();
     const { x, y } = await cells().boundingBox();
@@ -162,19 +154,6 @@ describe('the map', () => {
     await groups().filter({ hasText: '*' }).first().waitFor();
     await page.goBack();
     await byLevel().first().waitFor();
-  });
-
-  it('shows the hosts that match the filter, and says when none does', async () => {
-    const { page } = stage;
-    await open('?group=label:role');
-    const group = page.locator('.frame .heading', { has: page.getByText('web', { exact: true }) });
-    const count = Number.parseInt(await group.getByText(/^\d+ hosts?$/).textContent(), 10);
-    await open('?q=label:role=web');
-    await hasCells(count);
-    await page.getByRole('combobox', { name: 'Filter hosts' }).fill('no-such-host');
-    await page.getByRole('heading', { name: 'No host matches' }).waitFor();
-    await page.getByRole('button', { name: 'Show all hosts' }).click();
-    await hasCells(HOSTS);
   });
 
   it('draws each cell in the colour of its level', async () => {

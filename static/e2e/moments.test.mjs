@@ -1,10 +1,10 @@
 /** What ran on a host at a past moment: by mouse, keyboard, finger and address. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { chooseRange, hasHistory, rangeButton } from './charts.mjs';
-import { brokerUrl, startAll, until, useStage } from './harness.mjs';
+import { brokerUrl, it, startAll, until, useStage } from './harness.mjs';
 import { measureOf, stillMeasures } from './hosts.mjs';
 
 const HOST = 'db-1';
@@ -33,7 +33,7 @@ const running = (name, atMs, stepMs, count) =>
   ]);
 
 describe('a past moment of a host', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
 
   before(async () => {
@@ -120,22 +120,6 @@ describe('a past moment of a host', () => {
     await until(() => pinnedMs() === String(THREE_MS));
   });
 
-  it('says what to write for a time that it cannot show', async () => {
-    const { page } = stage;
-    await open('range=1h');
-    await rangeButton(page).click();
-    const enter = async (text) => {
-      await page.getByLabel('What ran at').fill(text);
-      await page.keyboard.press('Enter');
-    };
-    await enter('25:00');
-    await page.getByText('“25:00” is not a time. Type 03:00').waitFor();
-    await enter('2999-01-01 03:00');
-    await page.getByText('is in the future').waitFor();
-    await enter('2001-01-01 03:00');
-    await pinned().getByText('No processes are stored for this time.').waitFor();
-  });
-
   it('is pinned in any chart of a long range, and stays through a reload', async () => {
     const { page } = stage;
     await open('range=30d&tab=other');
@@ -176,7 +160,7 @@ describe('a past moment of a host', () => {
       await shows('pg_dump');
       await isInSight(plot('disks-0'));
     }
-    await stage.isAccessible('host-pinned-phone');
+    await stage.picture('host-pinned-phone');
   });
 
   it('follows a finger, which still scrolls the page', async () => {

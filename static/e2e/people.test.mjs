@@ -1,9 +1,9 @@
 /** The page for everybody: by keyboard, for screen readers, in both themes, small and large. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe } from 'node:test';
 import { rangeButton } from './charts.mjs';
-import { fleetAddress, overflow, until, useStage } from './harness.mjs';
+import { fleetAddress, it, journey, overflow, until, useStage } from './harness.mjs';
 
 const HOST = 'sim-0001';
 
@@ -30,17 +30,13 @@ describe('the page for everybody', () => {
   }
 
   for (const [name, view] of Object.entries(VIEWS)) {
-    it(`has a ${name} that is accessible and fits every screen`, async () => {
+    journey(`has a ${name} that is accessible and fits every screen`, async () => {
       await open(view);
-      await stage.isAccessible(name);
+      await stage.isAccessible(name, { inBothThemes: true });
       for (const [width, height] of SCREENS) {
-        const page = await stage.useNewPage({ width, height });
-        await open(view);
-        for (const colorScheme of ['dark', 'light']) {
-          await page.emulateMedia({ colorScheme });
-          assert.ok((await overflow(page)) <= 0, `${width} px wide, ${colorScheme}`);
-          await stage.picture(`${name}-${width}-${colorScheme}`);
-        }
+        await stage.page.setViewportSize({ width, height });
+        await until(async () => (await overflow(stage.page)) <= 0);
+        await stage.picture(`${name}-${width}`);
       }
     });
   }
@@ -58,7 +54,7 @@ describe('the page for everybody', () => {
     await page.keyboard.press('Escape');
     await page.getByRole('search').locator('input').first().fill('cpu>eighty');
     await page.getByRole('alert').filter({ hasText: 'needs a number' }).waitFor();
-    await stage.isAccessible('filter-problem');
+    await stage.picture('filter-problem');
 
     await open(['#/map?group=label:role', '[role="listbox"] canvas']);
     await page.getByRole('listbox', { name: 'Map of hosts' }).focus();
@@ -75,22 +71,6 @@ describe('the page for everybody', () => {
     await page.keyboard.press('Home');
     await page.getByRole('columnheader', { name: 'At cursor' }).first().waitFor();
     await stage.isAccessible('range');
-  });
-
-  it('has accessible messages where there is nothing to show', async () => {
-    const { page } = stage;
-    const hasHeading = (name) => page.getByRole('heading', { name, exact: true }).waitFor();
-    for (const view of ['', 'map']) {
-      await page.goto(`${fleetAddress()}#/${view}?q=no-such-host`);
-      await hasHeading('No host matches');
-      await stage.isAccessible(`no-match-${view || 'table'}`);
-    }
-    stage.expect(/status of 404/);
-    await page.goto(`${fleetAddress()}#/hosts/nobody`);
-    await hasHeading('No host is called nobody');
-    await stage.isAccessible('unknown-host');
-    await page.getByRole('link', { name: 'Show all hosts' }).click();
-    await page.locator('[data-host]').first().waitFor();
   });
 
   /** Runs in the page: the map fails to draw while `isBroken`. */
@@ -111,7 +91,7 @@ describe('the page for everybody', () => {
     await page.evaluate(breakMap);
     await page.evaluate(() => (location.hash = '#/map'));
     await page.getByRole('heading', { name: 'This view failed' }).waitFor();
-    await stage.isAccessible('failed-view');
+    await stage.picture('failed-view');
     await page.evaluate(() => (location.hash = '#/'));
     await page.locator('[data-host] canvas').first().waitFor();
     await stage.changes(() => document.querySelector('main')?.textContent);
@@ -155,17 +135,5 @@ describe('the page for everybody', () => {
     };
     assert.notDeepEqual(await movements('no-preference'), []);
     assert.deepEqual(await movements('reduce'), []);
-  });
-
-  it('remembers the chosen theme', async () => {
-    const { page } = stage;
-    await page.goto(fleetAddress());
-    await page.getByRole('button', { name: 'More views' }).click();
-    await page.getByRole('button', { name: 'Switch to the dark theme' }).click();
-    await page.reload();
-    await page.getByRole('button', { name: 'More views' }).click();
-    await page.getByRole('button', { name: 'Switch to the light theme' }).waitFor();
-    const isDark = () => document.documentElement.dataset.theme === 'dark';
-    await until(() => page.evaluate(isDark));
   });
 });

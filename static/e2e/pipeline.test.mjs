@@ -1,8 +1,8 @@
 /** The page when no analyses arrive: because of the analyzer, of the trackers, or of one host. */
 
-import { afterEach, before, beforeEach, describe, it } from 'node:test';
+import { afterEach, before, beforeEach, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
-import { brokerUrl, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
+import { brokerUrl, it, startAnalyzer, startSimulation, startWeb, useStage } from './harness.mjs';
 import { measureOf, stillMeasures } from './hosts.mjs';
 import { LAST_KNOWN, LATE, NO_ANALYSES, Signs } from './signs.mjs';
 
@@ -99,10 +99,10 @@ describe('the page without analyses', () => {
       await row()
         .getByText(/^No data for \d/)
         .waitFor();
-      await stage.isAccessible('late');
+      await stage.picture('late');
       await open(`/hosts/${HOST}`);
       await stage.page.locator('[data-freshness="late"]').waitFor();
-      await stage.isAccessible('late-host');
+      await stage.picture('late-host');
     });
   });
 });

@@ -1,8 +1,8 @@
 /** The page as users get it: through nginx and through Caddy, with the configurations of deploy/. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { fleetAddress, until, useStage } from './harness.mjs';
+import { describe } from 'node:test';
+import { fleetAddress, it, until, useStage } from './harness.mjs';
 import { ANNA, installed, READ_TIMEOUT_MS, startProxy } from './proxies.mjs';
 
 describe('the page behind a proxy', { concurrency: true }, () => {

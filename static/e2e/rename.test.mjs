@@ -7,8 +7,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { before, describe, it } from 'node:test';
-import { until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { it, until, useStage } from './harness.mjs';
 import { fetchInstaller, install, startNats, startServing } from './machine-hub.mjs';
 import { useHub } from './settings.mjs';
 

@@ -1,6 +1,6 @@
 /**
  * Runs the tests of the page in a browser: `npm run e2e`, or `npm run e2e table map` for the files
- * table.test.mjs and map.test.mjs.
+ * table.test.mjs and map.test.mjs. `--tier=journeys` or `--tier=others` runs one tier of tiers.mjs.
  *
  * Several files run at the same time, because tests mostly wait. They share one browser, one
  * simulated fleet, and one broker with a virtual host for each file.
@@ -11,18 +11,20 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { run } from 'node:test';
 import { spec as SpecReporter } from 'node:test/reporters';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { Broker } from './broker.mjs';
 import { startBrowserServer } from './browser.mjs';
 import { startAll } from './programs.mjs';
 import { NAME } from './proxies.mjs';
 import { share, SIMULATED } from './shared.mjs';
+import { TIER_VARIABLE, TIERS } from './tiers.mjs';
 
 const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 
 const TIMEOUT_MS = 1_800_000;
 
 /** These take longest, so they start early. */
-const LONGEST = ['pipeline', 'broker'];
+const LONGEST = ['pipeline', 'broker', 'machines', 'history', 'host', 'limits'];
 
 const SUFFIX = '.test.mjs';
 
@@ -37,19 +39,28 @@ const FLEET_ARGS = [
 const all = readdirSync(fileURLToPath(new URL('.', import.meta.url)))
   .filter((file) => file.endsWith(SUFFIX))
   .map((file) => file.slice(0, -SUFFIX.length));
-const wanted = process.argv.slice(2);
+const {
+  positionals: wanted,
+  values: { tier },
+} = parseArgs({ allowPositionals: true, options: { tier: { type: 'string' } } });
+if (tier !== undefined && !Object.hasOwn(TIERS, tier)) {
+  console.error(`No tier is called ${tier}. There are ${Object.keys(TIERS).join(' and ')}.`);
+  process.exit(2);
+}
+if (tier !== undefined) process.env[TIER_VARIABLE] = tier;
 const unknown = wanted.filter((name) => !all.includes(name));
 if (unknown.length > 0) {
   console.error(`No test file is called ${unknown.join(', ')}. There are ${all.join(', ')}.`);
   process.exit(2);
 }
 const fileOf = (name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url));
-const chosen = wanted.length === 0 ? all : all.filter((name) => wanted.includes(name));
+const has = (sign) => (name) => sign.test(readFileSync(fileOf(name), 'utf8'));
+const named = wanted.length === 0 ? all : all.filter((name) => wanted.includes(name));
+const chosen = tier === undefined ? named : named.filter(has(TIERS[tier]));
 
 // Broker and fleet are costly, so they run only for files that use them.
-const using = (sign) => chosen.filter((name) => sign.test(readFileSync(fileOf(name), 'utf8')));
-const withBroker = using(/brokerUrl\(|observer\.mjs/);
-const withFleet = using(/fleetAddress\(/);
+const withBroker = chosen.filter(has(/brokerUrl\(|observer\.mjs/));
+const withFleet = chosen.filter(has(/fleetAddress\(/));
 const unfinishedWithFleet = new Set(withFleet.map(fileOf));
 
 const files = [...new Set([...withFleet, ...LONGEST, ...chosen])]

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { job } from './actions.mjs';
-import { overflow, Program, until, useStage } from './harness.mjs';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 /** Other tests run without any collector. */
@@ -55,6 +55,11 @@ describe('checks and the status page in the settings', () => {
     await button(entry).click();
   }
 
+  async function addFailingCheck() {
+    await set('checks', ['check', 'web'], { url: `http://${target}/down`, retry: 'off' });
+    await until(async () => (await hub.api('admin', 'GET', 'checks/web')).body.verdict === 'down');
+  }
+
   async function openStatusSettings(hands, role) {
     await hub.open(role);
     await hands.use(control('link', 'Settings'));
@@ -63,6 +68,8 @@ describe('checks and the status page in the settings', () => {
 
   job(stage, 'adds a check and shows its first result', 3, async (hands) => {
     stage.expect(NO_RESULT);
+    const name = target.replace(':', '-');
+    const isTaken = (await stored('checks')).check?.[name] !== undefined;
     await hub.open('admin');
     await hands.use(control('navigation', 'Main').getByRole('link', { name: /^Checks/ }));
     await hands.use(button('Add check'));
@@ -70,11 +77,10 @@ describe('checks and the status page in the settings', () => {
     if (hands.way === 'mouse') await stage.isAccessible('first-check');
     await hands.use(button('Save'));
     await verdict('up');
-    const name = target.replace(':', '-') + (hands.way === 'mouse' ? '' : '-2');
-    await control('heading', name).waitFor();
+    await control('heading', isTaken ? `${name}-2` : name).waitFor();
   });
 
-  it('edits, pauses and removes a check on its page, and never shows its secrets', async () => {
+  journey('edits, pauses and removes a check, and never shows its secrets', async () => {
     const { page } = stage;
     stage.expect(NO_RESULT);
     stage.expect(REFUSED);
@@ -82,7 +88,7 @@ describe('checks and the status page in the settings', () => {
     await set('checks', ['check', 'api'], { ...check, retry: 'off' });
     await hub.open('admin', '#/checks/api');
     await verdict('up');
-    await stage.isAccessible('check-setup');
+    await stage.picture('check-setup');
 
     await choose('api', 'Edit…');
     await page.getByRole('dialog').getByText('Request and connection').click();
@@ -91,7 +97,7 @@ describe('checks and the status page in the settings', () => {
     await button('Save').click();
     await page.locator('textarea[aria-invalid="true"]').waitFor();
     await shows('Enter this again');
-    await stage.isAccessible('check-refused');
+    await stage.picture('check-refused');
     assert.ok(!keys.has('/down'));
     await field('Headers').fill('X-Key: other');
     await button('Save').click();
@@ -196,11 +202,6 @@ describe('checks and the status page in the settings', () => {
     await stage.useNewPage();
   });
 
-  it('runs a check of the page with `resources check`', async () => {
-    const args = ['check', `${hub.folder}/checks.toml`, 'api', '--settings-dir', hub.settingsDir];
-    await stage.use(new Program('resources', args)).prints(/^api .*status 503/m);
-  });
-
   it('lists the checks of both files on a phone, and refuses a mistake at its field', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(REFUSED);
@@ -242,7 +243,8 @@ describe('checks and the status page in the settings', () => {
   });
 
   job(stage, 'chooses what the status page shows', 4, async (hands) => {
-    const [subject, name] = hands.way === 'mouse' ? ['api', 'Shop'] : ['hub', 'Office'];
+    const [subject, name] = hands.way === 'mouse' ? ['web', 'Shop'] : ['hub', 'Office'];
+    await addFailingCheck();
     if (hands.way === 'mouse') assert.equal((await fetch(`${hub.url}status/`)).status, 404);
     await openStatusSettings(hands, 'admin');
     await shows('Selected entries become public');
@@ -251,11 +253,19 @@ describe('checks and the status page in the settings', () => {
     await hands.use(button('Publish'));
     await control('link', `${hub.url}status/`).waitFor();
     await until(async () => (await published()).entries?.at(-1).name === name);
-    if (hands.way === 'mouse') await stage.isAccessible('settings-status');
+    if (hands.way === 'mouse') await stage.isAccessible('settings-status', { inBothThemes: true });
   });
 
   job(stage, 'posts a note on an incident', 4, async (hands) => {
     const notes = async () => (await published()).incidents.flatMap((one) => one.notes);
+    await set(
+      'status',
+      ['show'],
+      [
+        { check: 'web', name: 'Shop' },
+        { host: 'hub', name: 'Office' },
+      ],
+    );
     await until(async () => (await published()).incidents.some((one) => !one.until_ms));
     const text = `${HOSTILE} by ${hands.way}`;
     await openStatusSettings(hands, 'operator');
@@ -276,7 +286,9 @@ describe('checks and the status page in the settings', () => {
       const texts = ['', 'status.json', 'feed.atom'].map(async (path) =>
         (await fetch(`${hub.url}status/${path}`)).text(),
       );
-      return (await Promise.all(texts)).filter((it) => it.includes(id) || it.includes('by mouse'));
+      return (await Promise.all(texts)).filter(
+        (it) => it.includes(id) || it.includes('by keyboard'),
+      );
     };
     const row = page.locator(`[data-incident="${id}"]`);
     await hub.open('operator', '#/settings?tab=status');
@@ -284,9 +296,8 @@ describe('checks and the status page in the settings', () => {
     await row.locator('button:focus', { hasText: 'Restore' }).waitFor();
     await until(async () => (await mentions()).length === 0);
     assert.equal((await published()).state, 'down');
-    await stage.isAccessible('withdrawn-incident-phone');
+    await stage.picture('withdrawn-incident-phone');
     assert.ok((await overflow(page)) <= 0);
-    assert.equal((await hub.change('viewer', 'status', ['withdrawn'], null)).status, 403);
 
     await page.reload();
     await row.getByRole('button', { name: /^Restore Incident at/ }).click();
@@ -301,13 +312,11 @@ describe('checks and the status page in the settings', () => {
     await name('hub').fill('shop');
     await button('Publish').click();
     await name('hub').and(page.locator('[aria-invalid="true"]')).waitFor();
-    await name('api').fill('Store');
+    await name('web').fill('Store');
     await button('Publish').click();
     await shows('Saved');
-    assert.deepEqual((await stored('status')).note.map(({ about }) => about).flat(), [
-      'Store',
-      'Store',
-    ]);
+    const subjects = (await stored('status')).note.flatMap(({ about }) => about);
+    assert.deepEqual([...new Set(subjects)], ['Store']);
     await stage.picture('settings-status-phone-whole', { fullPage: true });
     assert.ok((await overflow(page)) <= 0);
   });
@@ -335,53 +344,4 @@ describe('checks and the status page in the settings', () => {
     await button('Publish').click();
     await until(async () => !(await served()).includes('data:image/png'));
   });
-
-  it('gives a host the labels of the page with its next sample', async () => {
-    const labels = async () => (await hub.api('viewer', 'GET', 'hosts/hub')).body.labels;
-    const path = ['host', 'hub', 'labels'];
-    assert.equal((await hub.change('operator', 'hosts', path, { 'a b': '' })).status, 400);
-    for (const wanted of [{ rack: '4' }, null]) {
-      const beganMs = Date.now();
-      assert.equal((await hub.change('operator', 'hosts', path, wanted)).status, 200);
-      await until(async () => (await labels())?.rack === wanted?.rack);
-      assert.ok(Date.now() - beganMs < 20_000, 'it waited for the facts of the next minute');
-    }
-  });
-
-  for (const role of ['operator', 'viewer', 'link']) {
-    it(`offers and allows the ${role} no more than its role may`, async () => {
-      const { page } = stage;
-      const isOperator = role === 'operator';
-      const before = [await stored('checks'), await stored('status')];
-      for (const [part, path, value] of [
-        ['checks', ['check', 'mine'], { url: `tcp://${target}` }],
-        ['checks', ['check', 'api', 'enabled'], false],
-        ['status', ['show'], [{ host: 'hub', name: 'Mine' }]],
-        ...(isOperator ? [] : [['status', ['note'], null]]),
-        ...(isOperator ? [] : [['hosts', ['host', 'hub', 'note'], 'mine']]),
-      ]) {
-        assert.equal((await hub.change(role, part, path, value)).status, 403, `${part} ${path}`);
-      }
-      assert.deepEqual([await stored('checks'), await stored('status')], before);
-
-      const controls = page.getByRole('button', {
-        name: /^(Add check|Publish|Edit…|Pause|Remove)$/,
-      });
-      for (const [hash, loaded] of [
-        ['#/checks', page.locator('[data-check="api"]')],
-        ['#/checks/api', page.locator('[data-uptime]')],
-        [
-          '#/settings?tab=status',
-          isOperator ? button('Post a note') : control('link', 'Thresholds'),
-        ],
-      ]) {
-        await hub.open(role, hash);
-        await loaded.waitFor();
-        if (hash === '#/checks/api') await button('Actions for api').click();
-        assert.equal(await controls.count(), 0, hash);
-      }
-      const sections = control('navigation', 'Settings sections');
-      assert.doesNotMatch(await sections.innerText(), isOperator ? /Checks/ : /Checks|Status page/);
-    });
-  }
 });

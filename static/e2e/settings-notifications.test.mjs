@@ -7,9 +7,9 @@ import { createServer } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { job } from './actions.mjs';
-import { overflow, Program, until, useStage } from './harness.mjs';
+import { it, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 const SERVICES = JSON.parse(
@@ -107,16 +107,6 @@ describe('notifications in the settings', () => {
     assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
   });
 
-  it('builds the form of a preset from its description', async () => {
-    await hub.open('admin', `${SETTINGS}&show=new`);
-    await field('Type').selectOption({ label: 'Mattermost' });
-    await field('Webhook URL').fill(`${phone}/hooks/key`);
-    await button('Test').click();
-    await shows('Test sent');
-    assert.match(JSON.parse(callsOf('/hooks/key')[0].body).text, /^```\n/);
-    await button('Cancel').click();
-  });
-
   it('sends a real alert of a label to the phone, and its end when the machine is paused', async () => {
     await hub.open('admin', `${SETTINGS}&show=new`);
     await field('Topic URL').fill(`${phone}/topic`);
@@ -124,7 +114,7 @@ describe('notifications in the settings', () => {
     await field('Label').fill('role=web');
     await shows('No host matches role=web now.');
     await field('Label').fill('role:db');
-    await stage.isAccessible('notification-form');
+    await stage.picture('notification-form');
     await button('Save').click();
     await row('ntfy').getByText('hosts with role=db').waitFor();
     const { route } = (await rules()).page;
@@ -173,6 +163,7 @@ describe('notifications in the settings', () => {
       await shows('Test sent');
       assert.notEqual(callsOf(`/each/${type}`).length, 0, type);
     }
+    assert.match(JSON.parse(callsOf('/each/mattermost')[0].body).text, /^```\n/);
     await stage.page.setViewportSize({ width: 390, height: 800 });
     await field('Type').selectOption({ label: 'Email' });
     await field('To').fill('a@example.com, b@example.com');
@@ -183,7 +174,7 @@ describe('notifications in the settings', () => {
     await button('Test').click();
     await shows('Test sent');
     assert.equal(mail.filter((line) => line.startsWith('RCPT')).length, 2);
-    await stage.isAccessible('notification-form-390');
+    await stage.picture('notification-form-390');
     await button('Cancel').click();
     assert.ok((await overflow(stage.page)) <= 0);
     await stage.picture('notifications-390');
@@ -222,48 +213,5 @@ describe('notifications in the settings', () => {
     await button('Undo').click();
     await button('Test edited').click();
     await row('edited').getByText('Test sent').waitFor();
-  });
-
-  it("tests the operator's notifications, changes none, and runs no program", async () => {
-    await hub.open('admin', SETTINGS);
-    await button('Test journal').click();
-    await row('journal').getByText('Test sent: it is in the log.').waitFor();
-    assert.equal(await row('journal').getByRole('button').count(), 1);
-    assert.equal(await row('script').getByRole('button').count(), 0);
-    const trial = await hub.api('admin', 'POST', 'settings/rules/trial', {
-      name: 'script',
-      edits: [],
-    });
-    assert.equal(trial.status, 400);
-  });
-
-  it("has the page's notifications in the commands of the hub", async () => {
-    await set({ 'reaction.listed': { type: 'slack', url: `${phone}/command` } });
-    const run = (...args) =>
-      stage.use(new Program('resources', ['observer', ...args, '--settings-dir', hub.settingsDir]));
-    await run('check').prints(/listed .*created in the dashboard/);
-    await run('test-reaction', 'listed').prints(/answered 200/);
-  });
-
-  it('lets only admins see, test or change them', async () => {
-    const edits = [{ path: ['reaction', 'x'], value: { type: 'ntfy', url: `${phone}/forbidden` } }];
-    for (const role of ['operator', 'viewer', 'link']) {
-      for (const [path, body] of [
-        ['changes', { edits }],
-        ['changes', { edits: [{ path: ['route'], value: null }] }],
-        ['trial', { name: 'x', edits }],
-        ['trial', { name: 'journal', edits: [] }],
-      ]) {
-        const { status } = await hub.api(role, 'POST', `settings/rules/${path}`, body);
-        assert.equal(status, 403, `${role} ${path}`);
-      }
-      const { body } = await hub.api(role, 'GET', 'settings/rules');
-      assert.doesNotMatch(JSON.stringify(body), /journal/, role);
-      await hub.open(role, `${SETTINGS}&show=new`);
-      await stage.page.locator('main h2, main table').first().waitFor();
-      await until(async () => (await stage.page.getByText('Loading…').count()) === 0);
-      assert.equal(await stage.page.getByText('Add channel').count(), 0, role);
-    }
-    assert.deepEqual(callsOf('/forbidden'), []);
   });
 });

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, it } from 'node:test';
+import { describe } from 'node:test';
 import { job } from './actions.mjs';
 import { codeOf } from './authenticator.mjs';
-import { overflow, startAll, until, useStage } from './harness.mjs';
+import { it, journey, overflow, startAll, until, useStage } from './harness.mjs';
 import { PASSWORD, useHub } from './settings.mjs';
 
 const PEOPLE = '#/settings?tab=people';
@@ -179,7 +179,7 @@ describe('people on the page', () => {
     await row('ada').getByText('last admin').waitFor();
     assert.equal(await row('ada').getByRole('combobox').inputValue(), 'admin');
     assert.ok((await overflow(page)) <= 0);
-    await stage.isAccessible('people-phone');
+    await stage.picture('people-phone');
   });
 
   it('reports what another admin did meanwhile, and undoes a removal', async () => {
@@ -198,19 +198,6 @@ describe('people on the page', () => {
     await row('eve').waitFor();
     assert.equal((await signIn('eve', PASSWORD)).status, 200);
     await stage.isAccessible('people');
-  });
-
-  it('offers people to no viewer, operator or link', async () => {
-    for (const role of ['viewer', 'operator', 'link']) {
-      await hub.open(role, `${PEOPLE}&show=new`);
-      const sections = stage.page.getByRole('navigation', { name: 'Settings sections' });
-      await sections.getByRole('link', { name: 'Thresholds' }).waitFor();
-      await stage.page.getByRole('button', { name: /^Signed in as/ }).waitFor();
-      const offers = (name) => sections.getByRole('link', { name }).count();
-      assert.deepEqual([await offers('Users'), await offers('Account')], [0, +(role !== 'link')]);
-      assert.equal(await button('Add user').count(), 0);
-      assert.equal((await hub.api(role, 'GET', 'people')).status, 403, role);
-    }
   });
 
   it('keeps a wall display going without its cookie, until its link ends', async () => {
@@ -234,7 +221,7 @@ describe('people on the page', () => {
   });
 
   for (const login of ['auto', 'required']) {
-    it(`adds the first admin with the printed code, with --login ${login}`, async (test) => {
+    journey(`adds the first admin with the printed code, with --login ${login}`, async (test) => {
       const page = await stage.useNewPage({ width: login === 'auto' ? 1280 : 390 });
       const folder = mkdtempSync(join(tmpdir(), 'resources-first-'));
       test.after(() => rmSync(folder, { recursive: true, force: true }));
@@ -251,13 +238,10 @@ describe('people on the page', () => {
       await form.getByLabel('Confirm password').fill(PASSWORD);
       await page.keyboard.press('Enter');
       await form.getByText('This is not the code').waitFor();
-      await stage.isAccessible(`first-admin-${login}`);
+      if (login === 'auto') await stage.isAccessible('first-admin');
       await form.getByLabel('Code').fill(code());
       await page.keyboard.press('Enter');
       await row('anna').getByText('you').waitFor();
-      const data = { code: code(), name: 'eve', password: PASSWORD };
-      const again = await page.request.post(`${server.url}api/v1/first-admin`, { data });
-      assert.equal(again.status(), 409);
     });
   }
 });

@@ -1,11 +1,11 @@
 /** Signing in at a real OpenID Connect provider, and with a second factor. */
 
 import assert from 'node:assert/strict';
-import { beforeEach, describe, it } from 'node:test';
+import { beforeEach, describe } from 'node:test';
 import { encode } from 'uqr';
 import { job } from './actions.mjs';
 import { codeOf } from './authenticator.mjs';
-import { overflow, useStage } from './harness.mjs';
+import { it, overflow, useStage } from './harness.mjs';
 import { CLIENT, startProvider } from './provider.mjs';
 import { freePort } from './proxies.mjs';
 import { PASSWORD, useHub, USERS } from './settings.mjs';
@@ -158,12 +158,5 @@ describe('signing in', () => {
     await password.and(page.locator('[aria-invalid=true]')).fill(PASSWORD);
     await button('Turn off').click();
     await button('Set up 2FA').waitFor();
-  });
-
-  it('offers a link no second factor', async () => {
-    await hub.open('link', '#/settings?tab=account');
-    await stage.page.getByRole('link', { name: 'Thresholds', exact: true }).waitFor();
-    assert.equal(await stage.page.getByRole('link', { name: 'Account' }).count(), 0);
-    assert.equal((await hub.api('link', 'POST', 'second-factor/key')).status, 403);
   });
 });

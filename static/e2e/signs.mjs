@@ -60,7 +60,7 @@ export class Signs {
 
   /**
    * One notice has these sentences, given as patterns; the header has these words for a
-   * `link`, or blames none; and the tab says whether figures are live. All of it is accessible.
+   * `link`, or blames none; and the tab says whether figures are live.
    */
   async areBad({ notice, link: [end, words, mood] = [] }) {
     try {
@@ -82,7 +82,7 @@ export class Signs {
     }
     await until(async () => (await this.#page.title()).startsWith('(not live'));
     await until(async () => (await this.#iconOfTab()) !== this.#icon);
-    await this.#stage.isAccessible(`notice-${words ?? 'no-data'}`.replaceAll(' ', '-'));
+    await this.#stage.picture(`notice-${words ?? 'no-data'}`.replaceAll(' ', '-'));
   }
 
   #iconOfTab() {

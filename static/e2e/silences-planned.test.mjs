@@ -1,8 +1,8 @@
 /** Silences that are planned ahead, repeat, or are maintenance. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
-import { overflow, until, useStage } from './harness.mjs';
+import { before, describe } from 'node:test';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { hostName, hostNames } from './hosts.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 
@@ -35,7 +35,7 @@ describe('planned silences', () => {
     await dialog().getByLabel('Host or label').fill(HOST);
   }
 
-  it('weekly maintenance is listed with its next time, silences nothing yet, and is ended', async () => {
+  journey('weekly maintenance has its next time, silences nothing yet, and is ended', async () => {
     await openForm({ width: 390, height: 844 });
     await dialog().getByLabel('Later').check();
     await dialog().getByRole('textbox', { name: 'Date and time' }).fill('2020-01-01T03:00');
@@ -61,7 +61,7 @@ describe('planned silences', () => {
       [[], { days: [weekday.toLowerCase()], zone: ZONE }, true],
     );
     await row.getByText(`Every ${weekday}`).waitFor();
-    await stage.isAccessible('silences-planned-phone');
+    await stage.picture('silences-planned-phone');
     assert.ok((await overflow(page)) <= 0);
     await openAlerts(1);
 
@@ -80,7 +80,7 @@ describe('planned silences', () => {
     await submit();
     await dialog().getByText('must be shorter').waitFor();
     await dialog().getByRole('radio', { name: '4 h', exact: true }).check();
-    await stage.isAccessible('silence-form');
+    await stage.picture('silence-form');
     await submit();
     await openAlerts(0);
     const body = { host: hostName(1), by: 'Ada', for_ms: 60_000, from_ms: Date.now() + 3_600_000 };

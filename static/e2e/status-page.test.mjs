@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { overflow, startAll, until, useStage } from './harness.mjs';
+import { after, before, describe } from 'node:test';
+import { it, journey, overflow, startAll, until, useStage } from './harness.mjs';
 
 const HOSTILE = '<img src=x onerror=alert(1)> & "]]>';
 
@@ -69,7 +69,7 @@ describe('the status page', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('shows states in words and texts as text, without a script', async () => {
+  journey('shows states in words and texts as text, without a script', async () => {
     const page = await stage.useNewPage({ javaScriptEnabled: false });
     await page.goto(`${dashboard}status`);
     const states = await page.locator('.state').allInnerTexts();
@@ -88,8 +88,8 @@ describe('the status page', () => {
       const page = await stage.useNewPage({ width });
       await page.goto(`${address}?reload=off`);
       assert.equal(await overflow(page), 0);
-      await stage.isAccessible(`status-page-${width}`);
     }
+    await stage.isAccessible('status-page', { inBothThemes: true });
   });
 
   it('has a feed and badges that another site can read', async () => {

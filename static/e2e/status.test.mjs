@@ -1,8 +1,8 @@
 /** The head of the page while all is well, and the page for operators. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { fleetAddress, overflow, until, useStage } from './harness.mjs';
+import { describe } from 'node:test';
+import { fleetAddress, it, journey, overflow, until, useStage } from './harness.mjs';
 import { WAYS } from './menu.mjs';
 
 /**
@@ -29,7 +29,7 @@ function steadyUpdates() {
 describe('the status', () => {
   const stage = useStage();
 
-  it('is not in the head of the page while all is well, which is one line on a phone', async () => {
+  journey('is not in the one-line header of a phone while all is well', async () => {
     const page = await stage.useNewPage({ width: 390, height: 844 });
     await page.goto(fleetAddress());
     await page.locator('[data-host]').first().waitFor();
@@ -60,7 +60,7 @@ describe('the status', () => {
     await history.getByText('40% done').waitFor();
     await history.getByText('3 samples of web-9').waitFor();
     await history.scrollIntoViewIfNeeded();
-    await stage.isAccessible('status-history');
+    await stage.picture('status-history');
     assert.ok((await overflow(page)) <= 0);
   });
 

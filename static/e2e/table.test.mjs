@@ -1,8 +1,8 @@
 /** The fleet as a table. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { fleetAddress, HOSTS, until, useStage } from './harness.mjs';
+import { describe } from 'node:test';
+import { fleetAddress, HOSTS, it, journey, until, useStage } from './harness.mjs';
 
 /** Hosts sim-0001 to sim-0009, which all have room on the screen. */
 const FEW = 9;
@@ -14,9 +14,6 @@ describe('the table', () => {
   const rows = () => stage.page.locator('[data-host]');
   const grid = () => stage.page.getByRole('grid', { name: 'Hosts' });
   const filter = () => stage.page.getByRole('combobox', { name: 'Filter hosts' });
-  const hash = () => stage.page.evaluate(() => decodeURIComponent(location.hash));
-  const columnHeading = (column) => stage.page.locator(`[data-column="${column}"]`);
-  const listed = (text) => stage.page.getByRole('status').filter({ hasText: text }).waitFor();
   const selected = () => stage.page.locator('[data-host][aria-selected="true"]');
   const opens = (host) => stage.page.getByRole('heading', { name: host }).waitFor();
 
@@ -42,7 +39,7 @@ describe('the table', () => {
 
   const cpu = async () => (await column('cpu')).map((text) => parseFloat(text));
 
-  it('shows every host, and its figures change', async () => {
+  journey('shows every host, and its figures change', async () => {
     await open();
     await until(async () => (await grid().getAttribute('aria-rowcount')) === String(HOSTS));
     await open(ONLY_FEW);
@@ -55,22 +52,14 @@ describe('the table', () => {
     await stage.picture('table');
   });
 
-  it('sorts by any column and keeps the order in the address', async () => {
+  it('returns to each earlier order with the back button', async () => {
+    const heading = (column) => stage.page.locator(`[data-column="${column}"]`);
     await open(ONLY_FEW);
-    await columnHeading('name').getByRole('button').click();
-    const names = () => column('name');
-    await until(async () => isAscending(await names()));
-    await columnHeading('name').getByRole('button').click();
-    await until(async () => isAscending((await names()).toReversed()));
-    assert.match(await hash(), /sort=name/);
-    await columnHeading('memory').getByRole('button').click();
-    const memory = async () => (await column('memory')).map((text) => parseFloat(text));
-    await until(async () => isAscending((await memory()).toReversed()));
-    await stage.page.reload();
-    await rows().first().waitFor();
-    await until(async () => isAscending((await memory()).toReversed()));
-    await stage.page.goBack();
-    await until(async () => isAscending((await names()).toReversed()));
+    for (const column of ['name', 'memory']) await heading(column).getByRole('button').click();
+    for (const column of ['name', 'level']) {
+      await stage.page.goBack();
+      await heading(column).and(stage.page.locator('[data-order]')).waitFor();
+    }
   });
 
   /** Waits until the order on the screen is no longer that of the figures, and checks its rows. */
@@ -122,61 +111,6 @@ describe('the table', () => {
     await opens(host);
   });
 
-  it('filters by typed text, names what it cannot read, and shows all again', async () => {
-    await open();
-    const { page } = stage;
-    const [host] = await column('name');
-    await page.keyboard.press('/');
-    await page.keyboard.type(`"${host}" cpu>=0`);
-    await until(async () => (await rows().count()) === 1);
-    await listed(`1 of ${HOSTS} hosts`);
-    await until(async () => (await hash()).endsWith('cpu>=0'));
-
-    await page.reload();
-    await rows().first().waitFor();
-    assert.equal(await rows().count(), 1);
-
-    await filter().fill('cpu>eighty');
-    await page.getByRole('alert').filter({ hasText: 'needs a number' }).waitFor();
-    await filter().fill('no-such-host');
-    await page.getByRole('heading', { name: 'No host matches' }).waitFor();
-    await stage.picture('table-no-match');
-    await page.getByRole('button', { name: 'Show all hosts' }).click();
-    await listed(`${HOSTS} hosts`);
-  });
-
-  it('filters by the counts above it', async () => {
-    await open('sort=name&order=ascending');
-    const levels = () =>
-      stage.page.evaluate(() => {
-        const rows = Array.from(document.querySelectorAll('[data-host]'));
-        return [...new Set(rows.map((row) => row.dataset.level))].join();
-      });
-    assert.notEqual(await levels(), 'HIGH');
-    const button = stage.page.locator('button[data-level="HIGH"]');
-    await button.click();
-    await until(async () => (await hash()).includes('level:high'));
-    await until(async () => (await levels()) === 'HIGH');
-    await button.click();
-    await listed(`${HOSTS} hosts`);
-    await until(async () => (await levels()) !== 'HIGH');
-  });
-
-  it('has the chosen columns', async () => {
-    await open();
-    const { page } = stage;
-    assert.equal(await columnHeading('swap').count(), 0);
-    await page.getByRole('button', { name: 'Table options' }).click();
-    await page.getByRole('checkbox', { name: /^Recent CPU/ }).uncheck();
-    await page.getByRole('checkbox', { name: /^Swap/ }).check();
-    await columnHeading('swap').waitFor();
-    await until(async () => /columns=.*swap/.test(await hash()));
-    await stage.picture('table-columns');
-    await page.reload();
-    await columnHeading('swap').waitFor();
-    assert.equal(await columnHeading('chart').count(), 0);
-  });
-
   it('opens a host by keyboard and returns to the same row', async () => {
     await open('sort=name&order=ascending');
     const { page } = stage;
@@ -191,15 +125,6 @@ describe('the table', () => {
     await until(async () => (await selected().getAttribute('data-host')) === second);
     await selected().click();
     await opens(second);
-  });
-
-  it('counts hosts at HIGH in the title of its tab', async () => {
-    await open();
-    const { page } = stage;
-    await until(async () => {
-      const count = await page.locator('[data-count="HIGH"]').textContent();
-      return Number(count) > 0 && (await page.title()).startsWith(`(${count} high)`);
-    });
   });
 
   it('has higher rows for larger text', async () => {

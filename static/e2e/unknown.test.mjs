@@ -1,9 +1,9 @@
 /** Dead, unknown and silenced hosts, and odd names: no view shows them as ordinary. */
 
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
-import { brokerUrl, overflow, until, useStage } from './harness.mjs';
+import { brokerUrl, it, overflow, until, useStage } from './harness.mjs';
 import { measureOf } from './hosts.mjs';
 import { startObserved } from './observer.mjs';
 
@@ -11,7 +11,7 @@ const [WELL, LATE, DEAD, ODD] = ['a', 'b', 'c', 'd'].map((one) => `backup-${one}
 const PHONE = { width: 390, height: 800 };
 
 describe('hosts without good news', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
 
   before(async () => {
@@ -40,19 +40,19 @@ describe('hosts without good news', () => {
       await page.locator(`[data-count="${grade}"]`, { hasText: /^1$/ }).waitFor();
     }
     await page.locator(`[data-host="${ODD}"]`).getByText('0.0412%').waitFor();
-    await stage.isAccessible('dead-in-table');
+    await stage.isAccessible('dead-in-table', { inBothThemes: true });
     await open('/map?q=backup&group=name');
     await page.getByText('4 hosts: 1 Offline, 1 Unknown, 2 OK.').waitFor();
     await open(`/map?q=backup&group=name&selected=${DEAD}`);
     await page.getByRole('listbox', { name: 'Map of hosts' }).focus();
     await page.locator('.tip').getByText('Offline').waitFor();
-    await stage.isAccessible('dead-on-map');
+    await stage.picture('dead-on-map');
     await open('/wall?q=backup');
     await page.getByText(/1 Offline\s*1 Unknown\s*2 OK/).waitFor();
     await until(isOrdered);
     const small = page.locator(`[data-host="${ODD}"]`).getByText('0.0412%');
     assert.ok(await small.evaluate((one) => one.scrollWidth <= one.clientWidth));
-    await stage.isAccessible('dead-on-wall');
+    await stage.picture('dead-on-wall');
   });
 
   it('are named in full in the banner of a phone', async () => {
@@ -63,35 +63,6 @@ describe('hosts without good news', () => {
     assert.ok(await name.evaluate((one) => one.scrollWidth <= one.clientWidth));
     assert.ok((await overflow(page)) <= 0);
     await stage.picture('dead-on-phone');
-  });
-
-  it('say in every view that they are silenced, also without an alert', async () => {
-    const { page } = stage;
-    const body = JSON.stringify({ host: WELL, for_ms: 3_600_000, by: 'Ada', reason: 'new rack' });
-    const silence = (body) => fetch(`${server.url}api/v1/silences`, { method: 'POST', body });
-    const marked = (host, level, mark) =>
-      page
-        .locator(`[data-host="${host}"]:is([data-level=${level}], [data-state=${level}])`)
-        .getByText(mark, { exact: true });
-    await open('/?q=backup');
-    await until(async () => (await listed()).length === 4);
-    await silence(body);
-    await silence(JSON.stringify({ host: DEAD, kind: 'silent', for_ms: 3_600_000, by: 'Ada' }));
-    for (const view of ['', 'wall']) {
-      await open(`/${view}?q=backup`);
-      await marked(WELL, 'LOW', 'silenced').waitFor();
-      await marked(DEAD, 'SILENT', 'partly silenced').waitFor();
-      await stage.isAccessible(`silenced-${view || 'table'}`);
-    }
-    await open(`/map?q=backup&selected=${DEAD}`);
-    await page.getByRole('option', { name: /Offline, .*partly silenced/ }).waitFor();
-    await stage.picture('silenced-map');
-    await open(`/hosts/${WELL}`);
-    const silences = page.getByRole('list', { name: 'Active silences' });
-    await silences.getByText('new rack').waitFor();
-    await stage.isAccessible('host-silenced');
-    await page.getByRole('button', { name: /^End the silence/ }).click();
-    await silences.waitFor({ state: 'detached' });
   });
 
   it('cannot reverse text by a name, and still have the history of that name', async () => {

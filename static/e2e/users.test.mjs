@@ -1,11 +1,11 @@
-/** The login: each role signs in, and is offered and allowed only what it may do. */
+/** The login: signing in and out, also with a link and in several tabs. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { overflow, Program, startAll, UNREACHABLE, until, useStage } from './harness.mjs';
+import { after, before, describe } from 'node:test';
+import { it, journey, overflow, Program, startAll, until, useStage } from './harness.mjs';
 import { NAME } from './proxies.mjs';
 
 const PASSWORD = 'correct horse';
@@ -48,13 +48,7 @@ describe('a page with users', () => {
     await page.keyboard.press('Enter');
   }
 
-  /** The status with which the server answers a request of the page. */
-  const statusOf = (method, path) => {
-    const send = async (options) => (await fetch(options.path, options)).status;
-    return stage.page.evaluate(send, { method, path });
-  };
-
-  it('shows nothing but a form to others', async () => {
+  journey('shows nothing but a form to others', async () => {
     const { page } = stage;
     stage.expect(/status of 401/);
     await page.goto(`${server.url}#/alerts`);
@@ -62,7 +56,6 @@ describe('a page with users', () => {
     await stage.isAccessible('sign-in');
     assert.equal(await page.getByRole('navigation').count(), 0);
     assert.equal(await page.title(), 'Resources');
-    assert.equal(await statusOf('GET', 'api/v1/hosts'), 401);
     for (const [label, hint] of [
       ['Name', 'username'],
       ['Password', 'current-password'],
@@ -71,59 +64,7 @@ describe('a page with users', () => {
     }
     await signIn('ada', page, 'wrong horse');
     await page.getByRole('alert').filter({ hasText: 'Name or password is wrong.' }).waitFor();
-    await stage.isAccessible('sign-in-refused');
-  });
-
-  it('asks for no password where others could read it', async () => {
-    const { page } = stage;
-    // Chromium remarks on plain HTTP.
-    stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
-    await page.goto(server.url.replace('127.0.0.1', NAME));
-    await page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor();
-    await page.getByText(/request from 127.0.0.1 used plain HTTP.*--tls-certificate/).waitFor();
-    await stage.isAccessible('sign-in-needs-https');
-    assert.equal(await form().count(), 0);
-  });
-
-  for (const [name, role] of Object.entries(ROLES)) {
-    it(`offers a ${role} what the role may do`, async () => {
-      const { page } = stage;
-      await page.goto(`${server.url}#/alerts?show=silences`);
-      await signIn(name);
-      await account(name).click();
-      await page.getByText(new RegExp(`^${role}:`, 'i')).waitFor();
-      await page.getByRole('button', { name: 'Sign out everywhere' }).waitFor();
-      await stage.isAccessible(`account-${role}`);
-      await page.keyboard.press('Escape');
-      const silence = page.getByRole('button', { name: 'Add silence' });
-      if (role === 'viewer') {
-        await page.getByRole('heading', { name: 'Nothing is silenced' }).waitFor();
-        assert.equal(await silence.count(), 0);
-        stage.expect(/status of 403/);
-        assert.equal(await statusOf('POST', 'api/v1/silences'), 403);
-        return;
-      }
-      await silence.click();
-      const dialog = page.getByRole('dialog');
-      assert.equal(await dialog.getByLabel('Your name').count(), 0);
-      await dialog.getByLabel('Host or label').fill(role === 'admin' ? 'sim-0001' : 'sim-0002');
-      await dialog.locator('button[type=submit]').click();
-      await page
-        .locator('[data-silence]')
-        .filter({ hasText: `by ${name}` })
-        .waitFor();
-    });
-  }
-
-  it('offers only admins to add a host', async () => {
-    for (const [name, role] of Object.entries(ROLES)) {
-      const page = await stage.useNewPage();
-      await page.goto(server.url);
-      await signIn(name, page);
-      await hosts(page).waitFor();
-      const offers = page.getByRole('button', { name: 'Add host' });
-      assert.equal(await offers.count(), role === 'admin' ? 1 : 0, role);
-    }
+    await stage.picture('sign-in-refused');
   });
 
   it('fits a telephone, however long the name is', async () => {
@@ -140,7 +81,7 @@ describe('a page with users', () => {
     assert.ok(menu.x >= 0);
   });
 
-  it('leads the focus into the form, and from there to the hosts', async () => {
+  journey('leads the focus into the form, and from there to the hosts', async () => {
     const { page } = stage;
     const getsFocus = (locator) =>
       until(() => locator.evaluate((one) => one === document.activeElement));
@@ -168,18 +109,6 @@ describe('a page with users', () => {
     // A login in one tab is one in all of them.
     await signIn('oscar');
     await account('oscar', other).waitFor();
-  });
-
-  it('says why signing out failed', async () => {
-    const { page } = stage;
-    stage.expect(UNREACHABLE);
-    await page.goto(server.url);
-    await signIn('vera');
-    await account('vera').click();
-    await page.route('**/api/v1/session', (route) => route.abort());
-    await page.getByRole('button', { name: 'Sign out', exact: true }).click();
-    await page.getByRole('alert').filter({ hasText: 'The server cannot be reached.' }).waitFor();
-    await stage.isAccessible('account-not-signed-out');
   });
 
   it('takes a removed user out at once', async () => {
@@ -226,24 +155,5 @@ describe('a page with users', () => {
       await stage.page.goto(await user('link', name, '--until', '1h', '--web', server.url));
       await account(name).waitFor();
     }
-  });
-});
-
-describe('a page for others without users', () => {
-  const stage = useStage();
-
-  it('warns that it is open, or is closed when its file of users is missing', async (test) => {
-    const { page } = stage;
-    const folder = mkdtempSync(join(tmpdir(), 'resources-users-'));
-    test.after(() => rmSync(folder, { recursive: true }));
-    const args = ['--allowed-host', NAME];
-    await page.goto(stage.use(await startAll({ args })).url);
-    await page.getByText('This dashboard requires no sign-in.').waitFor();
-    await stage.isAccessible('open-to-others');
-    await page.goto(new URL('#/wall', page.url()).href);
-    await page.locator('.wall').getByText('This dashboard requires no sign-in.').waitFor();
-    const mistyped = [...args, '--users', join(folder, 'user.sqlite')];
-    await page.goto(stage.use(await startAll({ args: mistyped })).url);
-    await page.getByRole('heading', { name: 'Nobody can sign in' }).waitFor();
   });
 });

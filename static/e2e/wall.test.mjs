@@ -1,10 +1,10 @@
 /** The wall display. */
 
 import assert from 'node:assert/strict';
-import { before, beforeEach, describe, it } from 'node:test';
+import { before, beforeEach, describe } from 'node:test';
 import { Publisher } from './bus.mjs';
 import { FaultProxy } from './fault-proxy.mjs';
-import { brokerUrl, fleetAddress, UNREACHABLE, until, useStage } from './harness.mjs';
+import { brokerUrl, fleetAddress, it, journey, UNREACHABLE, until, useStage } from './harness.mjs';
 import { hostNames, measureOf } from './hosts.mjs';
 import { WAYS } from './menu.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
@@ -16,7 +16,7 @@ const HOSTS = hostNames(200);
 const [BUSY, ALERTED] = [HOSTS[194], HOSTS[190]];
 
 describe('the wall display', () => {
-  const stage = useStage();
+  const stage = useStage({ sharesPage: true });
   let server;
   let observer;
   let page;
@@ -72,7 +72,7 @@ describe('the wall display', () => {
     assert.equal(await page.getByRole('navigation').count(), 0);
   });
 
-  it('has the worst hosts first, and the alerts in words', async () => {
+  journey('has the worst hosts first, and the alerts in words', async () => {
     await observer.reset(alertsOf([ALERTED]));
     await open();
     await until(async () => (await tileNames()).slice(0, 2).join() === [ALERTED, BUSY].join());
@@ -86,18 +86,11 @@ describe('the wall display', () => {
     await page.getByText('15 open alerts').waitFor();
     await page.getByText('and 7 more').waitFor();
     await until(isFilled);
-    await stage.isAccessible('wall');
-  });
-
-  it('shows the alerts of matching hosts that are not in the fleet', async () => {
-    const missing = { kind: 'missing', resource: 'event:backup.done' };
-    await observer.reset(['web-0', 'db-0'].map((host) => ({ host, ...missing })));
-    await open('web-*');
-    await page.getByText('1 open alert').waitFor();
-    await page.locator('[data-alert]').getByText('web-0').waitFor();
+    await stage.isAccessible('wall', { inBothThemes: true });
   });
 
   it('says in large letters when its figures are not live', async () => {
+    page = await stage.useNewPage();
     stage.expect(UNREACHABLE);
     const proxy = stage.use(await FaultProxy.start(fleetAddress()));
     await page.goto(`${proxy.url}#/wall`);
@@ -106,7 +99,7 @@ describe('the wall display', () => {
     await proxy.stop();
     await page.getByText(/Not live\s+Connection to the server lost\.\s+These values/).waitFor();
     await until(isFilled);
-    await stage.isAccessible('wall-not-live');
+    await stage.picture('wall-not-live');
     stage.use(await FaultProxy.start(fleetAddress(), port));
     await page.locator('[data-live="true"]').waitFor();
   });

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 const SOURCES = join(import.meta.dirname, '..');
 
 const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
-  .filter((file) => /\.(svelte|css|ts)$/.test(file) && !/\.test\.|generated/.test(file))
+  .filter((file) => /\.(svelte|css|ts)$/.test(file) && !/\.test\.|generated|^testing/.test(file))
   .map((file) => [file.replaceAll('\\', '/'), readFileSync(join(SOURCES, file), 'utf8')] as const);
 
 const filesWith = (pattern: RegExp): string[] =>

@@ -40,7 +40,7 @@ export interface HistoryAnswer {
 }
 
 /** The answer as the server sends it: see docs/reference/routes.md. */
-interface SentAnswer {
+export interface SentAnswer {
   readonly from_ms: number;
   readonly to_ms: number;
   readonly step_ms: number;

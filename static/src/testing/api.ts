@@ -1,0 +1,115 @@
+/** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
+
+import type { AlertList } from '../lib/generated/AlertList';
+import type { Checks } from '../lib/generated/Checks';
+import type { FleetItems } from '../lib/generated/FleetItems';
+import type { FleetMetrics } from '../lib/generated/FleetMetrics';
+import type { HostChanges } from '../lib/generated/HostChanges';
+import type { HostRules } from '../lib/generated/HostRules';
+import type { HostSeries } from '../lib/generated/HostSeries';
+import type { Login } from '../lib/generated/Login';
+import type { SettingsOverview } from '../lib/generated/SettingsOverview';
+import type { Uptime } from '../lib/generated/Uptime';
+import type { SentAnswer } from '../lib/host/history';
+import { alertListOf, LOGINS, machinesOf, metricsOf, settingsOf } from './fixtures';
+import type { State } from './server';
+
+export interface ApiRequest {
+  /** Such as `POST silences`. */
+  readonly route: string;
+  readonly query: Readonly<Record<string, string>>;
+  readonly body: unknown;
+  readonly signal: AbortSignal | null | undefined;
+}
+
+/** Returns the body, or a whole `Response`. */
+type Handler<Body> = (request: ApiRequest) => Body | Response | Promise<Body | Response>;
+
+export const failure = (status: number, error: string): Response =>
+  Response.json({ error }, { status });
+
+/** One sample of 37 in the middle of the range. */
+export function historyOf({ query }: ApiRequest): SentAnswer {
+  const [from_ms, to_ms] = [Number(query.from), Number(query.to)];
+  const values = { minimum: [37], average: [37], maximum: [37], samples: [1] };
+  const series = (query.resource ?? '').split(',').map((resource) => ({ resource, ...values }));
+  const timestamps_ms = [(from_ms + to_ms) / 2];
+  return { from_ms, to_ms, step_ms: 10_000, tier: '10s', timestamps_ms, series };
+}
+
+export class Api {
+  login: Login = LOGINS.anybody;
+  readonly requests: ApiRequest[] = [];
+  /** Routes without a handler. They fail the test. */
+  readonly unexpected: string[] = [];
+  /** The newest first. */
+  readonly #handlers: [RegExp, Handler<unknown>][] = [];
+
+  constructor(state: () => State) {
+    this.on<Login>('GET session', () => this.login);
+    this.on<AlertList>('GET alerts', ({ query }) => {
+      const active = query.state === 'cleared' ? [] : (state().alerts ?? []);
+      return alertListOf(active.filter(({ host }) => (query.host ?? host) === host));
+    });
+    this.on<Checks>('GET checks', () => ({ checks: [] }));
+    this.on<FleetMetrics>('GET metrics', () => ({ metrics: [], truncated: false }));
+    this.on<FleetItems>('GET items', () => {
+      const none = { items: [], groups: [], hosts: [], kinds: [], unknown_lists: [] };
+      return { server_time_ms: Date.now(), total: 0, ...none };
+    });
+    this.on('GET machines', () => machinesOf());
+    this.on<SettingsOverview>('GET settings', () => ({ editing: 'on', present: ['rules'] }));
+    this.on('GET settings/*', () => settingsOf());
+    this.on('GET settings/*/thresholds', () => ({ thresholds: [] }));
+    this.on<HostRules>('GET hosts/*/rules', () => ({ rules: [], notifications: [] }));
+    this.on<Uptime>('GET */*/uptime', () => ({ periods: [], outages: [], omitted_outages: 0 }));
+    this.on('GET hosts/*/usual', () => ({ hours: [] }));
+    this.on('GET hosts/*/processes', () => ({ samples: [] }));
+    this.on<HostChanges>('GET hosts/*/changes', () => ({
+      alerts: [],
+      start_ms: 0,
+      step_ms: 1,
+      metrics: [],
+    }));
+
+    const hostIn = ({ route }: ApiRequest) =>
+      state().hosts?.find(({ host }) => route.includes(`/${host}/`));
+    const noHost = () => failure(404, 'there is no such host');
+    this.on('GET hosts/*/history', (request) => (hostIn(request) ? historyOf(request) : noHost()));
+    this.on<HostSeries>('GET hosts/*/series', (request) => {
+      const host = hostIn(request);
+      if (host === undefined) return noHost();
+      const series = Object.keys(metricsOf(host)).map((resource) => ({ resource }));
+      return { host: host.host, series, truncated: false };
+    });
+  }
+
+  /** From now on, `handler` responds to `route`. `*` stands for one segment of the path. */
+  on<Body>(route: string, handler: Handler<Body>): void {
+    this.#handlers.unshift([new RegExp(`^${route.replaceAll('*', '[^/]+')}$`), handler]);
+  }
+
+  /** The bodies of the requests for `route`. */
+  sent(route: string): unknown[] {
+    return this.requests.filter((one) => one.route === route).map(({ body }) => body);
+  }
+
+  /** For `fetch`. */
+  async fetch(address: string, { method = 'GET', body, signal }: RequestInit): Promise<Response> {
+    const { pathname, searchParams } = new URL(address);
+    const request = {
+      route: `${method} ${decodeURIComponent(pathname.replace('/api/v1/', ''))}`,
+      query: Object.fromEntries(searchParams),
+      body: typeof body === 'string' ? (JSON.parse(body) as unknown) : undefined,
+      signal,
+    };
+    this.requests.push(request);
+    const [, handler] = this.#handlers.find(([pattern]) => pattern.test(request.route)) ?? [];
+    if (handler === undefined) {
+      this.unexpected.push(request.route);
+      return failure(404, 'there is no such route');
+    }
+    const response = await handler(request);
+    return response instanceof Response ? response : Response.json(response);
+  }
+}

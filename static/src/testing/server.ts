@@ -1,0 +1,160 @@
+/** A web server for component tests. What it sends has the types that are generated from the real one's. */
+
+import { FIGURE, type FigureName } from '../lib/figures';
+import type { AlertEntry } from '../lib/generated/AlertEntry';
+import type { Alerts } from '../lib/generated/Alerts';
+import type { Detail } from '../lib/generated/Detail';
+import type { Info } from '../lib/generated/Info';
+import type { Message } from '../lib/generated/Message';
+import type { PageMessage } from '../lib/generated/PageMessage';
+import type { Row } from '../lib/generated/Row';
+import type { Silence } from '../lib/generated/Silence';
+import type { Snapshot } from '../lib/generated/Snapshot';
+import { snapshotOf } from '../lib/sample';
+import { Api } from './api';
+import { ALERTING, analysisOf, HOUR_MS, levelOf, metricsOf, type TestHost } from './fixtures';
+
+const HEARTBEAT_MS = 1_000;
+
+const LEVELS = ['LOW', 'MEDIUM', 'HIGH'];
+
+/** What the server knows when the page connects. */
+export interface State {
+  readonly hosts?: readonly TestHost[];
+  readonly alerts?: readonly AlertEntry[];
+  readonly silences?: readonly Silence[];
+  /** Replace the fields of the two first messages. */
+  readonly snapshot?: Partial<Snapshot>;
+  readonly alertsMessage?: Partial<Alerts>;
+}
+
+/** A message without the fields that the server adds to each. */
+type Unnumbered<M = Message> = M extends Message ? Omit<M, 'number' | 'server_time_ms'> : never;
+
+interface Socket {
+  onmessage?: (event: { data: string }) => void;
+  onclose?: (event: { code: number }) => void;
+}
+
+export class Server {
+  readonly api = new Api(() => this.#state);
+  #state: State;
+  #socket: Socket | undefined;
+  #number = 0;
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  /** For `WebSocket`. */
+  connect(): Socket {
+    const heartbeat = setInterval(() => {
+      this.#send({ type: 'heartbeat', server_time_ms: Date.now() });
+    }, HEARTBEAT_MS);
+    const socket: Socket & Pick<WebSocket, 'send' | 'close'> = {
+      send: (text) => {
+        queueMicrotask(() => {
+          this.#sendDetails(JSON.parse(text as string) as PageMessage);
+        });
+      },
+      close: () => {
+        clearInterval(heartbeat);
+      },
+    };
+    this.#socket = socket;
+    queueMicrotask(() => {
+      this.#greet();
+    });
+    return socket;
+  }
+
+  /** Sends a change of the link, the pipeline or history. */
+  push(message: Unnumbered): void {
+    this.#number += 1;
+    this.#send({ ...message, number: this.#number, server_time_ms: Date.now() } as Message);
+  }
+
+  /** Replaces alerts, silences or the other fields of their message. */
+  update(state: Pick<State, 'alerts' | 'silences' | 'alertsMessage'>): void {
+    this.#state = { ...this.#state, ...state };
+    this.push({ type: 'alerts', ...this.#alerts() });
+  }
+
+  #greet(): void {
+    if (this.api.login.role === undefined) {
+      this.#socket?.onclose?.({ code: 4401 });
+      return;
+    }
+    const { hosts = [], snapshot } = this.#state;
+    const infos = hosts.map((host, index): [number, Info] => [index, infoOf(host)]);
+    const first = { ...snapshotOf(infos, hosts.map(rowOf)), server_time_ms: Date.now() };
+    this.#number = first.number;
+    this.#send({ type: 'snapshot', ...first, ...snapshot });
+    this.#send({ type: 'alerts', ...this.#alerts() });
+  }
+
+  #alerts(): Alerts {
+    const { alerts = [], silences = [], alertsMessage } = this.#state;
+    const isOpen = (alert: AlertEntry) => !alert.acknowledged && !alert.silenced_until_ms;
+    return {
+      server_time_ms: Date.now(),
+      status: { state: 'on' },
+      alerting: ALERTING,
+      count: alerts.filter(isOpen).length,
+      total: alerts.length,
+      active: [...alerts],
+      hosts: byHost(alerts).map(([host, its]) => [host, its.length]),
+      silent: alerts.filter(({ kind }) => kind === 'silent').map(({ host }) => host),
+      silences: byHost(silences),
+      ...alertsMessage,
+    };
+  }
+
+  #sendDetails(look: PageMessage): void {
+    for (const name of look.detail) {
+      const host = this.#state.hosts?.find((one) => one.host === name);
+      const server_time_ms = Date.now();
+      const known: Partial<Detail> | undefined = host && {
+        analysis: analysisOf(host),
+        metrics: metricsOf(host),
+        received_ms: server_time_ms,
+        labels: host.labels ?? {},
+        ...host.detail,
+      };
+      this.#send({ type: 'detail', server_time_ms, host: name, analysis: null, ...known });
+    }
+  }
+
+  #send(message: Message): void {
+    this.#socket?.onmessage?.({ data: JSON.stringify(message) });
+  }
+}
+
+function byHost<T extends { readonly host: string }>(all: readonly T[]): [string, T[]][] {
+  const hosts = [...new Set(all.map(({ host }) => host))];
+  return hosts.map((host) => [host, all.filter((one) => one.host === host)]);
+}
+
+function infoOf({ host, labels = {}, info }: TestHost): Info {
+  return { host, labels, interval_ms: HOUR_MS, ...info };
+}
+
+/** As resources-web/src/protocol.rs describes it: the figures in the order of their bits. */
+function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
+  const level = (percentage: number) => LEVELS.indexOf(levelOf(percentage));
+  const figures: [FigureName, number][] = [
+    ['timestampMs', Date.now()],
+    ['level', level(Math.max(cpu, memory, disk))],
+    ['cpu', 10 * cpu],
+    ['memory', 10 * memory],
+    ['disk', 10 * disk],
+    ['load', 50],
+    ['receivedBps', 90_000],
+    ['transmittedBps', 30_000],
+    ['cpuLevel', level(cpu)],
+    ['memoryLevel', level(memory)],
+    ['diskLevel', level(disk)],
+  ];
+  const mask = figures.reduce((sum, [name]) => sum + 2 ** FIGURE[name], 0);
+  return [index, mask, ...figures.map(([, value]) => value)];
+}

@@ -1,0 +1,219 @@
+import { describe, expect, it } from 'vitest';
+import type { Analysis } from '../lib/generated/Analysis';
+import type { HeldList } from '../lib/generated/HeldList';
+import { heldOf } from '../lib/lists/sample';
+import { failure, historyOf, type ApiRequest } from '../testing/api';
+import {
+  all,
+  button,
+  click,
+  field,
+  fill,
+  hash,
+  link,
+  names,
+  one,
+  open,
+  pass,
+  press,
+  screen,
+  text,
+} from '../testing/dashboard';
+import {
+  alertListOf,
+  analysisOf,
+  DAY_MS,
+  hostOf,
+  HOUR_MS,
+  MINUTE_MS,
+  NOW_MS,
+} from '../testing/fixtures';
+
+const HISTORY = 'GET hosts/*/history';
+
+const chart = (id: string) => one(`[data-chart="${id}"]`);
+const rangeButton = () => button(/^Time range/);
+
+function query(name: string): number {
+  return Number(new URLSearchParams(hash().split('?')[1]).get(name));
+}
+
+async function chooseRange(name: string) {
+  await click(rangeButton());
+  await click(button(name, screen.getByRole('group', { name: 'Quick ranges' })));
+}
+
+describe('the range of the charts', () => {
+  async function apply(from: string, to: string) {
+    await fill(field('From'), from);
+    await fill(field('To'), to);
+    await press('{Enter}');
+  }
+
+  it('is any two times, and says why it cannot be', async () => {
+    await open('#/hosts/web-1?range=15m');
+    expect(text(rangeButton())).toContain('Last 15 minutes');
+    await click(rangeButton());
+    await apply('2026-06-09T11:30:00', '2026-06-09T10:30:00');
+    expect(text()).toContain('The start must be before the end.');
+    await fill(field('To'), '2026-06-09T13:00:00');
+    await click(button('Apply range'));
+    expect([query('from'), query('to')]).toEqual([
+      NOW_MS - DAY_MS - 30 * MINUTE_MS,
+      NOW_MS - DAY_MS + HOUR_MS,
+    ]);
+  });
+
+  it('can be typed in words', async () => {
+    await open('#/hosts/web-1');
+    await click(rangeButton());
+    await apply('yesterday 14:00', 'soon');
+    expect(text()).toContain('“soon” is not a time. Type 03:00');
+    await apply('yesterday 14:00', '2h ago');
+    expect(query('from')).toBe(NOW_MS - 22 * HOUR_MS);
+    expect((NOW_MS - query('to')) / HOUR_MS).toBeCloseTo(2, 1);
+  });
+
+  it('has its dates in From and To', async () => {
+    await open(`#/hosts/web-1?from=${DAY_MS}&to=${2 * DAY_MS}`);
+    await click(rangeButton());
+    await click(button('Later'));
+    expect(query('from')).toBe(1.5 * DAY_MS);
+    expect(new Date(field('From').value).getTime()).toBe(1.5 * DAY_MS);
+  });
+});
+
+describe('a past moment', () => {
+  it('can be typed in words, and says what to write otherwise', async () => {
+    await open('#/hosts/web-1?range=1h');
+    const enter = async (time: string) => {
+      await fill(field('What ran at'), time);
+      await press('{Enter}');
+    };
+    await click(rangeButton());
+    await enter('25:00');
+    expect(text()).toContain('“25:00” is not a time. Type 03:00');
+    await enter('2999-01-01 03:00');
+    expect(text()).toContain('is in the future');
+    await enter('10 minutes ago');
+    expect((NOW_MS - query('at')) / MINUTE_MS).toBeCloseTo(10, 0);
+    await click(rangeButton());
+    await enter('2001-01-01 03:00');
+    expect(text(one('[data-pinned]'))).toContain('No processes are stored for this time.');
+  });
+});
+
+describe('the history of a host', () => {
+  it('is requested a few charts at a time, and cancelled when it is of no use', async () => {
+    let [waiting, most, cancelled] = [0, 0, 0];
+    const neverAnswer = ({ signal }: ApiRequest) =>
+      new Promise<never>((_, reject) => {
+        most = Math.max(most, (waiting += 1));
+        signal?.addEventListener('abort', () => {
+          [waiting, cancelled] = [waiting - 1, cancelled + 1];
+          reject(new Error('cancelled'));
+        });
+      });
+    const { api } = await open('#/hosts/web-1?range=1h&tab=all', {
+      routes: (api) => {
+        api.on(HISTORY, neverAnswer);
+      },
+    });
+    for (const name of ['7 d', '30 d', '1 y']) await chooseRange(name);
+    api.on(HISTORY, historyOf);
+    await chooseRange('6 h');
+    expect([most, waiting]).toEqual([3, 0]);
+    expect(cancelled).toBeGreaterThan(0);
+    expect(text(chart('disks-0'))).toContain('37.0%');
+  });
+
+  it('may be off, fail or be behind, and the charts stay live', async () => {
+    const server = await open('#/hosts/web-1', {
+      routes: (api) => {
+        api.on(HISTORY, () => failure(503, 'history is off'));
+      },
+    });
+    expect(text()).toContain('History is off on this server');
+    expect(text(chart('cpu'))).toContain('12.0%');
+
+    server.api.on(HISTORY, () => failure(500, 'the database is locked'));
+    await chooseRange('1 h');
+    expect(text()).toContain('History could not be loaded: the database is locked.');
+    expect(text(chart('cpu'))).toContain('12.0%');
+    server.api.on(HISTORY, historyOf);
+    await click(button('Try again'));
+    await pass();
+    expect(text()).not.toContain('History could not be loaded');
+
+    server.push({ type: 'history', history: { state: 'lagging', reason: 'the disk is full' } });
+    await pass();
+    expect(text()).toContain('History is behind (the disk is full)');
+    server.push({ type: 'history', history: { state: 'on' } });
+    await pass();
+    expect(text()).not.toContain('History is behind');
+  });
+
+  it('is shown also when the analysis lacks a value', async () => {
+    const analysis: Partial<Analysis> = { ...analysisOf(hostOf('web-1')), timestamp_ms: NOW_MS };
+    delete analysis.cpu_percentage;
+    const hosts = [hostOf('web-1', { detail: { analysis: analysis as Analysis } })];
+    await open('#/hosts/web-1?range=1h', { hosts });
+    expect(text(chart('cpu'))).toContain('37.0%');
+  });
+
+  it('says when its alerts are too many for the marks on a chart', async () => {
+    await open('#/hosts/web-1?range=6h', {
+      routes: (api) => {
+        api.on('GET alerts', () => alertListOf([], { next: 'more' }));
+      },
+    });
+    expect(text()).toContain('Only the newest alerts of this range are marked.');
+  });
+
+  it('says why a range has no file to download', async () => {
+    const { api } = await open('#/hosts/web-1?from=1000&to=9000');
+    const headers = { 'content-type': 'text/csv' };
+    api.on('GET export', () => new Response('host,metric\r\n', { headers }));
+    await click(button('Options for CPU'));
+    await click(button('Download CPU as CSV'));
+    expect(names('alert').join()).toContain('There are no stored values');
+  });
+});
+
+describe('the page of a host', () => {
+  function openWith(address: string, ...lists: HeldList[]) {
+    const detail = { lists, list_kinds: lists.map(({ list }) => list.kind) };
+    return open(address, { hosts: [hostOf('web-1', { detail })] });
+  }
+
+  it('says that a host does not exist, and leads to all hosts', async () => {
+    const unknown = () => failure(404, 'there is no such host');
+    await open('#/hosts/nobody', {
+      routes: (api) => {
+        api.on('GET hosts/nobody/*', unknown);
+      },
+    });
+    expect(names('heading')).toContain('No host is called nobody');
+    await click(link('Show all hosts'));
+    expect(all('[data-host]')).toHaveLength(6);
+  });
+
+  it('says so when no observer has reported its thresholds', async () => {
+    await open('#/hosts/web-1?tab=rules');
+    expect(text()).toContain('The thresholds of this host are not known yet.');
+  });
+
+  it('has facts about the host under System, without a tab', async () => {
+    const item = { name: 'required', state: 'ok', text: 'no package asks for a reboot' } as const;
+    const list = { kind: 'reboot', title: 'Pending reboots', item_title: 'Reboot', columns: [] };
+    await openWith('#/hosts/web-1', heldOf([item], { timestamp_ms: NOW_MS }, list));
+    await click(link('System'));
+    expect(text(one('[data-list=reboot]'))).toContain('no package asks for a reboot');
+    expect(
+      all('main nav')
+        .map((tabs) => text(tabs))
+        .join(),
+    ).not.toContain('Pending reboots');
+    expect(text(one('main'))).not.toContain('required');
+  });
+});

@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest';
+import type { NewOffer } from '../lib/generated/NewOffer';
+import type { Offer } from '../lib/generated/Offer';
+import type { PartSettings } from '../lib/generated/PartSettings';
+import type { Tried } from '../lib/generated/Tried';
+import type { Api } from '../testing/api';
+import { button, click, dialog, field, names, one, open, text } from '../testing/dashboard';
+import { hostOf, HOUR_MS, LOGINS, machinesOf, NOW_MS, settingsOf } from '../testing/fixtures';
+
+const openWithRules = (tab: string, rules: Partial<PartSettings>) =>
+  open(`#/settings?tab=${tab}`, {
+    login: LOGINS.admin,
+    routes: (api) => {
+      api.on('GET settings/rules', () => settingsOf(rules));
+    },
+  });
+
+describe('the settings', () => {
+  it.each<[string, Partial<PartSettings>]>([
+    ['Editing is locked', { editing: 'locked' }],
+    ['is not running on this server', { is_present: false }],
+    ['Warning: Memory can never match', { warnings: ['Memory can never match'] }],
+  ])('say “%s”', async (sentence, rules) => {
+    await openWithRules('limits', rules);
+    expect(text()).toContain(sentence);
+  });
+
+  it("test the channels of the administrator's file, change none, and run no program", async () => {
+    const reaction = { journal: { type: 'log' }, script: { type: 'exec' } };
+    const { api } = await openWithRules('notifications', { own: { reaction } });
+    const row = (name: string) => one(`[data-notification=${name}]`);
+    api.on<Tried>('POST settings/rules/trial', () => ({ ok: true, text: 'it is in the log' }));
+    await click(button('Test journal'));
+    expect(api.sent('POST settings/rules/trial')).toEqual([{ name: 'journal', edits: [] }]);
+    expect(text(row('journal'))).toContain('Test sent: it is in the log.');
+    expect([names('button', row('journal')), names('button', row('script'))]).toEqual([
+      ['Test journal'],
+      [],
+    ]);
+  });
+});
+
+describe('adding a host', () => {
+  const command = () => text(one('code', dialog()));
+
+  /** A hub that has one command at a time. */
+  function makeCommands(api: Api) {
+    let offer: Offer | undefined;
+    let revision = 1;
+    const change = (next: Offer) => {
+      revision += 1;
+      return (offer = next);
+    };
+    api.on('GET machines', ({ query }) =>
+      query.after
+        ? new Promise<never>(() => undefined)
+        : machinesOf({ revision, ...(offer && { offer }) }),
+    );
+    api.on<Offer>('POST machines/offers', ({ body }) => {
+      const lines = { systemd: 'curl', docker: 'curl', launchd: 'curl', powershell: 'irm' };
+      const state = {
+        by: 'ada',
+        ends_ms: NOW_MS + HOUR_MS,
+        stage: 'ready',
+        is_relayed: false,
+      } as const;
+      return change({ id: revision, asked: body as NewOffer, address: 'hub', lines, ...state });
+    });
+    api.on('DELETE machines/offers/*', () => offer && change({ ...offer, stage: 'cancelled' }));
+  }
+
+  it('sends log lines only if its checkbox is ticked', async () => {
+    const { api } = await open('#/', { login: LOGINS.admin, routes: makeCommands });
+    await click(button('Add host'));
+    expect(text(dialog())).toContain('Waiting for the host');
+    await click(field(/^Send the last log lines of failures/));
+    await click(button('Get command'));
+    expect(text(dialog())).toContain('Waiting for the host');
+    const offers = api.sent('POST machines/offers') as NewOffer[];
+    expect(offers.map(({ failure_logs }) => failure_logs === true)).toEqual([false, true]);
+    await click(button('Revoke command'));
+    expect(names('button')).toContain('Get command');
+  });
+
+  it('offers the commands for a terminal where nothing serves the dashboard', async () => {
+    const tracker = { state: 'outdated', version: '0.1.0' } as const;
+    await open('#/settings?tab=machines&show=new', {
+      login: LOGINS.admin,
+      hosts: [hostOf('own', { info: { tracker } })],
+      snapshot: { add_host_command: 'sudo resources host add' },
+      routes: (api) => {
+        api.on('GET machines', () => machinesOf({ is_served: false }));
+      },
+    });
+    expect(text(dialog())).toContain('“resources hub serve” is not running');
+    expect(command()).toBe('sudo resources host add');
+    await click(button('Close'));
+    await click(button('Upgrade trackers'));
+    expect(text(dialog())).toContain('“resources hub serve” is not running');
+    expect(command()).toBe('sudo resources host upgrade');
+    await click(button('Close'));
+    await click(button('Actions for own'));
+    await click(button('Remove…'));
+    expect(text(dialog())).toContain('reappears with its next sample');
+    expect(command()).toBe('sudo resources host remove own');
+  });
+});
