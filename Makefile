@@ -85,7 +85,7 @@ run: page ## Show this host on http://localhost:8888/, with its data in data/ (o
 
 .PHONY: reference
 reference: linters ## Rewrite what is generated from the code: docs/reference and the page's types
-	REWRITE_GENERATED=1 scripts/test.py test --only rust --filter generated_
+	@scripts/test.py reference
 
 .PHONY: screenshots
 screenshots: setup page ## Take docs/images from a demo fleet; ONLY="hosts map" takes only those

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the stages of `make quick`, `lint`, `check`, `test` or `test-slow`.
+"""Runs the stages of `make quick`, `lint`, `check`, `test`, `test-slow` or `reference`.
 
 The output of each stage is in target/test-logs, and is printed when the stage fails.
 """
@@ -49,6 +49,7 @@ class Suite:
     programs: list[rust.TestProgram] = field(default_factory=list)
     is_compiled: bool = False
     has_tools: bool = False
+    has_dashboard: bool = False
     has_run_rust_tests: bool = False
 
     def quick(self, files: list[str]) -> None:
@@ -83,16 +84,15 @@ class Suite:
     def test(self) -> None:
         if self.only is None:
             self.report.say(DURATION)
-        # The cache does not notice that a type in another file has changed.
-        shutil.rmtree(DASHBOARD / "node_modules/.cache/eslint", ignore_errors=True)
+        if self.wants("dashboard"):
+            # The cache does not notice that a type in another file has changed.
+            shutil.rmtree(DASHBOARD / "node_modules/.cache/eslint", ignore_errors=True)
         if self.crates:
             self.check_format()
         self.prepare(beside=self.check_dashboard_and_scripts)
         if not self.has_tools:
             return in_parallel(self.rust_tests("unit"), 2)
-        integration = self.rust_tests("integration")
-        with self.shared_brokers(is_wanted=bool(integration)):
-            in_parallel([*integration, *self.rust_tests("unit")], PROGRAMS_AT_A_TIME)
+        self.test_units_and_integration()
         in_parallel(self.rust_tests("short chaos"), 1)
         if self.test_filter:
             # What is asked for by name runs, whichever tier it is in.
@@ -104,10 +104,17 @@ class Suite:
         if not (self.is_compiled and self.has_tools):
             return
         jobs: list[Callable[[], object]] = [*self.rust_tests("chaos")]
-        if self.crates and not self.test_filter:
+        if self.crates:
             jobs.append(self.check_and_test_documentation)
         in_parallel(jobs, 2)
         self.test_in_browser("others")
+
+    def reference(self) -> None:
+        """Runs the tests that write generated files. They need no broker and no browser."""
+        os.environ["REWRITE_GENERATED"] = "1"
+        self.test_filter = "generated_"
+        self.compile(rust.all_tests(TESTED_CRATES))
+        self.test_units_and_integration()
 
     def finish(self) -> bool:
         if self.test_filter and self.crates and self.is_compiled and not self.has_run_rust_tests:
@@ -127,8 +134,8 @@ class Suite:
             return beside()
 
         def install() -> None:
-            if self.report.run("tools: install", "scripts/setup.sh", "test"):
-                self.has_tools = self.report.run("dashboard: build", "make", "static/dist/index.html")
+            self.has_tools = self.report.run("tools: install", "scripts/setup.sh", "test")
+            self.has_dashboard = self.report.run("dashboard: build", "make", "static/dist/index.html")
             beside()
 
         in_parallel([partial(self.compile, rust.all_tests(TESTED_CRATES)), install], 2)
@@ -155,6 +162,11 @@ class Suite:
             command = ["cargo", "test", "--locked", "--doc", *rust.packages(self.crates)]
             self.report.run("Rust: documentation tests", *LOWEST_PRIORITY, *command)
 
+    def test_units_and_integration(self) -> None:
+        integration = self.rust_tests("integration")
+        with self.shared_brokers(is_wanted=bool(integration)):
+            in_parallel([*integration, *self.rust_tests("unit")], PROGRAMS_AT_A_TIME)
+
     def rust_tests(self, kind: str) -> list[Callable[[], bool]]:
         """A job for each program that has tests of this kind."""
         jobs: list[Callable[[], bool]] = []
@@ -176,13 +188,17 @@ class Suite:
         # It prints variables up to an empty line, and runs until its input is closed.
         command = [TARGET / "debug/examples/shared_broker"]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as brokers:
-            while brokers.stdout and (line := brokers.stdout.readline().strip()):
-                variable, _, value = line.partition("=")
+            for line in brokers.stdout or []:
+                if line == "\n":
+                    break
+                variable, _, value = line.strip().partition("=")
                 os.environ[variable] = value
+            else:
+                self.report.add(Stage("starting the shared RabbitMQ nodes", 0, False, ""))
             yield
 
     def test_in_browser(self, tier: str) -> None:
-        if self.is_compiled and self.wants("browser"):
+        if self.is_compiled and self.has_dashboard and self.wants("browser"):
             os.environ["RESOURCES_BIN"] = str(TARGET / "debug/resources")
             selection = self.test_filter.split() or [f"--tier={tier}"]
             self.in_dashboard(f"browser tests: {self.test_filter or tier}", "node", "e2e/run.mjs", *selection)
@@ -211,17 +227,19 @@ class Suite:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("goal", choices=["quick", "lint", "check", "test", "test-slow"])
+    parser.add_argument("goal", choices=["quick", "lint", "check", "test", "test-slow", "reference"])
     parser.add_argument("--only", choices=["rust", "dashboard", "browser", "scripts", *TESTED_CRATES])
     parser.add_argument("--filter", default="", help="part of a Rust test's name, or names of test files")
     parser.add_argument("--base", help="the branch or commit that `quick` compares with")
     arguments = parser.parse_args()
+    if (arguments.only or arguments.filter) and arguments.goal == "quick":
+        parser.error("`make quick` selects by what has changed; ONLY and FILTER work with `make check`")
+    if arguments.filter and arguments.goal == "test-slow":
+        parser.error("FILTER works with `make test`, which then selects from both tiers")
     if arguments.filter and not arguments.only:
         parser.error("a filter needs --only (ONLY= with make), to say which tests it selects from")
     if arguments.only == "browser" and arguments.goal not in ("test", "test-slow"):
         parser.error("browser tests are part of `make test` and `make test-slow`")
-    if arguments.only and arguments.goal == "quick":
-        parser.error("`make quick` selects by what has changed; ONLY works with `make check`")
     LOGS.mkdir(parents=True, exist_ok=True)
     os.environ["RUSTC_WORKSPACE_WRAPPER"] = str(ROOT / "scripts/lint-and-compile.sh")
     # With Node's small default, a quarter of the CPU of ESLint and TypeScript goes into collecting garbage.
@@ -246,6 +264,8 @@ def main() -> int:
             suite.test()
         case "test-slow":
             suite.test_slow()
+        case "reference":
+            suite.reference()
     passed = suite.finish()
     if arguments.goal == "test" and not arguments.filter:
         print(f"\n{SECOND_TIER}")

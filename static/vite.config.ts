@@ -128,6 +128,8 @@ export default defineConfig({
     testTimeout: 60_000,
     // A new worker for each file takes ten times as long as the tests.
     isolate: false,
+    // By default one core stays idle, which is half of a small machine.
+    maxWorkers: '100%',
     setupFiles: 'src/test-setup.ts',
     projects: [
       {

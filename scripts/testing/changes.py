@@ -12,17 +12,12 @@ class UnknownBase(Exception):
     """The revision to compare with does not exist."""
 
 
-def git(root: Path, *arguments: str) -> str | None:
-    """What git prints; None when it fails."""
-    done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True)
-    return done.stdout if done.returncode == 0 else None
-
-
 def fork_point(base: str | None, root: Path = ROOT) -> tuple[str, str]:
     """The name of the branch to compare with, and the last commit that HEAD shares with it."""
     for name in [base] if base else ["@{upstream}", "main", "HEAD"]:
-        if commit := git(root, "merge-base", "--end-of-options", name, "HEAD"):
-            return name, commit.strip()
+        command = ["git", "merge-base", "--end-of-options", name, "HEAD"]
+        if commit := subprocess.run(command, cwd=root, capture_output=True, text=True).stdout.strip():
+            return name, commit
     raise UnknownBase(f"git has no {base or 'HEAD'!r} to compare with: set BASE to a branch or a commit")
 
 
@@ -44,11 +39,11 @@ def changed_crates(files: list[str]) -> list[str]:
         return sorted(CRATES)
     crates = {crate_of(file) for file in files}
     # Sources name a file by its path, which ends a string literal. They name a generated directory alike.
-    paths = {path for file in files for path in (file, str(Path(file).parent)) if "/" in path}
-    if paths:
-        patterns = [f'-e{path}"' for path in paths]
-        readers = git(ROOT, "grep", "--files-with-matches", "--fixed-strings", *patterns, "--", "*/src/*.rs")
-        crates.update(crate_of(reader) for reader in (readers or "").splitlines())
+    paths = {f'{path}"' for file in files for path in (file, str(Path(file).parent)) if "/" in path}
+    for name, directory in CRATES.items():
+        sources = (source.read_text(encoding="utf-8") for source in directory.glob("src/**/*.rs"))
+        if name not in crates and any(path in text for text in sources for path in paths):
+            crates.add(name)
     return sorted(crate for crate in crates if crate)
 
 

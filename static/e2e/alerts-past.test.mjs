@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe } from 'node:test';
-import { it, journey, overflow, until, useStage } from './harness.mjs';
+import { it, journey, overflow, resize, until, useStage } from './harness.mjs';
 import { hostName, hostNames } from './hosts.mjs';
 import { alertsOf, startObserved } from './observer.mjs';
 import { readPaper } from './paper.mjs';
@@ -117,7 +117,7 @@ describe('past alerts', () => {
       await page.goto(server.url + hash);
       await page.locator(complete).first().waitFor();
       for (const width of [360, 2560, 1280]) {
-        await page.setViewportSize({ width, height: 900 });
+        await resize(page, width, 900);
         await until(async () => (await overflow(page)) <= 0);
         await page.locator(complete).first().waitFor();
         const cut = await rows().evaluateAll((all) =>
@@ -132,6 +132,7 @@ describe('past alerts', () => {
   });
 
   it('are marked with the active ones on the charts of their resources', async () => {
+    page = await stage.useNewPage();
     await openHost();
     await page.getByRole('table', { name: 'Active alerts' }).getByText('CPU at 96%').waitFor();
     const marks = (chart) => page.locator(`[data-chart="${chart}"] [data-mark]`);

@@ -88,6 +88,9 @@ describe('the import of checks and jobs', () => {
         (2, 'Backup', 'push', 3600, NULL, 'hunter6789');`;
     const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
     execFileSync('python3', ['-c', program, file, script]);
+    // With checks, the import is in a menu.
+    await hub.change('admin', 'checks', ['check', 'first'], { url: `tcp://${target}` });
+    await until(() => isUp('first'));
     await stage.page.setViewportSize({ width: 390, height: 844 });
     await hub.open('admin', '#/checks');
     await button('More actions').click();

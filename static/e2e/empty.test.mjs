@@ -7,15 +7,12 @@ import { brokerUrl, journey, Program, startAnalyzer, startWeb, useStage } from '
 /** The default virtual host, as in the command. */
 const BROKER = brokerUrl('%2f');
 
-/** A name that leads to this machine, but does not mean "this machine". */
-const NAME = 'dashboard.example.com';
-
 describe('the page without a host', () => {
   const stage = useStage();
   let web;
 
   before(async () => {
-    web = stage.keep(await startWeb(BROKER, { args: ['--allowed-host', NAME] }));
+    web = stage.keep(await startWeb(BROKER));
     stage.keep(startAnalyzer(BROKER));
   });
 

@@ -82,9 +82,10 @@ export class Stage {
       if (!passed && !this.page.isClosed()) await this.#screenshot(`failed/${fileName(name)}`);
       assert.deepEqual(this.problems, []);
     } finally {
-      if (this.page === this.#sharedPage && passed) await leaveView(this.page);
-      else await this.#closePage();
-      await stopAll(this.#untilTestEnds);
+      const isKept = this.page === this.#sharedPage && passed;
+      await (isKept ? leaveView(this.page) : this.#closePage()).finally(() =>
+        stopAll(this.#untilTestEnds),
+      );
     }
   }
 
@@ -215,3 +216,11 @@ export function useStage({ sharesPage = false } = {}) {
 /** How many pixels of the page stick out to the right of the window. */
 export const overflow = (page) =>
   page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+
+/** Resizes the window, and waits for the frames in which scripts adapt the layout. */
+export async function resize(page, width, height) {
+  await page.setViewportSize({ width, height });
+  await page.evaluate(async () => {
+    for (let frame = 0; frame < 4; frame += 1) await new Promise(requestAnimationFrame);
+  });
+}

@@ -148,6 +148,12 @@ describe('history on the page of a host', () => {
     };
     await publisher.measures([Date.now(), ...instantsOf(fromMs, toMs, 60_000)].map(sample));
     await until(async () => (await samplesIn('peaky', fromMs, toMs)) === 480);
+    // A stack has a new item only once history has written its name.
+    const stack = `hosts/peaky/history?stack=container:*:cpu&from=${fromMs}&to=${toMs}`;
+    await until(async () => {
+      const { series } = await (await fetch(`${server.url}api/v1/${stack}`)).json();
+      return series[0]?.maximum.includes(100);
+    });
     await open('peaky', 'range=30d');
     const places = [-2, 0, 2].map((hours) => ({
       instantMs: spikeMs + hours * HOUR_MS,

@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { rangeButton } from './charts.mjs';
-import { fleetAddress, it, journey, overflow, until, useStage } from './harness.mjs';
+import { fleetAddress, it, journey, overflow, resize, until, useStage } from './harness.mjs';
 
 const HOST = 'sim-0001';
 
-/** Widths and heights of a telephone, a desk and a wall. */
+/** Widths and heights of a telephone, a wall and a desk. */
 const SCREENS = [
   [360, 740],
-  [1280, 800],
   [2560, 1440],
+  [1280, 800],
 ];
 
 /** The address of each view, and an element that is there once the view is complete. */
@@ -31,13 +31,14 @@ describe('the page for everybody', () => {
 
   for (const [name, view] of Object.entries(VIEWS)) {
     journey(`has a ${name} that is accessible and fits every screen`, async () => {
+      const page = await stage.useNewPage({ width: SCREENS[0][0], height: SCREENS[0][1] });
       await open(view);
-      await stage.isAccessible(name, { inBothThemes: true });
       for (const [width, height] of SCREENS) {
-        await stage.page.setViewportSize({ width, height });
-        await until(async () => (await overflow(stage.page)) <= 0);
+        await resize(page, width, height);
+        await until(async () => (await overflow(page)) <= 0);
         await stage.picture(`${name}-${width}`);
       }
+      await stage.isAccessible(name, { inBothThemes: true });
     });
   }
 
@@ -73,6 +74,18 @@ describe('the page for everybody', () => {
     await stage.isAccessible('range');
   });
 
+  it('has accessible messages where there is nothing to show', async () => {
+    stage.expect(/status of 404/);
+    for (const [name, hash, heading] of [
+      ['no-match', '#/?q=no-such-host', 'No host matches'],
+      ['unknown-host', '#/hosts/nobody', 'No host is called nobody'],
+    ]) {
+      await stage.page.goto(fleetAddress() + hash);
+      await stage.page.getByRole('heading', { name: heading }).waitFor();
+      await stage.isAccessible(name);
+    }
+  });
+
   /** Runs in the page: the map fails to draw while `isBroken`. */
   function breakMap() {
     const { prototype } = HTMLCanvasElement;
@@ -91,7 +104,7 @@ describe('the page for everybody', () => {
     await page.evaluate(breakMap);
     await page.evaluate(() => (location.hash = '#/map'));
     await page.getByRole('heading', { name: 'This view failed' }).waitFor();
-    await stage.picture('failed-view');
+    await stage.isAccessible('failed-view');
     await page.evaluate(() => (location.hash = '#/'));
     await page.locator('[data-host] canvas').first().waitFor();
     await stage.changes(() => document.querySelector('main')?.textContent);

@@ -14,9 +14,7 @@ export const TIERS = {
   others: /\bit\(|\bjob\(stage/,
 };
 
-const inTier = (tier) => (name, work) => {
-  if ((process.env[TIER_VARIABLE] ?? tier) === tier) register(name, work);
-};
+const inTier = (tier) => ((process.env[TIER_VARIABLE] ?? tier) === tier ? register : () => {});
 
 /** The usual way through a view or a form, with a real hub. */
 export const journey = inTier('journeys');

@@ -67,6 +67,14 @@ describe('a page with users', () => {
     await stage.picture('sign-in-refused');
   });
 
+  it('has an accessible message where others could read a password', async () => {
+    // Chromium remarks on plain HTTP.
+    stage.expect(/Cross-Origin-Opener-Policy header has been ignored/);
+    await stage.page.goto(server.url.replace('127.0.0.1', NAME));
+    await stage.page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor();
+    await stage.isAccessible('sign-in-needs-https');
+  });
+
   it('fits a telephone, however long the name is', async () => {
     const name = 'maximiliane.musterfrau@example.com';
     await user('add', name, '--role', 'operator', '--password-file', passwordFile);

@@ -20,7 +20,7 @@ const RESET: &str = r#"
     ok = vm_memory_monitor:set_vm_memory_high_watermark(0.8),
     Users = [proplists:get_value(user, User) || User <- Logins:list_users()],
     [ok = Logins:delete_user(User, Actor) || User <- Users, User =/= <<"guest">>],
-    ok = rabbit_vhost:delete(<<"/">>, Actor),
+    rabbit_vhost:exists(<<"/">>) andalso rabbit_vhost:delete(<<"/">>, Actor),
     ok = rabbit_vhost:add(<<"/">>, Actor),
     ok = Logins:set_permissions(<<"guest">>, <<"/">>, <<".*">>, <<".*">>, <<".*">>, Actor)
 "#;

@@ -1,5 +1,6 @@
 /** The HTTP API for component tests: that of a new hub, until a test says otherwise. */
 
+import OPENAPI from '../../../docs/reference/openapi.json?raw';
 import type { AlertList } from '../lib/generated/AlertList';
 import type { Checks } from '../lib/generated/Checks';
 import type { FleetItems } from '../lib/generated/FleetItems';
@@ -37,10 +38,27 @@ export function historyOf({ query }: ApiRequest): SentAnswer {
   return { from_ms, to_ms, step_ms: 10_000, tier: '10s', timestamps_ms, series };
 }
 
+const ROLES: readonly (string | undefined)[] = ['viewer', 'operator', 'admin'];
+
+/** `*` or `{name}` stands for one segment of the path. */
+const patternOf = (route: string) => new RegExp(`^${route.replaceAll(/\*|\{\w+\}/g, '[^/]+')}$`);
+
+const { paths } = JSON.parse(OPENAPI) as {
+  paths: Record<string, Record<string, { 'x-role'?: string }>>;
+};
+
+/** The routes of the real server, and the least role for each. */
+const ROUTES = Object.entries(paths).flatMap(([path, methods]) =>
+  Object.entries(methods).map(([method, { 'x-role': role }]) => ({
+    pattern: patternOf(`${method.toUpperCase()} ${path.replace('/api/v1/', '')}`),
+    role,
+  })),
+);
+
 export class Api {
   login: Login = LOGINS.anybody;
   readonly requests: ApiRequest[] = [];
-  /** Routes without a handler. They fail the test. */
+  /** Routes without a handler, and those that the real server would refuse. They fail the test. */
   readonly unexpected: string[] = [];
   /** The newest first. */
   readonly #handlers: [RegExp, Handler<unknown>][] = [];
@@ -84,9 +102,9 @@ export class Api {
     });
   }
 
-  /** From now on, `handler` responds to `route`. `*` stands for one segment of the path. */
+  /** From now on, `handler` responds to `route`. */
   on<Body>(route: string, handler: Handler<Body>): void {
-    this.#handlers.unshift([new RegExp(`^${route.replaceAll('*', '[^/]+')}$`), handler]);
+    this.#handlers.unshift([patternOf(route), handler]);
   }
 
   /** The bodies of the requests for `route`. */
@@ -105,7 +123,9 @@ export class Api {
     };
     this.requests.push(request);
     const [, handler] = this.#handlers.find(([pattern]) => pattern.test(request.route)) ?? [];
-    if (handler === undefined) {
+    const real = ROUTES.find(({ pattern }) => pattern.test(request.route));
+    const isAllowed = real && ROLES.indexOf(real.role) <= ROLES.indexOf(this.login.role);
+    if (handler === undefined || !isAllowed) {
       this.unexpected.push(request.route);
       return failure(404, 'there is no such route');
     }

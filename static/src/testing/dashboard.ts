@@ -86,6 +86,7 @@ export async function go(address: string): Promise<void> {
 const user = () => userEvent.setup({ delay: null, pointerEventsCheck: 0 });
 
 export async function click(element: Element, heldKey?: 'Shift'): Promise<void> {
+  expect(element.closest('details:not([open]) > :not(summary)'), 'it is folded away').toBeNull();
   const hands = user();
   if (heldKey) await hands.keyboard(`{${heldKey}>}`);
   const link = element.closest('a')?.getAttribute('href');

@@ -4,7 +4,7 @@ import type { Offer } from '../lib/generated/Offer';
 import type { PartSettings } from '../lib/generated/PartSettings';
 import type { Tried } from '../lib/generated/Tried';
 import type { Api } from '../testing/api';
-import { button, click, dialog, field, names, one, open, text } from '../testing/dashboard';
+import { button, click, dialog, field, names, one, open, screen, text } from '../testing/dashboard';
 import { hostOf, HOUR_MS, LOGINS, machinesOf, NOW_MS, settingsOf } from '../testing/fixtures';
 
 const openWithRules = (tab: string, rules: Partial<PartSettings>) =>
@@ -73,6 +73,7 @@ describe('adding a host', () => {
     const { api } = await open('#/', { login: LOGINS.admin, routes: makeCommands });
     await click(button('Add host'));
     expect(text(dialog())).toContain('Waiting for the host');
+    await click(screen.getByText('Options'));
     await click(field(/^Send the last log lines of failures/));
     await click(button('Get command'));
     expect(text(dialog())).toContain('Waiting for the host');

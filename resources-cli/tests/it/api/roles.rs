@@ -58,6 +58,16 @@ async fn viewers_change_nothing_and_operators_only_what_calls_no_address() {
 }
 
 #[tokio::test]
+async fn viewers_read_thresholds_and_notes() {
+    let hub = Hub::start("host.web-2.cpu.raise = 98", &[]).await;
+    hub.operator.set("hosts", &["host", "hub", "note"], json!("Rack 2")).await;
+    for session in hub.viewers() {
+        assert!(session.get("settings/rules/thresholds").await.text.contains("web-2"));
+        assert_eq!(session.stored("hosts").await["host"]["hub"]["note"], "Rack 2");
+    }
+}
+
+#[tokio::test]
 async fn only_admins_manage_hosts_and_import_checks() {
     let hub = Hub::start("", &[]).await;
     for (method, path, body) in [

@@ -329,3 +329,21 @@ async fn no_line_is_sent_over_a_connection_that_others_could_read() {
     assert!(serving.terminate().await.0.success());
     stop.cancel();
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_installer_sends_log_lines_only_on_request() {
+    let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
+    hub.make_streams().await;
+    let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);
+    for request in [json!({}), json!({"failure_logs": true})] {
+        let line = routes.line("/offers", request.clone()).await;
+        let offer = routes.until("ready").await;
+        assert_eq!(offer["asked"], request);
+        let sends_logs = fetched(&line, "web-01").await.contains("\nsends_logs=yes\n");
+        assert_eq!(sends_logs, request["failure_logs"] == true);
+        let cancel = format!("/offers/{}", offer["id"]);
+        assert_eq!(routes.send(Method::DELETE, &cancel, json!({})).await.0, 200);
+    }
+    assert!(serving.terminate().await.0.success());
+    stop.cancel();
+}

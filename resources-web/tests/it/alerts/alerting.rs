@@ -83,3 +83,16 @@ async fn the_note_and_the_reason_of_an_end_are_stored() {
     );
     dashboard.stop().await;
 }
+
+#[tokio::test]
+async fn an_alert_of_the_hub_is_found_by_its_id_with_the_reason_of_its_end() {
+    let dashboard = Dashboard::start(&["--history", "memory"]).await;
+    assert_eq!(dashboard.get("/api/v1/alerts/failing").await.status, 404);
+    let mut alert = fail_target(&dashboard.bus, 15_000).await;
+    alert["reason"] = "improved".into();
+    clear(&dashboard.bus, &alert).await;
+    let found = async || dashboard.get("/api/v1/alerts/failing").await.json()["alert"].clone();
+    eventually("it has ended", async || found().await["reason"] == "improved").await;
+    assert_eq!(found().await["host"], "resources.pipeline");
+    dashboard.stop().await;
+}
