@@ -28,10 +28,10 @@ THREADS_PER_PROGRAM = 4
 # These take longest, so they start first.
 LONGEST_PROGRAMS = ["resources-cli it", "resources-core it", "resources-observer it", "resources-web it"]
 
-# Its simulated fleets do not slow down on a busy machine, so chaos runs alone, or beside work with this.
+# The simulated fleets of chaos tests do not slow down on a busy machine, so other work must yield.
 LOWEST_PRIORITY = ["nice", "-n19"]
 
-DURATION = "On two cores this takes about 20 minutes in a clean clone, and 10 once everything is compiled."
+DURATION = "On two cores this takes about 18 minutes in a clean clone, and 9 once everything is compiled."
 
 SECOND_TIER = (
     "Left to `make test-slow`: chaos over RabbitMQ, the browser tests beyond the journeys, rustdoc, "
@@ -93,17 +93,17 @@ class Suite:
         if not self.has_tools:
             return in_parallel(self.rust_tests("unit"), 2)
         self.test_units_and_integration()
-        in_parallel(self.rust_tests("short chaos"), 1)
+        self.test_chaos("short chaos")
         if self.test_filter:
             # What is asked for by name runs, whichever tier it is in.
-            in_parallel(self.rust_tests("chaos"), 1)
+            self.test_chaos("chaos")
         self.test_in_browser("journeys")
 
     def test_slow(self) -> None:
         self.prepare(beside=lambda: None)
         if not (self.is_compiled and self.has_tools):
             return
-        jobs: list[Callable[[], object]] = [*self.rust_tests("chaos")]
+        jobs: list[Callable[[], object]] = [partial(self.test_chaos, "chaos")]
         if self.crates:
             jobs.append(self.check_and_test_documentation)
         in_parallel(jobs, 2)
@@ -166,6 +166,13 @@ class Suite:
         integration = self.rust_tests("integration")
         with self.shared_brokers(is_wanted=bool(integration)):
             in_parallel([*integration, *self.rust_tests("unit")], PROGRAMS_AT_A_TIME)
+
+    def test_chaos(self, kind: str) -> None:
+        jobs = self.rust_tests(kind)
+        # These are found by their names, and Cargo builds them only on request.
+        if not jobs and self.is_compiled and rust.CLI in self.crates and not self.test_filter:
+            self.report.add(Stage(f"{kind} tests", 0, False, "none was found"))
+        in_parallel(jobs, 1)
 
     def rust_tests(self, kind: str) -> list[Callable[[], bool]]:
         """A job for each program that has tests of this kind."""

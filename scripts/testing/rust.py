@@ -61,7 +61,7 @@ def unit_tests(crates: list[str]) -> list[str]:
 
 def all_tests(crates: list[str]) -> list[str]:
     """The same for all their tests, and the programs and examples that these start."""
-    return ["build", "--keep-going", *packages(crates), "--bins", "--examples", "--tests", "--test=chaos"]
+    return ["build", "--keep-going", *packages(crates), "--all-targets"]
 
 
 def benchmarks() -> list[str]:
