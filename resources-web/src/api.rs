@@ -2,6 +2,7 @@
 
 mod alerting;
 mod alerts;
+mod boxed_handler;
 pub(crate) mod check_import;
 mod checks;
 mod diagnosis;

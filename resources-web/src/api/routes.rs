@@ -11,6 +11,7 @@ use resources_accounts::Role;
 use resources_accounts::oidc::CALLBACK_PATH;
 use resources_core::bus::RELAY_PATH;
 
+use super::boxed_handler::BoxedHandler;
 use super::people::{self, accounts, additions, first_admin, own_password};
 use super::{
     alerting, alerts, check_import, checks, diagnosis, events, export, history, hosts, items, jobs,
@@ -46,7 +47,7 @@ macro_rules! table {
             method: Method::$method,
             path: $path,
             needed: $needed,
-            handler: on(MethodFilter::$method, $handler),
+            handler: on(MethodFilter::$method, BoxedHandler::new($handler)),
             #[cfg(test)]
             describe: $describe,
         }),*]
