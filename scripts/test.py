@@ -56,7 +56,7 @@ class Suite:
         crates = [crate for crate in changes.changed_crates(files) if crate in TESTED_CRATES]
         modules = [str(ROOT / file) for file in files if file.startswith(f"{DASHBOARD.name}/")]
         if not crates and not modules:
-            self.report.say("no crate and no module of the dashboard has changed")
+            self.report.say("nothing has changed that has unit tests")
         if crates:
             self.compile(rust.unit_tests(crates))
             in_parallel(self.rust_tests("unit"), 2)

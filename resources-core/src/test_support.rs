@@ -14,7 +14,7 @@ mod virtual_host;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-pub use exclusive_node::{EXCLUSIVE_BROKER_FOLDER, ExclusiveNode};
+pub use exclusive_node::{EXCLUSIVE_BROKER_DIRECTORY, ExclusiveNode};
 pub use metrics::served_metrics;
 pub use nats::Nats;
 pub use ports::free_port;

@@ -68,8 +68,8 @@ class Hands {
 
 /**
  * Two tests of a job, which may take `most` actions: a journey by mouse, and a test by keyboard.
- * `work` gets the hands for `stage.page`, opens the
- * fleet, and checks the result. `hands.way` makes its names differ.
+ * `work` gets the hands for `stage.page`, opens the fleet, and checks the result. `hands.way` makes its
+ * names differ.
  */
 export function job(stage, name, most, work) {
   for (const [way, register] of Object.entries({ mouse: journey, keyboard: it })) {

@@ -41,7 +41,7 @@ function routes(api: Api) {
 }
 
 /** The names of the buttons that match. */
-const offered = (pattern: RegExp) => names('button').filter((name) => pattern.test(name));
+const buttonsLike = (pattern: RegExp) => names('button').filter((name) => pattern.test(name));
 
 describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who is %s', (role) => {
   const isAdmin = role === 'admin';
@@ -53,11 +53,11 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
     await openAs('#/alerts?show=silences');
     await click(button(`Signed in as ${LOGINS[role].name}`));
     expect(text()).toMatch(new RegExp(`${LOGINS[role].role}:`, 'i'));
-    expect(offered(/^Sign out/)).toEqual([
+    expect(buttonsLike(/^Sign out/)).toEqual([
       'Sign out',
       ...when(role !== 'link', 'Sign out everywhere'),
     ]);
-    expect(offered(/^Add silence/)).toEqual(when(mayOperate, 'Add silence'));
+    expect(buttonsLike(/^Add silence/)).toEqual(when(mayOperate, 'Add silence'));
     if (!mayOperate) return;
     await click(button('Add silence'));
     expect(text(dialog())).not.toContain('Your name');
@@ -65,30 +65,32 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
 
   it('is offered the actions on hosts and their thresholds that the role allows', async () => {
     await openAs('#/');
-    expect(offered(/^Add host/)).toEqual(when(isAdmin, 'Add host'));
+    expect(buttonsLike(/^Add host/)).toEqual(when(isAdmin, 'Add host'));
     await go('#/hosts/web-1');
     expect(text(screen.getByRole('note'))).toContain('Rack 2');
     await click(button('Actions for web-1'));
-    expect(offered(/^(Silence|Pause|Edit|Change|Remove)/)).toEqual([
+    expect(buttonsLike(/^(Silence|Pause|Edit|Change|Remove)/)).toEqual([
       ...when(mayOperate, 'Silence…', 'Pause alerts', 'Edit name, labels and note…'),
       ...when(isAdmin, 'Change host name…', 'Remove…'),
     ]);
     await click(button('Options for CPU'));
     expect(text(one('[data-chart=cpu]'))).toContain('Alert from 99%');
-    expect(offered(/threshold/i).length > 0).toBe(mayOperate);
+    expect(buttonsLike(/threshold/i).length > 0).toBe(mayOperate);
 
     await go('#/settings?tab=limits');
     expect(text()).toMatch(/A threshold for one host.*on web-2/);
-    expect(offered(/^(Add (thr|lev)|Edit:|Remove:)/).length > 0).toBe(mayOperate);
+    expect(buttonsLike(/^(Add (thr|lev)|Edit:|Remove:)/).length > 0).toBe(mayOperate);
   });
 
   it('is offered the actions on checks that the role allows', async () => {
     await openAs('#/checks');
     expect(text(one('[data-check=api]'))).toContain('Up');
-    expect(offered(/^Add check/)).toEqual(when(isAdmin, 'Add check'));
+    expect(buttonsLike(/^Add check/)).toEqual(when(isAdmin, 'Add check'));
     await go('#/checks/api');
     await click(button('Actions for api'));
-    expect(offered(/^(Edit…|Pause|Remove)$/)).toEqual(when(isAdmin, 'Edit…', 'Pause', 'Remove'));
+    expect(buttonsLike(/^(Edit…|Pause|Remove)$/)).toEqual(
+      when(isAdmin, 'Edit…', 'Pause', 'Remove'),
+    );
   });
 
   it('has the sections of the settings that the role allows, whatever the address names', async () => {
@@ -103,7 +105,7 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
       ...when(role !== 'link', 'Account'),
       ...when(mayOperate, 'Change log', 'Files'),
     ]);
-    expect(offered(/^Publish/)).toEqual(when(isAdmin, 'Publish'));
+    expect(buttonsLike(/^Publish/)).toEqual(when(isAdmin, 'Publish'));
     if (isAdmin) return;
     for (const tab of ['people', 'notifications', ...when(role === 'link', 'account')]) {
       await go(`#/settings?tab=${tab}&show=new`);

@@ -6,8 +6,8 @@ use std::sync::OnceLock;
 
 use super::RabbitMq;
 
-/// The folder of that node for all test processes, set by the example `shared_broker`.
-pub const EXCLUSIVE_BROKER_FOLDER: &str = "RESOURCES_TEST_EXCLUSIVE_BROKER_FOLDER";
+/// The directory of that node for all test processes, set by the example `shared_broker`.
+pub const EXCLUSIVE_BROKER_DIRECTORY: &str = "RESOURCES_TEST_EXCLUSIVE_BROKER_DIRECTORY";
 
 /// Undoes what the previous test did, also one that failed half-way.
 const RESET: &str = r#"
@@ -41,8 +41,8 @@ impl ExclusiveNode {
     #[must_use]
     pub fn acquire() -> Self {
         static NODE: OnceLock<RabbitMq> = OnceLock::new();
-        let node = NODE.get_or_init(|| RabbitMq::attach_or_start(EXCLUSIVE_BROKER_FOLDER));
-        let lock = File::create(node.folder().join("lock")).expect("the node's folder");
+        let node = NODE.get_or_init(|| RabbitMq::attach_or_start(EXCLUSIVE_BROKER_DIRECTORY));
+        let lock = File::create(node.folder().join("lock")).expect("the node's directory");
         lock.lock().expect("a file that can be locked");
         node.thaw();
         node.evaluate(RESET.trim());

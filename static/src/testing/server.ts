@@ -139,10 +139,10 @@ function infoOf({ host, labels = {}, info }: TestHost): Info {
   return { host, labels, interval_ms: HOUR_MS, ...info };
 }
 
-/** As resources-web/src/protocol.rs describes it: the figures in the order of their bits. */
+/** As resources-web/src/protocol.rs describes it: the values in the order of their bits. */
 function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
   const level = (percentage: number) => LEVELS.indexOf(levelOf(percentage));
-  const figures: [FigureName, number][] = [
+  const fields: [FigureName, number][] = [
     ['timestampMs', Date.now()],
     ['level', level(Math.max(cpu, memory, disk))],
     ['cpu', 10 * cpu],
@@ -155,6 +155,6 @@ function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
     ['memoryLevel', level(memory)],
     ['diskLevel', level(disk)],
   ];
-  const mask = figures.reduce((sum, [name]) => sum + 2 ** FIGURE[name], 0);
-  return [index, mask, ...figures.map(([, value]) => value)];
+  const mask = fields.reduce((sum, [name]) => sum + 2 ** FIGURE[name], 0);
+  return [index, mask, ...fields.map(([, value]) => value)];
 }
