@@ -7,7 +7,7 @@ use resources_core::contract::{
     Acknowledgement, Analysis, DisplayName, MAX_HOST_BYTES, MAX_TIME_MS, Silence,
 };
 use resources_core::metric::Family;
-use resources_service::test_support::generated::{NOTICE, keep_folder_current};
+use resources_service::test_support::generated::{NOTICE, keep_directory_current};
 use resources_status::defaults::MAX_LOGO_BYTES;
 use ts_rs::{Config, TS};
 
@@ -154,5 +154,5 @@ fn files() -> BTreeMap<String, String> {
 #[test]
 fn generated_types_of_the_page_are_current() {
     let files = files().into_iter().map(|(name, text)| (name, format!("// {NOTICE}\n{text}")));
-    keep_folder_current("static/src/lib/generated", &files.collect());
+    keep_directory_current("static/src/lib/generated", &files.collect());
 }

@@ -12,7 +12,7 @@ import type { Login } from '../lib/generated/Login';
 import type { SettingsOverview } from '../lib/generated/SettingsOverview';
 import type { Uptime } from '../lib/generated/Uptime';
 import type { SentAnswer } from '../lib/host/history';
-import { alertListOf, LOGINS, machinesOf, metricsOf, settingsOf } from './fixtures';
+import { alertListOf, LOGINS, enrollmentOf, metricsOf, settingsOf } from './fixtures';
 import type { State } from './server';
 
 export interface ApiRequest {
@@ -75,7 +75,7 @@ export class Api {
       const none = { items: [], groups: [], hosts: [], kinds: [], unknown_lists: [] };
       return { server_time_ms: Date.now(), total: 0, ...none };
     });
-    this.on('GET machines', () => machinesOf());
+    this.on('GET machines', () => enrollmentOf());
     this.on<SettingsOverview>('GET settings', () => ({ editing: 'on', present: ['rules'] }));
     this.on('GET settings/*', () => settingsOf());
     this.on('GET settings/*/thresholds', () => ({ thresholds: [] }));

@@ -150,6 +150,6 @@ export function settingsOf(more: Partial<PartSettings> = {}): PartSettings {
   return { editing: 'on', service, is_present: true, revision: 1, own: {}, page: {}, ...more };
 }
 
-export function machinesOf(more: Partial<Machines> = {}): Machines {
+export function enrollmentOf(more: Partial<Machines> = {}): Machines {
   return { revision: 1, is_served: true, has_relay: false, logins: [], ...more };
 }

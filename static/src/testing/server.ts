@@ -1,6 +1,6 @@
 /** A web server for component tests. What it sends has the types that are generated from the real one's. */
 
-import { FIGURE, type FigureName } from '../lib/figures';
+import { FIGURE } from '../lib/figures';
 import type { AlertEntry } from '../lib/generated/AlertEntry';
 import type { Alerts } from '../lib/generated/Alerts';
 import type { Detail } from '../lib/generated/Detail';
@@ -142,19 +142,19 @@ function infoOf({ host, labels = {}, info }: TestHost): Info {
 /** As resources-web/src/protocol.rs describes it: the values in the order of their bits. */
 function rowOf({ cpu, memory, disk }: TestHost, index: number): Row {
   const level = (percentage: number) => LEVELS.indexOf(levelOf(percentage));
-  const fields: [FigureName, number][] = [
-    ['timestampMs', Date.now()],
-    ['level', level(Math.max(cpu, memory, disk))],
-    ['cpu', 10 * cpu],
-    ['memory', 10 * memory],
-    ['disk', 10 * disk],
-    ['load', 50],
-    ['receivedBps', 90_000],
-    ['transmittedBps', 30_000],
-    ['cpuLevel', level(cpu)],
-    ['memoryLevel', level(memory)],
-    ['diskLevel', level(disk)],
+  const fields: [bit: number, value: number][] = [
+    [FIGURE.timestampMs, Date.now()],
+    [FIGURE.level, level(Math.max(cpu, memory, disk))],
+    [FIGURE.cpu, 10 * cpu],
+    [FIGURE.memory, 10 * memory],
+    [FIGURE.disk, 10 * disk],
+    [FIGURE.load, 50],
+    [FIGURE.receivedBps, 90_000],
+    [FIGURE.transmittedBps, 30_000],
+    [FIGURE.cpuLevel, level(cpu)],
+    [FIGURE.memoryLevel, level(memory)],
+    [FIGURE.diskLevel, level(disk)],
   ];
-  const mask = fields.reduce((sum, [name]) => sum + 2 ** FIGURE[name], 0);
+  const mask = fields.reduce((sum, [bit]) => sum + 2 ** bit, 0);
   return [index, mask, ...fields.map(([, value]) => value)];
 }

@@ -5,7 +5,7 @@ import type { PartSettings } from '../lib/generated/PartSettings';
 import type { Tried } from '../lib/generated/Tried';
 import type { Api } from '../testing/api';
 import { button, click, dialog, field, names, one, open, screen, text } from '../testing/dashboard';
-import { hostOf, HOUR_MS, LOGINS, machinesOf, NOW_MS, settingsOf } from '../testing/fixtures';
+import { hostOf, HOUR_MS, LOGINS, enrollmentOf, NOW_MS, settingsOf } from '../testing/fixtures';
 
 const openWithRules = (tab: string, rules: Partial<PartSettings>) =>
   open(`#/settings?tab=${tab}`, {
@@ -54,7 +54,7 @@ describe('adding a host', () => {
     api.on('GET machines', ({ query }) =>
       query.after
         ? new Promise<never>(() => undefined)
-        : machinesOf({ revision, ...(offer && { offer }) }),
+        : enrollmentOf({ revision, ...(offer && { offer }) }),
     );
     api.on<Offer>('POST machines/offers', ({ body }) => {
       const lines = { systemd: 'curl', docker: 'curl', launchd: 'curl', powershell: 'irm' };
@@ -77,8 +77,8 @@ describe('adding a host', () => {
     await click(field(/^Send the last log lines of failures/));
     await click(button('Get command'));
     expect(text(dialog())).toContain('Waiting for the host');
-    const offers = api.sent('POST machines/offers') as NewOffer[];
-    expect(offers.map(({ failure_logs }) => failure_logs === true)).toEqual([false, true]);
+    const requests = api.sent('POST machines/offers') as NewOffer[];
+    expect(requests.map(({ failure_logs }) => failure_logs === true)).toEqual([false, true]);
     await click(button('Revoke command'));
     expect(names('button')).toContain('Get command');
   });
@@ -90,7 +90,7 @@ describe('adding a host', () => {
       hosts: [hostOf('own', { info: { tracker } })],
       snapshot: { add_host_command: 'sudo resources host add' },
       routes: (api) => {
-        api.on('GET machines', () => machinesOf({ is_served: false }));
+        api.on('GET machines', () => enrollmentOf({ is_served: false }));
       },
     });
     expect(text(dialog())).toContain('“resources hub serve” is not running');

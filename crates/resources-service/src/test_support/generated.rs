@@ -34,7 +34,7 @@ pub fn keep_current(path: &str, text: &str) {
 ///
 /// # Panics
 /// When a file is outdated, or is no longer generated.
-pub fn keep_folder_current(folder: &str, files: &BTreeMap<String, String>) {
+pub fn keep_directory_current(folder: &str, files: &BTreeMap<String, String>) {
     for (name, text) in files {
         keep_current(&format!("{folder}/{name}"), text);
     }
