@@ -8,6 +8,7 @@
 
 mod checkpoint;
 mod engine;
+mod evaluator;
 mod events;
 mod hours;
 mod judge;
@@ -21,3 +22,5 @@ pub use engine::Engine;
 pub use resources_rules::{Rules, RulesError};
 pub use service::run;
 pub(crate) use service::{Wiring, run_with};
+#[cfg(feature = "test-support")]
+pub(crate) use {checkpoint::StoredAlert, evaluator::Evaluator, raised::Past};

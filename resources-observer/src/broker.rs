@@ -1,6 +1,5 @@
 //! Whether the broker takes messages, and if not, why.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -9,8 +8,29 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
 /// A broker that has not confirmed a message for this long has a problem. Less than
-/// [`DELAY`](crate::direct::DELAY), so that an alert which it does not confirm has that as its cause.
+/// [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY), so that an alert which it does not confirm has that as its cause.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+
+/// Wait after the broker did not take a message. Somebody has to change a permission or a binding.
+pub(crate) const AFTER_REJECTION: Duration = Duration::from_secs(60);
+
+/// Publishes `message`, however long the broker rejects it, and calls `warn` at the first rejection.
+/// `None` when the bus is closed.
+pub(crate) async fn publish_until_accepted(
+    publisher: &Publisher,
+    message: &Message,
+    warn: impl FnOnce(&PublishError),
+) -> Option<()> {
+    let mut warn = Some(warn);
+    loop {
+        match publisher.publish_until_confirmed(message).await {
+            Ok(()) => return Some(()),
+            Err(PublishError::Closed) => return None,
+            Err(error) => warn.take().into_iter().for_each(|warn| warn(&error)),
+        }
+        sleep(AFTER_REJECTION).await;
+    }
+}
 
 /// What is known of the broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,9 +50,6 @@ pub(crate) struct Broker {
     /// RabbitMQ reports an alarm only to links that publish, and this one does so regularly.
     reports: Option<watch::Receiver<Link>>,
     answers: Arc<Mutex<Answers>>,
-    /// Whether the engine has a `pipeline` alert. The notifier gets that alert seconds later, and must
-    /// not raise a second one meanwhile.
-    has_alert: Arc<AtomicBool>,
 }
 
 #[derive(Debug, Default)]
@@ -45,15 +62,7 @@ struct Answers {
 
 impl Broker {
     pub(crate) fn new(bus: watch::Receiver<Link>, reports: Option<watch::Receiver<Link>>) -> Self {
-        Self { bus, reports, answers: Arc::default(), has_alert: Arc::default() }
-    }
-
-    pub(crate) fn set_has_alert(&self, has_alert: bool) {
-        self.has_alert.store(has_alert, Ordering::Relaxed);
-    }
-
-    pub(crate) fn has_alert(&self) -> bool {
-        self.has_alert.load(Ordering::Relaxed)
+        Self { bus, reports, answers: Arc::default() }
     }
 
     /// Like [`Publisher::publish_until_confirmed`].
@@ -126,7 +135,7 @@ mod tests {
         };
         assert_eq!(broker.state(), BrokerState::Unknown, "a link that is up may yet be blocked");
         broker.answers().waiting_since = Some(Instant::now());
-        sleep(crate::direct::DELAY).await;
+        sleep(crate::engine_event::ALERT_DELAY).await;
         says("confirms no messages");
         broker.answers().is_full = true;
         says("its store is full");

@@ -16,21 +16,22 @@ mod command_line;
 mod config;
 mod databases;
 mod defaults;
-mod direct;
+mod engine_event;
 pub mod filter;
 #[doc(hidden)]
 pub mod http;
 mod hub_certificates;
+mod now;
 pub mod observer;
-mod outlook;
 pub mod program;
-mod questions;
 pub mod reactions;
 mod rules_file;
 mod service;
 mod sign_of_life;
 mod state_writer;
-mod storage;
+#[cfg(feature = "test-support")]
+#[doc(hidden)]
+pub mod test_support;
 
 pub use check::{Checked, check_rules, check_rules_with_page, rules_of};
 pub use command_line::CommandLine;

@@ -20,6 +20,7 @@
 mod config;
 mod deliveries;
 mod delivery;
+mod dispatcher;
 mod explain;
 mod heartbeat;
 mod in_force;
@@ -35,6 +36,8 @@ pub(crate) mod secret;
 mod sender;
 mod service;
 mod summary;
+#[cfg(feature = "test-support")]
+pub(crate) mod test_support;
 mod trial;
 mod values;
 mod warnings;
@@ -80,6 +83,10 @@ impl Reactions {
 
     pub(crate) fn job_token(&self, job: &str) -> Option<TokenDigest> {
         Some(self.0.job_tokens.get(job)?.token.0)
+    }
+
+    pub(crate) fn has_summaries(&self) -> bool {
+        self.0.reactions.iter().any(|reaction| reaction.summary.is_some())
     }
 
     /// Sends the heartbeat of the rules file, if it has one, while `link` is up.

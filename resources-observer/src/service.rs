@@ -1,20 +1,17 @@
 //! Alerts and reactions in one service.
 
-use std::sync::Arc;
-
 use futures_util::future::BoxFuture;
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::service::{Failure, mistakes};
-use tokio::sync::{Notify, mpsc, watch};
+use resources_store::broker_limit;
+use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
-use crate::outlook::SharedOutlook;
 use crate::reactions::InForce;
 use crate::sign_of_life::Signs;
-use crate::storage::Storage;
-use crate::{ReloadingSettings, Settings, alerts, direct, reactions};
+use crate::{ReloadingSettings, Settings, alerts, engine_event, reactions};
 
 /// Raises alerts from the analyses of `bus`, publishes them and sends notifications, until `stop`
 /// or until the bus is closed.
@@ -54,40 +51,22 @@ async fn observe(
     let stop = stop.child_token();
     let publisher = alerts_bus.isolated_publisher();
     let broker = Broker::new(alerts_bus.link(), Some(publisher.link()));
-    let storage = Storage::new(&state, &bus);
-    let (to_notifier, from_judge) = direct::channel();
-    let (judge, judge_questions) = mpsc::channel(1);
-    let (notifier, notifier_questions) = mpsc::channel(1);
-    let status_changed = Arc::new(Notify::new());
-    let outlook = SharedOutlook::default();
+    let (to_notifier, from_engine) = mpsc::channel(engine_event::MAX_WAITING);
+    let (to_publish, heartbeats) = mpsc::channel(1);
     let of_alerts = alerts::Wiring {
         is_dry_run: dry_run,
         reports: publisher.clone(),
         broker: broker.clone(),
-        storage: storage.clone(),
-        outlook: outlook.clone(),
-        probe: Arc::clone(&status_changed),
-        direct: to_notifier,
-        questions: judge_questions,
+        to_notifier,
     };
     let of_reactions = reactions::Wiring {
-        storage,
-        outlook: Some(outlook),
         broker: broker.clone(),
-        watches_broker: true,
-        direct: from_judge,
-        questions: notifier_questions,
-        status_changed: Arc::clone(&status_changed),
+        broker_limit: broker_limit(&bus),
+        from_engine,
+        heartbeats: to_publish,
     };
-    let signs = Signs {
-        judge,
-        notifier,
-        status_changed,
-        publisher,
-        broker,
-        mistakes: mistakes(),
-        in_force: in_force.clone(),
-    };
+    let signs =
+        Signs { heartbeats, publisher, broker, mistakes: mistakes(), in_force: in_force.clone() };
     let _signs = AbortOnDropHandle::new(tokio::spawn(signs.publish()));
     let following = tokio::spawn(follow(in_force.clone(), bus.clone(), dry_run));
     let _following = AbortOnDropHandle::new(following);
@@ -111,7 +90,7 @@ async fn observe(
         reactions::run_with(
             in_force.clone(),
             mode,
-            of_reactions,
+            Some(of_reactions),
             &state,
             alerts_bus.clone(),
             stop.clone(),

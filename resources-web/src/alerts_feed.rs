@@ -3,8 +3,10 @@
 //! It begins at the stored position, and `writer` stores the changes with their position in one
 //! transaction. `signs` learns from the same stream whether the observer runs.
 
-mod removals;
+mod publisher;
 mod signs;
+#[cfg(feature = "test-support")]
+pub mod test_support;
 mod writer;
 
 use std::num::NonZeroU16;
@@ -12,17 +14,14 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
-use resources_core::bus::{Bus, CatchUp, Delivery, Position, Source, Start};
-use resources_core::contract::SilenceMessage;
+use resources_core::bus::{Bus, CatchUp, Delivery, Source, Start};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
 use resources_history::alerts::Restored;
-use resources_store::is_new_stream;
-use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use self::removals::follow_removals;
+pub(crate) use self::publisher::publish_for_board;
 pub(crate) use self::signs::watch_signs;
 use resources_history::alerts::Store;
 use resources_history::{History, OpenError, Reader};
@@ -70,12 +69,16 @@ static LAG: LazyLock<metrics::Histogram> = LazyLock::new(metrics::alert_lag);
 pub(crate) struct AlertsFeed {
     store: Store,
     reader: Reader,
-    position: Option<Position>,
+    start: Start,
 }
 
 impl AlertsFeed {
     /// Opens the database, and gives `board` the stored alerts.
-    pub(crate) fn open(history: &History, board: &mut Board) -> Result<(Self, Reader), OpenError> {
+    pub(crate) fn open(
+        history: &History,
+        board: &mut Board,
+        now_ms: u64,
+    ) -> Result<(Self, Reader), OpenError> {
         let (store, reader) = Store::open(history)?;
         let Restored {
             active,
@@ -87,16 +90,18 @@ impl AlertsFeed {
             dismissed,
             display_names,
             position,
-        } = store.restore(now_ms()).map_err(|source| reader.database().read_error(source))?;
-        board.restore(active, ended, silences, now_ms());
+        } = store.restore(now_ms).map_err(|source| reader.database().read_error(source))?;
+        board.restore(active, ended, silences, now_ms);
         board.restore_check_rules(check_rules);
         board.restore_jobs(jobs);
         board.restore_paused(&paused);
         (board.dismissed, board.display_names) = (dismissed, display_names);
-        if position.is_none() {
-            board.catch_up();
+        match position {
+            Some(_) => board.advance_to(position),
+            None => board.catch_up(),
         }
-        Ok((Self { store, reader: reader.clone(), position }, reader))
+        let start = position.map_or(Start::First, Start::After);
+        Ok((Self { store, reader: reader.clone(), start }, reader))
     }
 
     /// Reads the stream from the stored position until `stop`.
@@ -109,10 +114,9 @@ impl AlertsFeed {
         live: Arc<Live>,
         stop: CancellationToken,
     ) -> Result<(), Failure> {
-        let start = self.position.map_or(Start::First, Start::After);
-        let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
+        let mut alerts = bus.subscribe(Source::Alerts(self.start), PREFETCH);
         let mut catch_up = None;
-        if self.position.is_none() {
+        if self.start == Start::First {
             if stop.run_until_cancelled(alerts.ready()).await.is_none() {
                 return Ok(());
             }
@@ -121,7 +125,6 @@ impl AlertsFeed {
         LazyLock::force(&DROPPED);
         let mut writer = Writer::new(self.store, self.reader, Arc::clone(&live));
         let mut rejecter = Rejecter::new(&bus);
-        let (mut position, mut republishing) = (self.position, JoinSet::new());
         let mut is_full = false;
         let mut delete = interval(DELETE_EVERY);
         delete.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -140,21 +143,13 @@ impl AlertsFeed {
                     let Some(chunk) = chunk else {
                         return Err(Failure::failed("the bus was closed while alerts were read"));
                     };
-                    for delivery in &chunk {
-                        if is_new_stream(position, delivery.offset) {
-                            let silences = live.alerts(|board| board.silence_messages());
-                            republishing.shutdown().await;
-                            republishing.spawn(republish(bus.clone(), silences));
-                        }
-                        position = delivery.position().or(position);
-                    }
                     receive(&live, &chunk, catch_up.is_some(), &mut rejecter);
                     if catch_up.as_mut().is_some_and(|catch_up| catch_up.ends_with(&chunk)) {
                         catch_up = None;
                         live.change_alerts(Board::has_caught_up);
                     }
                     if let Some(last) = chunk.last() {
-                        writer.changed(last.position());
+                        writer.changed();
                         // Only makes room for more: the position is stored with the alerts.
                         alerts.acknowledge_through(last.receipt).await;
                     }
@@ -187,13 +182,6 @@ impl AlertsFeed {
     }
 }
 
-/// The observer may not have read these silences before the broker lost their stream.
-async fn republish(bus: Bus, silences: Vec<SilenceMessage>) {
-    for silence in &silences {
-        removals::publish(&bus, silence).await;
-    }
-}
-
 /// Adds the alerts of `chunk` to the board, and rejects invalid messages.
 fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut Rejecter) {
     let (begun, now_ms) = (Instant::now(), now_ms());
@@ -211,7 +199,10 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
             Err(rejection) => rejecter.reject(delivery, rejection),
         }
     }
-    live.change_alerts(|board| events.into_iter().for_each(|event| board.apply(event, now_ms)));
+    live.change_alerts(|board| {
+        chunk.iter().for_each(|delivery| board.advance_to(delivery.position()));
+        events.into_iter().for_each(|event| board.apply(event, now_ms));
+    });
     SHOW.observe(begun.elapsed().as_secs_f64());
 }
 

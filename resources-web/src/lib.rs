@@ -56,6 +56,9 @@ use resources_core::bus::Bus;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
+#[cfg(feature = "test-support")]
+#[doc(hidden)]
+pub use alerts_feed::test_support;
 pub use api::{HostMetric, host_metrics};
 pub use base_path::BasePath;
 pub use command_line::CommandLine;

@@ -58,8 +58,8 @@ pub(crate) struct Live {
     changed: Notify,
     /// Notified when a host that the fleet does not have got an alert.
     alert_without_host: Notify,
-    /// Notified when a removed host may have planned silences.
-    orphaned_silences: Notify,
+    /// Notified when the board may have messages to publish.
+    board_has_messages: Notify,
     /// Notified when the database has all changes of alerts and jobs.
     pub(crate) alerts_written: Notify,
     /// The end of the journal, for sessions that have read all of it.
@@ -120,7 +120,7 @@ impl Live {
             states,
             changed: Notify::new(),
             alert_without_host: Notify::new(),
-            orphaned_silences: Notify::new(),
+            board_has_messages: Notify::new(),
             alerts_written: Notify::new(),
             end: watch::Sender::new(0),
             next_columns_turn: Instant::now().into(),

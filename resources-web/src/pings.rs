@@ -53,7 +53,7 @@ impl Allowances {
 
 /// Since when every ping could be stored. Pure.
 #[derive(Debug, Default)]
-struct Receiving {
+pub(crate) struct Receiving {
     /// `None` after a failure.
     since_ms: Option<u64>,
     /// The time of the last message.
@@ -62,12 +62,17 @@ struct Receiving {
 
 impl Receiving {
     /// The next message. After a long pause this process was frozen, or the clock was set.
-    fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
+    pub(crate) fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
         let has_paused = now_ms.abs_diff(self.last_ms) > 3 * HEARTBEAT_MS;
         self.since_ms.take_if(|_| has_paused);
         self.last_ms = if has_paused { now_ms } else { now_ms.max(self.last_ms + 1) };
         let receiving_since_ms = *self.since_ms.get_or_insert(self.last_ms);
         PingMessage { at_ms: self.last_ms, receiving_since_ms, ping }
+    }
+
+    /// The last message may not have been stored.
+    pub(crate) const fn fail(&mut self) {
+        self.since_ms = None;
     }
 }
 
@@ -123,7 +128,7 @@ pub(crate) async fn store(
         }
         Ok(Err(_)) | Err(_) => "the broker or the disk did not confirm it in time".to_owned(),
     };
-    lock(&pings.receiving).since_ms = None;
+    lock(&pings.receiving).fail();
     Err(cause)
 }
 

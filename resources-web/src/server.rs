@@ -35,7 +35,7 @@ use tower_http::limit::RequestBodyLimitLayer;
 use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
 use crate::access::{Access, Gate, Served, UsersFile};
-use crate::alerts_feed::{AlertsFeed, follow_removals, watch_signs};
+use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_signs};
 use crate::assets::Page;
 use crate::base_path::BasePath;
 use crate::config::Settings;
@@ -278,7 +278,7 @@ impl Server {
             handover
         });
         parts.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
-        parts.spawn(follow_removals(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
+        parts.spawn(publish_for_board(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
         parts.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
         let forget_after = state.settings.args.forget_after;
         parts.spawn(Arc::clone(live).broadcast(forget_after, closing.clone()).map(Ok));

@@ -280,6 +280,11 @@ impl Recording {
         Ok((Self { recorder, state, progress, reader, waiting_readers }, history))
     }
 
+    /// For a caller that gives it the messages itself.
+    pub fn into_recorder(self) -> Recorder {
+        self.recorder
+    }
+
     /// Writes what the stream holds after the stored position, and what arrives, until `stop`.
     ///
     /// # Errors

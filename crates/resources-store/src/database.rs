@@ -212,6 +212,8 @@ pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> 
 /// # Errors
 /// When another connection writes for longer than a second, or than a minute in memory.
 pub fn begin_write(connection: &mut Connection) -> rusqlite::Result<Transaction<'_>> {
+    #[cfg(feature = "test-support")]
+    crate::test_support::check_disk(connection)?;
     connection.transaction_with_behavior(TransactionBehavior::Immediate)
 }
 

@@ -30,6 +30,8 @@ mod salvage;
 mod shared;
 mod state;
 mod stream;
+#[cfg(feature = "test-support")]
+pub mod test_support;
 
 pub use clock::SteadyClock;
 pub use commit::{COMMIT_INTERVAL, CommitRequests};

@@ -12,6 +12,17 @@ pub enum Location {
     Memory,
 }
 
+impl Location {
+    /// Its file; `None` in memory.
+    #[must_use]
+    pub fn file(&self) -> Option<&std::path::Path> {
+        match self {
+            Self::File(file) => Some(file),
+            Self::Memory => None,
+        }
+    }
+}
+
 impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

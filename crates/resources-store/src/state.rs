@@ -35,7 +35,8 @@ pub struct State {
     /// the file later.
     large: &'static [&'static str],
     displaced: Option<Displaced>,
-    retry_at: Instant,
+    /// When the file is tried again; `None` before the first attempt.
+    retry_at: Option<Instant>,
 }
 
 impl State {
@@ -52,8 +53,8 @@ impl State {
     ) -> Result<(Self, T), OpenError> {
         let failed = |error| OpenError::of(location.clone(), error);
         let new = |connection, database| {
-            let (location, retry_at) = (location.clone(), Instant::now());
-            Self { connection, database, location, format, large, displaced: None, retry_at }
+            let location = location.clone();
+            Self { connection, database, location, format, large, displaced: None, retry_at: None }
         };
         let opened = match (Database::open(location, format), location) {
             (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
@@ -97,7 +98,6 @@ impl State {
         &mut self,
         mut work: impl FnMut(&mut Connection) -> rusqlite::Result<T>,
     ) -> rusqlite::Result<T> {
-        self.return_to_file();
         let written = work(&mut self.connection);
         let (Err(error), Location::File(path), None) = (&written, &self.location, &self.displaced)
         else {
@@ -125,19 +125,19 @@ impl State {
                 tracing::error!("{damage}. Until then this state is kept in memory");
             }
         }
-        (self.displaced, self.retry_at) = (Some(cause), Instant::now() + RETRY_EVERY);
+        self.displaced = Some(cause);
     }
 
     /// Writes the state back if its disk was full and has room again. Call this every few seconds.
-    pub fn return_to_file(&mut self) {
+    pub fn return_to_file(&mut self, now: Instant) {
         let (Some(Displaced::DiskFull), Location::File(path)) = (&self.displaced, &self.location)
         else {
             return;
         };
-        if Instant::now() < self.retry_at || Disk::of(path, 0).is_some_and(|disk| disk.is_full()) {
+        if Some(now) < self.retry_at || Disk::of(path, 0).is_some_and(|disk| disk.is_full()) {
             return;
         }
-        self.retry_at = Instant::now() + RETRY_EVERY;
+        self.retry_at = Some(now + RETRY_EVERY);
         match self.write_back() {
             Ok(connection) => {
                 (self.connection, self.displaced) = (connection, None);

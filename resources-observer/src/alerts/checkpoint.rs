@@ -1,6 +1,8 @@
 //! The stored state of the engine, its position in the stream, and the alerts that the broker has
 //! not confirmed: each batch in one transaction.
 
+use std::time::Instant;
+
 use resources_core::bus::Position;
 use resources_core::contract::{Alert, AlertMessage, HostName, Report, TraceParent};
 use resources_rules::Rules;
@@ -51,9 +53,9 @@ pub(crate) const REPAIR: Kind = Kind {
 
 /// An alert that is stored and not yet confirmed by the broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct StoredAlert {
+pub(crate) struct StoredAlert {
     /// Counts the alerts in the order in which they were stored.
-    pub(super) number: i64,
+    pub(crate) number: i64,
     /// [`Report::KEY`] for a report about jobs.
     pub(super) host: Box<str>,
     pub(super) body: Vec<u8>,
@@ -87,6 +89,11 @@ impl Checkpoint {
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {
         self.state.displaced()
+    }
+
+    /// See [`State::return_to_file`].
+    pub(super) fn return_to_file(&mut self, now: Instant) {
+        self.state.return_to_file(now);
     }
 
     /// Stores what changed in `engine`, the position of the last message it judged and the alerts

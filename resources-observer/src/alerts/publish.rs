@@ -68,20 +68,35 @@ struct AlertPublisher {
     is_unroutable: AtomicBool,
 }
 
+impl StoredAlert {
+    /// Its message. An update travels in a report. `None` when its host is damaged.
+    pub(crate) fn message(&self) -> Option<Message> {
+        let (topic, body, trace) = match serde_json::from_slice(&self.body) {
+            Ok(update @ AlertMessage { is_update: true, .. }) => {
+                let report = serde_json::to_vec(&ReportMessage::of_update(update)).ok()?;
+                (Topic::new(Report::KEY).ok()?, report, None)
+            }
+            _ if &*self.host == Report::KEY => {
+                (Topic::new(Report::KEY).ok()?, self.body.clone(), None)
+            }
+            _ => {
+                let key = RoutingKey::new(HostName::new(&self.host).ok()?, Kind::Alert);
+                (key.into(), self.body.clone(), self.trace)
+            }
+        };
+        let trace = trace.map_or_else(begin_trace, next_of);
+        Some(Message { topic, body: body.into(), timestamp_ms: self.timestamp_ms, trace })
+    }
+}
+
 impl AlertPublisher {
     /// Publishes `alert` until the broker confirms it. Returns its host and number; `None` when the
     /// bus was closed, and the alert stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
-        let StoredAlert { number, host, body, timestamp_ms, trace } = alert;
-        let report = match serde_json::from_slice(&body) {
-            Ok(update @ AlertMessage { is_update: true, .. }) => {
-                serde_json::to_vec(&ReportMessage::of_update(update)).ok()
-            }
-            _ => (&*host == Report::KEY).then(|| body.clone()),
-        };
-        if let Some(report) = report {
-            let (topic, body) = (Topic::new(Report::KEY).ok()?, report.into());
-            let message = Message { topic, body, timestamp_ms, trace: begin_trace() };
+        let message = alert.message();
+        let StoredAlert { number, host, .. } = alert;
+        let Some(message) = message else { return Some((host, number)) };
+        if message.topic.as_str() == Report::KEY {
             // A refusal must not hold up alerts. The heartbeat is refused too, and logs the remedy.
             let mut backoff = Backoff::default();
             loop {
@@ -95,13 +110,6 @@ impl AlertPublisher {
                 }
             }
         }
-        let Ok(name) = HostName::new(&host) else { return Some((host, number)) };
-        let message = Message {
-            topic: Topic::from(RoutingKey::new(name, Kind::Alert)),
-            body: body.into(),
-            timestamp_ms,
-            trace: trace.map_or_else(begin_trace, next_of),
-        };
         let mut backoff = Backoff::default();
         loop {
             match self.broker.publish(&self.publisher, &message).await {

@@ -4,7 +4,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::alerts::{ActiveAlerts, Raised};
-use resources_core::bus::{Bus, CatchUp, Link, LinkState, Source, Start, Subscription};
+use resources_core::bus::{Bus, CatchUp, Delivery, Link, LinkState, Source, Start, Subscription};
 use resources_core::contract::{AlertMessage, AlertState, Report, ReportMessage};
 use resources_core::service::Failure;
 use tokio::sync::watch;
@@ -17,18 +17,46 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 const PAUSE: Duration = Duration::from_secs(3);
 
 /// What the stream says of the alerts of earlier observers.
-#[derive(Debug, PartialEq)]
-pub(super) struct Past {
-    pub(super) active: Vec<AlertMessage>,
+#[derive(Debug, Default)]
+pub(crate) struct Past {
+    active: ActiveAlerts<AlertMessage>,
     /// When the oldest alert in it was published.
     pub(super) since_ms: Option<u64>,
+}
+
+impl Past {
+    /// Receives the next message of the stream. The web server rejects invalid ones.
+    pub(crate) fn receive(&mut self, delivery: &Delivery) {
+        if let Ok(alert) = AlertMessage::decode(&delivery.topic, &delivery.body) {
+            self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
+            if alert.state == AlertState::Cleared {
+                self.active.clear(&alert.id);
+            } else if self.active.raise(&alert) != Raised::Ended {
+                self.active.insert(alert);
+            }
+        } else if &*delivery.topic == Report::KEY
+            && let Ok(report) = ReportMessage::decode(&delivery.body)
+            && let Some(update) = report.alert_update
+            && let Some(known) = self.active.get_mut(&update.id)
+        {
+            (known.timestamp_ms, known.progress) = (update.timestamp_ms, update.progress);
+        }
+    }
+
+    pub(super) fn into_active(self) -> Vec<AlertMessage> {
+        self.active.into_values().collect()
+    }
 }
 
 /// Reads the stream of alerts up to now; `None` when `stop` came first.
 ///
 /// A message of now is not the end, as one from just before a restart may have others behind it.
-pub(super) async fn read(bus: &Bus, stop: &CancellationToken) -> Result<Option<Past>, Failure> {
-    let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
+pub(super) async fn read(
+    bus: &Bus,
+    start: Start,
+    stop: &CancellationToken,
+) -> Result<Option<Past>, Failure> {
+    let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
     let link = alerts.link();
     read_past(&mut alerts, link, stop).await
 }
@@ -39,7 +67,7 @@ async fn read_past(
     mut link: watch::Receiver<Link>,
     stop: &CancellationToken,
 ) -> Result<Option<Past>, Failure> {
-    let (mut active, mut since_ms) = (ActiveAlerts::default(), None);
+    let mut past = Past::default();
     // Up once the stream is being read.
     let ready = link.wait_for(|link| link.state.is_up() || link.state == LinkState::Closed);
     if stop.run_until_cancelled(ready).await.is_none() {
@@ -55,17 +83,7 @@ async fn read_past(
             delivery = alerts.next() => {
                 let closed = || Failure::failed("the bus was closed while alerts were read");
                 let delivery = delivery.ok_or_else(closed)?;
-                // The web server rejects those that are no alerts.
-                if let Ok(alert) = AlertMessage::decode(&delivery.topic, &delivery.body) {
-                    since_ms = Some(alert.timestamp_ms.min(since_ms.unwrap_or(u64::MAX)));
-                    receive(&mut active, alert);
-                } else if &*delivery.topic == Report::KEY
-                    && let Ok(report) = ReportMessage::decode(&delivery.body)
-                    && let Some(update) = report.alert_update
-                    && let Some(known) = active.get_mut(&update.id)
-                {
-                    (known.timestamp_ms, known.progress) = (update.timestamp_ms, update.progress);
-                }
+                past.receive(&delivery);
                 alerts.acknowledge_through(delivery.receipt).await;
                 if !catch_up.received() {
                     break;
@@ -86,18 +104,7 @@ async fn read_past(
         );
     }
     alerts.flush().await;
-    Ok(Some(Past { active: active.into_values().collect(), since_ms }))
-}
-
-fn receive(active: &mut ActiveAlerts<AlertMessage>, alert: AlertMessage) {
-    match alert.state {
-        AlertState::Raised => {
-            if active.raise(&alert) != Raised::Ended {
-                active.insert(alert);
-            }
-        }
-        AlertState::Cleared => drop(active.clear(&alert.id)),
-    }
+    Ok(Some(past))
 }
 
 #[cfg(test)]
@@ -139,7 +146,7 @@ mod tests {
         };
         let (read, ()) = tokio::join!(read_past(&mut alerts, seen, &stop), others);
         let mut ids: Vec<_> =
-            read.unwrap().unwrap().active.into_iter().map(|it| it.alert.id).collect();
+            read.unwrap().unwrap().into_active().into_iter().map(|it| it.alert.id).collect();
         ids.sort_unstable();
         assert_eq!(ids, ["first", "second", "third"].map(Into::into));
         bus.close().await;
@@ -149,8 +156,8 @@ mod tests {
     async fn an_empty_stream_is_read_at_once() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let begun = tokio::time::Instant::now();
-        let past = read(&bus, &CancellationToken::new()).await.unwrap();
-        assert_eq!(past, Some(Past { active: Vec::new(), since_ms: None }));
+        let past = read(&bus, Start::First, &CancellationToken::new()).await.unwrap().unwrap();
+        assert_eq!((past.since_ms, past.into_active()), (None, Vec::new()));
         assert!(begun.elapsed() < PAUSE);
         bus.close().await;
     }

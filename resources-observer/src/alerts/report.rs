@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::bus::{Message, Publisher};
+use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::contract::{Report, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
@@ -15,6 +15,7 @@ use resources_rules::{Findings, HostRules};
 use tokio::sync::{mpsc, watch};
 
 use super::engine::Reported;
+use crate::broker::publish_until_accepted;
 use crate::reactions::{InForce, Reactions};
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
@@ -23,44 +24,40 @@ pub(super) const MAX_HOSTS: usize = 500;
 /// The stream keeps a report for a week, so a web server that starts without history finds one.
 pub(super) const REPEAT_EVERY: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// Wait after the broker did not take a report. Somebody has to change a right or a binding.
-const RETRY_AFTER: Duration = Duration::from_secs(60);
-
-/// Hosts with their rules.
-pub(super) type Hosts = Vec<Reported>;
+/// Hosts with their rules, and since when the engine knows alerts.
+pub(super) struct Hosts {
+    pub(super) hosts: Vec<Reported>,
+    pub(super) known_since_ms: u64,
+}
 
 /// Publishes reports about `hosts` until they end. `publisher` is isolated: a login from before
 /// reports may not publish them, and must go on with alerts.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<Hosts>,
     in_force: watch::Receiver<InForce>,
-    known_since_ms: u64,
     publisher: Publisher,
 ) -> Option<()> {
     let topic = Topic::new(Report::KEY).ok()?;
-    let mut is_logged = false;
     loop {
-        let hosts = hosts.recv().await?;
+        let Hosts { hosts, known_since_ms } = hosts.recv().await?;
         let reactions = in_force.borrow().reactions.clone().unwrap_or_default();
         for report in reports(hosts, &reactions, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;
-            while let Err(error) = publisher.publish_until_confirmed(&message).await {
-                if !std::mem::replace(&mut is_logged, true) {
-                    tracing::warn!(
-                        %error,
-                        "the dashboard cannot show the rules of hosts: {error}. Allow this broker \
-                         user to publish {}, and restart an analyzer, which binds that key",
-                        Report::KEY
-                    );
-                }
-                tokio::time::sleep(RETRY_AFTER).await;
-            }
+            let warn = |error: &PublishError| {
+                tracing::warn!(
+                    %error,
+                    "the dashboard cannot show the rules of hosts: {error}. Allow this broker user \
+                     to publish {}, and restart an analyzer, which binds that key",
+                    Report::KEY
+                );
+            };
+            publish_until_accepted(&publisher, &message, warn).await?;
         }
     }
 }
 
 /// One report for all hosts with the same rules and notifications.
-fn reports(hosts: Hosts, reactions: &Reactions, known_since_ms: u64) -> Vec<Report> {
+fn reports(hosts: Vec<Reported>, reactions: &Reactions, known_since_ms: u64) -> Vec<Report> {
     let report = |rules, notifications| Report {
         hosts: Vec::new(),
         rules,

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use resources_core::service::now_ms;
 use resources_core::service::settings_file::Mistake;
 use resources_core::text::{Word, parse_duration};
 use resources_model::zone::Zone;
@@ -49,9 +48,9 @@ impl Config {
         &self.reactions[self.receivers[receiver].reaction]
     }
 
-    /// `notification` for an attempt that is made now.
-    pub(super) fn timed(&self, notification: &Notification) -> Notification {
-        let timed = notification.for_attempt(Clock { zone: self.zone.clone(), now_ms: now_ms() });
+    /// `notification` for an attempt at `now_ms`.
+    pub(super) fn timed(&self, notification: &Notification, now_ms: u64) -> Notification {
+        let timed = notification.for_attempt(Clock { zone: self.zone.clone(), now_ms });
         let asks = |reaction: &Reaction| reaction.name == timed.reaction && reaction.has_log_lines;
         if self.reactions.iter().any(asks) { timed } else { timed.without_log_lines() }
     }

@@ -11,13 +11,14 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-use super::delivery::{Assignment, DeliveryWorker, Outcome};
+use super::delivery::{Assignment, DeliveryWorker, Outcome, Transport};
 use super::metrics::ReactionMetrics;
 use super::outbox::{Formed, MAX_PARALLEL};
 use super::{Config, Mode};
 
 /// The delivery workers, as the notifier's thread sees them.
-pub(super) struct Deliveries {
+pub(super) struct Deliveries<T> {
+    transport: T,
     /// One for each receiver, in the order of the configuration.
     workers: Vec<Started>,
     last_number: u64,
@@ -37,10 +38,11 @@ struct Started {
     queue: mpsc::Sender<Formed>,
 }
 
-impl Deliveries {
+impl<T: Transport> Deliveries<T> {
     /// No worker yet. `failures` gets the first one that panics: its notifications would wait until a
     /// new process sends them.
     pub(super) fn new(
+        transport: T,
         mode: Mode,
         bus: Bus,
         outcomes: mpsc::Sender<(u64, Outcome)>,
@@ -48,7 +50,17 @@ impl Deliveries {
         stop: CancellationToken,
     ) -> Self {
         let runtime = Handle::current();
-        Self { workers: Vec::new(), last_number: 0, mode, bus, runtime, outcomes, failures, stop }
+        Self {
+            transport,
+            workers: Vec::new(),
+            last_number: 0,
+            mode,
+            bus,
+            runtime,
+            outcomes,
+            failures,
+            stop,
+        }
     }
 
     /// Gives the workers their settings in `config`, and starts those of new receivers. The worker of
@@ -74,6 +86,7 @@ impl Deliveries {
         let metrics = ReactionMetrics::of(&assignment.config.reaction_of(assignment.receiver).name);
         let assignment = watch::Sender::new(assignment);
         let worker = DeliveryWorker {
+            transport: self.transport.clone(),
             number: self.last_number,
             assignment: assignment.subscribe(),
             mode: self.mode,

@@ -8,6 +8,7 @@ use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, PublishError, Publisher};
 use resources_core::contract::Topic;
+use resources_core::service::now_ms;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -16,7 +17,7 @@ use super::message::{as_json, message};
 use super::metrics::ReactionMetrics;
 use super::notification::Notification;
 use super::outbox::Formed;
-use super::sender::{CANNOT_START, Retry, SendError, Sender};
+use super::sender::{CANNOT_START, Retry, SendError, Sender, Sent};
 use super::{Config, Mode, Reaction};
 
 /// Waits between attempts double from the first to the longest.
@@ -34,6 +35,40 @@ const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
 
 /// How long rejecting a notification may hold up the next one. The broker may be away.
 const REJECT_LIMIT: Duration = Duration::from_secs(10);
+
+/// How an attempt reaches its receiver, and the clock for its text. The simulation has its own.
+pub(super) trait Transport: Clone + Send + Sync + 'static {
+    fn now_ms(&self) -> u64;
+
+    /// See [`Sender::send`].
+    fn send(
+        &self,
+        sender: &Sender,
+        notification: &Notification,
+        address: usize,
+        publisher: &Publisher,
+    ) -> impl Future<Output = Result<Sent, SendError>> + Send;
+}
+
+/// The real servers, programs and clock.
+#[derive(Clone)]
+pub(super) struct Network;
+
+impl Transport for Network {
+    fn now_ms(&self) -> u64 {
+        now_ms()
+    }
+
+    async fn send(
+        &self,
+        sender: &Sender,
+        notification: &Notification,
+        address: usize,
+        publisher: &Publisher,
+    ) -> Result<Sent, SendError> {
+        sender.send(notification, address, publisher).await
+    }
+}
 
 /// The report of a worker to the notifier.
 pub(super) enum Outcome {
@@ -111,7 +146,8 @@ impl Assignment {
 ///
 /// It lives through reloads, so that no attempt is cut off and made twice: the next attempt has the
 /// new settings.
-pub(super) struct DeliveryWorker {
+pub(super) struct DeliveryWorker<T> {
+    pub(super) transport: T,
     /// Names it in its outcomes. The index of its receiver may change.
     pub(super) number: u64,
     /// Closed when the receiver is removed.
@@ -127,7 +163,7 @@ pub(super) struct DeliveryWorker {
     pub(super) stop: CancellationToken,
 }
 
-impl DeliveryWorker {
+impl<T: Transport> DeliveryWorker<T> {
     /// Sends notifications until `stop`, as many at a time as the reaction allows.
     pub(super) async fn run(self, mut notifications: mpsc::Receiver<Formed>) {
         let mut sending = FuturesUnordered::new();
@@ -148,6 +184,10 @@ impl DeliveryWorker {
 
     fn assigned(&self) -> Assignment {
         self.assignment.borrow().clone()
+    }
+
+    fn for_attempt(&self, notification: &Notification) -> Notification {
+        self.assigned().config.timed(notification, self.transport.now_ms())
     }
 
     fn is_removed(&self) -> bool {
@@ -188,7 +228,7 @@ impl DeliveryWorker {
             count = notification.group.count,
             "dry run: notification channel {name} would notify {}: {}",
             sender.target(),
-            assigned.config.timed(notification).without_log_lines().text().replace('\n', "; "),
+            self.for_attempt(notification).without_log_lines().text().replace('\n', "; "),
         );
     }
 
@@ -201,7 +241,7 @@ impl DeliveryWorker {
             let assigned = self.assigned();
             let (config, Reaction { sender, retry_for, .. }) =
                 (&assigned.config, assigned.reaction());
-            let part = |listed| config.timed(&whole.part(listed, config.page.as_ref()));
+            let part = |listed| self.for_attempt(&whole.part(listed, config.page.as_ref()));
             let mut count = most.min(total - from);
             while count > 1 && !sender.has_room_for(&part(from..from + count)) {
                 count -= count.div_ceil(8);
@@ -274,14 +314,14 @@ impl DeliveryWorker {
                 continue;
             }
             // Its text grows once it is late.
-            let timed = assigned.config.timed(notification);
+            let timed = self.for_attempt(notification);
             if timed.alerts.len() > 1 && !sender.has_room_for(&timed) {
                 let error = SendError::permanent("length", "the notification is too long");
                 return Ok(Err((SendError { retry: Retry::WithFewerAlerts, ..error }, attempts)));
             }
             attempts += 1;
             self.metrics.retries.inc_by(u64::from(attempts > 1));
-            let error = match sender.send(&timed, address, &self.publisher).await {
+            let error = match self.transport.send(sender, &timed, address, &self.publisher).await {
                 Ok(sent) => {
                     self.metrics.sent.inc();
                     if let Some(pause) = sent.pause {

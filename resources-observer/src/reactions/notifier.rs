@@ -31,7 +31,7 @@ use super::notification::Listed;
 use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets, targets_after};
 use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
-use crate::direct::Traced;
+use crate::engine_event::Traced;
 
 /// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
 /// nothing is not worth a synchronous write.
@@ -202,6 +202,11 @@ impl Notifier {
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {
         self.store.state.displaced()
+    }
+
+    /// See [`State::return_to_file`](resources_store::State::return_to_file).
+    pub(super) fn return_to_file(&mut self, now: Instant) {
+        self.store.state.return_to_file(now);
     }
 
     /// From where to read the stream.
@@ -392,7 +397,6 @@ impl Notifier {
     /// Stores all changes; to be called again when it fails.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         if !self.has_changes {
-            self.store.state.return_to_file();
             return Ok(());
         }
         let outboxes = || self.config.receivers.iter().zip(&self.receivers);
@@ -408,6 +412,11 @@ impl Notifier {
         self.receivers.iter_mut().for_each(|state| state.has_changes = false);
         (self.has_changes, self.unstored_reports) = (false, 0);
         Ok(())
+    }
+
+    #[cfg(feature = "test-support")]
+    pub(super) fn has_in_flight(&self) -> bool {
+        self.receivers.iter().any(|state| !state.outbox.under_way().is_empty())
     }
 
     /// Takes the notifications that are stored and not given to their receiver yet.

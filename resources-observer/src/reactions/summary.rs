@@ -15,7 +15,7 @@ use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
 use super::router::Silences;
-use crate::outlook::{DiskUsage, Outlook};
+use crate::engine_event::{DiskUsage, Outlook};
 
 /// Most problems and most disks in a ledger. Further problems make it incomplete; the fullest disks stay.
 const MAX_ENTRIES: usize = 500;

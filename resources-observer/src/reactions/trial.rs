@@ -79,7 +79,7 @@ impl Reactions {
         let mut attempts = Vec::new();
         for address in addresses {
             for notification in &notifications {
-                let notification = self.0.timed(notification).into_test(page);
+                let notification = self.0.timed(notification, now_ms()).into_test(page);
                 let outcome = sender.send(&notification, address, publisher).await;
                 let has_failed = outcome.is_err();
                 attempts.push((sender.shown(&notification), outcome));

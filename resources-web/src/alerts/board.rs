@@ -18,12 +18,14 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
+use resources_core::bus::Position;
 use resources_core::checks::Quorums;
 use resources_core::contract::{
     Acknowledgement, AlertMessage, AlertState, CheckRule, DisplayName, EndReason, HostName, Report,
     SilenceMessage,
 };
 use resources_history::alerts::MAX_AHEAD_MS;
+use resources_store::is_new_stream;
 
 use super::Event;
 use crate::protocol::{Acknowledged, AlertEntry, Alerting, AlertsStatus, StorageProblem};
@@ -37,6 +39,10 @@ use silences::Silences;
 #[derive(Debug, Default)]
 pub(crate) struct Board {
     now_ms: u64,
+    /// The last message of the stream that was applied.
+    position: Option<Position>,
+    /// Whether the broker has lost the stream, and what people did is still to be published again.
+    has_lost_stream: bool,
     /// When the newest event was published.
     newest_ms: u64,
     /// That of the last report.
@@ -195,9 +201,14 @@ impl Board {
         }
     }
 
-    /// The messages that give another reader the same silences.
-    pub(crate) fn silence_messages(&self) -> Vec<SilenceMessage> {
-        self.silences.messages()
+    /// Notes the position of the message that is applied next.
+    pub(crate) fn advance_to(&mut self, position: Option<Position>) {
+        self.has_lost_stream |= is_new_stream(self.position, position.map(|it| it.offset));
+        self.position = position.or(self.position);
+    }
+
+    pub(crate) const fn position(&self) -> Option<Position> {
+        self.position
     }
 
     /// When the next silence begins or ends.

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use resources_core::bus::{Backoff, Position};
+use resources_core::bus::Backoff;
 use resources_core::service::{Failure, now_ms};
 use resources_history::Reader;
 use resources_history::alerts::Store;
@@ -20,8 +20,6 @@ pub(super) struct Writer {
     store: Arc<Mutex<Store>>,
     /// Has the database, which notes damage.
     reader: Reader,
-    /// The last message that the board has.
-    position: Option<Position>,
     has_changes: bool,
     next_attempt: Instant,
     backoff: Backoff,
@@ -37,7 +35,6 @@ impl Writer {
             live,
             reader,
             store: Arc::new(Mutex::new(store)),
-            position: None,
             has_changes: false,
             next_attempt: Instant::now(),
             backoff: Backoff::default(),
@@ -46,9 +43,8 @@ impl Writer {
         }
     }
 
-    /// Notes that the board has changed up to the message at `position`.
-    pub(super) fn changed(&mut self, position: Option<Position>) {
-        self.position = position.or(self.position);
+    /// Notes that the board has changed.
+    pub(super) const fn changed(&mut self) {
         self.has_changes = true;
     }
 
@@ -79,8 +75,8 @@ impl Writer {
     /// # Errors
     /// When the write panicked. One that fails is retried.
     pub(super) async fn write(&mut self) -> Result<(), Failure> {
-        let unwritten = self.live.alerts(|board| board.unwritten().clone());
-        let position = self.position;
+        let (unwritten, position) =
+            self.live.alerts(|board| (board.unwritten().clone(), board.position()));
         match self.with_store(move |store| store.write(&unwritten, position)).await? {
             Ok(()) => {
                 // The board has not changed meanwhile: only the task that waits here changes it.

@@ -24,8 +24,8 @@ impl Live {
         hand_over_reports(alerts, fleet);
         let has_changes = alerts.has_update() || fleet.has_changes();
         let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
-        if state.alerts.may_have_orphans() {
-            self.orphaned_silences.notify_one();
+        if state.alerts.may_have_messages() {
+            self.board_has_messages.notify_one();
         }
         drop(state);
         if has_changes {
@@ -47,9 +47,9 @@ impl Live {
         self.alert_without_host.notified().await;
     }
 
-    /// Resolves when a removed host may have planned silences.
-    pub(crate) async fn until_silences_are_orphaned(&self) {
-        self.orphaned_silences.notified().await;
+    /// Resolves when the board may have messages to publish.
+    pub(crate) async fn until_board_has_messages(&self) {
+        self.board_has_messages.notified().await;
     }
 
     /// Sends every browser the changes of alerts since the last call.

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use resources_core::service::Failure;
+use resources_core::service::{Failure, now_ms};
 use resources_history::{History, Limits, Reader, Recording};
 use resources_store::{Disk, Location, OpenError, broker_limit};
 use tokio::task::spawn_blocking;
@@ -61,7 +61,7 @@ pub(super) struct Opened {
 impl Opened {
     fn new(recording: Option<Recording>, history: History) -> Result<Self, OpenError> {
         let mut board = Board::default();
-        let alerts = AlertsFeed::open(&history, &mut board)?;
+        let alerts = AlertsFeed::open(&history, &mut board, now_ms())?;
         Ok(Self { recording, history, unopened: None, board, alerts })
     }
 

@@ -35,9 +35,8 @@ fn a_state_without_room_goes_on_in_memory_and_returns_to_its_file() {
     assert_eq!(numbers(state.connection(), "queue"), [1, 2, 4], "no number is used twice");
     assert_eq!(numbers(state.connection(), "large"), [0; 0]);
 
-    state.retry_at = Instant::now() + Duration::from_secs(3_600);
     run(&mut state, "DELETE FROM queue WHERE number IN (1, 4); INSERT INTO large VALUES (2)");
-    state.retry_at = Instant::now();
+    state.return_to_file(Instant::now());
     run(&mut state, "INSERT INTO queue (body) VALUES (5)");
     assert_eq!(state.displaced(), None);
     drop(state);

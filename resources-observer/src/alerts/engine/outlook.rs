@@ -1,7 +1,7 @@
 //! What the engine contributes to a summary.
 
 use super::Engine;
-use crate::outlook::Outlook;
+use crate::engine_event::Outlook;
 
 impl Engine {
     pub(in crate::alerts) fn outlook(&self) -> Outlook {

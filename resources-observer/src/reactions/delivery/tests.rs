@@ -16,6 +16,7 @@ async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
     let (sender, notifications) = mpsc::channel(1);
     let (_assigned, assignment) = watch::channel(Assignment { config, receiver: 0 });
     let worker = DeliveryWorker {
+        transport: Network,
         number: 0,
         assignment,
         not_before: Mutex::default(),

@@ -3,7 +3,7 @@
 use resources_core::contract::Removal;
 
 use super::Notifier;
-use crate::outlook::Outlook;
+use crate::engine_event::Outlook;
 use crate::reactions::config::Reaction;
 use crate::reactions::notification::Notification;
 use crate::reactions::summary::Ledger;
@@ -27,10 +27,6 @@ impl Notifier {
             ledger.follow(removal);
             (self.own.has_changes, self.has_changes) = (true, true);
         }
-    }
-
-    pub(in crate::reactions) fn needs_outlook(&self, now_ms: u64) -> bool {
-        self.config.reactions.iter().any(|reaction| self.needs_new_ledger(reaction, now_ms))
     }
 
     fn needs_new_ledger(&self, reaction: &Reaction, now_ms: u64) -> bool {

@@ -139,6 +139,15 @@ impl Preset {
         })
     }
 
+    /// The headers and the body that the service is sent, if any.
+    #[cfg(feature = "test-support")]
+    pub(in crate::reactions) fn headers_and_body(
+        &self,
+        notification: &Notification,
+    ) -> Option<(Vec<(&'static str, String)>, String)> {
+        self.request(notification).map(|request| (request.headers, request.body))
+    }
+
     pub(super) async fn send(&self, notification: &Notification) -> Result<Sent, SendError> {
         if self.opens_incidents() && notification.alerts.is_empty() {
             return Err(SendError::template("the notification lists no alert"));

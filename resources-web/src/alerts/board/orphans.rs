@@ -1,10 +1,13 @@
-//! Finds the silences whose host was removed or renamed.
+//! The messages that the board has for other readers of the stream.
 //!
-//! Removals and silences travel in two streams, so either may be read first.
+//! The silences of a removed host end, and those of a renamed host go to its successor. Without this a
+//! silence would hold for a name that no machine has. Removals and silences travel in two streams, so either may be read first.
 
 use std::collections::{BTreeSet, HashMap};
 
-use resources_core::contract::{HostName, SilenceMessage};
+use resources_core::bus::{Message, fingerprint};
+use resources_core::contract::{HostName, Kind, RoutingKey, SilenceMessage, TraceParent};
+use serde::Serialize;
 
 use super::Board;
 
@@ -58,24 +61,63 @@ impl Board {
         Some(host)
     }
 
-    /// Whether [`take_orphans`](Self::take_orphans) may find any. While the past is read, the end of
+    /// Whether [`take_messages`](Self::take_messages) may find any. While the past is read, the end of
     /// a silence may be yet to come.
-    pub(crate) fn may_have_orphans(&self) -> bool {
-        !self.is_catching_up && !self.removals.unchecked.is_empty()
+    pub(crate) fn may_have_messages(&self) -> bool {
+        !self.is_catching_up && (self.has_lost_stream || !self.removals.unchecked.is_empty())
     }
 
-    /// The silences from before the removal of their host, each with the successor and the time of
-    /// the removal.
-    pub(crate) fn take_orphans(&mut self) -> Vec<(SilenceMessage, Option<HostName>, u64)> {
-        let mut orphans = Vec::new();
-        for host in std::mem::take(&mut self.removals.unchecked) {
-            let Some((successor, until_ms)) = self.removals.of_host.get(&host) else { continue };
-            let is_orphan = |one: &&SilenceMessage| {
-                one.timestamp_ms < *until_ms && one.end_ms().is_none_or(|end_ms| end_ms > *until_ms)
-            };
-            let found = self.silences.open_of(&host).map(|one| &one.message).filter(is_orphan);
-            orphans.extend(found.map(|one| (one.clone(), successor.clone(), *until_ms)));
+    /// The messages to publish, in their order.
+    pub(crate) fn take_messages(&mut self) -> Vec<Message> {
+        let mut silences = Vec::new();
+        // The observer may not have read them before they were lost.
+        if std::mem::take(&mut self.has_lost_stream) {
+            silences = self.silences.messages();
         }
-        orphans
+        for host in std::mem::take(&mut self.removals.unchecked) {
+            silences.extend(self.changes_after_removal(&host));
+        }
+        silences
+            .iter()
+            .filter_map(|it| message(&it.host, Kind::Silence, it, it.timestamp_ms))
+            .collect()
     }
+
+    /// Ends each silence from before the removal of `host`, and copies it to the successor.
+    fn changes_after_removal(&self, host: &HostName) -> Vec<SilenceMessage> {
+        let Some((successor, until_ms)) = self.removals.of_host.get(host) else {
+            return Vec::new();
+        };
+        let is_orphan = |one: &&SilenceMessage| {
+            one.timestamp_ms < *until_ms && one.end_ms().is_none_or(|end_ms| end_ms > *until_ms)
+        };
+        let mut changes = Vec::new();
+        for silence in self.silences.open_of(host).map(|one| &one.message).filter(is_orphan) {
+            // The copy first: after a crash in between, the next start finds the old one again.
+            changes.extend(successor.clone().map(|it| copy_for(it, silence, *until_ms)));
+            changes.push_mut(silence.clone()).end_at(*until_ms);
+        }
+        changes
+    }
+}
+
+fn copy_for(successor: HostName, silence: &SilenceMessage, renamed_ms: u64) -> SilenceMessage {
+    let parts =
+        [silence.id.as_bytes(), b"\0", successor.as_str().as_bytes(), &renamed_ms.to_be_bytes()];
+    let mut copy = silence.clone();
+    copy.silence.id = format!("{:016x}", fingerprint(parts.into_iter().flatten())).into();
+    copy.silence.host = successor;
+    // An earlier removal of the new name does not concern the copy.
+    copy.silence.timestamp_ms = renamed_ms;
+    copy
+}
+
+fn message(
+    host: &HostName,
+    kind: Kind,
+    body: &impl Serialize,
+    timestamp_ms: u64,
+) -> Option<Message> {
+    let topic = RoutingKey::new(host.clone(), kind).into();
+    Message::json(topic, body, timestamp_ms, TraceParent::begin()).ok()
 }

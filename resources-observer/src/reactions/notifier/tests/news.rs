@@ -5,7 +5,7 @@ use serde_json::{Value, from_value, json};
 
 use super::resend::{MINUTE_MS, NONE, Stage, hook};
 use super::*;
-use crate::outlook::Outlook;
+use crate::engine_event::Outlook;
 
 fn worse() -> Value {
     json!({"repeat": 1, "progress": {"revision": 5, "worse_revision": 5}})
@@ -72,7 +72,8 @@ fn only_a_channel_that_asks_gets_log_lines() {
     stage.receive("service:db", json!({"kind": "failed", "log_lines": ["hunter2"]}));
     stage.notifier.tick(1);
     let formed = stage.notifier.take_notifications();
-    let sent = formed.iter().map(|(_, formed)| stage.notifier.config.timed(&formed.notification));
+    let sent =
+        formed.iter().map(|(_, formed)| stage.notifier.config.timed(&formed.notification, 0));
     let found: Vec<_> = sent
         .map(|it| [it.text(), json!(it).to_string()].map(|it| it.contains("hunter2")))
         .collect();

@@ -1,0 +1,269 @@
+//! The decisions of the alerts' worker: when the state is stored, what is published, and what the
+//! notifier is sent. It reads no clock and waits for nothing, so the service and the simulation both
+//! drive it.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use resources_core::bus::{Delivery, Start};
+use resources_core::contract::SignOfLife;
+use resources_model::jobs::PING_KEY;
+use resources_store::{COMMIT_INTERVAL, Chunk, Displaced, Location, OpenError, batch_time};
+use tokio::time::Instant;
+
+use super::checkpoint::StoredAlert;
+use super::judge::Judge;
+use super::raised::Past;
+use super::report;
+use crate::broker::BrokerState;
+use crate::engine_event::{EngineEvent, EngineStatus};
+use crate::now::Now;
+use crate::reactions::{InForce, Reactions};
+
+/// Alerts that are published at a time; further ones wait in the database.
+pub(super) const MAX_PUBLISHING: usize = 256;
+
+/// How often [`Evaluator::tick`] is to be called.
+pub(super) const TICK: Duration = Duration::from_secs(1);
+
+/// How often the notifier gets the status. The next tick is then still within the heartbeat's period.
+const STATUS_EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS).saturating_sub(TICK);
+
+/// How long changes other than alerts and routine samples wait to be stored. An alert waits for the
+/// write before it, so that should be short.
+const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
+
+/// Evaluates messages, stores what follows, and then hands out the alerts.
+#[derive(Debug)]
+pub(crate) struct Evaluator {
+    judge: Judge,
+    /// `None` without a notifier in this process.
+    notifier: Option<ToNotifier>,
+    published: Cursor,
+    /// Alerts that are being published.
+    unconfirmed: usize,
+    /// Whether the link to the stream of analyses is up.
+    is_reading: bool,
+    /// Whether the broker was probed since hosts became late.
+    has_probed: bool,
+    started_at: Instant,
+    stored_at: Instant,
+    batch_time: Duration,
+}
+
+/// What the notifier has been sent.
+#[derive(Debug)]
+struct ToNotifier {
+    alerts: Cursor,
+    /// The last status and its time; `None` when the next one is due at once.
+    status: Option<(EngineStatus, Instant)>,
+    absence_ms: u64,
+    has_summaries: bool,
+}
+
+/// How far the stored alerts were read for one purpose.
+#[derive(Debug)]
+struct Cursor {
+    last_number: i64,
+    /// Whether the database may hold alerts after that one.
+    may_have_more: bool,
+}
+
+impl Cursor {
+    const START: Self = Self { last_number: 0, may_have_more: true };
+
+    /// The next stored alerts, at most `limit`.
+    fn read(&mut self, judge: &Judge, limit: usize) -> rusqlite::Result<Vec<StoredAlert>> {
+        if !self.may_have_more || limit == 0 {
+            return Ok(Vec::new());
+        }
+        let alerts = judge.checkpoint.alerts(self.last_number, limit)?;
+        self.may_have_more = alerts.len() == limit;
+        self.last_number = alerts.last().map_or(self.last_number, |alert| alert.number);
+        Ok(alerts)
+    }
+}
+
+impl Evaluator {
+    pub(crate) fn open(
+        config: &InForce,
+        state: &Location,
+        has_notifier: bool,
+        now: Now,
+    ) -> Result<Self, OpenError> {
+        let notifier =
+            ToNotifier { alerts: Cursor::START, status: None, absence_ms: 0, has_summaries: false };
+        Ok(Self {
+            judge: Judge::open(config.rules.clone(), state)?,
+            notifier: has_notifier.then_some(notifier),
+            published: Cursor::START,
+            unconfirmed: 0,
+            is_reading: false,
+            has_probed: false,
+            started_at: now.instant,
+            stored_at: now.instant,
+            batch_time: *BATCH_TIME.start(),
+        })
+    }
+
+    /// From where the stream of alerts must be read for [`adopt`](Self::adopt), before any analysis.
+    pub(crate) fn start_of_alerts(&self) -> Option<Start> {
+        self.judge.checkpoint.is_new.then_some(Start::First)
+    }
+
+    /// Takes over the alerts of earlier observers. They are stored with the first batch.
+    pub(crate) fn adopt(&mut self, past: Past, now: Now) {
+        self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
+        self.judge.adopt(&past.into_active(), now.ms);
+    }
+
+    pub(crate) fn start_of_analyses(&self, now: Now) -> Start {
+        self.judge.start(now.ms)
+    }
+
+    /// Applies `config`, and has all hosts and jobs reported again.
+    pub(crate) fn reload(&mut self, config: &InForce, now: Now) {
+        self.judge.set_rules(config.rules.clone());
+        // Only a whole observer publishes reports.
+        if let Some(notifier) = &mut self.notifier {
+            self.judge.follow_jobs(config.reactions.as_ref(), now.ms);
+            notifier.has_summaries =
+                config.reactions.as_ref().is_some_and(Reactions::has_summaries);
+            notifier.status = None;
+        }
+    }
+
+    pub(crate) fn tick(&mut self, broker: &BrokerState, now: Now) {
+        self.judge.engine.broker(matches!(broker, BrokerState::Problem(_)), now.ms);
+        let absence_ms = self.judge.engine.absence_ms(now.ms);
+        self.judge.tick(now.ms);
+        let Some(notifier) = &mut self.notifier else { return };
+        notifier.absence_ms += absence_ms.unwrap_or(0);
+        // Only a publisher learns that the broker blocks, and the next regular heartbeat may come too late.
+        let is_suspected = self.judge.engine.suspects_broker(now.ms);
+        if !std::mem::replace(&mut self.has_probed, is_suspected) && is_suspected {
+            notifier.status = None;
+        }
+    }
+
+    pub(crate) fn receive_analyses(&mut self, chunk: &Chunk, now: Now) {
+        self.is_reading = chunk.link_is_up;
+        self.judge.set_link(chunk.link_is_up, now.ms);
+        chunk.deliveries.iter().for_each(|delivery| self.judge.judge(delivery, now.ms));
+    }
+
+    /// Receives awaited events and pings. Returns whether they must be stored before they are acknowledged.
+    pub(crate) fn receive_events(
+        &mut self,
+        events: &[Delivery],
+        link_is_up: bool,
+        now: Now,
+    ) -> bool {
+        self.judge.engine.events_link(link_is_up, now.ms);
+        events.iter().for_each(|event| self.judge.judge_event(event, now.ms));
+        // The heartbeats of a web server must not wear the disk.
+        self.has_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
+    }
+
+    /// Whether alerts wait to be stored.
+    pub(crate) const fn has_alerts(&self) -> bool {
+        self.judge.has_alerts()
+    }
+
+    pub(crate) fn is_store_due(&self, now: Now) -> bool {
+        // The interval doubles after a start, so an observer that keeps crashing still advances.
+        // It also holds without messages: the next start then knows how long no observer ran.
+        let routine = (self.stored_at - self.started_at).clamp(self.batch_time, COMMIT_INTERVAL);
+        let due = if self.judge.has_pressing_changes() { self.batch_time } else { routine };
+        self.has_alerts() || now.instant - self.stored_at >= due
+    }
+
+    /// Stores all changes; to be called again when it fails.
+    pub(crate) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
+        let to_notifier = self.notifier.as_mut().map(|notifier| &mut notifier.alerts);
+        for cursor in to_notifier.into_iter().chain([&mut self.published]) {
+            cursor.may_have_more |= self.judge.has_alerts();
+        }
+        self.judge.checkpoint.return_to_file(now.instant.into_std());
+        self.judge.store()?;
+        self.stored_at = now.instant;
+        Ok(())
+    }
+
+    /// A slow disk gets longer batches.
+    pub(super) fn note_write_time(&mut self, took: Duration) {
+        self.batch_time = batch_time(took, &BATCH_TIME);
+    }
+
+    /// The next stored alerts to publish. Each is to be [confirmed](Self::confirm).
+    pub(crate) fn take_unpublished(&mut self) -> rusqlite::Result<Vec<StoredAlert>> {
+        let alerts = self.published.read(&self.judge, MAX_PUBLISHING - self.unconfirmed)?;
+        self.unconfirmed += alerts.len();
+        Ok(alerts)
+    }
+
+    /// The alert is deleted with the next write. A process that is killed before that publishes it
+    /// once more, and readers drop it by its id.
+    pub(crate) fn confirm(&mut self, number: i64) {
+        self.judge.confirm(number);
+        self.unconfirmed -= 1;
+    }
+
+    pub(super) const fn has_unconfirmed(&self) -> bool {
+        self.unconfirmed > 0
+    }
+
+    /// The next events for the notifier, at most `limit`. An alert that is confirmed and deleted before
+    /// its turn is in the stream.
+    pub(crate) fn take_events(
+        &mut self,
+        limit: usize,
+        now: Now,
+    ) -> rusqlite::Result<Vec<EngineEvent>> {
+        let Some(notifier) = self.notifier.as_mut().filter(|_| limit > 0) else {
+            return Ok(Vec::new());
+        };
+        let engine = &self.judge.engine;
+        let mut events = Vec::new();
+        // The status gets the rest.
+        for stored in notifier.alerts.read(&self.judge, limit - 1)? {
+            let alert = serde_json::from_slice(&stored.body).ok();
+            events.extend(alert.map(|alert| EngineEvent::Alert(Box::new((alert, stored.trace)))));
+        }
+        let status = EngineStatus {
+            known_since_ms: engine.known_since_ms(),
+            is_reading: self.is_reading,
+            has_pipeline_alert: engine.has_pipeline_alert(),
+            displaced: self.judge.checkpoint.displaced().cloned(),
+        };
+        let is_known =
+            |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
+        if !notifier.status.as_ref().is_some_and(is_known) {
+            notifier.status = Some((status.clone(), now.instant));
+            let outlook = notifier.has_summaries.then(|| engine.outlook().into());
+            let absence_ms = std::mem::take(&mut notifier.absence_ms);
+            events.push(EngineEvent::Status { status, absence_ms, outlook });
+        }
+        let count = self.judge.removals.len().min(limit - events.len());
+        events.extend(self.judge.removals.drain(..count).map(EngineEvent::Removal));
+        Ok(events)
+    }
+
+    /// Hosts whose rules the dashboard does not know.
+    pub(super) fn take_unreported(&mut self) -> report::Hosts {
+        let hosts = self.judge.engine.take_unreported(report::MAX_HOSTS);
+        report::Hosts { hosts, known_since_ms: self.judge.engine.known_since_ms() }
+    }
+
+    pub(super) fn host_count(&self) -> usize {
+        self.judge.engine.host_count()
+    }
+
+    pub(super) const fn displaced(&self) -> Option<&Displaced> {
+        self.judge.checkpoint.displaced()
+    }
+
+    pub(super) fn log_summary(&mut self) {
+        self.judge.log_summary();
+    }
+}

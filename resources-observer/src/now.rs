@@ -1,0 +1,18 @@
+//! The current time, as an argument, so that a simulation can supply its own.
+
+use resources_core::service::now_ms;
+use tokio::time::Instant;
+
+/// One moment by both clocks. Messages carry the wall clock, which may be set. Waits use the other one.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Now {
+    /// Milliseconds since the Unix epoch.
+    pub(crate) ms: u64,
+    pub(crate) instant: Instant,
+}
+
+impl Now {
+    pub(crate) fn read() -> Self {
+        Self { ms: now_ms(), instant: Instant::now() }
+    }
+}

@@ -1,0 +1,161 @@
+//! The real dispatcher and delivery workers, with channels that record their requests.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use resources_core::bus::{Bus, BusConfig, Message, Publisher, Start};
+use resources_core::contract::{AlertMessage, SignOfLife};
+use resources_service::lock;
+use resources_store::{Chunk, Disk, Location, OpenError};
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::mpsc;
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+
+use super::deliveries::Deliveries;
+use super::delivery::{Outcome, Transport};
+use super::dispatcher::{Dispatcher, HubHealth, LONGEST_SLEEP};
+use super::notification::Notification;
+use super::outbox::MAX_PARALLEL;
+use super::sender::{SendError, Sender, Sent};
+use super::service::{beside, message_of};
+use super::{InForce, Mode};
+use crate::broker::BrokerState;
+use crate::engine_event::EngineEvent;
+use crate::now::Now;
+
+/// A notification that a channel has accepted.
+#[derive(Debug, Clone)]
+pub struct Request {
+    /// The notification, as a webhook gets it.
+    pub notification: serde_json::Value,
+    /// The headers and the body for the channel's service; `None` if that is sent nothing.
+    pub http: Option<(Vec<(&'static str, String)>, String)>,
+}
+
+#[derive(Debug, Default)]
+struct Servers {
+    now_ms: u64,
+    /// The names of the channels that do not respond.
+    failing: BTreeSet<Box<str>>,
+    requests: Vec<Request>,
+}
+
+impl Transport for Arc<Mutex<Servers>> {
+    fn now_ms(&self) -> u64 {
+        lock(self).now_ms
+    }
+
+    async fn send(
+        &self,
+        sender: &Sender,
+        notification: &Notification,
+        _address: usize,
+        _publisher: &Publisher,
+    ) -> Result<Sent, SendError> {
+        let mut servers = lock(self);
+        if servers.failing.contains(&notification.reaction) {
+            return Err(SendError::temporary("connect", "connection refused"));
+        }
+        let http = match sender {
+            Sender::Preset(preset) => preset.headers_and_body(notification),
+            _ => None,
+        };
+        let notification = serde_json::to_value(notification).expect("it is JSON");
+        servers.requests.push(Request { notification, http });
+        Ok("accepted".to_owned().into())
+    }
+}
+
+pub(crate) struct SimulatedNotifier {
+    dispatcher: Dispatcher<Arc<Mutex<Servers>>>,
+    servers: Arc<Mutex<Servers>>,
+    outcomes: mpsc::Receiver<(u64, Outcome)>,
+    /// Its own alert that the broker has not confirmed.
+    publishing: Option<AlertMessage>,
+    /// Runs the delivery workers. Its clock is paused, and follows that of the simulation.
+    runtime: Runtime,
+}
+
+impl SimulatedNotifier {
+    pub(crate) fn open(config: &InForce, state: &Location, now: Now) -> Result<Self, OpenError> {
+        let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
+        let runtime = runtime.expect("a runtime");
+        let _entered = runtime.enter();
+        let (servers, (report, outcomes)) = (Arc::default(), mpsc::channel(MAX_PARALLEL));
+        let (bus, stop) = (Bus::open(BusConfig::in_memory("rejected")), CancellationToken::new());
+        let deliveries =
+            Deliveries::new(Arc::clone(&servers), Mode::Act, bus, report, mpsc::channel(1).0, stop);
+        let config = (config.rules.clone(), config.reactions.clone().unwrap_or_default().0);
+        let dispatcher = Dispatcher::open(config, &beside(state), deliveries, true, now)?;
+        Ok(Self { dispatcher, servers, outcomes, publishing: None, runtime })
+    }
+
+    pub(crate) fn start(&self) -> Start {
+        self.dispatcher.start()
+    }
+
+    pub(crate) fn reload(&mut self, config: InForce, now: Now) {
+        self.dispatcher.reload(config, now);
+    }
+
+    pub(crate) fn receive(&mut self, chunk: &Chunk, now: Now) {
+        self.dispatcher.receive(chunk, now);
+    }
+
+    pub(crate) fn capacity(&self) -> usize {
+        self.dispatcher.capacity()
+    }
+
+    pub(crate) fn is_idle(&self, now: Now) -> bool {
+        self.publishing.is_none()
+            && !self.dispatcher.has_in_flight()
+            && self.dispatcher.next_tick(now) >= now.instant + LONGEST_SLEEP
+    }
+
+    /// One turn of the worker's loop.
+    pub(crate) fn work(
+        &mut self,
+        events: Vec<EngineEvent>,
+        broker: BrokerState,
+        disk: Disk,
+        now: Now,
+    ) {
+        while let Ok(outcome) = self.outcomes.try_recv() {
+            self.dispatcher.receive_outcome(outcome, now);
+        }
+        events.into_iter().for_each(|event| self.dispatcher.receive_event(event, now));
+        self.dispatcher.tick(HubHealth { broker, disk: Some(disk), certificates: None }, now);
+        // The service tries again, too.
+        if self.dispatcher.store(now).is_ok() && self.publishing.is_none() {
+            self.publishing = self.dispatcher.take_unpublished();
+        }
+    }
+
+    /// Its own alerts, which the broker confirms.
+    pub(crate) fn publish(&mut self) -> Vec<Message> {
+        let mut messages = Vec::new();
+        while let Some(alert) = self.publishing.take() {
+            messages.extend(message_of(&alert));
+            self.dispatcher.confirm(&alert);
+            self.publishing = self.dispatcher.take_unpublished();
+        }
+        messages
+    }
+
+    pub(crate) fn take_heartbeat(&mut self, now: Now) -> Option<(u64, SignOfLife)> {
+        self.dispatcher.has_heartbeat(now).then(|| self.dispatcher.take_heartbeat())
+    }
+
+    /// Runs the delivery workers for `time`, while the channels `failing` do not respond.
+    pub(crate) fn deliver(&mut self, time: Duration, failing: &[&str], now: Now) -> Vec<Request> {
+        if !self.dispatcher.has_in_flight() {
+            return Vec::new();
+        }
+        let failing = failing.iter().map(|name| (*name).into()).collect();
+        *lock(&self.servers) = Servers { now_ms: now.ms, failing, requests: Vec::new() };
+        self.runtime.block_on(async { sleep(time).await });
+        std::mem::take(&mut lock(&self.servers).requests)
+    }
+}

@@ -1,0 +1,166 @@
+//! An observer without threads, clock and network, for the simulation. This only passes messages between
+//! the evaluator and the dispatcher, as the channels of the service do.
+
+use std::fmt;
+use std::path::Path;
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use resources_core::bus::{Delivery, Message, Start};
+use resources_rules::Rules;
+use resources_store::{Chunk, Disk, Location, OpenError};
+use tokio::time::Instant;
+
+use crate::alerts::{Evaluator, Past, StoredAlert};
+use crate::broker::BrokerState;
+use crate::now::Now;
+pub use crate::reactions::test_support::Request;
+use crate::reactions::test_support::SimulatedNotifier;
+use crate::reactions::{InForce, Reactions};
+use crate::sign_of_life;
+
+/// The two clocks of the simulated hub.
+#[derive(Debug, Clone, Copy)]
+pub struct Time {
+    /// Milliseconds since the Unix epoch. It may jump.
+    pub wall_ms: u64,
+    /// The time since the simulation began.
+    pub elapsed: Duration,
+}
+
+impl From<Time> for Now {
+    fn from(time: Time) -> Self {
+        static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
+        Self { ms: time.wall_ms, instant: *ORIGIN + time.elapsed }
+    }
+}
+
+/// Dropping it is a kill.
+pub struct SimulatedObserver {
+    evaluator: Evaluator,
+    notifier: SimulatedNotifier,
+    /// The engine's alerts that the broker has not confirmed.
+    publishing: Vec<StoredAlert>,
+}
+
+impl fmt::Debug for SimulatedObserver {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SimulatedObserver").finish_non_exhaustive()
+    }
+}
+
+fn parse(rules: &str) -> InForce {
+    let reactions = Some(Reactions::parse("rules.toml", rules).expect("valid channels"));
+    InForce { rules: Rules::parse("rules.toml", rules).expect("valid rules"), reactions }
+}
+
+fn broker_state(is_up: bool) -> BrokerState {
+    if is_up {
+        BrokerState::Works
+    } else {
+        BrokerState::Problem("the broker is unreachable".into())
+    }
+}
+
+impl SimulatedObserver {
+    /// Starts with the text of a rules file, and with its state in `file`.
+    pub fn open(rules: &str, file: &Path, time: Time) -> Result<Self, OpenError> {
+        let (config, state, now) = (parse(rules), Location::File(file.to_owned()), time.into());
+        let mut evaluator = Evaluator::open(&config, &state, true, now)?;
+        evaluator.reload(&config, now);
+        let notifier = SimulatedNotifier::open(&config, &state, now)?;
+        Ok(Self { evaluator, notifier, publishing: Vec::new() })
+    }
+
+    /// Applies another rules file.
+    pub fn reload(&mut self, rules: &str, time: Time) {
+        let config = parse(rules);
+        self.evaluator.reload(&config, time.into());
+        self.notifier.reload(config, time.into());
+    }
+
+    /// Has the engine read the stream of alerts, as it does once the broker is up. Returns from where
+    /// it then reads the analyses.
+    pub fn connect(
+        &mut self,
+        read_alerts: impl FnOnce(Start) -> Vec<Delivery>,
+        time: Time,
+    ) -> Start {
+        if let Some(start) = self.evaluator.start_of_alerts() {
+            let mut past = Past::default();
+            read_alerts(start).iter().for_each(|delivery| past.receive(delivery));
+            self.evaluator.adopt(past, time.into());
+        }
+        self.evaluator.start_of_analyses(time.into())
+    }
+
+    /// From where the notifier reads the stream of alerts.
+    #[must_use]
+    pub fn start_of_alerts(&self) -> Start {
+        self.notifier.start()
+    }
+
+    /// Gives the engine analyses and removals.
+    pub fn receive_analyses(&mut self, chunk: &Chunk, time: Time) {
+        self.evaluator.receive_analyses(chunk, time.into());
+    }
+
+    /// Gives the engine pings. Returns whether they are acknowledged.
+    pub fn receive_pings(&mut self, pings: &[Delivery], link_is_up: bool, time: Time) -> bool {
+        !self.evaluator.receive_events(pings, link_is_up, time.into()) || self.commit(time)
+    }
+
+    /// Gives the notifier messages of the stream of alerts.
+    pub fn receive_alerts(&mut self, chunk: &Chunk, time: Time) {
+        self.notifier.receive(chunk, time.into());
+    }
+
+    /// Gives the engine the time. After ten seconds without that, it considers itself to have been down.
+    pub fn tick(&mut self, broker_is_up: bool, time: Time) {
+        self.evaluator.tick(&broker_state(broker_is_up), time.into());
+    }
+
+    /// Whether [`work`](Self::work) would do only what is routine: commit, and send a heartbeat.
+    #[must_use]
+    pub fn is_idle(&self, time: Time) -> bool {
+        !self.evaluator.has_alerts()
+            && self.publishing.is_empty()
+            && self.notifier.is_idle(time.into())
+    }
+
+    /// One turn of the loops of both workers.
+    pub fn work(&mut self, broker_is_up: bool, disk: Disk, time: Time) {
+        let now = time.into();
+        // The service does nothing else until a write has succeeded.
+        let mut events = Vec::new();
+        if !self.evaluator.is_store_due(now) || self.commit(time) {
+            self.publishing.extend(self.evaluator.take_unpublished().expect("it reads"));
+            events = self.evaluator.take_events(self.notifier.capacity(), now).expect("it reads");
+        }
+        self.notifier.work(events, broker_state(broker_is_up), disk, now);
+    }
+
+    /// Stores the engine's state now, as for a backup or a stop. Returns whether that succeeded.
+    pub fn commit(&mut self, time: Time) -> bool {
+        self.evaluator.store(time.into()).is_ok()
+    }
+
+    /// The messages that wait for the broker, which confirms them.
+    pub fn publish(&mut self, time: Time) -> Vec<Message> {
+        let mut messages = Vec::new();
+        for alert in self.publishing.drain(..) {
+            messages.extend(alert.message());
+            self.evaluator.confirm(alert.number);
+        }
+        messages.extend(self.notifier.publish());
+        if let Some((known_since_ms, heartbeat)) = self.notifier.take_heartbeat(time.into()) {
+            messages.extend(sign_of_life::message(known_since_ms, heartbeat, time.wall_ms));
+        }
+        messages
+    }
+
+    /// Sends notifications for the next `duration`, while the channels `failing` do not respond.
+    pub fn deliver(&mut self, duration: Duration, failing: &[&str], time: Time) -> Vec<Request> {
+        self.notifier.deliver(duration, failing, time.into())
+    }
+}

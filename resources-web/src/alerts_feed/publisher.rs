@@ -1,0 +1,31 @@
+//! Publishes what the board has for other readers of the stream: the silences that follow a renamed or
+//! removed host, and what people did before the broker lost its stream.
+//!
+//! Every server publishes the same messages, which count once.
+
+use std::sync::Arc;
+
+use resources_core::bus::Bus;
+use tokio_util::sync::CancellationToken;
+
+use crate::alerts::Board;
+use crate::live::Live;
+
+/// Publishes until `stop`.
+pub(crate) async fn publish_for_board(bus: Bus, live: Arc<Live>, stop: CancellationToken) {
+    let publishing = async {
+        loop {
+            live.until_board_has_messages().await;
+            for message in live.alerts(Board::take_messages) {
+                if let Err(error) = bus.publisher().publish_until_confirmed(&message).await {
+                    tracing::warn!(
+                        routing_key = %message.topic,
+                        "cannot publish {}: {error}; correct it under Alerts",
+                        message.topic
+                    );
+                }
+            }
+        }
+    };
+    stop.run_until_cancelled(publishing).await;
+}

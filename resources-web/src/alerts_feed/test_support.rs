@@ -1,0 +1,112 @@
+//! The alerts of a web server without threads, clock and network, for the simulation. This only passes
+//! messages to the board and its database, as the tasks of the server do.
+
+use std::path::Path;
+
+use resources_core::bus::{Delivery, Message, Start};
+use resources_core::contract::Removal;
+use resources_history::alerts::{Filter, Page, read_cleared};
+use resources_history::{Limits, Location, Recorder, Recording, read};
+use resources_model::jobs::{Ping, PingMessage};
+use rusqlite::Connection;
+
+use super::AlertsFeed;
+use crate::alerts::{Board, Event};
+use crate::pings::Receiving;
+use crate::protocol::AlertEntry;
+
+/// Dropping it is a kill.
+#[derive(Debug)]
+pub struct SimulatedWeb {
+    board: Board,
+    receiving: Receiving,
+    has_changes: bool,
+    connection: Connection,
+    feed: AlertsFeed,
+    /// It gets only removals, as samples change no alert there.
+    recorder: Recorder,
+}
+
+impl SimulatedWeb {
+    /// Starts with its history in `file`.
+    pub fn open(file: &Path, now_ms: u64) -> Self {
+        let opened = Recording::open(&Location::File(file.to_owned()), Limits::default());
+        let (recording, history) = opened.expect("it opens");
+        let mut board = Board::default();
+        let (feed, reader) = AlertsFeed::open(&history, &mut board, now_ms).expect("it opens");
+        let connection = reader.database().open_reader().expect("it opens");
+        for (host, until_ms, successor) in read::removed(&connection).expect("it reads") {
+            let name = |name: String| name.parse().expect("a host name");
+            board.note_removal(name(host), successor.map(name), until_ms);
+        }
+        let (receiving, recorder) = (Receiving::default(), recording.into_recorder());
+        Self { board, receiving, has_changes: false, connection, feed, recorder }
+    }
+
+    /// From where it reads the stream of alerts, and that of analyses.
+    #[must_use]
+    pub fn starts(&self) -> (Start, Start) {
+        (self.feed.start, self.recorder.position().map_or(Start::First, Start::After))
+    }
+
+    /// Receives all messages that the stream of alerts has for it.
+    pub fn receive_alerts(&mut self, deliveries: &[Delivery], now_ms: u64) {
+        for delivery in deliveries {
+            self.board.advance_to(delivery.position());
+            self.board.apply(Event::decode(delivery).expect("a valid message"), now_ms);
+        }
+        self.board.has_caught_up();
+        self.has_changes = true;
+    }
+
+    /// Receives a removal. Returns whether history has stored it; otherwise it is to be given again.
+    pub fn receive_removal(&mut self, delivery: &Delivery, now_ms: u64) -> bool {
+        let Delivery { topic, body, offset, .. } = delivery;
+        let removal = Removal::decode(topic, body).expect("a valid removal");
+        let until_ms = removal.until_ms(now_ms);
+        self.board.note_removal(removal.host, removal.successor, until_ms);
+        let received = self.recorder.receive(topic, body, *offset, now_ms);
+        received.and_then(|()| self.recorder.commit(now_ms)).is_ok()
+    }
+
+    /// Writes the board's changes, if the disk accepts them.
+    pub fn write(&mut self) {
+        let Self { board, feed, has_changes, .. } = self;
+        if *has_changes && feed.store.write(board.unwritten(), board.position()).is_ok() {
+            board.written();
+            *has_changes = false;
+        }
+    }
+
+    /// The messages that wait for the broker, which confirms them.
+    pub fn publish(&mut self) -> Vec<Message> {
+        if self.board.may_have_messages() { self.board.take_messages() } else { Vec::new() }
+    }
+
+    /// The message for `ping`, or a heartbeat; `None` when the broker is down.
+    pub fn ping(
+        &mut self,
+        ping: Option<Ping>,
+        broker_is_up: bool,
+        now_ms: u64,
+    ) -> Option<PingMessage> {
+        let message = self.receiving.next(now_ms, ping);
+        if !broker_is_up {
+            self.receiving.fail();
+        }
+        broker_is_up.then_some(message)
+    }
+
+    /// The open alerts that the dashboard and the API show.
+    #[must_use]
+    pub fn active(&self) -> Vec<AlertEntry> {
+        self.board.active_after(None, &Filter::default(), usize::MAX)
+    }
+
+    /// The past alerts in its database.
+    #[must_use]
+    pub fn cleared(&self) -> Vec<AlertEntry> {
+        let page = Page { filter: Filter::default(), after: None, limit: 1_000_000 };
+        read_cleared(&self.connection, &page).expect("it reads")
+    }
+}
