@@ -12,7 +12,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Message, PublishError, Publisher};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
-use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage};
+use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage, Signal};
 use resources_service::lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -29,7 +29,9 @@ pub(crate) struct Pings {
     /// Isolated, as the credentials may lack the permission for pings. A hub without jobs has none.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
-    requests: Allowances,
+    runs: Allowances,
+    /// Apart from those, so that a job that logs a lot can still report its result.
+    logs: Allowances,
     output: Allowances,
 }
 
@@ -78,8 +80,12 @@ impl Receiving {
 
 impl Pings {
     /// Counts a ping of `job`, unless that has had too many.
-    pub(crate) fn admit(&self, job: &str) -> bool {
-        self.requests.take(job, PING_PERIOD, PING_PERIOD * PING_BURST)
+    pub(crate) fn admit(&self, job: &str, signal: Signal) -> bool {
+        let allowances = match signal {
+            Signal::Log => &self.logs,
+            _ => &self.runs,
+        };
+        allowances.take(job, PING_PERIOD, PING_PERIOD * PING_BURST)
     }
 
     /// Replaces the output of a job that has sent too much, as that would push alerts out of their stream.
@@ -168,6 +174,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_job_that_logs_a_lot_can_still_report_its_result() {
+        let pings = Pings::default();
+        assert!((0..1_000).any(|_| !pings.admit("backup", Signal::Log)));
+        assert!(pings.admit("backup", Signal::Failure(None)));
+    }
+
+    #[test]
     fn a_freeze_or_a_jump_of_the_clock_is_a_gap_and_no_two_messages_share_a_time() {
         let mut receiving = Receiving::default();
         let times = [100_000, 100_000, 105_000, 900_000, 200_000].map(|now_ms| {
@@ -182,7 +195,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn each_job_has_its_own_burst_and_rate() {
         let pings = Pings::default();
-        let admitted = |job| (0..1_000).filter(|_| pings.admit(job)).count();
+        let admitted = |job| (0..1_000).filter(|_| pings.admit(job, Signal::Success)).count();
         assert_eq!([admitted("a"), admitted("b")], [PING_BURST as usize; 2]);
         tokio::time::advance(PING_PERIOD * 2).await;
         assert_eq!(admitted("a"), 2);

@@ -50,7 +50,7 @@ describe('jobs', () => {
     await hands.type(field('Name'), `Büro ${hands.way}`);
     await hands.use(button('Save'));
     const url = await shownUrl();
-    await shows(`; curl -fsS -m 10 --retry 5 -o /dev/null ${url}/$?`);
+    await shows(`; curl -fsS -m 10 --retry 5 --retry-connrefused -o /dev/null ${url}/$?`);
     await shows('Other hosts cannot reach 127.0.0.1');
     await shows('Waiting for the first ping');
     if (hands.way === 'mouse') await stage.isAccessible('job-url');

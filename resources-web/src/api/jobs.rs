@@ -45,7 +45,7 @@ pub(super) async fn ping(
     if request.job.post_only && head.method != Method::POST {
         return Err(ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "this job accepts only POST"));
     }
-    if !state.pings.admit(&request.job.name) {
+    if !state.pings.admit(&request.job.name, request.signal()) {
         let sentence =
             format!("too many pings; a job may send {PING_BURST}, and then one a second");
         return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, sentence));

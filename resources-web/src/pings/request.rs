@@ -40,12 +40,18 @@ impl<'a> PingRequest<'a> {
             pairs.find(|(name, value)| name == wanted && !value.is_empty()).map(|(_, value)| value)
         };
         let message = value("msg").unwrap_or_default().into_owned();
-        let signal = match (word, kuma.is_some(), value("status").as_deref()) {
-            (Some(word), ..) => signal(word)?,
+        // The first is how clients of Uptime Kuma say so, and the second those of Gatus.
+        let has_failed = value("status").is_some_and(|status| !is_success(&status, kuma.is_some()))
+            || value("success").is_some_and(|success| !is_one_of(&success, &["true", "1", "yes"]));
+        let signal = match word.map(signal).transpose()? {
+            // A client may add its own report to any URL that it was given.
+            None | Some(Signal::Success) if has_failed => Signal::Failure(None),
+            Some(signal) => signal,
             // borgmatic sends this before its backup.
-            (None, true, None | Some("up")) if message == "start" => Signal::Start,
-            (None, true, None | Some("up")) | (None, false, _) => Signal::Success,
-            (None, true, Some(_)) => Signal::Failure(None),
+            None if message == "start" && (kuma.is_some() || value("status").is_some()) => {
+                Signal::Start
+            }
+            None => Signal::Success,
         };
         let run_id = value("rid").map(|id| id.to_lowercase().into_boxed_str());
         if run_id.as_ref().is_some_and(|id| id.len() > MAX_RUN_ID) {
@@ -58,6 +64,10 @@ impl<'a> PingRequest<'a> {
         let duration_ms = duration.map(u64::from);
         let ping = Ping { job: job.name.clone(), signal, run_id, duration_ms, output: None };
         Ok(Self { job: Arc::clone(job), is_kuma: kuma.is_some(), token, ping, message })
+    }
+
+    pub(crate) const fn signal(&self) -> Signal {
+        self.ping.signal
     }
 
     /// The whole ping. Its output is plain lines without the token, which verbose clients print.
@@ -73,6 +83,15 @@ impl<'a> PingRequest<'a> {
         let text = text.trim_end();
         Ping { output: (!text.is_empty()).then(|| Output(text.into())), ..self.ping }
     }
+}
+
+/// Uptime Kuma knows only one word for it. What a client means by an unknown one is no success.
+fn is_success(status: &str, is_kuma: bool) -> bool {
+    if is_kuma { status == "up" } else { is_one_of(status, &["up", "ok", "success", "0", "200"]) }
+}
+
+fn is_one_of(text: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
 fn no_job() -> ApiError {

@@ -52,4 +52,4 @@ export const pingUrl = (token: string, baseUri: string): URL => new URL(`ping/${
 
 /** Appended to a line of a crontab, it reports the exit status of the command before it. */
 export const cronSuffix = (url: URL, isPostOnly: boolean): string =>
-  `; curl -fsS -m 10 --retry 5 -o /dev/null ${isPostOnly ? '-X POST ' : ''}${url.href}/$?`;
+  `; curl -fsS -m 10 --retry 5 --retry-connrefused -o /dev/null ${isPostOnly ? '-X POST ' : ''}${url.href}/$?`;
