@@ -24,9 +24,11 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const REDIRECTS: u64 = 10;
 
 /// The checker's limits.
-const EVERY_RANGE: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_secs(86_400);
+pub(crate) const EVERY_RANGE: RangeInclusive<Duration> =
+    Duration::from_secs(1)..=Duration::from_secs(86_400);
 pub(crate) const TIMEOUT_RANGE: RangeInclusive<Duration> =
     Duration::from_millis(10)..=Duration::from_secs(300);
+const LARGEST_BODY: &str = "64MiB";
 const MOST_REDIRECTS: u64 = 30;
 const MOST_FAILURES: u64 = 100;
 const MOST_DAYS: u64 = 3_650;
@@ -209,6 +211,16 @@ impl Draft {
         }
         if count > 1 {
             self.set("failures", count.min(MOST_FAILURES));
+        }
+    }
+
+    /// The other tools search a whole response, however long it is.
+    pub(crate) fn read_whole_body(&mut self) {
+        let is_http = matches!(self.get("url"), Some(Value::Text(url)) if url.starts_with("http"));
+        let is_examined =
+            ["contains", "lacks", "matches", "json"].iter().any(|key| self.get(key).is_some());
+        if is_http && is_examined {
+            self.set("max_body", LARGEST_BODY);
         }
     }
 

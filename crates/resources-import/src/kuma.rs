@@ -10,7 +10,7 @@ use std::time::Duration;
 use serde_json::Value;
 
 use self::database::{Database, Row};
-use crate::draft::{Draft, in_url};
+use crate::draft::{Draft, EVERY_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::{MAX_ENTRIES, Report};
 
@@ -210,25 +210,34 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
         draft.differs("port, SMTP and DNS monitors: the timeout is at most 10s");
     }
     draft.schedule(every, timeout);
-    // The checker repeats at the interval, so the same time takes another number of attempts.
-    let (patience_ms, every_ms) = (patience.as_millis(), every.as_millis().max(1));
-    let attempts = (patience_ms + every_ms / 2) / every_ms;
-    draft.failures(u64::try_from(attempts + 1).unwrap_or(u64::MAX));
-    if retries == 0 {
-        draft.set("retry", "off");
-    } else if attempts * every_ms != patience_ms {
-        draft.note(format!(
-            "Kuma's retries took {}, which `failures` rounds to whole intervals; the rule `hold` \
-             takes any time",
-            crate::value::duration(patience)
-        ));
-    }
+    add_retries(draft, every, patience);
     if let Some(family) =
         monitor.parse("ip_family", |it| ["ipv4", "ipv6"].into_iter().find(|one| *one == it))
     {
         draft.set("family", family);
     }
     Ok(())
+}
+
+/// Has a check bear a failure of the length `patience`, as Kuma's retries did.
+fn add_retries(draft: &mut Draft, every: Duration, patience: Duration) {
+    if patience.is_zero() {
+        return draft.set("retry", "off");
+    }
+    // The checker confirms a first failure in the middle of this time.
+    if patience.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
+        return draft.set("retry", patience.saturating_mul(2));
+    }
+    // It then repeats at the interval, so the same time takes another number of attempts.
+    let (patience_ms, every_ms) = (patience.as_millis(), every.as_millis().max(1));
+    draft.failures(u64::try_from(patience_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
+    if !patience_ms.is_multiple_of(every_ms) {
+        draft.note(format!(
+            "Kuma's retries took {}, which `failures` rounds up to whole intervals; the rule `hold` \
+             takes any time",
+            crate::value::duration(patience)
+        ));
+    }
 }
 
 /// Kuma's retries let a push be late by `patience`.
@@ -250,6 +259,10 @@ fn job(
         "push monitors: became jobs; in each client, replace the address before /api/push/ by the \
          hub's. A job is late after its grace time, by default a tenth of its interval, and \
          msg=start begins a run that must end in time",
+    );
+    draft.differs(
+        "the `msg` of a push: Kuma sent it as the text of the notification; set `log_lines = true` on \
+         a notification channel to have it included",
     );
     Ok(())
 }

@@ -93,6 +93,7 @@ impl Report {
     fn accepted(&mut self, parser: Parser<'_>) -> Vec<Draft> {
         let (mut drafts, mut names, mut enabled) = (Vec::new(), Names::default(), 0);
         for mut draft in std::mem::take(&mut self.drafts) {
+            draft.read_whole_body();
             draft.name = TRIAL.into();
             if let Err(reason) = try_out(parser, draft.kind, &draft.toml(Purpose::Trial)) {
                 self.leave_out(&draft.title, &reason);
@@ -122,9 +123,8 @@ impl Report {
         if drafts.iter().any(|draft| draft.kind == Kind::Check) {
             self.note(
                 "all checks",
-                "the checker sends its own User-Agent and Accept, speaks HTTP/1.1 and TLS 1.2 or \
-                 newer, reads at most 1 MiB of a body (max_body), and raises an alert before a \
-                 certificate expires",
+                "the checker sends its own User-Agent, speaks HTTP/1.1 and TLS 1.2 or newer, and \
+                 raises an alert before a certificate expires",
             );
         }
     }

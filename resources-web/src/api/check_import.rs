@@ -38,7 +38,7 @@ pub(super) async fn convert(
     let upload = receive(body).await?;
     // The conversion goes on if the browser leaves.
     let converted = off_the_live_path(move || (upload.convert(), permit).0).await?;
-    let Converted { tool, entries, general_notes, variables, .. } =
+    let Converted { tool, entries, general_notes, variables, left_out, .. } =
         converted.map_err(ApiError::bad_request)?;
     let entry = |Entry { kind, name, title, table, notes, .. }| ImportedEntry {
         kind: kind.key().into(),
@@ -50,6 +50,7 @@ pub(super) async fn convert(
     Ok(Json(CheckImport {
         tool: tool.into(),
         entries: entries.into_iter().map(entry).collect(),
+        left_out,
         notes: general_notes,
         variables: variables.into_iter().collect(),
     }))

@@ -173,7 +173,7 @@ async fn identify(
     let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
     let issuer = parameter(sent, "iss");
     let person = provider.finish(pending, &code, issuer.as_deref()).await;
-    if !matches!(person, Err(SsoError::Expired)) {
+    if !matches!(person, Err(SsoError::Expired | SsoError::InvalidCode(_))) {
         state.access.attempts().take_back(counted);
     }
     person

@@ -111,6 +111,8 @@ pub struct CheckImport {
     pub tool: String,
     /// The checks and jobs.
     pub entries: Vec<ImportedEntry>,
+    /// How many entries of the file could not be converted. `notes` names them.
+    pub left_out: usize,
     /// What was left out, and what applies to several entries.
     pub notes: Vec<String>,
     /// The environment variables that the file uses. Replace them by their values, and send it again.

@@ -72,7 +72,8 @@ status = ["200-201", 401]
 contains = ["v1.2"]
 matches = ['up \d+']
 lacks = ["error", "down"]
-family = "ipv4""#
+family = "ipv4"
+max_body = "64MiB""#
     );
     for part in [
         "entry 3 of fail_if_body_not",

@@ -60,7 +60,8 @@ headers = { X-Version = "1.10", Content-Type = "application/json" }
 body = '{"query":"{ user(id: \"1\") }"}'
 redirects = 0
 display_name = "API"
-group = "core""#
+group = "core"
+max_body = "64MiB""#
     );
     for (name, parts) in [
         ("plain", &["status = [\"100-599\"]\nevery = \"1m\"\nenabled = false"][..]),

@@ -11,6 +11,9 @@ use crate::draft::{Draft, STATUS, in_url};
 use crate::fields::{self, Fields};
 use crate::value::Value;
 
+/// Kuma's preferences. Some applications respond to other requests with an error, or with another body.
+const ACCEPT: &str = "text/html,application/xml;q=0.9,*/*;q=0.8";
+
 pub(super) fn fill(
     draft: &mut Draft,
     monitor: &mut Fields,
@@ -52,6 +55,9 @@ pub(super) fn fill(
             }
             draft.header(&name, value);
         }
+    }
+    if kind != "websocket-upgrade" {
+        draft.header("Accept", ACCEPT);
     }
     login(draft, monitor, has_authorization);
     if let Some(body) = monitor.text("body").filter(|text| !text.trim().is_empty()) {

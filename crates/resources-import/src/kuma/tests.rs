@@ -69,7 +69,7 @@ method = "POST"
 verify = false
 redirects = 0
 status = ["200-399", 401]
-headers = { X-Id = "7", Content-Type = "application/json" }
+headers = { X-Id = "7", Accept = "text/html,application/xml;q=0.9,*/*;q=0.8", Content-Type = "application/json" }
 user = "anna"
 password = "hunter"
 body = "{}"
@@ -77,11 +77,18 @@ lacks = ["error"]
 every = "1m"
 timeout = "48s"
 failures = 4
-display_name = "Shop""#
+display_name = "Shop"
+max_body = "64MiB""#
     );
+    let accept = r#"headers = { Accept = "text/html,application/xml;q=0.9,*/*;q=0.8" }"#;
     let end = "every = \"1m\"\nretry = \"off\"";
     for (name, expected) in [
-        ("api", "\"http://api\"\njson = { \"data[0].up\" = \"true\" }\nevery = \"1m\"\ntimeout = \"2500ms\"\nretry = \"off\"".into()),
+        (
+            "api",
+            format!(
+                "\"http://api\"\n{accept}\njson = {{ \"data[0].up\" = \"true\" }}\nevery = \"1m\"\ntimeout = \"2500ms\"\nretry = \"off\"\nmax_body = \"64MiB\""
+            ),
+        ),
         ("db", format!("\"tcp://[::1]:5432\"\n{end}\ngroup = \"Old\"\nenabled = false")),
         ("router", format!("\"ping://router\"\ncount = 1\n{end}\nenabled = false")),
         ("ptr", format!("\"dns://[::1]/192.0.2.1\"\ntype = \"PTR\"\n{end}")),
@@ -103,6 +110,18 @@ display_name = "Shop""#
         converted.notes(subject, part);
     }
     assert_eq!(converted.counts(), (8, 3, 2));
+}
+
+#[test]
+fn no_check_alerts_before_the_retries_of_its_monitor_are_over() {
+    for (every_s, patience_s, expected) in
+        [(300, 120, "retry = \"4m\""), (300, 200, "failures = 2"), (60, 130, "failures = 4")]
+    {
+        let mut draft = crate::draft::Draft::titled("wiki");
+        let [every, patience] = [every_s, patience_s].map(std::time::Duration::from_secs);
+        super::add_retries(&mut draft, every, patience);
+        assert_eq!(draft.toml(crate::value::Purpose::Output).lines().last(), Some(expected));
+    }
 }
 
 #[test]

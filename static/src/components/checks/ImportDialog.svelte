@@ -86,7 +86,7 @@
         summary.focus();
       }}
     >
-      <b>{WORDS.found(shown.tool, count('check'), count('job'))}</b>
+      <b>{WORDS.found(shown.tool, count('check'), count('job'), shown.left_out)}</b>
     </p>
     {#if Object.keys(values).length > 0}
       <p>{WORDS.variables}</p>

@@ -14,6 +14,10 @@ tool: string,
  */
 entries: Array<ImportedEntry>, 
 /**
+ * How many entries of the file could not be converted. `notes` names them.
+ */
+left_out: number, 
+/**
  * What was left out, and what applies to several entries.
  */
 notes: Array<string>, 

@@ -15,8 +15,8 @@ export const IMPORT = {
   oneDatabase: 'Choose kuma.db alone. Stop Uptime Kuma before you copy it, so that it is complete.',
   tooLarge: (name: string) => `${name} is too large to upload; the manual shows how to import it.`,
   unreadable: (name: string) => `${name} is neither a database nor a text in UTF-8.`,
-  found: (tool: string, checks: number, jobs: number) =>
-    `${tool}: ${counted(checks, 'check')} and ${counted(jobs, 'job')}.`,
+  found: (tool: string, checks: number, jobs: number, leftOut: number) =>
+    `${tool}: ${counted(checks, 'check')} and ${counted(jobs, 'job')}${leftOut > 0 ? `; ${leftOut} left out` : ''}.`,
   notes: 'What is left out or works differently',
   variables: 'The file uses environment variables. Enter their values to import what needs them.',
   useValues: 'Use these values',
