@@ -153,7 +153,7 @@ const GROUPS: &[Group] = &[
             .field(OPTIONS, ["keyword", "Response must contain", ""]),
         key("lacks", "", "Text that it must not contain."),
         key("matches", "", "A regular expression in single quotes, such as `'(?i)version \\d+'`. Character classes and `(?i)` cover only ASCII."),
-        key("max_body", "`\"1MiB\"`", "How much of the response is read, up to `64MiB`."),
+        key("max_body", "`\"1MiB\"`", "How much of the response is read, up to `64MiB`. Of an audio, video or event stream that is not searched, only the first bytes are."),
         key("send", "", "For TCP and TLS only: text to send first, with its line ending, such as `\"PING\\r\\n\"`.")
             .only(&[Tcp, Tls]).holds(Holds::Secret)
             .field(REQUEST, ["escaped", "Text to send first", "Write a line break as \\r\\n."]),

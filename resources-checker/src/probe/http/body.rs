@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use flate2::bufread::{DeflateDecoder, GzDecoder, ZlibDecoder};
 use hyper::Method;
-use hyper::header::{CONTENT_ENCODING, CONTENT_TYPE, TRANSFER_ENCODING};
+use hyper::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, TRANSFER_ENCODING};
 
 use super::charset;
 use crate::outcome::Status;
@@ -15,6 +15,10 @@ use crate::probe::trace::{Phase, Trace, failed, unknown};
 
 /// Other names are ignored, as in browsers: servers also write `identity`, `none` or a charset there.
 const CODINGS: [&str; 6] = ["gzip", "x-gzip", "deflate", "br", "zstd", "compress"];
+
+/// How the media types of radios, cameras and event feeds begin.
+const STREAMS: [&str; 5] =
+    ["audio/", "video/", "application/ogg", "multipart/x-mixed-replace", "text/event-stream"];
 
 /// More layers of compression are not unpacked.
 const MOST_CODINGS: usize = 3;
@@ -26,9 +30,18 @@ pub(super) async fn judge(
     content: &Arc<Content>,
     trace: &mut Trace,
 ) -> Result<(), Status> {
-    let limit = content.max_bytes;
+    let content_type = head.headers.get_all(CONTENT_TYPE).iter().next_back();
+    let content_type = content_type.map_or(&[][..], |it| it.as_bytes());
+    let has_length = head.headers.contains_key(CONTENT_LENGTH);
+    // The first byte shows that a stream runs.
+    let is_endless = !has_length && is_stream(content_type) && !content.is_examined();
+    let limit = if is_endless { 0 } else { content.max_bytes };
     let mut body = Body { limit, kept: content.is_examined().then(Vec::new), count: 0 };
     trace.begin(Phase::Transfer);
+    if !has_length {
+        trace.awaited =
+            Some(failed("timed out reading the body; if it has no end, lower `max_body`"));
+    }
     head.read_body(method, from, &mut body).await?;
     trace.end();
     let mut is_cut = body.count > limit;
@@ -49,9 +62,13 @@ pub(super) async fn judge(
         let unpacked = unpacked.await.ok().flatten();
         (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is no valid {coding}")))?;
     }
-    let content_type = head.headers.get_all(CONTENT_TYPE).iter().next_back();
-    let body = charset::to_utf8(body, content_type.map_or(&[], |it| it.as_bytes()), is_cut);
+    let body = charset::to_utf8(body, content_type, is_cut);
     content.examine(body, is_cut).await?.1.map_or(Ok(()), |miss| Err(miss.report(trace)))
+}
+
+fn is_stream(content_type: &[u8]) -> bool {
+    let content_type = content_type.to_ascii_lowercase();
+    STREAMS.iter().any(|begin| content_type.starts_with(begin.as_bytes()))
 }
 
 /// The first `limit` bytes of the content, and whether there are more.

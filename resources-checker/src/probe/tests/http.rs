@@ -116,7 +116,11 @@ async fn one_deadline_ends_each_phase() {
     let cases = [
         ("https", "…", "timed out in the TLS handshake"),
         ("http", "HTTP/1.1 200 OK\r\n…", "timed out waiting for the response"),
-        ("http", "HTTP/1.1 200 OK\r\n\r\nbody…", "timed out reading the body"),
+        (
+            "http",
+            "HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nbody…",
+            "timed out reading the body",
+        ),
     ];
     join_all(cases.map(|(scheme, answer, cause)| async move {
         let outcome = attempt(&Server::saying(answer).await.url(scheme), SHORT).await;
@@ -160,6 +164,15 @@ async fn no_more_than_the_limit_is_read_of_a_body() {
         assert_cause(&*endless, &format!("max_body = '16KiB'\n{keys}"), cause).await;
     }
     assert_cause(ok("1234"), "max_body = 4\nlacks = '5'", "").await;
+}
+
+#[tokio::test]
+async fn a_stream_passes_with_its_first_bytes_and_another_endless_body_names_the_remedy() {
+    let endless =
+        |media_type| format!("HTTP/1.0 200 OK\r\nContent-Type: {media_type}\r\n\r\nsound…");
+    assert_cause(&*endless("Audio/MPEG"), "", "").await;
+    let remedy = "timed out reading the body; if it has no end, lower `max_body`";
+    assert_cause(&*endless("text/plain"), "timeout = '300ms'", remedy).await;
 }
 
 #[tokio::test]
