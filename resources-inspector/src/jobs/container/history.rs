@@ -37,6 +37,8 @@ pub(super) struct History {
     doubted_ms: Option<u64>,
     /// When somebody last asked the engine to stop it, since it was started.
     stop_ms: Option<u64>,
+    /// Whether somebody has sent it a signal since it was started. Docker then ignores `unless-stopped`.
+    was_signalled: bool,
     /// Its last exit code. An engine forgets that at a restart.
     exit_code: Option<i64>,
     killed_ms: Option<u64>,
@@ -52,8 +54,9 @@ pub(super) struct History {
 
 impl History {
     pub(super) fn note(&mut self, event: &Event, now_ms: u64) {
+        self.was_signalled |= &*event.action == "kill";
         match &*event.action {
-            "start" => self.stop_ms = None,
+            "start" => (self.stop_ms, self.was_signalled) = (None, false),
             "kill" if event.is_reload() => {}
             "kill" | "stop" => {
                 self.stop_ms = Some(now_ms);
@@ -136,7 +139,9 @@ impl History {
     /// Keeps a crash failed across a restart of the inspector, which has stored the `failed` names.
     pub(super) fn resume(&mut self, failed: &[Box<str>]) {
         let name = self.container.as_ref().map(|it| it.name.trim_start_matches('/'));
-        self.has_seen_exit |= failed.iter().any(|it| Some(&**it) == name);
+        if failed.iter().any(|it| Some(&**it) == name) {
+            (self.has_seen_exit, self.was_signalled) = (true, true);
+        }
     }
 
     pub(super) fn is_task(&self) -> bool {
@@ -317,12 +322,19 @@ impl History {
             );
         }
         let code = state.exit_code;
-        let has_given_up = &**name == "on-failure" && (1..=count).contains(most);
-        (has_given_up && ![0, SIGTERM].contains(&code) && !self.is_intended(ended_ms)).then(|| {
-            format!(
-                "exited with status {code}, and its restart policy gave up after {count} attempts"
-            )
-        })
+        if [0, SIGTERM].contains(&code) || self.is_intended(ended_ms) {
+            return None;
+        }
+        let why = match &**name {
+            "on-failure" if (1..=count).contains(most) => {
+                format!("its restart policy gave up after {count} attempts")
+            }
+            "unless-stopped" if self.was_signalled => {
+                "Docker does not restart it after `docker kill`".to_owned()
+            }
+            _ => return None,
+        };
+        Some(format!("exited with status {code}, and {why}"))
     }
 }
 

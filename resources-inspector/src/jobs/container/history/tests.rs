@@ -177,6 +177,20 @@ fn an_observed_crash_without_a_policy_is_a_failure_unless_a_person_caused_it() {
 }
 
 #[test]
+fn a_crash_after_a_signal_is_a_failure_although_the_policy_no_longer_applies() {
+    for (signal, before_ms, expected) in
+        [("1", 5_000, "failed"), ("28", 600_000, "failed"), ("15", 5_000, "none")]
+    {
+        let mut history = first("unless-stopped", 0, json!({"Status": "running"}));
+        let kill = json!({"Action": "kill", "Actor": {"Attributes": {"signal": signal}}});
+        history.note(&serde_json::from_value(kill).unwrap(), T - before_ms);
+        history
+            .update(container("unless-stopped", 0, json!({"Status": "exited", "ExitCode": 1})), T);
+        assert!(said(&history, T).starts_with(expected), "{signal}: {}", said(&history, T));
+    }
+}
+
+#[test]
 fn successful_runs_and_a_burst_of_crashes_at_the_start_are_no_loop() {
     for (code, apart_ms, is_loop) in
         [("0", 40_000, false), ("1", 1_000, false), ("1", 40_000, true)]
