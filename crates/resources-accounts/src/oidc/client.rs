@@ -28,6 +28,21 @@ pub(super) struct Client {
 #[derive(Deserialize)]
 struct Refusal {
     error: String,
+    #[serde(default)]
+    error_description: Option<String>,
+}
+
+impl Refusal {
+    /// The provider's number for the error, such as `AADSTS7000222`. The rest of its description may quote
+    /// the request, with the client's secret.
+    fn number(&self) -> &str {
+        let description = self.error_description.as_deref().unwrap_or_default();
+        let (number, _) = description.split_once(':').unwrap_or_default();
+        let digits = number.trim_start_matches(|it: char| it.is_ascii_uppercase());
+        let is_number =
+            digits.len() < number.len() && number.len() <= 16 && digits.parse::<u32>().is_ok();
+        if is_number { number } else { "" }
+    }
 }
 
 impl Client {
@@ -111,7 +126,7 @@ impl Client {
                 "{answer} is {status}; have the provider put the groups into the ID token"
             )),
             Ok(refusal) if status != StatusCode::NOT_FOUND => {
-                SsoError::of_oauth(&refusal.error, "")
+                SsoError::of_oauth(&refusal.error, refusal.number())
             }
             _ if what == "tokens" && status == StatusCode::UNAUTHORIZED => {
                 SsoError::of_oauth("invalid_client", "")
@@ -142,4 +157,23 @@ fn read_authority(path: &Path) -> Result<Trust, Failure> {
     certificates.map(Trust::new).ok_or_else(|| {
         failure("it has no certificate; name a file with -----BEGIN CERTIFICATE-----".to_owned())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn of_a_description_only_the_number_of_the_error_is_kept() {
+        for (description, number) in [
+            ("AADSTS7000222: The secret s3cret is expired.", "AADSTS7000222"),
+            ("s3cret: is wrong", ""),
+            ("12345: is no client", ""),
+            ("The code is invalid", ""),
+        ] {
+            let refusal =
+                Refusal { error: String::new(), error_description: Some(description.into()) };
+            assert_eq!(refusal.number(), number);
+        }
+    }
 }

@@ -24,8 +24,11 @@ pub enum SsoError {
     Refused(String),
     #[error("the sign-in took too long, was used before, or began in another browser")]
     Expired,
-    #[error("the provider denied it, or the person cancelled it")]
-    Denied,
+    /// The provider does not accept the code that the browser has brought.
+    #[error("{0}")]
+    InvalidCode(String),
+    #[error("{0}")]
+    Denied(String),
     /// The person has no role.
     #[error("{0}")]
     NoRole(String),
@@ -34,17 +37,19 @@ pub enum SsoError {
 impl SsoError {
     /// An error code of OAuth, with the provider's description of it.
     pub fn of_oauth(code: &str, description: &str) -> Self {
-        let remedy = match code {
-            "access_denied" => return Self::Denied,
-            "invalid_grant" => return Self::Expired,
-            "invalid_client" | "unauthorized_client" => {
-                "check --oidc-client-id and --oidc-client-secret"
+        let (kind, remedy): (fn(String) -> Self, _) = match code {
+            "access_denied" => (Self::Denied, "it denied the sign-in, or the person cancelled it"),
+            "invalid_grant" => {
+                (Self::InvalidCode, "the sign-in may have taken too long, or was used before")
             }
-            "invalid_scope" => "check --oidc-scopes",
-            _ => "check the client's settings at the provider",
+            "invalid_client" | "unauthorized_client" => {
+                (Self::Invalid, "check --oidc-client-id and --oidc-client-secret")
+            }
+            "invalid_scope" => (Self::Invalid, "check --oidc-scopes"),
+            _ => (Self::Invalid, "check the client's settings at the provider"),
         };
         let said = quoted(format!("{code} {description}").trim_end());
-        Self::Invalid(format!("the provider responds with {said}; {remedy}"))
+        kind(format!("the provider responds with {said}; {remedy}"))
     }
 
     /// What the page is told. It has a sentence for each word, so no address can put text on it.
@@ -52,8 +57,8 @@ impl SsoError {
         match self {
             Self::Unreachable(_) => "unreachable",
             Self::Invalid(_) | Self::Refused(_) => "failed",
-            Self::Expired => "expired",
-            Self::Denied => "denied",
+            Self::Expired | Self::InvalidCode(_) => "expired",
+            Self::Denied(_) => "denied",
             Self::NoRole(_) => "no_role",
         }
     }
