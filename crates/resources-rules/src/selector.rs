@@ -96,6 +96,12 @@ impl Selector {
         self.has_kind_of_list() && self.parts()[2].is_some_and(is_column)
     }
 
+    /// The unit of its column, if it names one that a collector of the tracker reports.
+    pub(super) fn unit_of_column(&self) -> Option<&'static str> {
+        let [kind, _, column] = self.parts();
+        crate::column_units::unit_of(kind?, column?)
+    }
+
     /// Why no metric can match it, and what to write instead.
     pub(super) fn why_no_metric_matches(&self) -> Option<String> {
         let ([kind, item, _], families) = (self.parts(), self.families());

@@ -137,6 +137,19 @@ fn warning_of(entry: &Entry, limited: &[&Selector]) -> Option<String> {
             "{key} has no threshold and raises no alert; add raise or raise_below"
         ));
     }
+    if let Some((written, unit)) = entry.unit.as_ref().zip(selector.unit_of_column())
+        && entry.limit_in(unit).is_none()
+    {
+        let remedy = if unit.is_empty() {
+            "has no unit; write a plain number".to_owned()
+        } else {
+            format!("is in {unit}; write it in such a unit")
+        };
+        return Some(format!(
+            "{key} raises no alert with a threshold in {}, as the metric {remedy}",
+            written.text
+        ));
+    }
     let (least, most) = match &*entry.families {
         [family] if family.kind == "temperature" => CELSIUS,
         [family] if family.kind == "figure" && entry.unit.is_none() => FIGURE,

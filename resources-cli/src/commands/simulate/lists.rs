@@ -129,6 +129,22 @@ mod tests {
     }
 
     #[test]
+    fn the_rules_know_the_unit_of_each_column() {
+        let warnings = |metric: &str, threshold: String| {
+            let text = format!("[default.metrics.'{metric}']\nraise = '{threshold}'");
+            resources_rules::Rules::parse("rules.toml", &text).unwrap().warnings().concat()
+        };
+        for description in collector_descriptions() {
+            for column in description.columns {
+                let metric = format!("{}:*:{}", description.kind, column.name);
+                assert_eq!(warnings(&metric, format!("1{}", column.unit)), "", "{metric}");
+                let other = if column.unit == "B" { "1%" } else { "1GiB" };
+                assert!(warnings(&metric, other.into()).contains("raises no alert"), "{metric}");
+            }
+        }
+    }
+
+    #[test]
     fn lists_are_valid_typical_healthy_and_as_frequent_as_they_say() {
         for seconds in [1, 7, 300] {
             let fleet = fleet(ListPlan { has_all_kinds: true, ..ListPlan::DEFAULT }, seconds);
