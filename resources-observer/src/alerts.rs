@@ -23,4 +23,4 @@ pub use resources_rules::{Rules, RulesError};
 pub use service::run;
 pub(crate) use service::{Wiring, run_with};
 #[cfg(feature = "test-support")]
-pub(crate) use {checkpoint::StoredAlert, evaluator::Evaluator, raised::Past};
+pub(crate) use {checkpoint::StoredAlert, evaluator::Evaluator};

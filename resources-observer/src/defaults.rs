@@ -2,6 +2,15 @@
 
 pub(crate) use resources_rules::defaults::*;
 
+// Hosts
+
+/// Items that are not urgent raise no alert for this long after a boot, as they are still starting.
+pub(crate) const BOOT_WAIT_MS: u64 = 2 * MINUTE_MS;
+/// How long the table of a renamed host applies under its new name, until that has one.
+pub(crate) const RENAMED_RULES_MS: u64 = 10 * MINUTE_MS;
+/// An unusual average counts for this long after the last unusual value, unless a hold time is running.
+pub(crate) const UNUSUAL_ECHO_MS: u64 = HOUR_MS;
+
 // Checks and dependencies
 
 /// How long other places are awaited when a check is new, or when one of several returns…
@@ -24,8 +33,15 @@ pub(crate) const CHAIN_RETURN_WAIT_MS: u64 = 10 * MINUTE_MS;
 
 /// How long an alert waits for others.
 pub(crate) const GROUP_MS: u64 = 30 * SECOND_MS;
-/// Within that time, so many notifications about checks do not wait.
-pub(crate) const PROMPT_NOTIFICATIONS: usize = 3;
+/// A failed check waits for others only while another one is down that failed within this time.
+pub(crate) const RELATED_CHECKS_MS: u64 = MINUTE_MS;
+/// After a restart of a host, the checks that failed with it have this long to pass again…
+pub(crate) const REBOOT_WAIT_MS: u64 = 3 * MINUTE_MS;
+/// … which are those that failed at most this long before its return, or this long after it.
+pub(crate) const LONGEST_REBOOT_MS: u64 = 10 * MINUTE_MS;
+pub(crate) const AFTER_REBOOT_MS: u64 = 30 * SECOND_MS;
+/// After the observer's start, the engine has this long to end an alert before it is escalated.
+pub(crate) const ESCALATION_GRACE_MS: u64 = 30 * SECOND_MS;
 pub(crate) const LONGEST_GROUP_MS: u64 = DAY_MS;
 /// Alerts listed in one notification.
 pub(crate) const LISTED: usize = 100;
@@ -48,6 +64,8 @@ pub(crate) const PINGS_UNHEARD_MS: u64 = 300 * SECOND_MS;
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
 /// A job is down when this many outages of the hub have each hidden a run, with no ping between them.
 pub(crate) const MAX_UNKNOWN_RUNS: usize = 3;
+/// An unconfirmed run raises no alert if the next one is expected within this time.
+pub(crate) const NEXT_RUN_WAIT_MS: u64 = 10 * MINUTE_MS;
 /// The last pings of a job whose times are kept, to recognise one that is delivered twice.
 pub(crate) const KNOWN_PINGS: usize = 16;
 /// How far the web server's clock may differ from ours.

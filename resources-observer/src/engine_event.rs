@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{AlertMessage, HostName, Removal, TraceParent};
+use resources_core::contract::{AlertMessage, HostName, TraceParent};
 use resources_rules::Rules;
 use resources_store::Displaced;
 
@@ -21,7 +21,6 @@ pub(crate) type Traced = (AlertMessage, Option<TraceParent>);
 pub(crate) enum EngineEvent {
     /// A stored alert. It is also published, and the router drops the copy that comes second.
     Alert(Box<Traced>),
-    Removal(Removal),
     /// Sent in each period of the heartbeat, and whenever it changes.
     Status {
         status: EngineStatus,

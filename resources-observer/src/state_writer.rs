@@ -50,7 +50,7 @@ impl StateWriter {
     pub(crate) fn alive(&self, displaced: Option<&Displaced>) {
         self.health.show(displaced.map(|cause| match cause {
             Displaced::DiskFull => "the disk is full, so the state is only in memory".to_owned(),
-            Displaced::Damaged(damage) => damage.clone(),
+            Displaced::Unwritable(cause) | Displaced::Damaged(cause) => cause.clone(),
         }));
     }
 

@@ -11,7 +11,7 @@ use resources_rules::Rules;
 use resources_store::{Chunk, Disk, Location, OpenError};
 use tokio::time::Instant;
 
-use crate::alerts::{Evaluator, Past, StoredAlert};
+use crate::alerts::{Evaluator, StoredAlert};
 use crate::broker::BrokerState;
 use crate::now::Now;
 pub use crate::reactions::test_support::Request;
@@ -37,6 +37,7 @@ impl From<Time> for Now {
 
 /// Dropping it is a kill.
 pub struct SimulatedObserver {
+    config: InForce,
     evaluator: Evaluator,
     notifier: SimulatedNotifier,
     /// The engine's alerts that the broker has not confirmed.
@@ -49,11 +50,6 @@ impl fmt::Debug for SimulatedObserver {
     }
 }
 
-fn parse(rules: &str) -> InForce {
-    let reactions = Some(Reactions::parse("rules.toml", rules).expect("valid channels"));
-    InForce { rules: Rules::parse("rules.toml", rules).expect("valid rules"), reactions }
-}
-
 fn broker_state(is_up: bool) -> BrokerState {
     if is_up {
         BrokerState::Works
@@ -63,20 +59,24 @@ fn broker_state(is_up: bool) -> BrokerState {
 }
 
 impl SimulatedObserver {
-    /// Starts with the text of a rules file, and with its state in `file`.
-    pub fn open(rules: &str, file: &Path, time: Time) -> Result<Self, OpenError> {
-        let (config, state, now) = (parse(rules), Location::File(file.to_owned()), time.into());
-        let mut evaluator = Evaluator::open(&config, &state, true, now)?;
-        evaluator.reload(&config, now);
-        let notifier = SimulatedNotifier::open(&config, &state, now)?;
-        Ok(Self { evaluator, notifier, publishing: Vec::new() })
+    /// Starts with its state in `file`.
+    pub fn open(
+        (rules, channels): (Rules, Reactions),
+        file: &Path,
+        time: Time,
+    ) -> Result<Self, OpenError> {
+        let config = InForce { rules, reactions: Some(channels) };
+        let state = Location::File(file.to_owned());
+        let evaluator = Evaluator::open(&config, &state, true, time.into())?;
+        let notifier = SimulatedNotifier::open(&config, &state, time.into())?;
+        Ok(Self { config, evaluator, notifier, publishing: Vec::new() })
     }
 
     /// Applies another rules file.
-    pub fn reload(&mut self, rules: &str, time: Time) {
-        let config = parse(rules);
-        self.evaluator.reload(&config, time.into());
-        self.notifier.reload(config, time.into());
+    pub fn reload(&mut self, (rules, channels): (Rules, Reactions), time: Time) {
+        self.config = InForce { rules, reactions: Some(channels) };
+        self.evaluator.reload(&self.config, time.into());
+        self.notifier.reload(self.config.clone(), time.into());
     }
 
     /// Has the engine read the stream of alerts, as it does once the broker is up. Returns from where
@@ -86,11 +86,9 @@ impl SimulatedObserver {
         read_alerts: impl FnOnce(Start) -> Vec<Delivery>,
         time: Time,
     ) -> Start {
-        if let Some(start) = self.evaluator.start_of_alerts() {
-            let mut past = Past::default();
-            read_alerts(start).iter().for_each(|delivery| past.receive(delivery));
-            self.evaluator.adopt(past, time.into());
-        }
+        let mut past = self.evaluator.empty_past();
+        read_alerts(past.start(time.wall_ms)).iter().for_each(|delivery| past.receive(delivery));
+        self.evaluator.catch_up(&past, &self.config, time.into());
         self.evaluator.start_of_analyses(time.into())
     }
 
@@ -123,9 +121,15 @@ impl SimulatedObserver {
     /// Whether [`work`](Self::work) would do only what is routine: commit, and send a heartbeat.
     #[must_use]
     pub fn is_idle(&self, time: Time) -> bool {
-        !self.evaluator.has_alerts()
+        !self.evaluator.has_output()
             && self.publishing.is_empty()
             && self.notifier.is_idle(time.into())
+    }
+
+    /// Whether a heartbeat waits for [`work`](Self::work) or for the broker.
+    #[must_use]
+    pub const fn is_heartbeat_due(&self) -> bool {
+        self.notifier.is_heartbeat_due()
     }
 
     /// One turn of the loops of both workers.

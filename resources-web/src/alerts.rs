@@ -8,8 +8,8 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, Kind, Rejection, Report, ReportMessage, RoutingKey, SignOfLife,
-    SilenceMessage,
+    Acknowledgement, AlertMessage, Kind, Rejection, Removal, Report, ReportMessage, RoutingKey,
+    SignOfLife, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};
@@ -27,6 +27,8 @@ pub(crate) enum Event {
     /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
     Sign(Report, SignOfLife),
     Jobs(JobsMessage),
+    /// The observer has applied a removal, at this time.
+    Removal(Removal, u64),
 }
 
 impl Event {
@@ -38,6 +40,7 @@ impl Event {
             Self::Silence(silence) => silence.silence.timestamp_ms,
             Self::Report(report) | Self::Sign(report, _) => report.timestamp_ms,
             Self::Jobs(jobs) => jobs.report.timestamp_ms,
+            Self::Removal(_, timestamp_ms) => *timestamp_ms,
         }
     }
 
@@ -53,6 +56,9 @@ impl Event {
                 let report = Report::decode(body)?;
                 Ok(match ReportMessage::decode(body) {
                     Ok(ReportMessage { alert_update: Some(update), .. }) => Self::Alert(*update),
+                    Ok(ReportMessage { removal: Some(removal), .. }) => {
+                        Self::Removal(removal, report.timestamp_ms)
+                    }
                     Ok(ReportMessage { sign_of_life: Some(sign), .. }) => Self::Sign(report, sign),
                     _ => serde_json::from_slice(body).map_or(Self::Report(report), Self::Jobs),
                 })

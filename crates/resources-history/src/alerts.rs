@@ -12,7 +12,7 @@ pub(super) mod uptime;
 use std::sync::Arc;
 
 use resources_core::bus::Position;
-use resources_core::contract::HostName;
+use resources_core::contract::{EndReason, HostName};
 use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
@@ -224,6 +224,12 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
     let host = match entry.cleared_ms {
         // As its messages name it, until the last one.
         None => Some(entry.host.as_str().to_owned()),
+        // It may have begun under another name, while a removed host had this one.
+        Some(cleared_ms)
+            if !matches!(entry.reason, Some(EndReason::HostRemoved | EndReason::Forgotten)) =>
+        {
+            current_name(transaction, entry.host.as_str(), cleared_ms)?
+        }
         Some(_) => current_name(transaction, entry.host.as_str(), entry.since_ms)?,
     };
     let Some(host) = host else {

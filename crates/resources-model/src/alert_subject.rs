@@ -28,6 +28,12 @@ impl AlertOwner {
     }
 }
 
+/// Whether an alert of this kind says that something is down, rather than a value being off.
+#[must_use]
+pub const fn is_outage(kind: AlertKind) -> bool {
+    matches!(kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
+}
+
 /// The `host` of messages about checks.
 #[must_use]
 pub fn checks_host() -> HostName {

@@ -52,7 +52,7 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     let words = Words::of(alert);
     let Words { subject, name, at, causes, .. } = &words;
     let progress = alert.progress();
-    let ended_ms = progress.recurrence.and_then(|it| it.ended_ms).unwrap_or(alert.timestamp_ms);
+    let ended_ms = alert.end_ms();
     let (since, ended) = (time(alert.episode_ms()), time(ended_ms));
     let lasted = duration(ended_ms.saturating_sub(alert.episode_ms()));
     let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
@@ -126,13 +126,15 @@ impl<'a> Words<'a> {
         if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
     }
 
-    /// What is wrong with an item or a list, as the words after its name.
+    /// What is wrong with an item, a list, a check or a database, as the words after its name.
     fn trouble(&self) -> &str {
-        match self.alert.item.as_ref().and_then(|item| item.problem.as_deref()) {
-            Some(problem) => problem,
-            None if is_warning(self.alert) => "needs attention",
-            None if matches!(self.subject, Subject::List(_)) => "has stopped reporting",
-            None => "failed",
+        match (self.alert.item.as_ref().and_then(|item| item.problem.as_deref()), self.subject) {
+            (Some(problem), _) => problem,
+            _ if is_warning(self.alert) => "needs attention",
+            (None, Subject::List(_)) => "has stopped reporting",
+            (None, Subject::Check(_)) => "is down",
+            (None, Subject::HubDatabase) => "is damaged",
+            (None, _) => "failed",
         }
     }
 
@@ -150,15 +152,17 @@ impl<'a> Words<'a> {
             AlertKind::Unusual => format!("{name}{at} is unusual"),
             AlertKind::Missing => format!("no {name}"),
             AlertKind::Failed => match subject {
-                Subject::Service(_) | Subject::Item(..) | Subject::List(_) => {
+                Subject::Service(_)
+                | Subject::Item(..)
+                | Subject::List(_)
+                | Subject::Check(_)
+                | Subject::HubDatabase => {
                     format!("{name} {}", self.trouble())
                 }
                 Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
-                Subject::HubDatabase => format!("{name} is damaged"),
                 Subject::HubPings => format!("{name} cannot be received"),
-                Subject::Check(_) => format!("{name} is down"),
                 Subject::Certificate(_) | Subject::HubCertificate => {
                     format!("{name} needs renewal")
                 }
@@ -245,8 +249,9 @@ fn is_warning(alert: &Alert) -> bool {
 fn why_ended(reason: EndReason, alert: &AlertMessage, name: &str) -> String {
     match reason {
         EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
-        EndReason::HostRemoved => {
-            "no longer watched, as the host was removed or renamed".to_owned()
+        EndReason::HostRemoved => "no longer watched, as the host was removed".to_owned(),
+        EndReason::RuleRemoved if alert.progress().paused => {
+            "paused, and not watched until it is resumed".to_owned()
         }
         EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
             format!("{name} was dismissed")

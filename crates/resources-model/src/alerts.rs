@@ -32,7 +32,7 @@ pub struct AlertKey<'a> {
 
 /// What [`ActiveAlerts`] holds of each alert.
 pub trait ActiveAlert {
-    /// What identifies the alert; it never changes.
+    /// What identifies the alert. It must not change while [`ActiveAlerts`] holds the alert.
     fn key(&self) -> AlertKey<'_>;
 }
 
@@ -162,6 +162,19 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         }
     }
 
+    /// Whether the alert `id` is known to have ended.
+    #[must_use]
+    pub fn has_ended(&self, id: &str) -> bool {
+        self.ended.contains(id)
+    }
+
+    /// Takes the active alerts of `host` out without ending them, to [insert](Self::insert) them under
+    /// its new name.
+    pub fn take_of_host(&mut self, host: &HostName) -> Vec<T> {
+        let ids = self.of_host.remove(host).unwrap_or_default();
+        ids.iter().filter_map(|id| self.active.remove(id)).collect()
+    }
+
     /// The active alert `id`.
     #[must_use]
     pub fn get(&self, id: &str) -> Option<&T> {
@@ -184,7 +197,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
     }
 
     /// The active alerts of one host.
-    pub fn of_host(&self, host: &HostName) -> impl Iterator<Item = &T> {
+    pub fn of_host(&self, host: &HostName) -> impl Iterator<Item = &T> + use<'_, T> {
         self.of_host.get(host).into_iter().flatten().filter_map(|id| self.active.get(id))
     }
 

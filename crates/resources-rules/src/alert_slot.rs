@@ -179,9 +179,15 @@ impl RaisedAlert {
     }
 
     /// Publishes its current state without notifying anybody.
-    fn update(&mut self, subject: Subject<'_>, context: &mut Context<'_>) {
+    fn update<'a>(
+        &mut self,
+        subject: Subject<'_>,
+        context: &'a mut Context<'_>,
+    ) -> &'a mut AlertMessage {
         self.revise(context.now_ms);
-        context.publish(self, None, subject).is_update = true;
+        let update = context.publish(self, None, subject);
+        update.is_update = true;
+        update
     }
 
     /// Notifies again. A message that `is_worse` also ends an acknowledgement.
@@ -284,6 +290,11 @@ impl AlertSlot {
         if !self.is_open() {
             self.0 = Some(Box::new(raised));
         }
+    }
+
+    /// Drops the alert without a message if its id `has_changed`. Returns whether it did.
+    pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
+        self.0.take_if(|alert| has_changed(&id_text(alert.id))).is_some()
     }
 
     /// Our clock was set back to `now_ms`: no message was made later.

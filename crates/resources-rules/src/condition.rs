@@ -164,7 +164,9 @@ impl Condition {
             self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
         } else if !holds && !self.alert.is_empty() {
             let end = if self.doubt.is_some() { EndReason::Gone } else { rule.end };
-            self.alert.recover(at_ms, self.flapping, &ConditionRule { end, ..*rule }, context);
+            let ended_ms = rule.ended_ms.or(Some(self.since_ms));
+            let rule = ConditionRule { end, ended_ms, ..*rule };
+            self.alert.recover(at_ms, self.flapping, &rule, context);
             self.doubt.take_if(|_| !self.alert.is_open());
         }
     }
@@ -235,6 +237,26 @@ impl Condition {
     pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut Context<'_>) {
         self.alert.clear(subject, reason, context);
         *self = Self::default();
+    }
+
+    /// Continues as `former`, which is the same condition under the host's former name. If both have an
+    /// alert, the older one stays.
+    pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut Context<'_>) {
+        if former.alert.is_open() || !(former.is_idle() || self.alert.is_open()) {
+            self.end(subject, EndReason::Replaced, context);
+            *self = former;
+        }
+    }
+
+    /// For a stored state that is older than the alerts in the stream: forgets a running hold time, and an
+    /// alert whose id `has_changed` since. Returns whether it did.
+    pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
+        let is_outdated =
+            self.alert.forget_outdated(has_changed) || (self.holds && !self.alert.is_raised());
+        if is_outdated {
+            *self = Self { alert: std::mem::take(&mut self.alert), ..Self::default() };
+        }
+        is_outdated
     }
 
     /// The clock that times it jumped by `by_ms`, or nothing was known for as long. That time does

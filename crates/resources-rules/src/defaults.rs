@@ -151,6 +151,11 @@ pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
 pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
 /// … and not before this time.
 pub(crate) const RECURRING_LEAST_CALM_MS: u64 = 2 * HOUR_MS;
+/// The usual length of a metric's episodes follows from so many of the longest in this time…
+pub(crate) const USUAL_EPISODES: usize = 4;
+pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
+/// … of which the first counts for at most so many times the second.
+pub(crate) const OUTLIER_FACTOR: u64 = 4;
 /// An outage of ten minutes always notifies. Noticing it may have taken one of them.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
 /// That minute, with room for a late result. What is tested more rarely notifies earlier by the difference.

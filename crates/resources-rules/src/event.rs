@@ -243,6 +243,14 @@ impl EventRule {
         }
     }
 
+    /// The zone of its schedule; `None` for a period.
+    pub(crate) fn zone(&self) -> Option<&Zone> {
+        match &self.when {
+            When::Every(_) => None,
+            When::At(Schedule { zone, .. }) | When::Cron(_, zone) => zone.as_ref(),
+        }
+    }
+
     /// The same with the grace time.
     pub fn times_and_grace(&self) -> String {
         format!("{}, grace time {}", self.times(), time(self.grace_ms()))

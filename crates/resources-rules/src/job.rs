@@ -22,6 +22,8 @@ pub struct JobRule {
     pub post_only: bool,
     /// When its runs are expected.
     pub runs: EventRule,
+    /// The zone in which its times are named: that of its schedule, or else of its file.
+    pub zone: Zone,
 }
 
 #[derive(Debug, Deserialize)]
@@ -78,7 +80,8 @@ impl JobTable {
         }
         let mut runs = EventRule::new(repeat_ms);
         runs.apply(&table);
-        Ok(JobRule { display_name, group, post_only, runs })
+        let zone = runs.zone().or(file_zone).cloned().unwrap_or_default();
+        Ok(JobRule { display_name, group, post_only, runs, zone })
     }
 }
 

@@ -14,6 +14,12 @@ pub fn is_damage(error: &rusqlite::Error) -> bool {
     matches!(error.sqlite_error_code(), Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase))
 }
 
+/// Whether a write failed because of its disk. After an I/O error, the kernel remounts that read-only.
+pub(crate) fn is_disk_failure(error: &rusqlite::Error) -> bool {
+    use ErrorCode::{CannotOpen, ReadOnly, SystemIoFailure};
+    matches!(error.sqlite_error_code(), Some(SystemIoFailure | ReadOnly | CannotOpen))
+}
+
 /// Why a database cannot be used. It was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
@@ -99,6 +105,22 @@ impl OpenError {
                 matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
             }
             Self::Sqlite { location: Location::File(path), source } => lacks_room(source, path),
+            _ => false,
+        }
+    }
+
+    /// Whether the disk is read-only or fails. Missing permissions are no such failure.
+    pub(crate) fn is_disk_failure(&self) -> bool {
+        /// Its number is the same on every Unix, and it has no `ErrorKind`.
+        const EIO: i32 = 5;
+        match self {
+            Self::Io { source, .. } => {
+                source.kind() == io::ErrorKind::ReadOnlyFilesystem
+                    || (cfg!(unix) && source.raw_os_error() == Some(EIO))
+            }
+            Self::Sqlite { source, .. } => {
+                source.sqlite_error_code() == Some(ErrorCode::SystemIoFailure)
+            }
             _ => false,
         }
     }

@@ -9,7 +9,7 @@
 //! - Routine batches are committed every [`COMMIT_INTERVAL`], or on [request](CommitRequests).
 //! - [`retry`] repeats a write that failed. Meanwhile the stream is not read, and the broker keeps
 //!   the messages.
-//! - A [`State`] goes on in memory while its disk is full or its file is damaged. [`Disk`] says how
+//! - A [`State`] goes on in memory while its disk is full or fails, or its file is damaged. [`Disk`] says how
 //!   full a disk is, and [`repair`] saves what a damaged file still has.
 //! - A [`SteadyClock`] decides what is old enough to be deleted.
 

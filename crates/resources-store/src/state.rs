@@ -7,20 +7,32 @@ use rusqlite::Connection;
 
 use crate::check::{damaged, open_unchanged};
 use crate::database::update_tables;
+use crate::error::is_disk_failure;
 use crate::{
     Database, Disk, Format, Location, OpenError, begin_write, is_damage, lacks_room, salvage,
 };
 
-/// How often a full disk is tried again.
-const RETRY_EVERY: Duration = Duration::from_secs(2);
+/// The pause after the file could not be written back. Each attempt reads it, from a disk that may be dying.
+const RETRY_EVERY: Duration = Duration::from_secs(20);
 
 /// Why a [`State`] is in memory instead of its file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Displaced {
     /// The disk is full. The state is written back once there is room.
     DiskFull,
+    /// The disk is read-only, or fails. The state is written back once it works, if all of it could be
+    /// read. Has the file, the error and the remedy, for people.
+    Unwritable(String),
     /// The file is damaged, and is not written any more. Has the file and the remedy, for people.
     Damaged(String),
+}
+
+impl Displaced {
+    fn unwritable(error: &OpenError) -> Self {
+        Self::Unwritable(format!(
+            "{error}; check that disk and the kernel's log, and then restart the hub"
+        ))
+    }
 }
 
 /// The state of a service that must go on whatever happens to its disk.
@@ -35,6 +47,8 @@ pub struct State {
     /// the file later.
     large: &'static [&'static str],
     displaced: Option<Displaced>,
+    /// Whether memory has all rows of the file. Otherwise it must not replace them.
+    is_whole: bool,
     /// When the file is tried again; `None` before the first attempt.
     retry_at: Option<Instant>,
 }
@@ -44,7 +58,7 @@ impl State {
     /// called again with an empty one.
     ///
     /// # Errors
-    /// See [`OpenError`]; a full disk and damage are none.
+    /// See [`OpenError`]; a full or failing disk and damage are none.
     pub fn open<T>(
         location: &Location,
         format: &'static Format,
@@ -54,14 +68,32 @@ impl State {
         let failed = |error| OpenError::of(location.clone(), error);
         let new = |connection, database| {
             let location = location.clone();
-            Self { connection, database, location, format, large, displaced: None, retry_at: None }
+            Self {
+                connection,
+                database,
+                location,
+                format,
+                large,
+                displaced: None,
+                is_whole: true,
+                retry_at: None,
+            }
         };
         let opened = match (Database::open(location, format), location) {
             (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
-            (Err(error), Location::File(path)) if error.lacks_room() => {
-                let file = open_without_room(path, format);
-                let mut state = new(in_memory(file.as_ref(), format, large).map_err(failed)?, None);
-                state.displace(Displaced::DiskFull);
+            // A read-only directory without the file is a wrong setting.
+            (Err(error), Location::File(path))
+                if error.lacks_room() || (error.is_disk_failure() && path.is_file()) =>
+            {
+                let file = open_without_writing(path, format);
+                let (memory, is_whole) = in_memory(file.as_ref(), format, large).map_err(failed)?;
+                let mut state = new(memory, None);
+                if error.lacks_room() {
+                    state.displace(Displaced::DiskFull);
+                } else {
+                    state.is_whole = is_whole;
+                    state.displace(Displaced::unwritable(&error));
+                }
                 Ok(state)
             }
             (Err(error), _) => Err(error),
@@ -71,7 +103,7 @@ impl State {
             Ok((state, restored))
         });
         let Err(damage @ OpenError::Damaged { .. }) = restored else { return restored };
-        let mut state = new(in_memory(None, format, large).map_err(failed)?, None);
+        let mut state = new(in_memory(None, format, large).map_err(failed)?.0, None);
         state.displace(Displaced::Damaged(damage.to_string()));
         let restored = restore(&state.connection).map_err(failed)?;
         Ok((state, restored))
@@ -89,8 +121,8 @@ impl State {
         self.displaced.as_ref()
     }
 
-    /// Calls `work`, which writes one transaction. When the disk is full or the file is damaged, moves
-    /// the state into memory and calls `work` again.
+    /// Calls `work`, which writes one transaction. When the disk is full or fails, or the file is
+    /// damaged, moves the state into memory and calls `work` again.
     ///
     /// # Errors
     /// Those of `work` that have another cause.
@@ -98,19 +130,21 @@ impl State {
         &mut self,
         mut work: impl FnMut(&mut Connection) -> rusqlite::Result<T>,
     ) -> rusqlite::Result<T> {
-        let written = work(&mut self.connection);
-        let (Err(error), Location::File(path), None) = (&written, &self.location, &self.displaced)
-        else {
-            return written;
+        let (error, path) = match (work(&mut self.connection), &self.location, &self.displaced) {
+            (Err(error), Location::File(path), None) => (error, path),
+            (written, ..) => return written,
         };
-        let cause = if is_damage(error) {
+        let cause = if is_damage(&error) {
             Displaced::Damaged(damaged(path, error.to_string()).to_string())
-        } else if lacks_room(error, path) {
+        } else if lacks_room(&error, path) {
             Displaced::DiskFull
+        } else if is_disk_failure(&error) {
+            Displaced::unwritable(&OpenError::of(self.location.clone(), error))
         } else {
-            return written;
+            return Err(error);
         };
-        self.connection = in_memory(Some(&self.connection), self.format, self.large)?;
+        let (memory, is_whole) = in_memory(Some(&self.connection), self.format, self.large)?;
+        (self.connection, self.is_whole) = (memory, is_whole || cause == Displaced::DiskFull);
         self.displace(cause);
         work(&mut self.connection)
     }
@@ -121,16 +155,17 @@ impl State {
                 "the disk of {} is full; this state is kept in memory until there is free space",
                 self.location
             ),
-            Displaced::Damaged(damage) => {
-                tracing::error!("{damage}. Until then this state is kept in memory");
+            Displaced::Unwritable(cause) | Displaced::Damaged(cause) => {
+                tracing::error!("{cause}. Until then this state is kept in memory");
             }
         }
         self.displaced = Some(cause);
     }
 
-    /// Writes the state back if its disk was full and has room again. Call this every few seconds.
+    /// Writes the state back once its disk accepts it again. Call this every few seconds.
     pub fn return_to_file(&mut self, now: Instant) {
-        let (Some(Displaced::DiskFull), Location::File(path)) = (&self.displaced, &self.location)
+        let (Some(Displaced::DiskFull | Displaced::Unwritable(_)), Location::File(path), true) =
+            (&self.displaced, &self.location, self.is_whole)
         else {
             return;
         };
@@ -142,7 +177,7 @@ impl State {
             Ok(connection) => {
                 (self.connection, self.displaced) = (connection, None);
                 tracing::info!(
-                    "disk space is available again, and {} is up to date",
+                    "the disk accepts writes again, and {} is up to date",
                     self.location
                 );
             }
@@ -178,8 +213,8 @@ impl State {
     }
 }
 
-/// Opens a file of a known version for reading, on a disk that has no room for the index of its log.
-fn open_without_room(path: &Path, format: &Format) -> Option<Connection> {
+/// Opens a file of a known version for reading, on a disk that cannot take the index of its log.
+fn open_without_writing(path: &Path, format: &Format) -> Option<Connection> {
     let connection = open_unchanged(path).ok()?;
     // SQLite then keeps that index in memory.
     connection.pragma_update(None, "locking_mode", "EXCLUSIVE").ok()?;
@@ -188,25 +223,26 @@ fn open_without_room(path: &Path, format: &Format) -> Option<Connection> {
     (version <= format.version()).then_some(connection)
 }
 
-/// A database in memory with the readable rows of `file`, except those of the `large` tables.
+/// A database in memory with the readable rows of `file`, except those of the `large` tables, and
+/// whether all rows were readable.
 fn in_memory(
     file: Option<&Connection>,
     format: &Format,
     large: &[&str],
-) -> rusqlite::Result<Connection> {
-    let mut memory = Connection::open_in_memory()?;
+) -> rusqlite::Result<(Connection, bool)> {
+    let (mut memory, mut is_whole) = (Connection::open_in_memory()?, file.is_some());
     memory.pragma_update(None, "temp_store", "MEMORY")?;
     update_tables(&memory, format)?;
     if let Some(file) = file {
         let transaction = memory.transaction()?;
         for table in salvage::tables(&transaction)? {
             if !large.contains(&table.as_str()) {
-                salvage::copy(file, &transaction, &table)?;
+                is_whole &= salvage::copy(file, &transaction, &table)?.gaps.is_empty();
             }
         }
         transaction.commit()?;
     }
-    Ok(memory)
+    Ok((memory, is_whole))
 }
 
 #[cfg(test)]

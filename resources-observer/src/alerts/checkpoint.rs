@@ -1,10 +1,11 @@
 //! The stored state of the engine, its position in the stream, and the alerts that the broker has
 //! not confirmed: each batch in one transaction.
 
+use std::cell::Cell;
 use std::time::Instant;
 
 use resources_core::bus::Position;
-use resources_core::contract::{Alert, AlertMessage, HostName, Report, TraceParent};
+use resources_core::contract::{Alert, HostName, Report, ReportMessage, TraceParent};
 use resources_rules::Rules;
 use resources_store::repair::Kind;
 use resources_store::{
@@ -13,9 +14,11 @@ use resources_store::{
 };
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension as _, params};
+use serde::Serialize;
 
 use super::engine::Engine;
 use super::hours;
+use crate::engine_event::Traced;
 
 const FORMAT: &Format = &Format {
     program: "observer",
@@ -56,11 +59,16 @@ pub(crate) const REPAIR: Kind = Kind {
 pub(crate) struct StoredAlert {
     /// Counts the alerts in the order in which they were stored.
     pub(crate) number: i64,
-    /// [`Report::KEY`] for a report about jobs.
+    /// [`Report::KEY`] for a report about jobs, and [`REMOVAL`](Self::REMOVAL) for one about a removal.
     pub(super) host: Box<str>,
     pub(super) body: Vec<u8>,
     pub(super) timestamp_ms: u64,
     pub(super) trace: Option<TraceParent>,
+}
+
+impl StoredAlert {
+    /// No host has this name.
+    pub(super) const REMOVAL: &str = "";
 }
 
 /// The database of the engine.
@@ -73,6 +81,8 @@ pub(super) struct Checkpoint {
     pub(super) is_new: bool,
     /// Stored alerts that are not confirmed.
     pub(super) unconfirmed: usize,
+    /// The highest number of an alert that was read.
+    last_number: Cell<i64>,
 }
 
 impl Checkpoint {
@@ -84,7 +94,7 @@ impl Checkpoint {
                     connection.query_row("SELECT count(*) FROM alerts", [], |row| row.get(0));
                 Ok((count?, restore(connection, engine)?))
             })?;
-        Ok(Self { state, position, is_new, unconfirmed })
+        Ok(Self { state, position, is_new, unconfirmed, last_number: Cell::new(0) })
     }
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {
@@ -97,16 +107,16 @@ impl Checkpoint {
     }
 
     /// Stores what changed in `engine`, the position of the last message it judged and the alerts
-    /// that followed. Deletes those that are confirmed.
+    /// that followed. Each removal has the number of alerts before it. Deletes what is confirmed.
     pub(super) fn store(
         &mut self,
         engine: &mut Engine,
         position: Option<Position>,
-        alerts: &[(AlertMessage, Option<TraceParent>)],
+        (alerts, removals): (&[Traced], &[(usize, ReportMessage)]),
         confirmed: &[i64],
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
-        let added = alerts.len() + engine.jobs.reports.len();
+        let added = alerts.len() + removals.len() + engine.jobs.reports.len();
         // Alerts have to survive a power cut: judged a second time, they would get other ids. So do pings.
         let synchronous = if added == 0 { "NORMAL" } else { "FULL" };
         let removed = self.state.write(|connection| {
@@ -114,8 +124,17 @@ impl Checkpoint {
             let transaction = begin_write(connection)?;
             hours::exchange(&transaction, engine)?;
             write_engine(&transaction, engine, position)?;
+            if added > 0 {
+                continue_numbers(&transaction, self.last_number.get())?;
+            }
             write_jobs(&transaction, engine)?;
-            let replaced = write_alerts(&transaction, alerts)?;
+            let (mut replaced, mut written) = (0, 0);
+            for (before, removal) in removals {
+                replaced += write_alerts(&transaction, &alerts[written..*before])?;
+                write_report(&transaction, StoredAlert::REMOVAL, removal, &removal.report)?;
+                written = *before;
+            }
+            replaced += write_alerts(&transaction, &alerts[written..])?;
             let mut deleted = 0;
             for number in confirmed {
                 // None, when a later reminder replaced it meanwhile.
@@ -141,6 +160,7 @@ impl Checkpoint {
         let limit = i64::try_from(limit).unwrap_or(i64::MAX);
         let rows = first.query_map([after, limit], |row| {
             let trace: Option<String> = row.get(4)?;
+            self.last_number.set(self.last_number.get().max(row.get(0)?));
             Ok(StoredAlert {
                 number: row.get(0)?,
                 host: row.get(1)?,
@@ -232,20 +252,35 @@ fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> 
             None => connection.execute("DELETE FROM jobs WHERE name = ?1", [name])?,
         };
     }
-    for message in &engine.jobs.reports {
-        connection
-            .prepare_cached("INSERT INTO alerts (host, body, timestamp_ms) VALUES (?1, ?2, ?3)")?
-            .execute((Report::KEY, Json(message), message.report.timestamp_ms))?;
-    }
-    Ok(())
+    let mut reports = engine.jobs.reports.iter();
+    reports.try_for_each(|message| write_report(connection, Report::KEY, message, &message.report))
+}
+
+/// Has new alerts numbered after `last`. A copy of a file that could not be read would begin at 1 again,
+/// and nobody would ask for those numbers.
+fn continue_numbers(connection: &Connection, last: i64) -> rusqlite::Result<()> {
+    let mut restore = connection.prepare_cached(
+        "INSERT INTO sqlite_sequence (name, seq) SELECT 'alerts', ?1
+         WHERE NOT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name = 'alerts')",
+    )?;
+    restore.execute([last]).map(drop)
+}
+
+fn write_report(
+    connection: &Connection,
+    host: &str,
+    body: &impl Serialize,
+    report: &Report,
+) -> rusqlite::Result<()> {
+    connection
+        .prepare_cached("INSERT INTO alerts (host, body, timestamp_ms) VALUES (?1, ?2, ?3)")?
+        .execute((host, Json(body), report.timestamp_ms))
+        .map(drop)
 }
 
 /// Adds alerts. Returns how many older ones they replaced: of the reminders or updates of an alert, only the
 /// last one waits for the broker.
-fn write_alerts(
-    connection: &Connection,
-    alerts: &[(AlertMessage, Option<TraceParent>)],
-) -> rusqlite::Result<usize> {
+fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<usize> {
     let mut add = connection.prepare_cached(
         "INSERT INTO alerts (host, body, timestamp_ms, trace, reminds_of)
          VALUES (?1, ?2, ?3, ?4, ?5)",

@@ -11,6 +11,7 @@ mod limits;
 mod lists;
 mod node;
 mod outage;
+mod outdated;
 mod outlook;
 mod pipeline;
 mod problems;
@@ -39,6 +40,7 @@ use self::dependencies::Dependencies;
 use self::fleet::Fleet;
 use self::host::{Arrival, Host};
 use self::jobs::Jobs;
+pub(super) use self::outdated::LaterMessages;
 use self::sending::Sending;
 pub(super) use self::unusual::{Bands, NewHour};
 use resources_rules::{Findings, HostRules, Membership, Rules};
@@ -63,7 +65,8 @@ pub(super) struct Reported {
 /// Judges every host by the rules.
 ///
 /// Samples may come twice or late: only one that is newer than all before it of its host is judged.
-/// For one host, resource and kind, raised and cleared alerts strictly alternate.
+/// For one host, resource and kind, raised and cleared alerts strictly alternate. The open alerts of a
+/// renamed host are cleared under its new name.
 #[derive(Debug)]
 pub struct Engine {
     rules: Rules,
@@ -132,7 +135,8 @@ impl Engine {
             if host.rules.display_name.as_ref() != self.rules.display_name(name) {
                 self.retitled.insert(name.clone());
             }
-            host.set_rules(rules_of(&self.rules, &mut self.shared_rules, name, &host.labels()));
+            let table = self.fleet.name_in_rules(name, &self.rules);
+            host.set_rules(rules_of(&self.rules, &mut self.shared_rules, table, &host.labels()));
             (host.due_ms, host.events_due_ms) = (0, 0);
         }
         for name in self.rules.hosts_with_events() {
@@ -182,7 +186,8 @@ impl Engine {
     ) {
         let (earlier, newest_ms) = (message.earlier.len(), message.newest.analysis.timestamp_ms);
         for (at, mut sample) in message.into_samples().enumerate() {
-            let sending = Sending::take_from(&mut sample, at < earlier, newest_ms);
+            let mut sending = Sending::take_from(&mut sample, at < earlier, newest_ms);
+            sending.was_evaluated = self.was_evaluated(&sample.analysis);
             // No rule can judge the load of the machine around a container: the cores are those of
             // the container.
             sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
@@ -214,10 +219,13 @@ impl Engine {
         if analysis.has_only_figures() {
             mark_changed(&mut self.changed, name, host);
             let context = &mut Context { host: name, now_ms, alerts };
-            host.judge_figures(analysis, lists, &mut self.hours, context);
+            host.judge_figures(analysis, lists, sending, &mut self.hours, context);
             self.has_unreported |= !host.is_reported;
             host.plan(&self.fleet, now_ms);
             doubt_removed_rules(host, &mut alerts[first..]);
+            if sending.was_evaluated {
+                return;
+            }
             // Where only scripts send, nothing else shows that the pipeline works.
             if self.fleet.received_ms == 0 {
                 self.clear_pipeline(EndReason::Recovered, now_ms, alerts);
@@ -246,7 +254,8 @@ impl Engine {
                 host.awaits_labels &= analysis.system.is_none();
                 if analysis.system.is_some() && host.relabel(&analysis.labels) {
                     let (rules, shared) = (&self.rules, &mut self.shared_rules);
-                    host.set_rules(rules_of(rules, shared, name, &analysis.labels));
+                    let table = self.fleet.name_in_rules(name, rules);
+                    host.set_rules(rules_of(rules, shared, table, &analysis.labels));
                     self.dependencies.relabel(name, &analysis.labels);
                     self.has_unreported = true;
                 }
@@ -257,6 +266,10 @@ impl Engine {
                 host.plan(&self.fleet, now_ms);
                 doubt_removed_rules(host, &mut alerts[first..]);
             }
+        }
+        if sending.was_evaluated {
+            self.fleet.received_ms = self.fleet.received_ms.max(now_ms);
+            return;
         }
         self.pipeline_works(now_ms, alerts);
         if !matches!(arrival, Arrival::OtherRun { .. }) {
@@ -322,6 +335,7 @@ impl Engine {
             self.clock_set_back(now_ms);
         }
         self.judge_pipeline(now_ms, alerts);
+        self.drop_former_rules(now_ms);
         self.follow_parents(now_ms);
         let first = alerts.len();
         self.tick_hosts(now_ms, alerts);
@@ -448,6 +462,15 @@ impl Engine {
         }
     }
 
+    /// Marks `alert` if a pause of its host has ended it.
+    pub(super) fn add_pause(&self, alert: &mut AlertMessage) {
+        if alert.reason == Some(EndReason::RuleRemoved)
+            && self.hosts.get(&alert.host).is_some_and(|host| host.rules.paused)
+        {
+            alert.progress.get_or_insert_default().paused = true;
+        }
+    }
+
     /// Hosts judged.
     #[must_use]
     pub fn host_count(&self) -> usize {
@@ -498,7 +521,8 @@ impl Engine {
 
     /// Takes the state of one host from the store.
     pub(super) fn restore_host(&mut self, name: HostName, mut host: Box<Host>) {
-        host.rules = rules_of(&self.rules, &mut self.shared_rules, &name, &host.labels());
+        let table = self.fleet.name_in_rules(&name, &self.rules);
+        host.rules = rules_of(&self.rules, &mut self.shared_rules, table, &host.labels());
         self.hosts.insert(name, host);
     }
 }

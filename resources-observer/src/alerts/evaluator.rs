@@ -37,11 +37,15 @@ const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Durati
 #[derive(Debug)]
 pub(crate) struct Evaluator {
     judge: Judge,
+    /// Whether it knows what the stream of alerts says of the time before `started_ms`.
+    has_past: bool,
+    started_ms: u64,
     /// `None` without a notifier in this process.
     notifier: Option<ToNotifier>,
     published: Cursor,
     /// Alerts that are being published.
     unconfirmed: usize,
+    is_publishing_removal: bool,
     /// Whether the link to the stream of analyses is up.
     is_reading: bool,
     /// Whether the broker was probed since hosts became late.
@@ -93,8 +97,13 @@ impl Evaluator {
     ) -> Result<Self, OpenError> {
         let notifier =
             ToNotifier { alerts: Cursor::START, status: None, absence_ms: 0, has_summaries: false };
+        let mut judge = Judge::open(config.rules.clone(), state)?;
+        judge.set_link(judge.checkpoint.is_new, now.ms);
         Ok(Self {
-            judge: Judge::open(config.rules.clone(), state)?,
+            judge,
+            has_past: false,
+            started_ms: now.ms,
+            is_publishing_removal: false,
             notifier: has_notifier.then_some(notifier),
             published: Cursor::START,
             unconfirmed: 0,
@@ -106,15 +115,32 @@ impl Evaluator {
         })
     }
 
-    /// From where the stream of alerts must be read for [`adopt`](Self::adopt), before any analysis.
-    pub(crate) fn start_of_alerts(&self) -> Option<Start> {
-        self.judge.checkpoint.is_new.then_some(Start::First)
+    pub(super) const fn is_new(&self) -> bool {
+        self.judge.checkpoint.is_new
     }
 
-    /// Takes over the alerts of earlier observers. They are stored with the first batch.
-    pub(crate) fn adopt(&mut self, past: Past, now: Now) {
-        self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
-        self.judge.adopt(&past.into_active(), now.ms);
+    /// To be filled from the stream of alerts, and given to [`catch_up`](Self::catch_up).
+    pub(crate) fn empty_past(&self) -> Past {
+        if self.is_new() {
+            Past::default()
+        } else {
+            Past::after(self.judge.engine.stored_ms(), self.started_ms)
+        }
+    }
+
+    /// Until then it takes only the time, and no analysis or event.
+    pub(super) const fn has_past(&self) -> bool {
+        self.has_past
+    }
+
+    /// Takes over what earlier observers have published, and its state lacks.
+    pub(crate) fn catch_up(&mut self, past: &Past, config: &InForce, now: Now) {
+        if self.is_new() {
+            self.judge.engine.set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
+        }
+        self.judge.catch_up(past, now.ms);
+        self.has_past = true;
+        self.reload(config, now);
     }
 
     pub(crate) fn start_of_analyses(&self, now: Now) -> Start {
@@ -124,8 +150,8 @@ impl Evaluator {
     /// Applies `config`, and has all hosts and jobs reported again.
     pub(crate) fn reload(&mut self, config: &InForce, now: Now) {
         self.judge.set_rules(config.rules.clone());
-        // Only a whole observer publishes reports.
-        if let Some(notifier) = &mut self.notifier {
+        // Only a whole observer publishes reports, and only those of a state that is up to date.
+        if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_past) {
             self.judge.follow_jobs(config.reactions.as_ref(), now.ms);
             notifier.has_summaries =
                 config.reactions.as_ref().is_some_and(Reactions::has_summaries);
@@ -170,6 +196,12 @@ impl Evaluator {
         self.judge.has_alerts()
     }
 
+    /// Whether alerts wait to be stored, or to be taken.
+    #[cfg(feature = "test-support")]
+    pub(crate) const fn has_output(&self) -> bool {
+        self.has_alerts() || self.published.may_have_more
+    }
+
     pub(crate) fn is_store_due(&self, now: Now) -> bool {
         // The interval doubles after a start, so an observer that keeps crashing still advances.
         // It also holds without messages: the next start then knows how long no observer ran.
@@ -184,6 +216,9 @@ impl Evaluator {
         for cursor in to_notifier.into_iter().chain([&mut self.published]) {
             cursor.may_have_more |= self.judge.has_alerts();
         }
+        if self.has_past {
+            self.judge.engine.set_stored_ms(now.ms);
+        }
         self.judge.checkpoint.return_to_file(now.instant.into_std());
         self.judge.store()?;
         self.stored_at = now.instant;
@@ -197,7 +232,18 @@ impl Evaluator {
 
     /// The next stored alerts to publish. Each is to be [confirmed](Self::confirm).
     pub(crate) fn take_unpublished(&mut self) -> rusqlite::Result<Vec<StoredAlert>> {
-        let alerts = self.published.read(&self.judge, MAX_PUBLISHING - self.unconfirmed)?;
+        if self.is_publishing_removal && self.unconfirmed > 0 {
+            return Ok(Vec::new());
+        }
+        let mut alerts = self.published.read(&self.judge, MAX_PUBLISHING - self.unconfirmed)?;
+        // Hosts are published side by side. A rename concerns two of them, so it travels alone.
+        let removal = alerts.iter().position(|alert| &*alert.host == StoredAlert::REMOVAL);
+        self.is_publishing_removal = removal == Some(0) && self.unconfirmed == 0;
+        let count = removal.map_or(alerts.len(), |at| at + usize::from(self.is_publishing_removal));
+        if let Some(next) = alerts.get(count) {
+            self.published = Cursor { last_number: next.number - 1, may_have_more: true };
+            alerts.truncate(count);
+        }
         self.unconfirmed += alerts.len();
         Ok(alerts)
     }
@@ -244,8 +290,6 @@ impl Evaluator {
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
             events.push(EngineEvent::Status { status, absence_ms, outlook });
         }
-        let count = self.judge.removals.len().min(limit - events.len());
-        events.extend(self.judge.removals.drain(..count).map(EngineEvent::Removal));
         Ok(events)
     }
 

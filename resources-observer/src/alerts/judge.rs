@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, Skipped, TraceParent, parse_object,
+    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, ReportMessage, Skipped, TraceParent,
+    parse_object,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_model::jobs::{PING_KEY, PingMessage};
@@ -16,6 +17,7 @@ use resources_store::{Location, OpenError};
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
 use super::events::{host_of, names_of};
+use super::raised::Past;
 use crate::defaults::{MAX_CHECKS, MAX_PLACES};
 use crate::reactions::Reactions;
 
@@ -36,10 +38,8 @@ pub(super) struct Judge {
     /// Offset and body of the last message that is judged and not stored. Only its fingerprint is needed,
     /// and computing one for each message would take a tenth of the time.
     last: Option<(u64, Bytes)>,
-    /// Whether the removal or rename of a host is not stored.
-    has_removal: bool,
-    /// Those that took effect, until they are handed to the notifier.
-    pub(super) removals: Vec<Removal>,
+    /// Removals that are not stored, each with the number of `alerts` before it.
+    removals: Vec<(usize, ReportMessage)>,
     /// Alerts that are not stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
     /// Numbers of alerts that are confirmed and still stored.
@@ -98,7 +98,6 @@ impl Judge {
             checkpoint,
             event_names,
             last: None,
-            has_removal: false,
             removals: Vec::new(),
             alerts: Vec::new(),
             confirmed: Vec::new(),
@@ -117,9 +116,11 @@ impl Judge {
         self.engine.set_rules(rules);
     }
 
-    /// Adopts alerts that an observer before this one raised, so that they can be cleared.
-    pub(super) fn adopt(&mut self, raised: &[AlertMessage], now_ms: u64) {
-        raised.iter().for_each(|alert| self.engine.adopt(alert, now_ms));
+    /// Adopts the alerts and jobs that an earlier observer has reported, and the state lacks.
+    pub(super) fn catch_up(&mut self, past: &Past, now_ms: u64) {
+        let (raised, mut alerts) = (past.active(), Vec::new());
+        self.engine.catch_up(&past.later, &raised, now_ms, &mut alerts);
+        self.add(alerts, None);
         if !raised.is_empty() {
             let count = raised.len();
             tracing::info!(count, "adopted {count} alerts that an earlier observer raised");
@@ -146,9 +147,9 @@ impl Judge {
         let (topic, body) = (&*delivery.topic, &*delivery.body);
         let judged = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
-                self.has_removal = true;
                 if self.engine.judge_removal(&removal, now_ms, &mut alerts) {
-                    self.removals.push(removal);
+                    self.removals
+                        .push((self.alerts.len(), ReportMessage::of_removal(removal, now_ms)));
                 }
             }),
             _ => AnalysisMessage::decode(topic, body).map(|mut message| {
@@ -176,6 +177,7 @@ impl Judge {
         for mut alert in alerts {
             alert.labels = self.engine.labels_of(&alert.host).map(Box::new);
             self.engine.add_display_name(&mut alert);
+            self.engine.add_pause(&mut alert);
             self.alerts.push((alert, trace));
         }
     }
@@ -250,16 +252,15 @@ impl Judge {
         self.add(alerts, None);
     }
 
-    /// Whether alerts or reports of jobs wait to be stored, before which they must not be published.
+    /// Whether alerts or reports wait to be stored, before which they must not be published.
     pub(super) const fn has_alerts(&self) -> bool {
-        !self.alerts.is_empty() || !self.engine.jobs.reports.is_empty()
+        !self.alerts.is_empty() || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
     /// Whether more than routine samples waits to be stored. Storing also gives a new hour its usual
     /// range, and returns a state from memory to its file.
     pub(super) fn has_pressing_changes(&self) -> bool {
-        self.has_removal
-            || !self.confirmed.is_empty()
+        !self.confirmed.is_empty()
             || !self.engine.new_hours().is_empty()
             || self.checkpoint.displaced().is_some()
     }
@@ -268,7 +269,12 @@ impl Judge {
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         let begun = Instant::now();
         let position = self.last.as_ref().map(|(offset, body)| Position::of(*offset, body));
-        self.checkpoint.store(&mut self.engine, position, &self.alerts, &self.confirmed)?;
+        self.checkpoint.store(
+            &mut self.engine,
+            position,
+            (&self.alerts, &self.removals),
+            &self.confirmed,
+        )?;
         self.storing.observe(begun.elapsed().as_secs_f64());
         UNPUBLISHED.set(as_gauge(self.checkpoint.unconfirmed));
         let [raised, cleared] = &*ALERTS;
@@ -278,7 +284,8 @@ impl Judge {
                 AlertState::Cleared => cleared.inc(),
             }
         }
-        (self.last, self.has_removal) = (None, false);
+        self.last = None;
+        self.removals.clear();
         self.confirmed.clear();
         let dropped = self.engine.take_dropped();
         DROPPED.inc_by(dropped);

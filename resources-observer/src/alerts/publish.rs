@@ -69,6 +69,10 @@ struct AlertPublisher {
 }
 
 impl StoredAlert {
+    fn is_report(&self) -> bool {
+        matches!(&*self.host, Report::KEY | Self::REMOVAL)
+    }
+
     /// Its message. An update travels in a report. `None` when its host is damaged.
     pub(crate) fn message(&self) -> Option<Message> {
         let (topic, body, trace) = match serde_json::from_slice(&self.body) {
@@ -76,9 +80,7 @@ impl StoredAlert {
                 let report = serde_json::to_vec(&ReportMessage::of_update(update)).ok()?;
                 (Topic::new(Report::KEY).ok()?, report, None)
             }
-            _ if &*self.host == Report::KEY => {
-                (Topic::new(Report::KEY).ok()?, self.body.clone(), None)
-            }
+            _ if self.is_report() => (Topic::new(Report::KEY).ok()?, self.body.clone(), None),
             _ => {
                 let key = RoutingKey::new(HostName::new(&self.host).ok()?, Kind::Alert);
                 (key.into(), self.body.clone(), self.trace)
@@ -93,7 +95,7 @@ impl AlertPublisher {
     /// Publishes `alert` until the broker confirms it. Returns its host and number; `None` when the
     /// bus was closed, and the alert stays stored.
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
-        let message = alert.message();
+        let (message, is_report) = (alert.message(), alert.is_report());
         let StoredAlert { number, host, .. } = alert;
         let Some(message) = message else { return Some((host, number)) };
         if message.topic.as_str() == Report::KEY {
@@ -102,8 +104,8 @@ impl AlertPublisher {
             loop {
                 match self.reports.publish_until_confirmed(&message).await {
                     Err(PublishError::Closed) => return None,
-                    // Nothing repeats the runs of a job.
-                    Err(PublishError::Unroutable(_)) if &*host == Report::KEY => {
+                    // Nothing repeats the runs of a job, or a rename.
+                    Err(PublishError::Unroutable(_)) if is_report => {
                         sleep(backoff.next_wait()).await;
                     }
                     _ => return Some((host, number)),

@@ -1,14 +1,19 @@
-//! Which alerts are active, by their stream: for an engine that has no state.
+//! What the stream of alerts says that the engine's state lacks. A new state lacks everything.
 
 use std::num::NonZeroU16;
+use std::ops::Range;
 use std::time::Duration;
 
 use resources_core::alerts::{ActiveAlerts, Raised};
-use resources_core::bus::{Bus, CatchUp, Delivery, Link, LinkState, Source, Start, Subscription};
-use resources_core::contract::{AlertMessage, AlertState, Report, ReportMessage};
-use resources_core::service::Failure;
+use resources_core::bus::{Bus, CatchUp, Delivery, Link, Source, Start, Subscription};
+use resources_core::contract::{Alert, AlertMessage, AlertState, Removal, Report, ReportMessage};
+use resources_core::service::{Failure, now_ms};
+use resources_model::jobs::{JobNews, JobsMessage, RunOutcome};
 use tokio::sync::watch;
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
+
+use super::engine::LaterMessages;
 
 /// Alerts on their way from the broker at a time.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
@@ -16,64 +21,149 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 /// After a pause this long the whole stream is read. An empty stream takes less.
 const PAUSE: Duration = Duration::from_secs(3);
 
+/// The broker selects messages by its own clock, and in whole seconds.
+const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
+
+/// A state of at most this age lacks only a few messages.
+const RECENT: Duration = Duration::from_secs(60);
+
 /// What the stream says of the alerts of earlier observers.
 #[derive(Debug, Default)]
 pub(crate) struct Past {
+    /// The time between the last commit and the start of this process; `None` for a new state.
+    lacking: Option<Range<u64>>,
     active: ActiveAlerts<AlertMessage>,
     /// When the oldest alert in it was published.
     pub(super) since_ms: Option<u64>,
+    pub(super) later: LaterMessages,
 }
 
 impl Past {
-    /// Receives the next message of the stream. The web server rejects invalid ones.
-    pub(crate) fn receive(&mut self, delivery: &Delivery) {
-        if let Ok(alert) = AlertMessage::decode(&delivery.topic, &delivery.body) {
-            self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
-            if alert.state == AlertState::Cleared {
-                self.active.clear(&alert.id);
-            } else if self.active.raise(&alert) != Raised::Ended {
-                self.active.insert(alert);
-            }
-        } else if &*delivery.topic == Report::KEY
-            && let Ok(report) = ReportMessage::decode(&delivery.body)
-            && let Some(update) = report.alert_update
-            && let Some(known) = self.active.get_mut(&update.id)
-        {
-            (known.timestamp_ms, known.progress) = (update.timestamp_ms, update.progress);
+    /// For a state that was stored at `stored_ms`.
+    pub(super) fn after(stored_ms: u64, now_ms: u64) -> Self {
+        Self { lacking: Some(stored_ms + 1..now_ms), ..Self::default() }
+    }
+
+    /// From where to read the stream at `now_ms`.
+    pub(crate) fn start(&self, now_ms: u64) -> Start {
+        let ago =
+            |lacking: &Range<u64>| Duration::from_millis(now_ms.saturating_sub(lacking.start));
+        self.lacking
+            .as_ref()
+            .map_or(Start::First, |lacking| Start::Ago(ago(lacking) + LOOK_BACK_MARGIN))
+    }
+
+    fn catch_up(&self) -> CatchUp {
+        let is_short = |lacking: &Range<u64>| {
+            Duration::from_millis(lacking.end.saturating_sub(lacking.start)) <= RECENT
+        };
+        let catch_up = CatchUp::start();
+        if self.lacking.as_ref().is_some_and(is_short) {
+            catch_up
+        } else {
+            catch_up.with_quiet_time(PAUSE)
         }
     }
 
-    pub(super) fn into_active(self) -> Vec<AlertMessage> {
-        self.active.into_values().collect()
+    fn lacks(&self, timestamp_ms: u64) -> bool {
+        self.lacking.as_ref().is_none_or(|lacking| lacking.contains(&timestamp_ms))
+    }
+
+    /// Receives the next message of the stream. The web server rejects invalid ones.
+    pub(crate) fn receive(&mut self, Delivery { topic, body, .. }: &Delivery) {
+        if let Ok(alert) = AlertMessage::decode(topic, body) {
+            self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
+            self.receive_alert(alert);
+        } else if &**topic == Report::KEY
+            && let Ok(message) = ReportMessage::decode(body)
+            && self.lacks(message.report.timestamp_ms)
+        {
+            self.receive_report(message, body);
+        }
+    }
+
+    fn receive_alert(&mut self, alert: AlertMessage) {
+        if !self.lacks(alert.timestamp_ms) {
+            return;
+        }
+        if self.lacking.is_some() && Alert::is_id_of_observer(&alert.id) {
+            self.later.ids.insert(alert.id.clone());
+            self.later.last_alert_ms = self.later.last_alert_ms.max(alert.timestamp_ms);
+        }
+        if alert.state == AlertState::Cleared {
+            self.active.clear(&alert.id);
+        } else if let Some(known) = self.active.get_mut(&alert.id).filter(|_| alert.is_update) {
+            (known.timestamp_ms, known.progress) = (alert.timestamp_ms, alert.progress);
+        // Without a state, readers end an alert whose first message the stream no longer has.
+        } else if (self.lacking.is_some() || !alert.is_update)
+            && self.active.raise(&alert) != Raised::Ended
+        {
+            self.active.insert(alert);
+        }
+    }
+
+    fn receive_report(&mut self, message: ReportMessage, body: &[u8]) {
+        if let Some(update) = message.alert_update {
+            self.receive_alert(*update);
+        } else if let Some(removal) = message.removal {
+            self.receive_removal(removal);
+        } else if message.sign_of_life.is_some() {
+            self.later.last_ms = self.later.last_ms.max(message.report.timestamp_ms);
+        } else if let Ok(JobsMessage { jobs: JobNews::Job { status, runs }, .. }) =
+            serde_json::from_slice(body)
+        {
+            let mut outcomes = runs.iter().map(|run| run.outcome);
+            let ended = outcomes.rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log));
+            let earlier = self.later.jobs.get(&status.name).and_then(|(_, outcome)| *outcome);
+            self.later.jobs.insert(status.name.clone(), (*status, ended.or(earlier)));
+        }
+    }
+
+    fn receive_removal(&mut self, removal: Removal) {
+        if let Some(successor) = &removal.successor {
+            for mut alert in self.active.take_of_host(&removal.host) {
+                alert.host = successor.clone();
+                self.active.insert(alert);
+            }
+        }
+        self.later.removals.extend(self.lacking.is_some().then_some(removal));
+    }
+
+    pub(super) fn active(&self) -> Vec<AlertMessage> {
+        self.active.values().cloned().collect()
     }
 }
 
-/// Reads the stream of alerts up to now; `None` when `stop` came first.
+/// Reads the stream of alerts up to now into `past`; `None` when `stop` came first.
 ///
 /// A message of now is not the end, as one from just before a restart may have others behind it.
 pub(super) async fn read(
-    bus: &Bus,
-    start: Start,
-    stop: &CancellationToken,
+    bus: Bus,
+    past: Past,
+    stop: CancellationToken,
 ) -> Result<Option<Past>, Failure> {
-    let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
-    let link = alerts.link();
-    read_past(&mut alerts, link, stop).await
+    loop {
+        let (begun, start) = (Instant::now(), past.start(now_ms()));
+        let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
+        if stop.run_until_cancelled(alerts.ready()).await.is_none() {
+            return Ok(None);
+        }
+        // The broker counts back from the moment of the connection, so a late one begins too late.
+        if start == Start::First || begun.elapsed() < LOOK_BACK_MARGIN / 2 {
+            let link = alerts.link();
+            return read_past(&mut alerts, link, past, &stop).await;
+        }
+    }
 }
 
 /// Reads `alerts`, which arrive over `link`.
 async fn read_past(
     alerts: &mut Subscription,
     mut link: watch::Receiver<Link>,
+    mut past: Past,
     stop: &CancellationToken,
 ) -> Result<Option<Past>, Failure> {
-    let mut past = Past::default();
-    // Up once the stream is being read.
-    let ready = link.wait_for(|link| link.state.is_up() || link.state == LinkState::Closed);
-    if stop.run_until_cancelled(ready).await.is_none() {
-        return Ok(None);
-    }
-    let mut catch_up = CatchUp::start().with_quiet_time(PAUSE);
+    let mut catch_up = past.catch_up();
     loop {
         let is_up = link.borrow_and_update().state.is_up();
         tokio::select! {
@@ -91,7 +181,7 @@ async fn read_past(
             }
             // While the link is down a pause does not mean that this was all.
             Ok(()) = link.changed() => {
-                catch_up = CatchUp::start().with_quiet_time(PAUSE);
+                catch_up = past.catch_up();
                 catch_up.received();
             }
             () = catch_up.until_quiet(), if is_up => break,
@@ -109,7 +199,7 @@ async fn read_past(
 
 #[cfg(test)]
 mod tests {
-    use resources_core::bus::{BusConfig, Message};
+    use resources_core::bus::{BusConfig, LinkState, Message};
     use resources_core::contract::{Topic, TraceParent};
     use tokio::time::sleep;
 
@@ -144,9 +234,9 @@ mod tests {
             sleep(PAUSE / 2).await;
             raise(&bus, "third").await;
         };
-        let (read, ()) = tokio::join!(read_past(&mut alerts, seen, &stop), others);
+        let (read, ()) = tokio::join!(read_past(&mut alerts, seen, Past::default(), &stop), others);
         let mut ids: Vec<_> =
-            read.unwrap().unwrap().into_active().into_iter().map(|it| it.alert.id).collect();
+            read.unwrap().unwrap().active().into_iter().map(|it| it.alert.id).collect();
         ids.sort_unstable();
         assert_eq!(ids, ["first", "second", "third"].map(Into::into));
         bus.close().await;
@@ -155,9 +245,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn an_empty_stream_is_read_at_once() {
         let bus = Bus::open(BusConfig::in_memory("test"));
-        let begun = tokio::time::Instant::now();
-        let past = read(&bus, Start::First, &CancellationToken::new()).await.unwrap().unwrap();
-        assert_eq!((past.since_ms, past.into_active()), (None, Vec::new()));
+        let begun = Instant::now();
+        let past =
+            read(bus.clone(), Past::default(), CancellationToken::new()).await.unwrap().unwrap();
+        assert_eq!((past.since_ms, past.active()), (None, Vec::new()));
         assert!(begun.elapsed() < PAUSE);
         bus.close().await;
     }

@@ -15,7 +15,8 @@ use super::checkpoint::StoredAlert;
 use super::evaluator::{Evaluator, MAX_PUBLISHING, TICK};
 use super::events::{self, EventChunk};
 use super::publish::publish;
-use super::{raised, report};
+use super::raised::{self, Past};
+use super::report;
 use crate::broker::Broker;
 use crate::engine_event::EngineEvent;
 use crate::now::Now;
@@ -77,9 +78,16 @@ pub(crate) async fn run_with(
     // Before any link is up, so that a login without the rights for events is refused at each start.
     let (to_worker, events) = mpsc::channel(1);
     let receiving = events::follow(bus.clone(), in_force.clone(), is_dry_run, to_worker);
-    if let Some(start) = evaluator.start_of_alerts() {
-        let Some(past) = raised::read(&alerts_bus, start, &stop).await? else { return Ok(()) };
-        evaluator.adopt(past, Now::read());
+    // These end when the set is dropped.
+    let mut helpers = JoinSet::new();
+    let reading = raised::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
+    let (to_catch_up, past) = mpsc::channel(1);
+    if evaluator.is_new() {
+        let Some(past) = reading.await? else { return Ok(()) };
+        evaluator.catch_up(&past, &config, Now::read());
+    } else {
+        // Meanwhile the worker can raise the alert about a broker that is down.
+        helpers.spawn(async move { to_catch_up.send(reading.await.ok()??).await.ok() });
     }
     let start = evaluator.start_of_analyses(Now::read());
     tracing::info!(hosts = evaluator.host_count(), state = %state, "evaluating hosts, state in {state}");
@@ -90,8 +98,6 @@ pub(crate) async fn run_with(
     let publisher = alerts_bus.publisher();
     let mut publishing =
         tokio::spawn(publish(publisher, reports.clone(), broker.clone(), alerts, confirmed));
-    // These end when the set is dropped.
-    let mut helpers = JoinSet::new();
     helpers.spawn(receiving);
     let (to_report, hosts) = mpsc::channel(1);
     if is_whole {
@@ -101,6 +107,7 @@ pub(crate) async fn run_with(
         evaluator,
         commit_requests: CommitRequests::watch(state.file()),
         in_force,
+        past,
         events,
         to_report,
         writer: StateWriter::new("alerts", stop.clone()),
@@ -137,6 +144,7 @@ struct Worker {
     evaluator: Evaluator,
     commit_requests: CommitRequests,
     in_force: watch::Receiver<InForce>,
+    past: mpsc::Receiver<Past>,
     events: mpsc::Receiver<EventChunk>,
     to_report: mpsc::Sender<report::Hosts>,
     writer: StateWriter,
@@ -159,16 +167,24 @@ impl Worker {
         let mut summary = interval(SUMMARY_EVERY);
         let mut report_all =
             interval_at(Instant::now() + report::REPEAT_EVERY, report::REPEAT_EVERY);
-        self.reload();
         loop {
+            let has_past = self.evaluator.has_past();
             tokio::select! {
-                chunk = chunks.recv() => match chunk {
+                past = self.past.recv(), if !has_past => match past {
+                    Some(past) => {
+                        let config = self.in_force.borrow_and_update().clone();
+                        self.evaluator.catch_up(&past, &config, Now::read());
+                    }
+                    // The service stops.
+                    None => break,
+                },
+                chunk = chunks.recv(), if has_past => match chunk {
                     Some(chunk) => self.evaluator.receive_analyses(&chunk, Now::read()),
                     None => break,
                 },
                 Ok(()) = self.in_force.changed() => self.reload(),
                 Some(number) = self.confirms.recv() => self.evaluator.confirm(number),
-                Some(events) = self.events.recv() => self.receive_events(events).await?,
+                Some(events) = self.events.recv(), if has_past => self.receive_events(events).await?,
                 () = self.commit_requests.next() => {
                     self.store().await?;
                     self.commit_requests.confirm();

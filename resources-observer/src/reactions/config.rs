@@ -50,7 +50,9 @@ impl Config {
 
     /// `notification` for an attempt at `now_ms`.
     pub(super) fn timed(&self, notification: &Notification, now_ms: u64) -> Notification {
-        let timed = notification.for_attempt(Clock { zone: self.zone.clone(), now_ms });
+        let timed = notification
+            .for_attempt(Clock { zone: self.zone.clone(), now_ms })
+            .linked(self.page.as_ref());
         let asks = |reaction: &Reaction| reaction.name == timed.reaction && reaction.has_log_lines;
         if self.reactions.iter().any(asks) { timed } else { timed.without_log_lines() }
     }

@@ -2,6 +2,8 @@
 //! raised, and when a heartbeat is due. It reads no clock and waits for nothing, so the service and the
 //! simulation both drive it.
 
+mod startup;
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +14,7 @@ use resources_rules::Rules;
 use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
 use tokio::time::Instant;
 
+use self::startup::Startup;
 use super::deliveries::Deliveries;
 use super::delivery::{FailedAttempt, Outcome, Settled, Transport};
 use super::notifier::Notifier;
@@ -34,6 +37,9 @@ const AFTER_ENGINE_MS: u64 = 10_000;
 /// For this long after its last status, the engine counts as working.
 const ENGINE_TIMEOUT: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
+/// A larger difference between the two clocks means that the wall clock was set, in milliseconds.
+const CLOCK_STEP_MS: u64 = 2_000;
+
 /// What the worker finds out about the hub, for the alerts about it.
 #[derive(Debug)]
 pub(super) struct HubHealth<'a> {
@@ -49,6 +55,9 @@ pub(super) struct Dispatcher<T> {
     notifier: Notifier,
     deliveries: Deliveries<T>,
     rules: Rules,
+    startup: Startup,
+    /// When it last received anything or ticked.
+    last: Now,
     /// The last status of the engine, and when it came; `None` without an engine in this process.
     engine: Option<(EngineStatus, Instant)>,
     /// The engine's alerts, each until its copy in the stream has had time to arrive.
@@ -61,7 +70,7 @@ pub(super) struct Dispatcher<T> {
 }
 
 impl<T: Transport> Dispatcher<T> {
-    /// Opens the state, and sends what was in flight when the last process ended.
+    /// Opens the state.
     pub(super) fn open(
         (rules, config): (Rules, Arc<Config>),
         state: &Location,
@@ -71,18 +80,18 @@ impl<T: Transport> Dispatcher<T> {
     ) -> Result<Self, OpenError> {
         let notifier = Notifier::open(Arc::clone(&config), state, now.ms)?;
         deliveries.configure(&config);
-        let mut dispatcher = Self {
+        Ok(Self {
             notifier,
             deliveries,
             rules,
+            startup: Startup::new(now),
+            last: now,
             engine: has_engine.then(|| (EngineStatus::default(), now.instant)),
             delayed: VecDeque::new(),
             backlog_until: now.instant,
             is_heartbeat_due: false,
             is_publishing: false,
-        };
-        dispatcher.send_stored();
-        Ok(dispatcher)
+        })
     }
 
     /// From where to read the stream of alerts.
@@ -93,6 +102,7 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn reload(&mut self, InForce { rules, reactions }: InForce, now: Now) {
         self.rules = rules;
         if let Some(Reactions(config)) = reactions {
+            self.send_stored();
             self.deliveries.configure(&config);
             self.notifier.reconfigure(config, now.ms);
         }
@@ -100,13 +110,29 @@ impl<T: Transport> Dispatcher<T> {
 
     /// Receives messages of the stream of alerts.
     pub(super) fn receive(&mut self, chunk: &Chunk, now: Now) {
+        self.follow_clock(now);
+        self.startup.note_link(chunk.link_is_up, now);
         // The times of messages are in whole seconds.
         let sent_ms = chunk.deliveries.last().and_then(|last| last.timestamp_ms);
         let age = Duration::from_millis(sent_ms.map_or(0, |ms| now.ms.saturating_sub(ms)));
         if age > ALERT_DELAY + Duration::from_secs(1) {
             self.backlog_until = now.instant + BACKLOG_PAUSE;
         }
-        chunk.deliveries.iter().for_each(|delivery| self.notifier.receive(delivery, now.ms));
+        for delivery in &chunk.deliveries {
+            match self.startup.time_of(delivery, now) {
+                Some(then_ms) => self.notifier.replay(delivery, then_ms),
+                None => self.notifier.receive(delivery, now.ms),
+            }
+        }
+    }
+
+    fn follow_clock(&mut self, now: Now) {
+        let last = std::mem::replace(&mut self.last, now);
+        let expected_ms = last.ms.saturating_add((now.instant - last.instant).as_millis() as u64);
+        if now.ms.abs_diff(expected_ms) > CLOCK_STEP_MS {
+            self.notifier
+                .follow_clock_step(now.ms.cast_signed() - expected_ms.cast_signed(), now.ms);
+        }
     }
 
     /// How many more events of the engine it takes.
@@ -117,7 +143,6 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn receive_event(&mut self, event: EngineEvent, now: Now) {
         match event {
             EngineEvent::Alert(alert) => self.delayed.push_back((now.instant + ALERT_DELAY, alert)),
-            EngineEvent::Removal(removal) => self.notifier.follow_removal(&removal),
             EngineEvent::Status { status, absence_ms, outlook } => {
                 (self.engine, self.is_heartbeat_due) = (Some((status, now.instant)), true);
                 self.notifier.summarize(outlook.as_deref(), absence_ms, now.ms);
@@ -140,6 +165,9 @@ impl<T: Transport> Dispatcher<T> {
 
     /// When [`tick`](Self::tick) is to be called next, unless something is received before.
     pub(super) fn next_tick(&self, now: Now) -> Instant {
+        if let Some(until) = self.startup.waits_until(now) {
+            return until;
+        }
         let wait_ms = self.notifier.due_ms().map(|due_ms| due_ms.saturating_sub(now.ms));
         let due =
             now.instant + wait_ms.map_or(LONGEST_SLEEP, Duration::from_millis).min(LONGEST_SLEEP);
@@ -152,17 +180,19 @@ impl<T: Transport> Dispatcher<T> {
 
     /// Raises and clears the alerts about the hub, and forms the notifications that are due.
     pub(super) fn tick(&mut self, health: HubHealth<'_>, now: Now) {
+        self.follow_clock(now);
+        if self.startup.waits_until(now).is_some() {
+            return;
+        }
         let engine = self.engine.as_ref().map(|(status, _)| status);
         let rule = self.rules.pipeline();
         let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
         let limit_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
         self.notifier.judge_broker(health.broker, limit_ms, now.ms);
         let of_engine = engine.and_then(|engine| engine.displaced.as_ref());
-        let damage = [of_engine, self.notifier.displaced()].into_iter().find_map(|it| match it {
-            Some(Displaced::Damaged(damage)) => Some(damage.clone()),
-            _ => None,
-        });
-        self.notifier.judge_storage(health.disk, damage.as_deref(), now.ms);
+        let displaced: Vec<Displaced> =
+            of_engine.into_iter().chain(self.notifier.displaced()).cloned().collect();
+        self.notifier.judge_storage(health.disk, &displaced, now.ms);
         self.notifier.evaluate_certificates(health.certificates, now.ms);
         // A backlog may hold a silence for an alert of the engine, which therefore waits.
         if self.backlog_until <= now.instant {
@@ -181,7 +211,9 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
         self.notifier.return_to_file(now.instant.into_std());
         self.notifier.store()?;
-        self.send_stored();
+        if self.startup.waits_until(self.last).is_none() {
+            self.send_stored();
+        }
         self.is_heartbeat_due |= self.notifier.take_news();
         Ok(())
     }
@@ -222,6 +254,11 @@ impl<T: Transport> Dispatcher<T> {
 
     pub(super) const fn displaced(&self) -> Option<&Displaced> {
         self.notifier.displaced()
+    }
+
+    #[cfg(feature = "test-support")]
+    pub(super) const fn is_heartbeat_due(&self) -> bool {
+        self.is_heartbeat_due
     }
 
     #[cfg(feature = "test-support")]

@@ -1,18 +1,20 @@
 //! A notification: one or more alerts, as they are sent by a reaction.
 
 mod text;
+mod urgency;
 
 use std::ops::Range;
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level, LogLines,
-    TraceParent,
+    Alert, AlertDelivery, AlertKind, AlertMessage, AlertState, EndReason, Figure, HostName, Level,
+    LogLines, TraceParent,
 };
 use resources_core::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
 pub(super) use self::text::Clock;
+use self::urgency::{SharedFlag, leading};
 use super::summary::Summary;
 
 /// Version of the fields of a [`Notification`].
@@ -60,6 +62,18 @@ pub(super) struct Listed {
     /// The `after` of the route by which it is escalated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) unacknowledged_ms: Option<u64>,
+    /// In an end: whether only an outage of a recurring alert is over.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) stays_open: bool,
+    /// The name under which the alert was raised, if its host was renamed since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) first_host: Option<HostName>,
+    /// Whether its problem has ended while the notification was being sent.
+    #[serde(skip)]
+    pub(super) is_over: SharedFlag,
+    /// See [`Target::is_flexible`](super::route::Target::is_flexible).
+    #[serde(skip)]
+    pub(super) is_flexible: bool,
     /// Whether it is only sent because the service needs open alerts regularly.
     #[serde(skip)]
     pub(super) is_refresh: bool,
@@ -71,12 +85,23 @@ impl Listed {
             alert: alert.into(),
             traceparent: trace.map(|trace| trace.to_string().into()),
             unacknowledged_ms: None,
+            stays_open: false,
+            first_host: None,
+            is_over: SharedFlag::default(),
+            is_flexible: false,
             is_refresh: false,
         }
     }
 
     pub(super) fn trace(&self) -> Option<TraceParent> {
         self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
+    }
+
+    /// The record of its delivery through `channel`.
+    pub(super) fn delivery(&self, channel: &str, at_ms: u64, has_failed: bool) -> AlertDelivery {
+        let mut delivery = AlertDelivery::new(&self.alert, channel, at_ms, has_failed);
+        delivery.unacknowledged_ms = self.unacknowledged_ms;
+        delivery
     }
 }
 
@@ -206,6 +231,12 @@ impl Notification {
         sent
     }
 
+    /// The same with the link to the alert that leads now.
+    pub(super) fn linked(self, page: Option<&Url>) -> Self {
+        let page_url = page.filter(|_| !self.test).map(|page| page_of(page, &self.alerts));
+        Self { page_url: page_url.or(self.page_url), ..self }
+    }
+
     /// The trace, for logs; empty when there is none.
     pub(super) fn trace_id(&self) -> String {
         self.trace().map(|trace| trace.trace_id_text().to_string()).unwrap_or_default()
@@ -324,7 +355,10 @@ fn id_of(reaction: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
     for count in [group.raised, group.cleared] {
         digest.update(&count.to_be_bytes());
     }
-    for Listed { alert, unacknowledged_ms, .. } in alerts {
+    for Listed { alert, unacknowledged_ms, stays_open, .. } in alerts {
+        if *stays_open {
+            digest.update(&alert.episode_ms().to_be_bytes());
+        }
         unacknowledged_ms.iter().for_each(|ms| digest.update(&ms.to_be_bytes()));
         let state = match alert.state {
             AlertState::Raised => "raised",
@@ -347,16 +381,6 @@ fn id_of(reaction: &str, group: Counts, alerts: &[Listed]) -> Box<str> {
 /// Bytes as hexadecimal text.
 pub(super) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-/// The alert that a title names: the first one that is still open, or else the first. Its last message counts.
-fn leading(alerts: &[Listed]) -> Option<&AlertMessage> {
-    let mut alerts = alerts.iter().map(|listed| &listed.alert);
-    let has_ended =
-        |id: &str| alerts.clone().any(|it| *it.id == *id && it.state == AlertState::Cleared);
-    let open = alerts.clone().find(|alert| !has_ended(&alert.id));
-    let id = &open.or(alerts.clone().next())?.id;
-    alerts.rfind(|alert| alert.id == *id)
 }
 
 /// The view of the leading alert, which also lists the alerts that began with it.

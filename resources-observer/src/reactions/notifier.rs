@@ -1,6 +1,7 @@
 //! Router, outboxes and store together: decides which notifications follow from alerts, and stores
 //! them, one step at a time.
 
+mod outdated;
 mod own_alerts;
 mod resend;
 mod status;
@@ -12,8 +13,8 @@ use std::time::Instant;
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertDelivery, AlertMessage, AlertState, Kind, Report, ReportMessage,
-    RoutingKey, SilenceMessage, TraceParent,
+    Acknowledgement, Alert, AlertDelivery, AlertKind, AlertMessage, AlertState, Kind, Rejection,
+    Removal, Report, ReportMessage, RoutingKey, SilenceMessage, TraceParent,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_store::{Displaced, Location, OpenError, is_new_stream};
@@ -30,7 +31,7 @@ use super::metrics::{ReactionMetrics, SKIPPED_SILENCES};
 use super::notification::Listed;
 use super::outbox::{Entry, Formed, Outbox};
 use super::route::{Target, listeners, targets, targets_after};
-use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Router};
+use super::router::{Beginning, Listeners, MAX_SILENCES, NotifiedAlert, Occasion, Router};
 use crate::engine_event::Traced;
 
 /// Most reports that are read again after a restart: ten minutes of heartbeats. A report that changes
@@ -47,6 +48,8 @@ pub(super) struct Notifier {
     receivers: Vec<ReceiverState>,
     own: OwnAlerts,
     started_ms: u64,
+    /// The state knows of no attempt after this time.
+    last_attempt_ms: u64,
     /// The ids of active alerts to publish again.
     to_republish: Vec<Box<str>>,
     /// Since when the broker has a problem, and which.
@@ -96,6 +99,7 @@ impl Notifier {
             receivers: config.receivers.iter().map(|_| ReceiverState::default()).collect(),
             own,
             started_ms: now_ms,
+            last_attempt_ms: 0,
             to_republish: Vec::new(),
             broker_problem: None,
             deliveries: Vec::new(),
@@ -118,6 +122,9 @@ impl Notifier {
         for (key, stored) in receivers {
             notifier.restore(&key, &stored, &mut upgraded);
         }
+        let attempts = notifier.receivers.iter().filter_map(|state| state.status.last_attempt_ms());
+        notifier.last_attempt_ms = attempts.fold(notifier.router.since_ms, u64::max);
+        notifier.router.shift_waits(0, now_ms);
         notifier.apply_config(&upgraded, now_ms);
         // These are sent again: whether they were delivered is not known.
         for (index, state) in notifier.receivers.iter().enumerate() {
@@ -232,6 +239,7 @@ impl Notifier {
                 if alert.state == AlertState::Cleared {
                     self.remember_end(&alert);
                 }
+                self.adopt_own(&alert);
                 self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
             }),
             Ok(Kind::Acknowledgement) => {
@@ -239,16 +247,7 @@ impl Notifier {
             }
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body)
                 .map(|silence| self.router.silence(silence, now_ms)),
-            _ if topic == Report::KEY => {
-                match ReportMessage::decode(body).ok().and_then(|it| it.alert_update) {
-                    Some(update) => {
-                        self.router.alert(*update, None, now_ms, &mut routed);
-                        Ok(())
-                    }
-                    None => Report::decode(body)
-                        .map(|report| self.router.report(&report, now_ms, &mut routed)),
-                }
-            }
+            _ if topic == Report::KEY => self.receive_report(body, now_ms, &mut routed),
             _ => {
                 self.invalid += 1;
                 return;
@@ -260,6 +259,40 @@ impl Notifier {
         self.invalid += u64::from(received.is_err());
         self.add_routed(routed, now_ms);
         self.route.observe(begun.elapsed().as_secs_f64());
+    }
+
+    fn receive_report(
+        &mut self,
+        body: &[u8],
+        now_ms: u64,
+        routed: &mut Vec<NotifiedAlert>,
+    ) -> Result<(), Rejection> {
+        match ReportMessage::decode(body) {
+            Ok(ReportMessage { alert_update: Some(update), .. }) => {
+                self.router.alert(*update, None, now_ms, routed);
+            }
+            Ok(ReportMessage { removal: Some(removal), .. }) => self.follow_removal(&removal),
+            Ok(ReportMessage { report, sign_of_life, .. }) => {
+                sign_of_life.iter().for_each(|heartbeat| self.adopt_deliveries(heartbeat));
+                self.router.report(&report, now_ms, routed);
+            }
+            Err(_) => self.router.report(&Report::decode(body)?, now_ms, routed),
+        }
+        Ok(())
+    }
+
+    pub(super) fn follow_removal(&mut self, removal: &Removal) {
+        if let Some(successor) = &removal.successor {
+            self.router.rename(&removal.host, successor);
+        }
+        self.own.ledgers.values_mut().for_each(|ledger| ledger.follow(removal));
+        (self.own.has_changes, self.has_changes) = (true, true);
+    }
+
+    /// Our clock was moved by `by_ms` to `now_ms`.
+    pub(super) fn follow_clock_step(&mut self, by_ms: i64, now_ms: u64) {
+        self.router.shift_waits(by_ms, now_ms);
+        self.started_ms = self.started_ms.saturating_add_signed(by_ms);
     }
 
     /// Receives an alert from the judge, which may not have come through the stream.
@@ -274,32 +307,51 @@ impl Notifier {
         self.add_routed(routed, now_ms);
     }
 
-    /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
-    pub(super) fn tick(&mut self, now_ms: u64) {
-        self.has_changes |= self.router.follow_clock(now_ms);
+    /// Releases what the silences held back that have ended by `now_ms`.
+    fn end_silences(&mut self, now_ms: u64) {
         if self.router.silences.due_ms().is_some_and(|due_ms| due_ms <= now_ms) {
             self.receivers.iter_mut().for_each(|state| state.resend.has_all_due = false);
         }
         let mut routed = Vec::new();
         self.router.tick(now_ms, &mut routed);
+        self.add_routed(routed, now_ms);
+    }
+
+    /// Does what is due at `now_ms`: ends silences, makes notifications of groups.
+    pub(super) fn tick(&mut self, now_ms: u64) {
+        self.has_changes |= self.router.follow_clock(now_ms);
+        self.end_silences(now_ms);
+        let mut routed = Vec::new();
         let waits_ms =
             self.config.routes.iter().map(|route| route.after_ms).filter(|ms| *ms > 0).collect();
-        self.escalation_ms = self.router.escalate(&waits_ms, now_ms, &mut routed);
+        self.escalation_ms = self.router.escalate(&waits_ms, self.started_ms, now_ms, &mut routed);
         self.add_routed(routed, now_ms);
         self.judge_reactions(now_ms);
-        let config = Arc::clone(&self.config);
-        for (index, receiver) in config.receivers.iter().enumerate() {
+        for index in 0..self.receivers.len() {
             self.add_due(index, now_ms);
             self.add_regular(index, now_ms);
-            let (reaction, state) = (config.reaction_of(index), &mut self.receivers[index]);
-            while let Some(formed) =
-                state.outbox.form(&reaction.name, now_ms, &reaction.limits, config.page.as_ref())
-            {
-                let truncated = formed.notification.truncated.unwrap_or_default();
-                self.metrics[receiver.reaction].truncated.inc_by(truncated);
-                self.notifications.push((index, formed.clone()));
-                (state.has_changes, self.has_changes) = (true, true);
-            }
+            self.form(index, now_ms);
+        }
+    }
+
+    /// Forms the notifications that are due for the receiver with this index.
+    fn form(&mut self, index: usize, now_ms: u64) {
+        let Self { config, router, .. } = self;
+        let (receiver, reaction) = (&config.receivers[index], config.reaction_of(index));
+        let ReceiverState { outbox, has_changes, .. } = &mut self.receivers[index];
+        outbox.hold(router.reboot_wait_ms(&receiver.key, now_ms), |it| {
+            router.may_wait_for_reboot(it)
+        });
+        while let Some(formed) =
+            outbox.form(&reaction.name, now_ms, &reaction.limits, config.page.as_ref())
+        {
+            let truncated = formed.notification.truncated.unwrap_or_default();
+            self.metrics[receiver.reaction].truncated.inc_by(truncated);
+            self.notifications.push((index, formed.clone()));
+            (*has_changes, self.has_changes) = (true, true);
+        }
+        for listed in outbox.under_way().iter().flat_map(|formed| &formed.notification.alerts) {
+            listed.is_over.set(router.is_over(&listed.alert.id));
         }
     }
 
@@ -309,51 +361,91 @@ impl Notifier {
         let changes = &self.router.changes;
         self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
         let config = Arc::clone(&self.config);
-        let Config { reactions, receivers, .. } = &*config;
         for one in routed {
-            let NotifiedAlert { alert, raised, listeners: notified, beginnings, trace, .. } = one;
-            let mut found = match one.escalation_ms {
-                Some(waited_ms) => {
-                    targets_after(&config.routes, &(waited_ms..=waited_ms), &alert, None)
-                }
-                None => self.targets_of(&alert, raised.as_ref()),
-            };
-            found.retain(|target| {
-                failing_reaction(&alert) != Some(&reactions[target.reaction].name)
-            });
-            for (name, &group_ms) in &notified {
-                let index = reactions.iter().position(|reaction| reaction.name == *name);
-                if let Some(reaction) = index
-                    && !found.iter().any(|target| target.reaction == reaction)
+            let targets = self.targets_for(&one);
+            if one.alert.state == AlertState::Raised {
+                self.router.add_listeners(&one.alert.id, self.listeners_of(&one.alert, &targets));
+            }
+            for (index, receiver) in config.receivers.iter().enumerate() {
+                let target = targets.iter().find(|target| target.reaction == receiver.reaction);
+                if let Some(entry) =
+                    target.and_then(|it| self.entry_of(&one, it, &receiver.key, now_ms))
                 {
-                    found.push(Target::new(reaction, group_ms));
+                    self.add(index, entry, now_ms);
                 }
-            }
-            if one.is_only_for_incidents {
-                found.retain(|target| reactions[target.reaction].sender.keeps_incidents_open());
-            }
-            if alert.state == AlertState::Raised {
-                self.router.add_listeners(&alert.id, self.listeners_of(&alert, &found));
-            }
-            for (index, receiver) in receivers.iter().enumerate() {
-                let Some(target) = found.iter().find(|one| one.reaction == receiver.reaction)
-                else {
-                    continue;
-                };
-                let began_in = match beginnings.of(&receiver.key) {
-                    Some(Beginning::Due | Beginning::Refused) => continue,
-                    Some(Beginning::In(number)) => Some(number),
-                    None => None,
-                };
-                let per_alert = reactions[receiver.reaction].limits.per_alert;
-                let outbox = &mut self.receivers[index].outbox;
-                let window_ms = if per_alert { 0 } else { outbox.window_ms(target, now_ms) };
-                let mut listed = Listed::new(alert.clone(), trace);
-                listed.unacknowledged_ms = one.escalation_ms;
-                self.add(index, Entry { listed, window_ms, began_in }, now_ms);
             }
             self.has_changes = true;
         }
+    }
+
+    /// The reactions that send `one`.
+    fn targets_for(&self, one: &NotifiedAlert) -> Vec<Target> {
+        let (Config { reactions, routes, .. }, alert) = (&*self.config, &one.alert);
+        let mut found = match one.occasion {
+            Occasion::Escalation(waited_ms) => {
+                targets_after(routes, &(waited_ms..=waited_ms), alert, None)
+            }
+            _ => self.targets_of(alert, one.raised.as_ref()),
+        };
+        found.retain(|target| failing_reaction(alert) != Some(&reactions[target.reaction].name));
+        for (name, &group_ms) in &one.listeners {
+            let index = reactions.iter().position(|reaction| reaction.name == *name);
+            if let Some(reaction) = index
+                && !found.iter().any(|target| target.reaction == reaction)
+            {
+                found.push(Target::new(reaction, group_ms));
+            }
+        }
+        let is_end_of_one_restart = (alert.kind, alert.state)
+            == (AlertKind::Restarted, AlertState::Cleared)
+            && alert.progress().recurrence.is_none();
+        found.retain(|target| {
+            let sender = &reactions[target.reaction].sender;
+            match one.occasion {
+                Occasion::EndOfIncident => sender.keeps_incidents_open(),
+                Occasion::EndOfOutage => !sender.tracks_alerts(),
+                _ => !(is_end_of_one_restart && sender.is_only_read()),
+            }
+        });
+        found
+    }
+
+    /// `one` for the outbox of the receiver `key`; `None` for an end whose beginning that lacks.
+    fn entry_of(
+        &self,
+        one: &NotifiedAlert,
+        target: &Target,
+        key: &str,
+        now_ms: u64,
+    ) -> Option<Entry> {
+        let stays_open = one.occasion == Occasion::EndOfOutage;
+        let began_in = match one.beginnings.of(key) {
+            Some(Beginning::In(number)) => Some(number),
+            None if !stays_open => None,
+            _ => return None,
+        };
+        // A failed check does not wait, but many that fail in a row must not be a notification each.
+        let window_ms = match target.busy_group_ms {
+            _ if self.config.reactions[target.reaction].limits.per_alert => 0,
+            busy_ms if busy_ms > target.group_ms && self.router.has_recent_failure(key, now_ms) => {
+                busy_ms
+            }
+            _ => target.group_ms,
+        };
+        let mut listed = self.listed(one.alert.clone(), one.trace);
+        listed.first_host = listed.first_host.or_else(|| one.first_host.clone());
+        (listed.stays_open, listed.is_flexible) = (stays_open, target.is_flexible);
+        if let Occasion::Escalation(waited_ms) = one.occasion {
+            listed.unacknowledged_ms = Some(waited_ms);
+        }
+        Some(Entry { listed, window_ms, began_in })
+    }
+
+    fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> Listed {
+        let first_host = self.router.episode(&alert.id).and_then(|it| it.first_host.clone());
+        let mut listed = Listed::new(alert, trace);
+        listed.first_host = first_host;
+        listed
     }
 
     /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
@@ -380,7 +472,9 @@ impl Notifier {
             Beginning::In(state.outbox.add(entry, now_ms, limits))
         };
         if let Some(id) = raised_id {
-            self.router.note_beginning(&id, &self.config.receivers[receiver].key, beginning);
+            let key = &self.config.receivers[receiver].key;
+            self.router.note_beginning(&id, key, beginning);
+            self.router.note_announcement(&id, key);
         }
         (state.has_changes, self.has_changes) = (true, true);
     }

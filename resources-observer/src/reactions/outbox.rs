@@ -11,13 +11,11 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use resources_core::contract::AlertState;
+use resources_core::contract::{AlertMessage, AlertState};
 use serde::{Deserialize, Serialize};
 use url::Url;
 
 use super::notification::{Counts, Listed, Notification};
-use super::route::Target;
-use crate::defaults::{GROUP_MS, PROMPT_NOTIFICATIONS};
 
 /// Most notifications of a reaction in flight at a time.
 pub(super) const MAX_PARALLEL: usize = 64;
@@ -60,9 +58,9 @@ pub(super) struct Outbox {
     under_way: Vec<Formed>,
     /// When the last notifications were formed, as many as the rate needs.
     formed_ms: VecDeque<u64>,
-    /// When alerts about checks last made a group due at once.
+    /// Until then the group waits beyond its window.
     #[serde(skip)]
-    prompt_ms: Vec<u64>,
+    held_until_ms: Option<u64>,
 }
 
 /// A notification in flight, as it is stored.
@@ -116,11 +114,15 @@ impl Group {
         let new = &listed.alert;
         let is_later = |Listed { alert, .. }: &Listed| {
             (&alert.host, &alert.resource) == (&new.host, &new.resource)
-                && alert.id != new.id
                 && alert.timestamp_ms > new.timestamp_ms
         };
-        let at = (new.state == AlertState::Cleared).then(|| self.alerts.iter().position(is_later));
-        self.alerts.insert(at.flatten().unwrap_or(self.alerts.len()), listed);
+        // The times mislead after our clock was set back, so it never passes a message of its own.
+        let first = self.alerts.iter().rposition(|it| it.alert.id == new.id).map_or(0, |at| at + 1);
+        let later = self.alerts[first..]
+            .iter()
+            .position(is_later)
+            .filter(|_| new.state == AlertState::Cleared);
+        self.alerts.insert(later.map_or(self.alerts.len(), |at| first + at), listed);
     }
 
     /// Whether it lists an alert about the host and resource of `other`, which must not overtake it.
@@ -182,6 +184,9 @@ impl Outbox {
         group.counts.add(listed.alert.state);
         if has_room {
             group.list(listed);
+        } else if listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some() {
+            // The title must name it.
+            group.list(listed);
         }
         if limits.per_alert {
             self.queue.extend(self.group.take());
@@ -189,19 +194,39 @@ impl Outbox {
         number
     }
 
-    /// How long an alert for `target` waits for others. The first failed checks do not wait, but many
-    /// that fail one after another must not be a notification each.
-    pub(super) fn window_ms(&mut self, target: &Target, now_ms: u64) -> u64 {
-        let is_due = self.group.as_ref().is_some_and(|group| group.due_ms <= now_ms);
-        if target.busy_group_ms == target.group_ms || is_due {
-            return target.group_ms;
+    /// Has the group wait `until_ms`, if each of its alerts `may_wait`.
+    pub(super) fn hold(&mut self, until_ms: Option<u64>, may_wait: impl Fn(&AlertMessage) -> bool) {
+        let can_wait = |group: &Group| {
+            group.counts.count == group.alerts.len() as u64
+                && group.alerts.iter().all(|it| it.is_flexible && may_wait(&it.alert))
+        };
+        self.held_until_ms = until_ms.filter(|_| self.group.as_ref().is_some_and(can_wait));
+    }
+
+    /// The messages that are not settled, oldest first.
+    pub(super) fn listed(&self) -> impl Iterator<Item = &Listed> {
+        let formed = self.under_way.iter().map(|formed| &formed.notification.alerts);
+        formed.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
+    }
+
+    /// Drops the oldest message of the alert `id`.
+    pub(super) fn drop_oldest(&mut self, id: &str) {
+        let formed = self
+            .under_way
+            .iter_mut()
+            .map(|it| (&mut it.notification.alerts, &mut it.notification.group));
+        let waiting =
+            self.queue.iter_mut().chain(&mut self.group).map(|it| (&mut it.alerts, &mut it.counts));
+        for (alerts, counts) in formed.chain(waiting) {
+            if let Some(at) = alerts.iter().position(|listed| *listed.alert.id == *id) {
+                counts.remove(alerts.remove(at).alert.state, 1);
+                break;
+            }
         }
-        self.prompt_ms.retain(|prompt_ms| now_ms.abs_diff(*prompt_ms) < GROUP_MS);
-        if self.prompt_ms.len() >= PROMPT_NOTIFICATIONS {
-            return target.busy_group_ms;
-        }
-        self.prompt_ms.push(now_ms);
-        target.group_ms
+        self.under_way
+            .retain(|it| it.notification.group.count > 0 || it.notification.summary.is_some());
+        self.queue.retain(|group| group.counts.count > 0);
+        self.group.take_if(|group| group.counts.count == 0);
     }
 
     /// How many more raised alerts it takes.
@@ -244,7 +269,9 @@ impl Outbox {
             let nth_last = self.formed_ms.len().checked_sub(rate.count)?;
             Some(self.formed_ms.get(nth_last)?.saturating_add(rate.period_ms))
         });
-        Some(self.next_group()?.1.due_ms.max(allowed_ms.unwrap_or(0)))
+        let (queued_at, group) = self.next_group()?;
+        let held_ms = self.held_until_ms.filter(|_| queued_at.is_none());
+        [Some(group.due_ms), allowed_ms, held_ms].into_iter().flatten().max()
     }
 
     /// Forms a notification if one is due at `now_ms`.

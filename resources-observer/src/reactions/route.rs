@@ -30,7 +30,8 @@ impl Route {
     }
 
     fn target(&self, reaction: usize, alert: &AlertMessage) -> Target {
-        let usual = Target::new(reaction, self.usual_group_ms());
+        let is_flexible = self.group_ms.is_none();
+        let usual = Target { is_flexible, ..Target::new(reaction, self.usual_group_ms()) };
         match self.group_ms {
             group_ms if self.after_ms > 0 => {
                 Target { after_ms: self.after_ms, ..Target::new(reaction, group_ms.unwrap_or(0)) }
@@ -61,15 +62,17 @@ fn is_urgent(alert: &AlertMessage) -> bool {
 pub(super) struct Target {
     pub(super) reaction: usize,
     pub(super) group_ms: u64,
-    /// Its wait when many such alerts come within a short time.
+    /// Its wait while another check is down that has just failed.
     pub(super) busy_group_ms: u64,
+    /// Whether no route sets that wait, so that it may be longer after a reboot.
+    pub(super) is_flexible: bool,
     /// That of its route.
     pub(super) after_ms: u64,
 }
 
 impl Target {
     pub(super) const fn new(reaction: usize, group_ms: u64) -> Self {
-        Self { reaction, group_ms, busy_group_ms: group_ms, after_ms: 0 }
+        Self { reaction, group_ms, busy_group_ms: group_ms, is_flexible: false, after_ms: 0 }
     }
 }
 
@@ -107,6 +110,7 @@ pub(super) fn targets_after(
             match targets.iter_mut().find(|target| target.reaction == reaction) {
                 Some(known) => {
                     known.group_ms = known.group_ms.min(new.group_ms);
+                    known.is_flexible &= new.is_flexible;
                     known.after_ms = known.after_ms.min(new.after_ms);
                     known.busy_group_ms = known.busy_group_ms.min(new.busy_group_ms);
                 }

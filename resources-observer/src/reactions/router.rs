@@ -4,6 +4,8 @@
 mod beginnings;
 mod escalation;
 mod incidents;
+mod reboots;
+mod rename;
 mod revisions;
 mod silences;
 
@@ -11,8 +13,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, MAX_ACTIVE, Raised};
 use resources_core::contract::{
-    Acknowledgement, Alert, AlertMessage, AlertState, EndReason, HostName, Report, SilenceMessage,
-    TraceParent,
+    Acknowledgement, Alert, AlertKind, AlertMessage, AlertState, EndReason, HostName, Report,
+    SilenceMessage, TraceParent,
 };
 use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
@@ -41,10 +43,22 @@ pub(super) struct NotifiedAlert {
     /// When it is cleared: who received that.
     pub(super) beginnings: Beginnings,
     pub(super) trace: Option<TraceParent>,
-    /// Whether it is a second end, which only resolves the incidents that the first left open.
-    pub(super) is_only_for_incidents: bool,
-    /// When it is escalated: it takes only the routes that wait for this long.
-    pub(super) escalation_ms: Option<u64>,
+    pub(super) occasion: Occasion,
+    /// See [`Episode::first_host`].
+    pub(super) first_host: Option<HostName>,
+}
+
+/// Why an alert is notified, which narrows down who gets it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Occasion {
+    /// It began, changed or ended.
+    Usual,
+    /// It has waited for this long, and takes only the routes with this `after`.
+    Escalation(u64),
+    /// A second end, which only resolves the incidents that the first left open.
+    EndOfIncident,
+    /// An outage of a recurring alert is over. Only the receivers in `beginnings` have heard of it.
+    EndOfOutage,
 }
 
 /// An alert that is active, or whose end a silence holds back.
@@ -61,6 +75,9 @@ pub(super) struct Episode {
     pub(super) beginnings: Beginnings,
     #[serde(default)]
     acknowledged: bool,
+    /// The time of the last acknowledgement, which may be published again after it has ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    acknowledged_ms: Option<u64>,
     /// Number of its newest repeat.
     #[serde(default)]
     repeat: u64,
@@ -82,6 +99,12 @@ pub(super) struct Episode {
     /// The longest `after` of a route that has passed.
     #[serde(default, skip_serializing_if = "is_default")]
     escalated_ms: u64,
+    /// The receivers that were sent it as present, and no end of that outage since.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    announced: BTreeSet<Box<str>>,
+    /// The name under which it was raised, if its host was renamed since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) first_host: Option<HostName>,
 }
 
 /// Whether people were notified of an alert.
@@ -117,6 +140,10 @@ pub(super) struct Router {
     pub(super) since_ms: u64,
     /// That of the last report.
     known_since_ms: u64,
+    /// When a host was last reported as restarted.
+    restarted_ms: Option<u64>,
+    /// The alert that was last replaced, until its successor begins.
+    replaced: Option<Episode>,
     active: ActiveAlerts<Episode>,
     /// Cleared alerts whose end a silence holds back.
     held_back: HashMap<Box<str>, Episode>,
@@ -221,6 +248,9 @@ impl Router {
 
     fn begin(&mut self, alert: AlertMessage, context: &mut Context<'_>) {
         let trace = context.trace;
+        if alert.kind == AlertKind::Restarted {
+            self.note_restart(alert.timestamp_ms.min(context.now_ms));
+        }
         let notified = if alert.timestamp_ms < self.since_ms {
             Notified::Never
         } else if self.silences.cover(&alert, context.now_ms) {
@@ -232,6 +262,7 @@ impl Router {
         if self.active.len() + self.held_back.len() >= MAX_ACTIVE {
             return;
         }
+        let waiting_since_ms = self.inherit_wait(&alert, context.now_ms);
         self.changes.episodes.insert(alert.id.clone());
         self.active.insert(Episode {
             trace: trace.map(|trace| trace.to_string().into()),
@@ -239,13 +270,16 @@ impl Router {
             listeners: Listeners::new(),
             beginnings: Beginnings::default(),
             acknowledged: false,
+            acknowledged_ms: None,
             repeat: alert.repeat.unwrap_or(0),
             cleared: None,
             revised: None,
             worse_revision: alert.progress().worse_revision,
             has_held_news: false,
-            waiting_since_ms: Some(context.now_ms),
+            waiting_since_ms: Some(waiting_since_ms),
             escalated_ms: 0,
+            announced: BTreeSet::new(),
+            first_host: None,
             raised: alert,
         });
     }
@@ -261,6 +295,7 @@ impl Router {
             self.finished.push(alert.clone());
         }
         self.follow_incidents(episode.as_ref(), &alert, context);
+        self.replaced = episode.clone().filter(|_| alert.reason == Some(EndReason::Replaced));
         let is_silenced = self.silences.cover(&alert, context.now_ms);
         let Some(mut episode) = episode else {
             // There was no room for it, and so people were notified that it was raised.
@@ -297,8 +332,10 @@ impl Router {
     pub(super) fn acknowledge(&mut self, acknowledgement: &Acknowledgement) {
         if let Some(episode) = self.active.get_mut(&acknowledgement.id)
             && episode.raised.host == acknowledgement.host
-            && !std::mem::replace(&mut episode.acknowledged, true)
+            && episode.acknowledged_ms != Some(acknowledgement.timestamp_ms)
         {
+            (episode.acknowledged, episode.acknowledged_ms) =
+                (true, Some(acknowledgement.timestamp_ms));
             self.changes.episodes.insert(acknowledgement.id.clone());
         }
     }
@@ -321,17 +358,11 @@ impl Router {
             return;
         }
         let is_released = |episode: &&Episode| {
-            let AlertKey { host, resource, kind, .. } = episode.key();
-            ended.iter().any(|silence| silence.covers(host, resource, kind))
+            ended.iter().any(|silence| silence.covers(&episode.raised))
                 && !self.silences.cover(&episode.raised, now_ms)
         };
-        let raised = self
-            .active
-            .values()
-            .filter(|one| one.notified == Notified::HeldBack || one.has_held_news);
-        let raised = raised.filter(|one| !one.current().progress().is_dormant());
-        let held_back = raised.chain(self.held_back.values());
-        let mut released: Vec<Episode> = held_back.filter(is_released).cloned().collect();
+        let all = self.active.values().chain(self.held_back.values());
+        let mut released: Vec<Episode> = all.filter(is_released).cloned().collect();
         // The tables have no order, and the same input gives the same output.
         released.sort_by_cached_key(|one| (one.raised.since_ms, one.raised.id.clone()));
         for mut episode in released {
@@ -340,17 +371,26 @@ impl Router {
             if let Some(cleared) = episode.cleared.take() {
                 self.held_back.remove(&cleared.id);
                 notified.push(episode.ended(cleared, trace));
-            } else {
+                continue;
+            }
+            if episode.current().progress().is_dormant() {
+                notified.extend(episode.end_outage(trace));
+            } else if episode.notified == Notified::HeldBack || episode.has_held_news {
                 let mut alert = episode.current().clone();
                 if std::mem::take(&mut episode.has_held_news) && episode.notified == Notified::Yes {
                     alert.repeat = Some(episode.repeat);
                 }
                 notified.push(NotifiedAlert::new(alert, trace));
-                episode.waiting_since_ms = Some(now_ms);
                 episode.notified = Notified::Yes;
-                self.active.insert(episode);
             }
+            episode.waiting_since_ms = Some(now_ms);
+            self.active.insert(episode);
         }
+    }
+
+    /// Whether the problem of the alert `id` is known to be absent.
+    pub(super) fn is_over(&self, id: &str) -> bool {
+        self.raised(id).map_or_else(|| self.active.has_ended(id), |it| it.progress().is_dormant())
     }
 
     pub(super) fn episode(&self, id: &str) -> Option<&Episode> {
@@ -401,17 +441,18 @@ impl NotifiedAlert {
             listeners,
             beginnings,
             trace,
-            is_only_for_incidents: false,
-            escalation_ms: None,
+            occasion: Occasion::Usual,
+            first_host: None,
         }
     }
 }
 
 impl Episode {
     fn ended(self, cleared: AlertMessage, trace: Option<TraceParent>) -> NotifiedAlert {
-        let Self { raised, listeners, beginnings, .. } = self;
+        let Self { raised, listeners, beginnings, first_host, .. } = self;
         NotifiedAlert {
             raised: Some(raised),
+            first_host,
             listeners,
             beginnings,
             ..NotifiedAlert::new(cleared, trace)

@@ -255,6 +255,16 @@ impl Sender {
         (self.kind() == "alertmanager").then_some(Duration::from_secs(60))
     }
 
+    /// Whether the service keeps the state of each alert, and closes it at the first end.
+    pub(super) fn tracks_alerts(&self) -> bool {
+        self.keeps_incidents_open() || self.resend_every().is_some()
+    }
+
+    /// Whether only people read its notifications. A program may rely on an end for each alert.
+    pub(super) fn is_only_read(&self) -> bool {
+        matches!(self, Self::Preset(_) | Self::Email(_)) && !self.tracks_alerts()
+    }
+
     pub(super) const fn has_server(&self) -> bool {
         matches!(self, Self::Webhook(_) | Self::Preset(_) | Self::Email(_))
     }

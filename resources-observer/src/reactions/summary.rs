@@ -124,7 +124,8 @@ impl Ledger {
 
     /// Enters the episode that `end` is the last message of, without the maintenance among `silences`.
     pub(super) fn count(&mut self, end: &AlertMessage, silences: &Silences) {
-        let episode = end.episode_ms().min(end.timestamp_ms).max(self.since_ms)..end.timestamp_ms;
+        let ended_ms = end.end_ms().min(end.timestamp_ms);
+        let episode = end.episode_ms().min(ended_ms).max(self.since_ms)..ended_ms;
         let Some(whole_ms) = episode.end.checked_sub(episode.start) else { return };
         let maintenance_ms = silences.maintenance_ms(end, episode);
         let lasted_ms = whole_ms - maintenance_ms;

@@ -114,6 +114,10 @@ impl SimulatedNotifier {
             && self.dispatcher.next_tick(now) >= now.instant + LONGEST_SLEEP
     }
 
+    pub(crate) const fn is_heartbeat_due(&self) -> bool {
+        self.dispatcher.is_heartbeat_due()
+    }
+
     /// One turn of the worker's loop.
     pub(crate) fn work(
         &mut self,

@@ -21,8 +21,8 @@ use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raise
 use resources_core::bus::Position;
 use resources_core::checks::Quorums;
 use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, CheckRule, DisplayName, EndReason, HostName, Report,
-    SilenceMessage,
+    Acknowledgement, AlertMessage, AlertState, CheckRule, DisplayName, EndReason, HostName,
+    Removal, Report, SilenceMessage,
 };
 use resources_history::alerts::MAX_AHEAD_MS;
 use resources_store::is_new_stream;
@@ -182,6 +182,11 @@ impl Board {
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
             Event::Silence(silence) => self.silence(silence),
             Event::Report(report) => self.report(report),
+            Event::Removal(Removal { host, successor: Some(successor), .. }, _) => {
+                self.rename(&host, &successor);
+            }
+            // The observer ends each of its alerts.
+            Event::Removal(..) => {}
             Event::Jobs(message) => self.report_jobs(message),
             Event::Sign(report, sign) => {
                 self.report(report);
@@ -256,23 +261,34 @@ impl Board {
         self.put_and_write(entry);
     }
 
+    /// Gives the alerts of `host` to its `successor`.
+    fn rename(&mut self, host: &HostName, successor: &HostName) {
+        for ActiveEntry { entry, .. } in self.active.take_of_host(host) {
+            self.overview.remove(&entry);
+            self.put_and_write(AlertEntry { host: successor.clone(), ..entry }.worded());
+        }
+    }
+
     fn clear(&mut self, alert: AlertMessage) {
         let Some(reason) = alert.end_reason() else { return };
+        let cleared_ms = alert.ended_ms.unwrap_or(alert.timestamp_ms);
         match self.active.clear(&alert.id) {
             Cleared::Active(mut ended) => {
                 ended.entry.note = ended.entry.note.or_else(|| alert.note.clone());
-                self.end(ended, reason, alert.timestamp_ms, alert.since_ms);
+                if alert.progress().paused {
+                    ended.entry.progress.get_or_insert_default().paused = true;
+                }
+                self.end(ended, reason, cleared_ms, alert.timestamp_ms.max(alert.since_ms));
             }
             // The message that raised it was deleted before it could be read. Level and usage of its
             // end say nothing about the alert.
             Cleared::Unknown => {
-                let cleared_ms = Some(alert.timestamp_ms);
                 let entry = AlertEntry {
                     level: None,
                     percentage: None,
                     details: None,
                     repeat: None,
-                    cleared_ms,
+                    cleared_ms: Some(cleared_ms),
                     reason: Some(reason),
                     ..entry_of(alert)
                 }

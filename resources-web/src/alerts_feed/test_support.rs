@@ -56,7 +56,8 @@ impl SimulatedWeb {
             self.board.apply(Event::decode(delivery).expect("a valid message"), now_ms);
         }
         self.board.has_caught_up();
-        self.has_changes = true;
+        // A later position can wait, as it does while the server's writer is busy.
+        self.has_changes |= self.board.unwritten_count() > 0;
     }
 
     /// Receives a removal. Returns whether history has stored it; otherwise it is to be given again.

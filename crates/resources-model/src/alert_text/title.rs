@@ -26,6 +26,7 @@ pub fn title(alert: &AlertMessage) -> String {
         (Some(EndReason::Improved), _) => format!("{thing} still needs attention"),
         (Some(EndReason::Replaced), _) => format!("{thing}: replaced by another alert"),
         (Some(EndReason::Gone), _) => format!("{thing} is no longer reported"),
+        (Some(_), _) if progress.paused => format!("{} is paused", words.owner),
         (Some(EndReason::Unknown), _) => format!("{thing}: state unknown"),
         (Some(_), _) => format!("{thing}: no longer watched"),
     };

@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 use serde::{Deserialize, Serialize};
 
 use super::decode::{is_false, or_default};
-use super::range::written;
+use super::range::{time, written};
 use super::{
     Alert, AlertItem, AlertProgress, AlertState, DisplayName, Labels, LogLines, Rejection,
     parse_object,
@@ -18,9 +18,14 @@ pub struct AlertMessage {
     /// The condition that began or ended.
     #[serde(flatten)]
     pub alert: Alert,
-    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason).
+    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). The update that makes an
+    /// alert dormant has one only if its episode ended without a recovery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
+    /// When the problem of a recovered alert ended, by the clock of `since_ms`. Read it with
+    /// [`end_ms`](Self::end_ms).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_ms: Option<u64>,
     /// The cause in words, where no metric explains the alert.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
@@ -56,7 +61,7 @@ pub enum EndReason {
     Recovered,
     /// The problem goes on under another alert of the same host.
     Replaced,
-    /// A person removed or renamed the host.
+    /// A person removed the host.
     HostRemoved,
     /// A person deleted the rule or turned it off.
     RuleRemoved,
@@ -104,7 +109,7 @@ impl AlertMessage {
     /// observer's own disk is nearly full. The note says how much is free.
     pub const HUB_DISK: &str = "hub-disk";
 
-    /// The same while a file with the observer's state is damaged. The note names the file.
+    /// The same while a file with the observer's state is damaged, or cannot be written. The note names the file.
     pub const HUB_DATABASE: &str = "hub-database";
 
     /// The same while a certificate of the hub is about to expire, or has expired. The note says when.
@@ -149,6 +154,14 @@ impl AlertMessage {
         self.progress().recurrence.map_or(self.since_ms, |recurrence| recurrence.latest_ms)
     }
 
+    /// When its latest episode ended, for a message that says so. The message comes later by the clear
+    /// hold, and by the age of a backlog.
+    #[must_use]
+    pub fn end_ms(&self) -> u64 {
+        let of_episode = self.progress().recurrence.and_then(|recurrence| recurrence.ended_ms);
+        of_episode.or(self.ended_ms).unwrap_or(self.timestamp_ms)
+    }
+
     /// Reads and checks a message received on routing key `key`.
     ///
     /// # Errors
@@ -157,6 +170,8 @@ impl AlertMessage {
         #[derive(Deserialize)]
         struct OtherFields {
             reason: Option<EndReason>,
+            #[serde(default, deserialize_with = "or_default")]
+            ended_ms: Option<u64>,
             note: Option<Box<str>>,
             labels: Option<serde_json::Value>,
             #[serde(default, deserialize_with = "or_default")]
@@ -170,16 +185,35 @@ impl AlertMessage {
         }
         let alert = Alert::decode(key, body)?;
         // Other publishers may use these names for fields of their own, which must not cost the alert.
-        let Ok(OtherFields { reason, note, labels, display_name, item, log_lines, progress }) =
-            parse_object(body)
+        let Ok(OtherFields {
+            reason,
+            ended_ms,
+            note,
+            labels,
+            display_name,
+            item,
+            log_lines,
+            progress,
+        }) = parse_object(body)
         else {
             return Ok(alert.into());
         };
+        let ended_ms = ended_ms.filter(|ms| time(*ms, "ended_ms").is_ok());
         let note = note.filter(|note| written(note, Self::MAX_NOTE, "", "note").is_ok());
         let labels = labels.and_then(|labels| serde_json::from_value(labels).ok());
         let item = item.map(|item| Box::new(item.sanitized()));
         let progress = progress.filter(AlertProgress::is_valid).map(Box::new);
-        Ok(Self { reason, note, display_name, labels, item, log_lines, progress, ..alert.into() })
+        Ok(Self {
+            reason,
+            ended_ms,
+            note,
+            display_name,
+            labels,
+            item,
+            log_lines,
+            progress,
+            ..alert.into()
+        })
     }
 }
 
@@ -188,6 +222,7 @@ impl From<Alert> for AlertMessage {
         Self {
             alert,
             reason: None,
+            ended_ms: None,
             note: None,
             display_name: None,
             labels: None,

@@ -22,6 +22,10 @@ pub struct AlertProgress {
     /// Present once the problem keeps returning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recurrence: Option<Recurrence>,
+    /// Whether it ended because its host or job was paused. The `reason` is then `rule_removed`.
+    #[serde(default, skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub paused: bool,
 }
 
 /// The episodes of a problem that keeps returning.
@@ -75,6 +79,9 @@ pub struct AlertDelivery {
     pub at_ms: u64,
     /// The message's `repeat`; 0 for the first message and for the end.
     pub repeat: u64,
+    /// The `after` of the route by which the message was escalated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unacknowledged_ms: Option<u64>,
     /// Whether the message was the end of the alert.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
@@ -90,6 +97,7 @@ impl AlertDelivery {
     #[must_use]
     pub fn new(alert: &super::Alert, channel: &str, at_ms: u64, failed: bool) -> Self {
         let (repeat, cleared) = (alert.repeat.unwrap_or(0), alert.state == AlertState::Cleared);
-        Self { id: alert.id.clone(), channel: channel.into(), at_ms, repeat, cleared, failed }
+        let (id, channel) = (alert.id.clone(), channel.into());
+        Self { id, channel, at_ms, repeat, unacknowledged_ms: None, cleared, failed }
     }
 }

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use serde::{Deserialize, Serialize};
 
 use super::range::time;
-use super::{AlertDelivery, AlertMessage, AlertState, Rejection, Report, parse_object};
+use super::{AlertDelivery, AlertMessage, AlertState, Rejection, Removal, Report, parse_object};
 
 /// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the sign of life.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -23,6 +23,10 @@ pub struct ReportMessage {
     /// The current state of an open alert. A report with this field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_update: Option<Box<AlertMessage>>,
+    /// A removal that the observer has applied. The open alerts of a renamed host are those of its
+    /// successor from now on. A report with this field has nothing else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub removal: Option<Removal>,
 }
 
 /// The observer judges samples and sends notifications.
@@ -125,21 +129,25 @@ impl ReportMessage {
     /// `report` with a sign of life, or without.
     #[must_use]
     pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
-        Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None }
+        Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None, removal: None }
     }
 
     /// The report that carries `update`.
     #[must_use]
     pub fn of_update(update: AlertMessage) -> Self {
+        let empty = Self::empty(update.timestamp_ms);
+        Self { alert_update: Some(update.into()), ..empty }
+    }
+
+    /// The report that carries `removal`.
+    #[must_use]
+    pub fn of_removal(removal: Removal, timestamp_ms: u64) -> Self {
+        Self { removal: Some(removal), ..Self::empty(timestamp_ms) }
+    }
+
+    fn empty(timestamp_ms: u64) -> Self {
         let (hosts, rules, notifications) = Default::default();
-        let report = Report {
-            hosts,
-            rules,
-            notifications,
-            known_since_ms: 0,
-            timestamp_ms: update.timestamp_ms,
-        };
-        Self { alert_update: Some(update.into()), ..Self::new(report, None) }
+        Self::new(Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms }, None)
     }
 
     /// Reads and checks a message received on [`Report::KEY`].
@@ -152,9 +160,12 @@ impl ReportMessage {
             sign_of_life: Option<SignOfLife>,
             analyzer_mistakes: Option<Vec<FileMistake>>,
             alert_update: Option<serde_json::Value>,
+            removal: Option<Removal>,
         }
         let report = Report::decode(body)?;
-        let OtherFields { sign_of_life, analyzer_mistakes, alert_update } = parse_object(body)?;
+        let OtherFields { sign_of_life, analyzer_mistakes, alert_update, removal } =
+            parse_object(body)?;
+        removal.as_ref().map_or(Ok(()), Removal::validate)?;
         for (i, target) in sign_of_life.iter().flat_map(|sign| &sign.targets).enumerate() {
             for (name, value) in [
                 ("last_success_ms", target.last_success_ms),
@@ -167,9 +178,11 @@ impl ReportMessage {
         for delivery in sign_of_life.iter().flat_map(|sign| &sign.deliveries) {
             time(delivery.at_ms, "sign_of_life.deliveries.at_ms")?;
             super::range::integer(delivery.repeat, "sign_of_life.deliveries.repeat")?;
+            let waited_ms = delivery.unacknowledged_ms.unwrap_or(0);
+            super::range::integer(waited_ms, "sign_of_life.deliveries.unacknowledged_ms")?;
         }
         let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
-        Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update })
+        Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update, removal })
     }
 }
 

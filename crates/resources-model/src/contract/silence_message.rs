@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::decode::is_false;
 use super::range::{check, time, written};
-use super::{Rejection, Silence, parse_object};
+use super::{HostName, Rejection, Silence, parse_object};
 use crate::calendar::{self, DAY_MS, Days, TimeZone, Weekday};
 
 /// The whole message on `<host>.silence`. [`Silence`] reads the same bytes as the first occurrence.
@@ -28,6 +28,9 @@ pub struct SilenceMessage {
     /// The text that a public status page shows about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
+    /// In the copy for a renamed host: its former name, which the observer uses until it has read the rename.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_host: Option<HostName>,
 }
 
 /// The days on which a silence occurs again. It has either `days` or `day_of_month`.
@@ -102,6 +105,7 @@ impl SilenceMessage {
             repeat: Value,
             maintenance: Value,
             notice: Value,
+            former_host: Value,
         }
         #[derive(Deserialize)]
         struct Repeating {
@@ -109,12 +113,14 @@ impl SilenceMessage {
         }
         let mut message = Self::from(Silence::decode(key, body)?);
         // Other publishers may use these names for fields of their own, of another type.
-        let OtherFields { repeat, maintenance, notice } = parse_object(body).unwrap_or_default();
+        let OtherFields { repeat, maintenance, notice, former_host } =
+            parse_object(body).unwrap_or_default();
         if repeat.is_object() {
             message.repeat = Some(parse_object::<Repeating>(body)?.repeat);
         }
         message.maintenance = maintenance == true;
         message.notice = notice.as_str().filter(|_| message.maintenance).map(Into::into);
+        message.former_host = former_host.as_str().and_then(|name| name.parse().ok());
         message.validate::<Z>()?;
         Ok(message)
     }
@@ -215,7 +221,7 @@ impl SilenceMessage {
 
 impl From<Silence> for SilenceMessage {
     fn from(silence: Silence) -> Self {
-        Self { silence, repeat: None, maintenance: false, notice: None }
+        Self { silence, repeat: None, maintenance: false, notice: None, former_host: None }
     }
 }
 

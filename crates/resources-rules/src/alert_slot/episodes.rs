@@ -3,14 +3,16 @@
 //! The first episodes each have an alert. That of the third stays open and counts the following ones, until
 //! the problem has been absent for long. Times named `at_ms` are by the clock that times the condition.
 
+use resources_model::alert_subject::is_outage;
 use resources_model::contract::{AlertKind, AlertProgress, EndReason, Recurrence, is_in_seconds};
 use serde::{Deserialize, Serialize};
 
 use super::rule::ConditionRule;
 use super::{AlertSlot, Context, Phase, RaisedAlert, Subject};
 use crate::defaults::{
-    self, BROKEN_OUTAGE_MS, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, RECURRING_CALM_GAPS,
-    RECURRING_EPISODES, RECURRING_LEAST_CALM_MS, RECURRING_METRIC_MEMORIES, URGENT_OUTAGE_MS,
+    self, BROKEN_OUTAGE_MS, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, OUTLIER_FACTOR,
+    RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_LEAST_CALM_MS, RECURRING_METRIC_MEMORIES,
+    URGENT_OUTAGE_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
 };
 
 /// What is remembered of a problem from one alert to the next.
@@ -23,8 +25,13 @@ pub(super) struct Episodes {
     began_ms: u64,
     seen_ms: u64,
     longest_gap_ms: u64,
-    /// The longest time that it was present without a break: in earlier episodes, and in this one.
-    longest_ms: u64,
+    /// The lengths of its longest recent episodes, longest first, each with a time in it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    longest: Vec<(u64, u64)>,
+    /// The length of a long but usual episode, by those.
+    #[serde(rename = "longest_ms")]
+    usual_ms: u64,
+    /// The longest time that it was present without a break in this episode.
     current_ms: u64,
     /// Whether the previous episode was a long outage. The next failure then has an ordinary alert.
     follows_outage: bool,
@@ -61,8 +68,29 @@ impl Episodes {
             0 => self.first_ms = since_ms,
             _ => self.longest_gap_ms = self.longest_gap_ms.max(at_ms.saturating_sub(self.seen_ms)),
         }
-        self.longest_ms = self.longest_ms.max(std::mem::take(&mut self.current_ms));
+        self.learn_length(at_ms);
         (self.count, self.seen_ms, self.stands_out) = (self.count.saturating_add(1), at_ms, false);
+    }
+
+    /// Takes the length of the episode that has ended. One incident of the past is no measure of what is
+    /// usual, so the longest episode counts only as far as the second longest supports it.
+    fn learn_length(&mut self, at_ms: u64) {
+        // An earlier version stored only the result.
+        if self.longest.is_empty() {
+            self.longest.push((self.usual_ms, at_ms));
+        }
+        self.longest.push((std::mem::take(&mut self.current_ms), at_ms));
+        let is_recent = |seen_ms: u64| at_ms.abs_diff(seen_ms) < USUAL_EPISODE_MEMORY_MS;
+        self.longest.retain(|(length_ms, seen_ms)| *length_ms > 0 && is_recent(*seen_ms));
+        self.longest.sort_unstable_by(|one, other| other.cmp(one));
+        self.longest.truncate(USUAL_EPISODES);
+        self.usual_ms = match *self.longest {
+            [] => 0,
+            [(only_ms, _)] => only_ms,
+            [(first_ms, _), (second_ms, _), ..] => {
+                first_ms.min(second_ms.saturating_mul(OUTLIER_FACTOR))
+            }
+        };
     }
 
     fn is_long_outage(&self, rule: &ConditionRule<'_>) -> bool {
@@ -76,7 +104,7 @@ impl Episodes {
         if rule.is_outage() || is_full_disk {
             return rule.outage_ms();
         }
-        self.longest_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
+        self.usual_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
     }
 }
 
@@ -228,14 +256,20 @@ impl AlertSlot {
             && !episodes.is_long_outage(rule)
             && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
-        if !stays_open {
-            self.close(rule.subject, rule.end, context);
-        } else if alert.phase == Phase::Failing {
-            let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
-            let ended_ms = if is_in_seconds(at_ms) { context.now_ms } else { at_ms };
+        let ended_ms = rule.ended_ms.unwrap_or(at_ms);
+        // Readers would reject the time of a host whose clock began at 1970.
+        let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
+        let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
+        let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);
+        if !stays_open && alert.phase != Phase::Cleared {
+            alert.phase = Phase::Cleared;
+            let end = context.publish(alert, Some(rule.end), rule.subject);
+            end.ended_ms = ended_ms.filter(|ms| rule.end.is_recovery() && *ms >= since_ms);
+        } else if let Some(ended_ms) = ended_ms {
             alert.phase = Phase::Dormant;
             alert.show_episode(since_ms).ended_ms = Some(ended_ms.max(since_ms));
-            alert.update(rule.subject, context);
+            alert.update(rule.subject, context).reason =
+                Some(rule.end).filter(|end| !end.is_recovery());
         }
         self.0.take_if(|alert| alert.phase == Phase::Cleared && is_forgotten);
     }
@@ -252,7 +286,7 @@ impl AlertSlot {
 impl ConditionRule<'_> {
     /// Whether something is down, rather than a value being off.
     pub(super) const fn is_outage(&self) -> bool {
-        matches!(self.kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
+        is_outage(self.kind)
     }
 
     /// From this length on, an outage notifies however often it has happened.

@@ -17,6 +17,8 @@ pub struct ConditionRule<'a> {
     pub repeat_ms: Option<u64>,
     /// When it began, where that is not when it was noticed.
     pub since_ms: Option<u64>,
+    /// When it ended, likewise.
+    pub ended_ms: Option<u64>,
     /// The time between two tests of it, which it may have lasted before it was noticed; 0 if that is short.
     pub period_ms: u64,
     /// What it means when it is over.
@@ -34,6 +36,7 @@ impl<'a> ConditionRule<'a> {
             clear_hold_ms: 0,
             repeat_ms: None,
             since_ms: None,
+            ended_ms: None,
             period_ms: 0,
             end: EndReason::Recovered,
         }

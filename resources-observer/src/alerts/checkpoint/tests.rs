@@ -142,7 +142,8 @@ async fn a_removed_host_is_ignored_after_a_restart_too() {
     judge.judge(&deliveries[0], 2_000);
     judge.judge(&removal, 2_500);
     judge.store().unwrap();
-    let stored = judge.checkpoint.alerts(0, 10).unwrap();
+    let mut stored = judge.checkpoint.alerts(0, 10).unwrap();
+    assert_eq!(&*stored.remove(1).host, StoredAlert::REMOVAL, "before the ends that it causes");
     let states: Vec<AlertState> =
         stored.iter().map(|alert| Alert::decode("web.alert", &alert.body).unwrap().state).collect();
     assert_eq!(states, [AlertState::Raised, AlertState::Cleared]);
@@ -202,7 +203,7 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
     };
     for repeat in [None, Some(1), Some(2), Some(3)] {
         let alerts = [alert("one", repeat), alert("other", repeat)];
-        checkpoint.store(&mut engine, None, &alerts, &[]).unwrap();
+        checkpoint.store(&mut engine, None, (&alerts, &[]), &[]).unwrap();
     }
     assert_eq!(checkpoint.unconfirmed, 4);
     let stored: Vec<Alert> = checkpoint
@@ -219,13 +220,18 @@ fn of_unconfirmed_reminders_only_the_last_one_is_stored() {
         checkpoint.alerts(0, 100).unwrap().iter().map(|alert| alert.number).collect()
     };
     let publishing = numbers(&checkpoint);
-    checkpoint.store(&mut engine, None, &[alert("one", Some(4))], &publishing[..1]).unwrap();
+    checkpoint.store(&mut engine, None, (&[alert("one", Some(4))], &[]), &publishing[..1]).unwrap();
     assert_eq!(checkpoint.unconfirmed, 3);
-    checkpoint.store(&mut engine, None, &[], &publishing).unwrap();
+    checkpoint.store(&mut engine, None, (&[], &[]), &publishing).unwrap();
     assert_eq!(checkpoint.unconfirmed, 1);
     let last = numbers(&checkpoint);
-    checkpoint.store(&mut engine, None, &[], &last).unwrap();
+    checkpoint.store(&mut engine, None, (&[], &[]), &last).unwrap();
     assert_eq!(checkpoint.unconfirmed, 0);
+
+    // As in a copy of a file that could not be read.
+    checkpoint.state.connection().execute_batch("DELETE FROM sqlite_sequence").unwrap();
+    checkpoint.store(&mut engine, None, (&[alert("third", None)], &[]), &[]).unwrap();
+    assert_eq!(checkpoint.alerts(last[0], 100).unwrap().len(), 1);
 }
 
 #[tokio::test]
@@ -318,7 +324,7 @@ fn a_new_state_starts_after_the_newest_adopted_alert() {
             since_ms: timestamp_ms,
             timestamp_ms,
         };
-        judge.adopt(&[raised.into()], now_ms);
+        judge.engine.adopt(&raised.into(), now_ms);
         assert_eq!(looks_back(judge.start(now_ms)), look_back_s, "{raised_s_ago}");
     }
     judge.store().unwrap();

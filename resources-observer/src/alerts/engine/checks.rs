@@ -197,6 +197,27 @@ impl Checks {
         }
     }
 
+    /// Gives the votes and the alert of the location `former` to its new name, that of `context`.
+    pub(super) fn rename_location(&mut self, former: &HostName, context: &mut Context<'_>) {
+        let Some(location) = self.places.remove(former) else { return };
+        self.changed = true;
+        if let Some(own) = self.places.get_mut(context.host) {
+            own.cut_off.inherit(location.cut_off, cut_off::SUBJECT, context);
+            return self.drop_readings(former, |_| true);
+        }
+        self.places.insert(context.host.clone(), location);
+        for check in self.checks.values_mut() {
+            let reading = check.readings.remove(former);
+            check.readings.extend(reading.map(|reading| (context.host.clone(), reading)));
+        }
+    }
+
+    /// See [`Condition::forget_outdated`].
+    pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
+        self.conditions_mut().for_each(|condition| _ = condition.forget_outdated(has_changed));
+        self.changed = true;
+    }
+
     /// Whether `host` has the alert that it is cut off.
     pub(super) fn is_cut_off(&self, host: &HostName) -> bool {
         self.places.get(host).is_some_and(|place| place.cut_off.alert.is_raised())

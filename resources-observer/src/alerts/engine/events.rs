@@ -14,6 +14,9 @@ const PREFIX: &str = "event:";
 /// hours.
 const LOOK_EVERY_MS: u64 = 1_000;
 
+/// Of an event that has come more often while a state was out of date, the exact times do not matter.
+const MAX_SKIPPED: usize = 100;
+
 /// How long the rule of an event may take to follow its host's rename.
 const RENAME_GRACE_MS: u64 = 86_400_000;
 
@@ -121,7 +124,7 @@ impl Events {
         let kept = self.0.len();
         for name in rules.events.keys() {
             if self.0.iter().all(|awaited| awaited.name() != &**name) {
-                self.add(&format!("{PREFIX}{name}"), context.now_ms, AlertSlot::default());
+                self.add(&format!("{PREFIX}{name}"), context.now_ms);
             }
         }
         let mut has_changed = kept < before || kept < self.0.len();
@@ -133,8 +136,8 @@ impl Events {
         has_changed
     }
 
-    fn add(&mut self, resource: &str, last_ms: u64, missing: AlertSlot) {
-        let new = Awaited { resource: resource.into(), last_ms, missing, ..Awaited::default() };
+    fn add(&mut self, resource: &str, last_ms: u64) {
+        let new = Awaited { resource: resource.into(), last_ms, ..Awaited::default() };
         self.0 = std::mem::take(&mut self.0).into_iter().chain([new]).collect();
     }
 
@@ -211,28 +214,58 @@ impl Events {
 
     /// Takes over the alert of an earlier engine about an event that came last at `last_ms`.
     pub(super) fn adopt(&mut self, resource: &str, last_ms: u64, raised: RaisedAlert) {
-        let mut missing = AlertSlot::default();
-        missing.adopt(raised);
-        self.add(resource, last_ms, missing);
+        if self.0.iter().all(|awaited| awaited.resource != resource) {
+            self.add(resource, last_ms);
+        }
+        if let Some(awaited) = self.0.iter_mut().find(|awaited| awaited.resource == resource) {
+            awaited.last_ms = last_ms;
+            awaited.missing.adopt(raised);
+        }
     }
 
-    /// Continues the periods of the host's `former` name, so that a rename hides no overdue event.
-    pub(super) fn inherit(&mut self, former: Self, renamed_ms: u64) {
+    /// Continues the periods and alerts of the host's `former` name, so that a rename hides no overdue event.
+    pub(super) fn inherit(&mut self, former: Self, renamed_ms: u64, context: &mut Context<'_>) {
         let mut all = std::mem::take(&mut self.0).into_vec();
-        for Awaited { resource, last_ms, schedule, .. } in former.0 {
-            match all.iter_mut().find(|own| own.resource == resource) {
-                Some(own) if own.has_come || own.missing.is_raised() => {}
-                Some(own) => (own.last_ms, own.schedule) = (last_ms, schedule),
-                None => all.push(Awaited {
-                    resource,
-                    last_ms,
-                    schedule,
-                    kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS),
-                    ..Awaited::default()
-                }),
+        for mut former in former.0 {
+            let subject = Subject::of(&former.resource);
+            match all.iter_mut().find(|own| own.resource == former.resource) {
+                Some(own) if own.has_come => {
+                    former.missing.clear(subject, EndReason::Recovered, context);
+                }
+                Some(own) if own.missing.is_raised() => {
+                    former.missing.clear(subject, EndReason::Replaced, context);
+                }
+                Some(own) => *own = Awaited { has_come: false, ..former },
+                None => all
+                    .push(Awaited { kept_until_ms: Some(renamed_ms + RENAME_GRACE_MS), ..former }),
             }
         }
         self.0 = all.into();
+    }
+
+    /// Drops the alerts whose id `has_changed` since this state was stored.
+    pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
+        self.0.iter_mut().for_each(|awaited| _ = awaited.missing.forget_outdated(has_changed));
+    }
+
+    /// Another process has received the events until `until_ms`. One that was due by then, and has no
+    /// alert, has come in time, unless quiet hours held the alert back.
+    pub(super) fn skip_until(&mut self, until_ms: u64, rules: &HostRules) {
+        for awaited in self.0.iter_mut().filter(|awaited| !awaited.missing.is_raised()) {
+            let Some(rule) = rules.events.get(awaited.name()) else { continue };
+            for skipped in 0.. {
+                let due_ms = rule.due_ms(awaited.last_ms, awaited.since_ms());
+                if due_ms >= until_ms || (rules.is_quiet(due_ms) && rules.is_quiet(until_ms)) {
+                    break;
+                }
+                let expected_ms = due_ms.saturating_sub(rule.grace_ms());
+                let is_exact = skipped < MAX_SKIPPED && expected_ms > awaited.last_ms;
+                awaited.last_ms = if is_exact { expected_ms } else { until_ms };
+                if !is_exact {
+                    break;
+                }
+            }
+        }
     }
 
     /// Clears all alerts.

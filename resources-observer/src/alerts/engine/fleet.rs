@@ -1,7 +1,10 @@
 //! All hosts together, and the pipeline from them to here.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
+use resources_core::contract::{HostName, Labels};
+use resources_rules::Rules;
 use resources_rules::alert_slot::AlertSlot;
 use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
@@ -30,6 +33,16 @@ pub(super) const BACKLOG_READ_MS: u64 = 10_000;
 pub(in crate::alerts) struct Fleet {
     /// The last tick.
     pub(super) ticked_ms: u64,
+    /// When this state was stored. A later alert in the stream is one that it does not know.
+    pub(super) stored_ms: u64,
+    /// The times of the samples that a process with a later state has evaluated.
+    pub(super) evaluated: Range<u64>,
+    /// What to add to the time of a sample for that comparison, for each host whose clock was wrong.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) clock_offsets_ms: BTreeMap<HostName, i64>,
+    /// The former name of each host that was just renamed, and when that happened.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) former_names: BTreeMap<HostName, (HostName, u64)>,
     /// Decides what is old enough to be forgotten.
     pub(super) steady: SteadyClock,
     /// When a host last sent something newer than all before it.
@@ -84,6 +97,14 @@ struct ShortestDelays {
 }
 
 impl Fleet {
+    /// The name by which `rules` know `host`. Its table follows a rename only a little later, and its
+    /// alerts must not end meanwhile.
+    pub(super) fn name_in_rules<'a>(&'a self, host: &'a HostName, rules: &Rules) -> &'a HostName {
+        let has_table = |name| rules.membership(name, &Labels::default()).own;
+        let former = self.former_names.get(host).map(|(former, _)| former);
+        former.filter(|former| has_table(former) && !has_table(host)).unwrap_or(host)
+    }
+
     /// Whether a host that sends nothing can be blamed for it.
     pub(super) const fn is_listening(&self) -> bool {
         self.link_down_ms.is_none() && !self.pipeline.is_raised() && !self.is_catching_up
@@ -127,7 +148,9 @@ impl Fleet {
         for time_ms in [ticked_ms, received_ms, known_until_ms, listening_since_ms] {
             *time_ms = now_ms.min(*time_ms);
         }
+        self.evaluated.end = self.evaluated.end.min(now_ms);
         self.link_down_ms = self.link_down_ms.map(|since_ms| since_ms.min(now_ms));
+        self.events_up_ms = self.events_up_ms.map(|since_ms| since_ms.min(now_ms));
         self.outages.values_mut().for_each(|outage| outage.clock_set_back(now_ms));
     }
 

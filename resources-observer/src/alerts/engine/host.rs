@@ -7,6 +7,7 @@ mod gaps;
 mod listing;
 mod parent;
 mod presence;
+mod rename;
 mod runs;
 mod trends;
 mod twins;
@@ -16,11 +17,9 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::AlertKind;
 use resources_core::contract::{AlertMessage, Analysis, Disk, EndReason, Labels, List, Process};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertSlot, Context, Subject};
-use resources_rules::condition::ConditionRule;
 use resources_rules::condition::{Condition, is_default};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
@@ -133,12 +132,6 @@ pub(in crate::alerts) struct Host {
     clock: Condition,
 }
 
-/// The state that a renamed host keeps, because its new samples would not restore it.
-pub(super) struct Inheritance {
-    events: Events,
-    lists: Lists,
-}
-
 impl Host {
     pub(super) fn new(rules: Arc<HostRules>) -> Self {
         Self { rules, ..Self::default() }
@@ -197,7 +190,7 @@ impl Host {
             }
             _ => None,
         };
-        if let Some(since_ms) = restarted_ms {
+        if let Some(since_ms) = restarted_ms.filter(|_| !sending.was_evaluated) {
             self.raise_restarted(since_ms, context);
         }
         if arrival != Arrival::Next && !has_booted {
@@ -209,6 +202,7 @@ impl Host {
         self.skip_gap(sampled_ms);
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
         let may_clock_differ = has_booted || was_stopped || is_clock_set_back;
+        let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
         let is_back = self.note_delay(sampled_ms, may_clock_differ, now_ms);
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
@@ -222,20 +216,10 @@ impl Host {
         self.take_lists(analysis, lists, Order::Newest, now_ms);
 
         // The last sample of a run repeats the one before it, and says that the host is away.
-        if analysis.stopping {
+        if analysis.stopping || sending.was_evaluated {
             return;
         }
-        if is_back && !self.silent.is_idle() {
-            self.judge_silent(false, Held::default(), fleet, context);
-        }
-        if !self.stopped.is_empty() {
-            self.stopped.recover(
-                now_ms,
-                false,
-                &ConditionRule::at_once(AlertKind::Stopped, &self.rules),
-                context,
-            );
-        }
+        self.end_absence(is_back, taken_ms, context);
         if !self.restarted.is_idle() {
             self.judge_restarted(None, EndReason::Recovered, context);
         }
@@ -259,6 +243,7 @@ impl Host {
         &mut self,
         analysis: &Analysis,
         lists: &[List],
+        sending: Sending,
         hours: &mut Vec<NewHour>,
         context: &mut Context<'_>,
     ) {
@@ -268,6 +253,9 @@ impl Host {
             }
             // A host without a tracker: it is neither removed nor forgotten.
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
+        }
+        if sending.was_evaluated {
+            return self.take_lists(analysis, lists, Order::Script, context.now_ms);
         }
         self.problems.judge_fields(
             analysis,
@@ -342,7 +330,7 @@ impl Host {
     }
 
     /// Clears all its alerts.
-    fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
+    pub(super) fn end(&mut self, reason: EndReason, context: &mut Context<'_>) {
         for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
             condition.end(Subject::default(), reason, context);
         }
@@ -356,33 +344,37 @@ impl Host {
         self.events.end(reason, context);
     }
 
-    /// `None` if the host has no such state.
-    pub(super) fn inheritance(&self) -> Option<Inheritance> {
-        let (events, lists) = (self.events.clone(), self.lists.unknown(&self.problems));
-        (!events.is_empty() || !lists.is_empty()).then_some(Inheritance { events, lists })
-    }
-
-    pub(super) fn inherit(&mut self, inheritance: Inheritance, renamed_ms: u64) {
-        self.events.inherit(inheritance.events, renamed_ms);
-        self.lists.inherit(inheritance.lists);
-        (self.due_ms, self.events_due_ms) = (0, 0);
-    }
-
-    /// Clears all its alerts, and forgets everything but that samples taken until `until_ms` are
-    /// ignored: they must not bring it back. `rules` are those without labels.
-    pub(super) fn remove(
-        &mut self,
-        until_ms: u64,
-        rules: Arc<HostRules>,
-        context: &mut Context<'_>,
-    ) {
-        self.end(EndReason::HostRemoved, context);
-        *self = Self {
+    /// Forgets everything but that samples taken until `until_ms` are ignored: they must not bring it
+    /// back. `rules` are those without labels. Returns what it was, with its alerts.
+    pub(super) fn remove(&mut self, until_ms: u64, rules: Arc<HostRules>, now_ms: u64) -> Self {
+        let removed = Self {
             changed: self.changed,
             timestamp_ms: until_ms,
-            received_ms: context.now_ms,
+            received_ms: now_ms,
             ..Self::new(rules)
         };
+        std::mem::replace(self, removed)
+    }
+
+    /// See [`Condition::forget_outdated`].
+    pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
+        let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
+        let own = [&mut self.silent, &mut self.restarted, &mut self.clock];
+        for condition in resources.chain(own).chain(self.unusual.conditions_mut()) {
+            condition.forget_outdated(has_changed);
+        }
+        // Their last values are outdated, too.
+        self.problems.0.retain_mut(|problem| {
+            !problem.condition.forget_outdated(has_changed) || {
+                (problem.last, problem.listed) = (None, None);
+                !problem.condition.is_idle()
+            }
+        });
+        if self.stopped.forget_outdated(has_changed) || !self.stopped.is_raised() {
+            self.stopped_ms = None;
+        }
+        self.twins.iter_mut().for_each(|twins| _ = twins.alert.forget_outdated(has_changed));
+        self.events.forget_outdated(has_changed);
     }
 
     /// Forgets everything but its events: a backup is missing also when the tracker is long dead.
@@ -394,6 +386,10 @@ impl Host {
     /// Whether it was removed, and no later sample came.
     pub(in crate::alerts) const fn is_removed(&self) -> bool {
         self.run == 0 && self.timestamp_ms > 0
+    }
+
+    pub(super) const fn was_removed_at(&self, time_ms: u64) -> bool {
+        self.is_removed() && self.timestamp_ms == time_ms
     }
 
     /// Memory it takes beside itself, in bytes.

@@ -5,10 +5,10 @@ mod job;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::checks::Verdict;
-use resources_core::contract::{AlertKind, AlertMessage, EndReason};
+use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Level};
 use resources_model::alert_subject::AlertSubject;
 use resources_model::jobs::{
-    HEARTBEAT_MS, JobNews, JobRun, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
+    HEARTBEAT_MS, JobNews, JobRun, JobStatus, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
     TokenDigest,
 };
 use resources_rules::alert_slot::{ConditionRule, Context, RaisedAlert, Subject};
@@ -48,9 +48,22 @@ impl Jobs {
     ) -> Option<RaisedAlert> {
         let name = AlertSubject::of(alert).check().and_then(|check| check.strip_prefix(PREFIX));
         let Some(name) = name else { return Some(raised) };
-        self.all.insert(name.into(), Job::adopted(alert, raised));
+        self.all.entry(name.into()).or_default().adopt(alert, raised);
         self.changed.insert(name.into());
         None
+    }
+
+    /// Drops the alerts whose id `has_changed` since this state was stored.
+    pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
+        self.all.values_mut().for_each(|job| _ = job.alert.forget_outdated(has_changed));
+    }
+
+    /// Continues a job from the `status` that a process with a later state has reported.
+    pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
+        if let Some(job) = self.all.get_mut(&status.name) {
+            job.resume(status, outcome);
+            self.changed.insert(status.name.clone());
+        }
     }
 
     /// Each job that changed since [`stored`](Self::stored) was called; `None` for one that was removed.
@@ -87,6 +100,9 @@ impl Engine {
             if job.follow(rule, token_of(name), now_ms) {
                 job.alert.clear(Subject::of(&resource(name)), EndReason::RuleRemoved, context);
             }
+            for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
+                end.progress.get_or_insert_default().paused = true;
+            }
             add_display_name(&mut context.alerts[first..], rule);
             jobs.report(name, rule, Vec::new(), now_ms);
         }
@@ -103,12 +119,14 @@ impl Engine {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let PingMessage { at_ms, receiving_since_ms, mut ping } = message;
+        let context = &mut Context { host: &self.pipeline, now_ms, alerts };
+        self.fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
         let jobs = &mut self.jobs;
         (jobs.heard_ms, jobs.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
         for (name, rule) in self.rules.jobs() {
             let Some(job) = jobs.all.get_mut(name) else { continue };
             let mut runs = Vec::new();
-            let mut has_changed = job.pass_time(at_ms, receiving_since_ms, &rule.runs, &mut runs);
+            let mut has_changed = job.pass_time(at_ms, receiving_since_ms, rule, &mut runs);
             if let Some(ping) = ping.take_if(|ping| ping.job == *name)
                 && !job.knows_ping(at_ms, may_repeat)
             {
@@ -170,8 +188,6 @@ impl Engine {
                 since_ms,
                 context,
             );
-        } else if *heard_ms >= linked_ms {
-            alert.clear(subject, EndReason::Recovered, context);
         }
     }
 }
@@ -184,21 +200,24 @@ fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
     alerts.iter_mut().for_each(|alert| alert.display_name.clone_from(&rule.display_name));
 }
 
-/// Makes the alert of `job` follow its verdict. While that is unknown, the alert stays as it is.
+/// Makes the alert of `job` follow its verdict. An unconfirmed run raises a warning. While the verdict is
+/// unknown for another reason, the alert stays as it is.
 fn judge(
     job: &mut Job,
     (name, rule): (&str, &JobRule),
     host_rules: &HostRules,
     context: &mut Context<'_>,
 ) {
+    let is_unconfirmed = job.stays_unconfirmed();
     let Job { state, alert, log_lines, .. } = job;
-    if state.verdict != Verdict::Down && alert.is_empty() {
+    if state.verdict != Verdict::Down && !is_unconfirmed && alert.is_empty() {
         return;
     }
     let (resource, now_ms, first) = (resource(name), context.now_ms, context.alerts.len());
     let mut condition = ConditionRule {
         subject: Subject::of(&resource),
         since_ms: Some(state.since_ms.min(now_ms)),
+        ended_ms: Some(state.since_ms.min(now_ms)),
         repeat_ms: rule.runs.repeat_ms,
         ..ConditionRule::at_once(AlertKind::Failed, host_rules)
     };
@@ -210,6 +229,15 @@ fn judge(
             condition.subject.severity = f64::from(state.outcome == Some(RunOutcome::Failure));
             condition.subject.log_lines = Some(log_lines);
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
+        }
+        _ if is_unconfirmed => {
+            let mut item = AlertItem::default();
+            item.problem = Some("has an unconfirmed run".into());
+            let (note, item, level) = (state.cause.as_deref(), Some(&item), Some(Level::Medium));
+            // So a run that is then known to be late notifies again.
+            let subject = Subject { note, item, level, severity: -1.0, ..condition.subject };
+            // It is not known to be down, so it is no long outage either.
+            alert.fail(now_ms, 0, &ConditionRule { subject, ..condition }, context);
         }
         _ => {}
     }

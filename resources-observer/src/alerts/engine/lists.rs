@@ -239,7 +239,7 @@ impl Lists {
             }
             let kind = problem.parts().kind;
             let held = self.0.iter().find(|held| *held.kind == *kind);
-            problem.judge_listed(held, failed, at_ms, rules, context);
+            problem.judge_listed(held, sample, at_ms, rules, context);
             !problem.condition.is_idle()
         });
     }

@@ -187,6 +187,22 @@ impl Problems {
         }
     }
 
+    /// See [`Condition::inherit`].
+    pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
+        for former in former.0 {
+            let is_same = |own: &&mut Problem| own.about == former.about && own.name == former.name;
+            if let Some(own) = self.0.iter_mut().find(is_same) {
+                if former.condition.alert.is_open() {
+                    (own.is_warning, own.item) = (former.is_warning, former.item);
+                }
+                let (subject, condition) = own.split();
+                condition.inherit(former.condition, subject, context);
+            } else {
+                self.0.push(former);
+            }
+        }
+    }
+
     /// Drops what has no rule any more, and clears its alert.
     pub(super) fn follow(&mut self, rules: &HostRules, context: &mut Context<'_>) {
         self.0.retain_mut(|problem| {

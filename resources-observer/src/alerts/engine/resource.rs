@@ -85,6 +85,15 @@ impl Resource {
         }
     }
 
+    /// See [`Condition::inherit`].
+    pub(super) fn inherit(&mut self, former: Self, context: &mut Context<'_>) {
+        let subject = Subject::of(&self.name);
+        self.too_high.inherit(former.too_high, subject, context);
+        if let Some(mut own) = former.filling.and_then(|filling| self.filling.replace(filling)) {
+            own.condition.end(subject, EndReason::Replaced, context);
+        }
+    }
+
     /// See [`Condition::shift`].
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.too_high.shift(by_ms);

@@ -14,6 +14,8 @@ pub(super) struct Sending {
     pub(super) is_earlier: bool,
     /// By how much it is older than the newest one of its message.
     pub(super) age_ms: u64,
+    /// Whether an earlier process has evaluated it, and published the alerts that follow.
+    pub(super) was_evaluated: bool,
 }
 
 impl Sending {
@@ -23,6 +25,7 @@ impl Sending {
         let Analysis { interval_ms, .. } = &mut sample.analysis;
         let period_ms = std::mem::replace(interval_ms, sample.sample_interval_ms);
         let wait_ms = period_ms.zip(*interval_ms).map_or(0, |(all, one)| all.saturating_sub(one));
-        Self { wait_ms: u32::try_from(wait_ms).unwrap_or(u32::MAX), is_earlier, age_ms }
+        let wait_ms = u32::try_from(wait_ms).unwrap_or(u32::MAX);
+        Self { wait_ms, is_earlier, age_ms, was_evaluated: false }
     }
 }

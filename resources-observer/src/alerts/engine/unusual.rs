@@ -21,7 +21,7 @@ use thin_vec::ThinVec;
 
 use super::limits::details;
 use super::problems::is_of_script;
-use crate::defaults::FORGET_AFTER_MS;
+use crate::defaults::{FORGET_AFTER_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 
@@ -62,6 +62,9 @@ struct Compared {
     /// The moving average of each of the [`TIMESCALES`]. Steps of a second would vanish in an `f32`.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
+    /// When a value itself was last outside a band.
+    #[serde(skip_serializing_if = "is_default")]
+    outside_ms: u64,
     /// When it last raised an alert.
     #[serde(skip_serializing_if = "is_default")]
     raised_ms: u64,
@@ -155,7 +158,7 @@ impl Unusual {
                     held_hours: rules.unusual.hold_ms / HOUR_MS,
                 });
             }
-            compared.judge(metric.unit, rules, context);
+            compared.judge((metric.value, metric.unit), rules, context);
         }
     }
 
@@ -262,8 +265,8 @@ impl Compared {
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "the bands have seven digits")]
-    fn judge(&mut self, unit: &str, rules: &HostRules, context: &mut Context<'_>) {
-        let Self { name, sampled_ms, averages, bands, raised_ms, condition, .. } = self;
+    fn judge(&mut self, (latest, unit): (f64, &str), rules: &HostRules, context: &mut Context<'_>) {
+        let Self { name, sampled_ms, averages, bands, outside_ms, raised_ms, condition, .. } = self;
         let rule = rule(name, rules);
         let is_outside = |(value, [low, high]): &(f32, [f32; 2])| !(low..=high).contains(&value);
         let mut known = averages
@@ -277,7 +280,14 @@ impl Compared {
         };
         let was_open = condition.alert.is_open();
         let is_paused = !was_open && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
-        let holds = is_outside(&(value, band)) && !is_paused;
+        if bands.iter().flatten().any(|band| is_outside(&(latest as f32, *band))) {
+            *outside_ms = *sampled_ms;
+        }
+        // An average returns to a narrow band only hours after the values have.
+        let echo_ms =
+            if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
+        let holds =
+            is_outside(&(value, band)) && sampled_ms.abs_diff(*outside_ms) <= echo_ms && !is_paused;
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },

@@ -84,7 +84,7 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     };
     tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(answer)).await });
     // From two minutes on each line says that it is late.
-    let almost_late_ms = resources_core::service::now_ms() - 118_000;
+    let almost_late_ms = now_ms() - 118_000;
     let alert =
         Notification::made_up("hook", almost_late_ms, None, false).alerts.remove(0).alert.alert;
     let hosts: Vec<String> = (0..80).map(|number| format!("host-{number:02}")).collect();

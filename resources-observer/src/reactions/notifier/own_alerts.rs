@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use resources_core::contract::{
-    Alert, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
+    Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
 use resources_model::alert_subject::{AlertSubject, hub_host};
-use resources_store::Disk;
+use resources_store::{Disk, Displaced};
 use serde::{Deserialize, Serialize};
 
 use super::Notifier;
@@ -41,6 +41,20 @@ pub(in crate::reactions) struct OwnAlerts {
     pub(in crate::reactions) has_changes: bool,
 }
 
+/// Why such an alert is raised, for people.
+#[derive(Debug, Clone, Copy)]
+struct Cause<'a> {
+    note: &'a str,
+    /// The words after the name of its subject, if not the usual ones.
+    problem: Option<&'a str>,
+}
+
+impl<'a> Cause<'a> {
+    const fn of(note: &'a str) -> Self {
+        Self { note, problem: None }
+    }
+}
+
 /// The name of the reaction whose failure `alert` is about.
 pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
     if let AlertSubject::Channel(name) = AlertSubject::of(alert) { Some(name) } else { None }
@@ -66,8 +80,14 @@ impl Notifier {
                 && !self.own.raised.iter().any(|alert| failing_reaction(alert) == Some(name))
             {
                 let resource = format!("{}{name}", AlertMessage::FAILING_REACTION).into();
-                let cause = self.status_of(index).last_failure;
-                self.raise_own(AlertKind::Failed, Some(resource), cause, since_ms, now_ms);
+                let cause = self.status_of(index).last_failure.unwrap_or_default();
+                self.raise_own(
+                    AlertKind::Failed,
+                    Some(resource),
+                    Cause::of(&cause),
+                    since_ms,
+                    now_ms,
+                );
                 // An earlier alert may have gone only to the reaction that has now failed.
                 self.offer(self.own.raised.clone(), &[]);
             }
@@ -93,7 +113,7 @@ impl Notifier {
                 let cause = note_of(&cause);
                 self.broker_problem = Some((since_ms, cause.clone()));
                 if own.is_none() && limit_ms.is_some_and(|limit_ms| now_ms - since_ms >= limit_ms) {
-                    self.raise_own(AlertKind::Pipeline, None, Some(cause), since_ms, now_ms);
+                    self.raise_own(AlertKind::Pipeline, None, Cause::of(&cause), since_ms, now_ms);
                 }
             }
             (BrokerState::Works, Some(own)) => {
@@ -106,11 +126,11 @@ impl Notifier {
         }
     }
 
-    /// Raises and clears the alerts about the observer's own `disk` and about `damage` of its state.
+    /// Raises and clears the alerts about the observer's own `disk`, and about a state that is `displaced`.
     pub(in crate::reactions) fn judge_storage(
         &mut self,
         disk: Option<Disk>,
-        damage: Option<&str>,
+        displaced: &[Displaced],
         now_ms: u64,
     ) {
         // It ends well above its limit, or it would come and go with every temporary file.
@@ -118,8 +138,13 @@ impl Notifier {
         let low = disk
             .filter(Disk::is_low)
             .map(|disk| format!("{disk}; make room on the observer's host"));
-        self.judge_own(AlertMessage::HUB_DISK, low.as_deref(), lasts, now_ms);
-        self.judge_own(AlertMessage::HUB_DATABASE, damage, damage.is_some(), now_ms);
+        self.judge_own(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms);
+        let cause = displaced.iter().find_map(|displaced| match displaced {
+            Displaced::Damaged(note) => Some(Cause::of(note)),
+            Displaced::Unwritable(note) => Some(Cause { note, problem: Some("cannot be written") }),
+            Displaced::DiskFull => None,
+        });
+        self.judge_own(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms);
     }
 
     /// Raises and clears the alert about the hub's certificates.
@@ -128,17 +153,21 @@ impl Notifier {
         problem: Option<&str>,
         now_ms: u64,
     ) {
-        self.judge_own(AlertMessage::HUB_CERTIFICATE, problem, problem.is_some(), now_ms);
+        self.judge_own(
+            AlertMessage::HUB_CERTIFICATE,
+            problem.map(Cause::of),
+            problem.is_some(),
+            now_ms,
+        );
     }
 
     /// Raises the alert of `resource` when there is a `cause`, and clears it unless it `lasts`.
-    fn judge_own(&mut self, resource: &str, cause: Option<&str>, lasts: bool, now_ms: u64) {
+    fn judge_own(&mut self, resource: &str, cause: Option<Cause<'_>>, lasts: bool, now_ms: u64) {
         let own = self.own.raised.iter().find(|alert| alert.resource.as_deref() == Some(resource));
         match (own, cause) {
             (None, Some(cause)) => {
-                tracing::warn!("raising the alert {resource}: {cause}");
-                let note = Some(note_of(cause));
-                self.raise_own(AlertKind::Failed, Some(resource.into()), note, now_ms, now_ms);
+                tracing::warn!("raising the alert {resource}: {}", cause.note);
+                self.raise_own(AlertKind::Failed, Some(resource.into()), cause, now_ms, now_ms);
             }
             (Some(own), _) if !lasts => {
                 self.clear_own(own.alert.clone(), EndReason::Recovered, now_ms);
@@ -155,6 +184,20 @@ impl Notifier {
         {
             alert.note = Some(cause.clone());
         }
+    }
+
+    /// Continues an alert that an earlier process has raised or cleared after this state was stored.
+    pub(super) fn adopt_own(&mut self, alert: &AlertMessage) {
+        let earlier = self.router.since_ms..self.started_ms;
+        if !alert.id.starts_with(ID_PREFIX) || !earlier.contains(&alert.timestamp_ms) {
+            return;
+        }
+        if alert.state == AlertState::Cleared {
+            self.own.raised.retain(|own| own.id != alert.id);
+        } else if self.router.raised(&alert.id).is_none() && !self.router.is_over(&alert.id) {
+            self.own.raised.push(alert.clone());
+        }
+        self.own.has_changes = true;
     }
 
     /// Clears the alerts that were raised with an earlier state, as nobody else will.
@@ -227,6 +270,7 @@ impl Notifier {
     pub(super) fn republish(&mut self) {
         let raised = self.router.all_raised().into_iter();
         self.to_republish = raised.map(|message| message.alert.id).collect();
+        self.to_republish.sort_unstable();
         let room = MAX_UNPUBLISHED.saturating_sub(self.own.unpublished.len());
         for end in self.own.recent_ends.iter().take(room) {
             self.own.unpublished.push_front(end.clone());
@@ -245,7 +289,7 @@ impl Notifier {
         &mut self,
         kind: AlertKind,
         resource: Option<Box<str>>,
-        note: Option<Box<str>>,
+        cause: Cause<'_>,
         since_ms: u64,
         now_ms: u64,
     ) {
@@ -262,7 +306,10 @@ impl Notifier {
             since_ms: since_ms.min(now_ms),
             timestamp_ms: now_ms,
         });
-        alert.note = note;
+        alert.note = Some(note_of(cause.note)).filter(|note| !note.is_empty());
+        if let Some(problem) = cause.problem {
+            alert.item.insert(Box::<AlertItem>::default()).problem = Some(problem.into());
+        }
         self.own.raised.push(alert.clone());
         self.announce(alert, now_ms);
     }

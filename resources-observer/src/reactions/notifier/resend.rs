@@ -106,7 +106,7 @@ impl Notifier {
         due.rotate_left(first);
         let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(LONGEST_PAUSE_MS);
         for (alert, trace) in due {
-            let listed = Listed::new(alert, trace);
+            let listed = self.listed(alert, trace);
             self.add(receiver, Entry { listed, window_ms, began_in: None }, now_ms);
         }
     }
@@ -128,6 +128,7 @@ impl Notifier {
         {
             if let Some(alert) = self.router.raised(&id) {
                 let mut listed = Listed::new(alert.clone(), None);
+                listed.first_host = self.router.episode(&id).and_then(|it| it.first_host.clone());
                 listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
                 state.outbox.add(entry, now_ms, &reaction.limits);
@@ -149,7 +150,7 @@ impl Notifier {
         for (at, listed) in alerts.iter().enumerate().filter(|(_, listed)| !listed.is_refresh) {
             self.note_delivery(
                 receiver,
-                &listed.alert,
+                listed,
                 undelivered.is_some_and(|it| it.listed.contains(&at)),
                 now_ms,
             );

@@ -1,11 +1,12 @@
 //! How the notifications of each receiver fare, and of each reaction as a whole.
 
-use resources_core::contract::{AlertDelivery, AlertMessage, SignOfLife, TargetStatus};
+use resources_core::contract::{AlertMessage, SignOfLife, TargetStatus};
 use resources_core::text::plain_line;
 use serde::{Deserialize, Serialize};
 
 use super::Notifier;
 use crate::reactions::delivery::FailedAttempt;
+use crate::reactions::notification::Listed;
 
 /// Most deliveries that wait for a heartbeat; further ones are not shown in the dashboard.
 const MAX_UNREPORTED: usize = 10_000;
@@ -62,17 +63,16 @@ impl Notifier {
         std::mem::take(&mut self.has_news)
     }
 
-    /// Notes for the dashboard that `alert` was delivered, or `has_failed`.
+    /// Notes for the dashboard that `listed` was delivered, or `has_failed`.
     pub(super) fn note_delivery(
         &mut self,
         receiver: usize,
-        alert: &AlertMessage,
+        listed: &Listed,
         has_failed: bool,
         now_ms: u64,
     ) {
         if self.deliveries.len() < MAX_UNREPORTED {
-            self.deliveries.push(AlertDelivery::new(
-                alert,
+            self.deliveries.push(listed.delivery(
                 &self.config.reaction_of(receiver).name,
                 now_ms,
                 has_failed,
@@ -122,6 +122,24 @@ impl Notifier {
 }
 
 impl Status {
+    /// The status of a receiver of the reaction with the `reported` one.
+    pub(super) fn of(reported: &TargetStatus) -> Self {
+        let last_failure = reported.last_failure_ms.zip(reported.last_failure.clone());
+        let has_failed = reported.last_failure_ms > reported.last_success_ms;
+        Self {
+            last_success_ms: reported.last_success_ms,
+            last_failure,
+            first_failure_ms: reported
+                .failing_since_ms
+                .or(reported.last_failure_ms.filter(|_| has_failed)),
+            keeps_failing: reported.failing_since_ms.is_some(),
+        }
+    }
+
+    pub(super) fn last_attempt_ms(&self) -> Option<u64> {
+        self.last_success_ms.max(self.last_failure.as_ref().map(|(at_ms, _)| *at_ms))
+    }
+
     /// Whether the last attempt succeeded.
     pub(super) const fn works(&self) -> bool {
         self.last_success_ms.is_some() && self.first_failure_ms.is_none()

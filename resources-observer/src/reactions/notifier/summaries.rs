@@ -1,7 +1,5 @@
 //! Keeps the ledger of each channel that gets a summary, and sends the summary when it is due.
 
-use resources_core::contract::Removal;
-
 use super::Notifier;
 use crate::engine_event::Outlook;
 use crate::reactions::config::Reaction;
@@ -19,13 +17,6 @@ impl Notifier {
                 ledger.count(&end, &self.router.silences);
                 (self.own.has_changes, self.has_changes) = (true, true);
             }
-        }
-    }
-
-    pub(in crate::reactions) fn follow_removal(&mut self, removal: &Removal) {
-        for ledger in self.own.ledgers.values_mut() {
-            ledger.follow(removal);
-            (self.own.has_changes, self.has_changes) = (true, true);
         }
     }
 

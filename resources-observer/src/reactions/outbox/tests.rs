@@ -193,19 +193,13 @@ fn an_end_that_waits_to_be_sent_again_is_not_overtaken_by_the_next_alert() {
 }
 
 #[test]
-fn of_many_failed_checks_only_the_first_are_notified_at_once() {
-    let target = Target { group_ms: 0, ..Target::new(0, GROUP_MS) };
-    let (mut outbox, mut sent) = (Outbox::default(), Vec::new());
-    for second in 0..=70 {
-        let now_ms = second * 1_000;
-        for number in (0..5).filter(|_| second < 20 || second == 70) {
-            let window_ms = outbox.window_ms(&target, now_ms);
-            outbox.add(entry(second * 5 + number, None, window_ms), now_ms, &NONE);
-        }
-        if let Some(formed) = outbox.form("x", now_ms, &NONE, None).cloned() {
-            sent.push((second, formed.notification.group.count));
-            outbox.settle(&formed.notification.id);
-        }
+fn a_full_list_takes_an_alert_that_is_worse_than_all_in_it() {
+    let (mut outbox, limits) = (Outbox::default(), Limits { listed: 2, ..NONE });
+    let mut offline = entry(5, None, 0);
+    offline.listed.alert.kind = resources_core::contract::AlertKind::Silent;
+    for entry in [entry(1, None, 0), entry(2, None, 0), entry(4, None, 0), offline] {
+        outbox.add(entry, 0, &limits);
     }
-    assert_eq!(sent, [(0, 5), (1, 5), (2, 5), (33, 85), (70, 5)]);
+    let notification = &outbox.form("x", 0, &limits, None).unwrap().notification;
+    assert!(notification.title().ends_with("is offline (+3 more)"), "{}", notification.title());
 }

@@ -2,6 +2,7 @@
 //! sent its end.
 
 use resources_core::contract::{AlertMessage, TraceParent};
+use resources_model::alert_subject::is_outage;
 use serde::{Deserialize, Serialize};
 
 use super::{Episode, Router};
@@ -33,6 +34,10 @@ impl Beginnings {
         self.0.iter().find(|(key, _)| **key == *receiver).map(|(_, beginning)| *beginning)
     }
 
+    pub(super) fn retain(&mut self, is_kept: impl Fn(&str) -> bool) {
+        self.0.retain(|(key, _)| is_kept(key));
+    }
+
     fn set(&mut self, receiver: &str, beginning: Beginning) {
         self.0.retain(|(key, _)| **key != *receiver);
         self.0.reserve_exact(1);
@@ -53,6 +58,19 @@ impl Router {
             && !matches!(beginnings.of(receiver), Some(Beginning::In(_)))
         {
             beginnings.set(receiver, new);
+            self.changes.episodes.insert(id.into());
+        }
+    }
+
+    /// Notes that a receiver is sent the active alert `id` while its problem is present.
+    pub(in crate::reactions) fn note_announcement(&mut self, id: &str, receiver: &str) {
+        let is_present_outage = |it: &&mut Episode| {
+            let progress = it.current().progress();
+            is_outage(it.raised.kind) && !progress.is_dormant()
+        };
+        if let Some(episode) = self.active.get_mut(id).filter(is_present_outage)
+            && episode.announced.insert(receiver.into())
+        {
             self.changes.episodes.insert(id.into());
         }
     }

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName};
 use resources_model::alert_subject::hub_host;
 
-use super::{Beginning, Context, Episode, NotifiedAlert, Router};
+use super::{Beginning, Context, Episode, NotifiedAlert, Occasion, Router};
 
 /// Most hosts with such incidents; those of further hosts are left to people.
 const MAX_HOSTS: usize = 10_000;
@@ -85,7 +85,7 @@ impl Router {
         for episode in open.extract_if(.., is_over) {
             let resolved = episode.end_at(end.timestamp_ms, reason);
             let ended = episode.ended(resolved, context.trace);
-            context.notified.push(NotifiedAlert { is_only_for_incidents: true, ..ended });
+            context.notified.push(NotifiedAlert { occasion: Occasion::EndOfIncident, ..ended });
             self.changes.incidents.insert(host.clone());
         }
         if open.is_empty() {

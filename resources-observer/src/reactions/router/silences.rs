@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use resources_core::calendar::DAY_MS;
-use resources_core::contract::{Alert, Silence, SilenceMessage};
+use resources_core::contract::{Alert, HostName, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
 
@@ -38,9 +38,22 @@ pub(in super::super) struct KnownSilence {
     /// When the first occurrence after `released_ms` ends; 0 when there is none.
     #[serde(skip)]
     due_ms: u64,
+    /// The new name of its host. A web server makes a copy for that, but may be down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    successor: Option<HostName>,
 }
 
 impl KnownSilence {
+    /// Whether it is about `alert`, under either name of a renamed host.
+    pub(super) fn covers(&self, alert: &Alert) -> bool {
+        let Self { silence, successor, .. } = self;
+        let former =
+            silence.former_host.as_ref().filter(|_| alert.since_ms <= silence.timestamp_ms);
+        let is_renamed = [former, successor.as_ref()].contains(&Some(&alert.host));
+        let host = if is_renamed { &silence.host } else { &alert.host };
+        silence.covers(host, alert.resource.as_deref(), alert.kind)
+    }
+
     /// Finds the next end after the silence or `released_ms` changed. Returns whether there is one.
     fn plan(&mut self) -> bool {
         let next = self.silence.occurrences::<Zone>(self.released_ms).next();
@@ -82,8 +95,14 @@ impl Silences {
             known.plan();
             return true;
         }
-        let mut new =
-            KnownSilence { silence, forget_ms, over: false, released_ms: now_ms, due_ms: 0 };
+        let mut new = KnownSilence {
+            silence,
+            forget_ms,
+            over: false,
+            released_ms: now_ms,
+            due_ms: 0,
+            successor: None,
+        };
         new.over = !new.plan();
         if new.over && new.forget_ms <= now_ms {
             return false;
@@ -98,22 +117,29 @@ impl Silences {
 
     /// Whether a silence covers `alert` now.
     pub(super) fn cover(&self, alert: &Alert, now_ms: u64) -> bool {
-        let (resource, kind) = (alert.resource.as_deref(), alert.kind);
-        self.known.values().any(|known| {
-            !known.over
-                && known.silence.covers(&alert.host, resource, kind)
-                && known.runs_at(now_ms)
-        })
+        self.known.values().any(|known| !known.over && known.covers(alert) && known.runs_at(now_ms))
+    }
+
+    /// Has the silences of `host` cover its `successor`, too. Their ids are added to `changed`.
+    pub(super) fn rename(
+        &mut self,
+        host: &HostName,
+        successor: &HostName,
+        changed: &mut BTreeSet<Box<str>>,
+    ) {
+        for (id, known) in &mut self.known {
+            if known.successor.as_ref().unwrap_or(&known.silence.host) == host {
+                known.successor = Some(successor.clone());
+                changed.insert(id.clone());
+            }
+        }
     }
 
     /// How much of `range` was maintenance of what `alert` is about.
     pub(in super::super) fn maintenance_ms(&self, alert: &Alert, range: Range<u64>) -> u64 {
-        let covers = |silence: &&SilenceMessage| {
-            silence.maintenance
-                && silence.covers(&alert.host, alert.resource.as_deref(), alert.kind)
-        };
+        let covers = |known: &&KnownSilence| known.silence.maintenance && known.covers(alert);
         let mut occurrences: Vec<Range<u64>> = Vec::new();
-        for silence in self.known.values().map(|known| &known.silence).filter(covers) {
+        for KnownSilence { silence, .. } in self.known.values().filter(covers) {
             let later = silence.occurrences::<Zone>(range.start);
             occurrences.extend(later.take_while(|occurrence| occurrence.start < range.end));
         }
@@ -133,7 +159,7 @@ impl Silences {
         &mut self,
         now_ms: u64,
         changed: &mut BTreeSet<Box<str>>,
-    ) -> Vec<Silence> {
+    ) -> Vec<KnownSilence> {
         let mut ended = Vec::new();
         self.known.retain(|id, known| {
             // After our clock was set back, an earlier occurrence comes next.
@@ -141,7 +167,7 @@ impl Silences {
             if ends {
                 known.released_ms = now_ms;
                 known.over = !known.plan();
-                ended.push(known.silence.silence.clone());
+                ended.push(known.clone());
             }
             let is_forgotten = known.over && known.forget_ms <= now_ms;
             if ends || is_forgotten {
@@ -157,6 +183,11 @@ impl Silences {
     pub(in super::super) fn due_ms(&self) -> Option<u64> {
         let due_ms = |known: &KnownSilence| if known.over { known.forget_ms } else { known.due_ms };
         self.known.values().map(due_ms).min()
+    }
+
+    /// When a silence was last received, or an occurrence ended.
+    pub(in super::super) fn last_change_ms(&self) -> u64 {
+        self.known.values().map(|known| known.released_ms).max().unwrap_or(0)
     }
 
     pub(in super::super) fn get(&self, id: &str) -> Option<&KnownSilence> {

@@ -6,10 +6,13 @@
 use std::collections::{BTreeSet, HashMap};
 
 use resources_core::bus::{Message, fingerprint};
-use resources_core::contract::{HostName, Kind, RoutingKey, SilenceMessage, TraceParent};
+use resources_core::contract::{
+    Acknowledgement, HostName, Kind, RoutingKey, SilenceMessage, TraceParent,
+};
 use serde::Serialize;
 
 use super::Board;
+use crate::protocol::{Acknowledged, AlertEntry};
 
 /// Most removals that are known; the oldest makes room.
 const MAX_REMOVALS: usize = 10_000;
@@ -69,18 +72,22 @@ impl Board {
 
     /// The messages to publish, in their order.
     pub(crate) fn take_messages(&mut self) -> Vec<Message> {
-        let mut silences = Vec::new();
+        let (mut silences, mut acknowledgements) = (Vec::new(), Vec::new());
         // The observer may not have read them before they were lost.
         if std::mem::take(&mut self.has_lost_stream) {
             silences = self.silences.messages();
+            acknowledgements
+                .extend(self.active.values().filter_map(|it| acknowledgement_of(&it.entry)));
         }
         for host in std::mem::take(&mut self.removals.unchecked) {
             silences.extend(self.changes_after_removal(&host));
         }
-        silences
+        let silences =
+            silences.iter().map(|it| message(&it.host, Kind::Silence, it, it.timestamp_ms));
+        let acknowledgements = acknowledgements
             .iter()
-            .filter_map(|it| message(&it.host, Kind::Silence, it, it.timestamp_ms))
-            .collect()
+            .map(|it| message(&it.host, Kind::Acknowledgement, it, it.timestamp_ms));
+        silences.chain(acknowledgements).flatten().collect()
     }
 
     /// Ends each silence from before the removal of `host`, and copies it to the successor.
@@ -101,12 +108,23 @@ impl Board {
     }
 }
 
+fn acknowledgement_of(entry: &AlertEntry) -> Option<Acknowledgement> {
+    let Acknowledged { by, at_ms, note } = entry.acknowledged.clone()?;
+    Some(Acknowledgement {
+        id: entry.id.clone(),
+        host: entry.host.clone(),
+        by,
+        note,
+        timestamp_ms: at_ms,
+    })
+}
+
 fn copy_for(successor: HostName, silence: &SilenceMessage, renamed_ms: u64) -> SilenceMessage {
     let parts =
         [silence.id.as_bytes(), b"\0", successor.as_str().as_bytes(), &renamed_ms.to_be_bytes()];
     let mut copy = silence.clone();
     copy.silence.id = format!("{:016x}", fingerprint(parts.into_iter().flatten())).into();
-    copy.silence.host = successor;
+    copy.former_host = Some(std::mem::replace(&mut copy.silence.host, successor));
     // An earlier removal of the new name does not concern the copy.
     copy.silence.timestamp_ms = renamed_ms;
     copy

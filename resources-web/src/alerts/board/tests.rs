@@ -398,7 +398,11 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
             Event::Alert(alert) if !over.contains(&alert.id) => {
                 active.entry(alert.id.clone()).or_insert_with(|| alert.alert.clone());
             }
-            Event::Alert(_) | Event::Report(_) | Event::Sign(..) | Event::Jobs(_) => {}
+            Event::Alert(_)
+            | Event::Report(_)
+            | Event::Sign(..)
+            | Event::Jobs(_)
+            | Event::Removal(..) => {}
             Event::Acknowledgement(event) if active.contains_key(&event.id) => {
                 let known = by.get(&event.id).map(|(at_ms, _)| *at_ms);
                 if known.is_none_or(|known| known < event.timestamp_ms) {

@@ -31,7 +31,7 @@
   );
   const status = $derived(
     joined([
-      isActive ? words.presence(alert) || ALERT.active : words.end(alert.reason, alert.item),
+      isActive ? words.presence(alert) || ALERT.active : words.end(alert.reason, alert),
       recurrence,
       acknowledged &&
         `${ROW.acknowledged(acknowledged.by)} (${dayAndTime(acknowledged.at_ms, nowMs)})`,

@@ -57,7 +57,7 @@
   );
   const state = $derived(
     joined([
-      isOver ? words.end(reason, alert.item) : words.presence(alert),
+      isOver ? words.end(reason, alert) : words.presence(alert),
       acknowledged && ROW.acknowledged(acknowledged.by),
       !hasEnded &&
         isSilenced(alert, nowMs) &&
@@ -110,7 +110,7 @@
       data-heading={COLUMNS.ending}
       class:recovered={reason === 'recovered'}
     >
-      {words.end(reason, alert.item)}
+      {words.end(reason, alert)}
     </div>
   {:else if visitor.may('operator')}
     <div role={cell} class="actions screen-only"><RowActions {alert} {tabindex} /></div>

@@ -20,6 +20,10 @@ at_ms: number,
  */
 repeat: number, 
 /**
+ * The `after` of the route by which the message was escalated.
+ */
+unacknowledged_ms?: number, 
+/**
  * Whether the message was the end of the alert.
  */
 cleared?: boolean, 

@@ -20,4 +20,8 @@ lasted_ms?: number,
 /**
  * Present once the problem keeps returning.
  */
-recurrence?: Recurrence, };
+recurrence?: Recurrence, 
+/**
+ * Whether it ended because its host or job was paused. The `reason` is then `rule_removed`.
+ */
+paused?: boolean, };

@@ -102,7 +102,8 @@ describe('the end of an alert', () => {
       new Set([...others, 'recovered' as const, undefined].map((one) => words.end(one))).size,
     ).toBe(7);
     expect(words.end('recovered')).toBe('Recovered');
-    expect(words.end('rule_removed', { missing: true })).toBe('Dismissed');
+    expect(words.end('rule_removed', { item: { missing: true } })).toBe('Dismissed');
+    expect(words.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe('Paused');
     expect(words.end('newer' as never)).toBe('Ended');
     expect(words.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain('No longer reported');
   });

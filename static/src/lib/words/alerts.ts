@@ -73,7 +73,7 @@ const ENDS: Readonly<Record<EndReason, string>> = {
   recovered: 'Recovered',
   improved: 'Reduced to a warning',
   replaced: 'Replaced by another alert',
-  host_removed: 'Host removed or renamed',
+  host_removed: 'Host removed',
   rule_removed: 'Rule removed',
   forgotten: 'No longer monitored',
   gone: 'No longer reported',
@@ -81,7 +81,11 @@ const ENDS: Readonly<Record<EndReason, string>> = {
 };
 
 /** How an alert ended. Without a reason that this page knows, it claims none. */
-export function end(reason: EndReason | undefined, item?: AlertEntry['item']): string {
+export function end(
+  reason: EndReason | undefined,
+  { item, progress }: Pick<AlertEntry, 'item' | 'progress'> = {},
+): string {
+  if (reason === 'rule_removed' && progress?.paused) return 'Paused';
   // Dismissing a missing device is stored as a change of the rules.
   if (reason === 'rule_removed' && item?.missing) return 'Dismissed';
   return (ENDS as Readonly<Partial<Record<string, string>>>)[reason ?? ''] ?? ENDS.unknown;
@@ -229,7 +233,7 @@ export function silenceLines(silences: readonly Silence[], nowMs: number): strin
 export function mark(alert: AlertEntry): string {
   const until = alert.cleared_ms === undefined ? 'now' : format.localTime(alert.cleared_ms);
   const time = `${format.localTime(alert.since_ms)} – ${until}`;
-  const ended = alert.reason && end(alert.reason, alert.item);
+  const ended = alert.reason && end(alert.reason, alert);
   return [condition(alert), cause(alert), time, recurrence(alert, Date.now()), ended]
     .filter(Boolean)
     .join(', ');

@@ -22,3 +22,11 @@ test('a full disk and a damaged state of the observer are notices with their rem
     'A database of the hub is damaged. run `resources repair`',
   ]);
 });
+
+test('a state on a read-only disk is not called damaged', () => {
+  const alert = {
+    ...own('hub-database', 'check that disk'),
+    item: { problem: 'cannot be written' },
+  };
+  expect(storageNotices([], [alert])[0]?.happened).toBe('A database of the hub cannot be written.');
+});

@@ -15,12 +15,17 @@ export function storageNotices(
   problems: readonly StorageProblem[],
   own: readonly AlertEntry[],
 ): Notice[] {
+  const ofServer = problems.map(({ kind, text }) => ({ kind, heading: HEADINGS[kind], text }));
   const ofObserver = own
     .filter(({ resource }) => resource === 'hub-database')
-    .map(({ note = '' }): StorageProblem => ({ kind: 'damaged', text: note }));
-  return [...problems, ...ofObserver].map(({ kind, text }) => ({
+    .map(({ item, note = '' }) => ({
+      kind: 'damaged',
+      heading: item?.problem ? `A database of the hub ${item.problem}` : HEADINGS.damaged,
+      text: note,
+    }));
+  return [...ofServer, ...ofObserver].map(({ kind, heading, text }) => ({
     mood: kind === 'disk_low' ? 'waiting' : 'bad',
-    happened: `${HEADINGS[kind]}.`,
+    happened: `${heading}.`,
     next: text,
     offers: 'nothing',
   }));

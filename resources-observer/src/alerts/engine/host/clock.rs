@@ -54,6 +54,11 @@ impl Host {
         self.timestamp_ms.saturating_sub(ahead_ms) > time_ms
     }
 
+    /// How far its clock is behind ours, if that has raised an alert.
+    pub(in super::super) fn clock_offset_ms(&self) -> Option<i64> {
+        self.delay_ms.filter(|_| self.clock.alert.is_raised())
+    }
+
     /// The delay, once it is known for long enough to rely on it.
     pub(super) fn trusted_delay_ms(&self, now_ms: u64) -> Option<i64> {
         let known_for_ms = now_ms.saturating_sub(self.delay_since_ms);
@@ -92,9 +97,11 @@ impl Host {
         self.received_ms = self.received_ms.min(now_ms);
         self.delay_since_ms = self.delay_since_ms.min(now_ms);
         self.due_ms = 0;
+        if self.is_removed() {
+            self.timestamp_ms = self.timestamp_ms.min(now_ms);
+        }
         self.stopped_ms = self.stopped_ms.map(|since_ms| since_ms.min(non_zero(now_ms)));
-        let restarted_until_ms = now_ms.saturating_add(self.rules.restarted.clear_after_ms);
-        self.restarted_until_ms = self.restarted_until_ms.min(restarted_until_ms);
+        self.restarted_until_ms = self.restarted_until_ms.saturating_sub(by_ms);
         for condition in [&mut self.silent, &mut self.restarted, &mut self.clock] {
             condition.timing_set_back(now_ms);
             condition.alert.clock_set_back(now_ms);

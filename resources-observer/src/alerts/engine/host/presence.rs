@@ -15,6 +15,19 @@ const LATE_AT_LEAST_MS: u64 = 5_000;
 /// flaps, or that the rules changed.
 const LOOK_EVERY_MS: u64 = 10_000;
 
+/// What the samples of a host say about its presence.
+#[derive(Debug, Clone, Copy)]
+enum Presence {
+    /// It sends, since this time if that is known.
+    Back(Option<u64>),
+    Silent {
+        /// Whether a parent may be the cause.
+        is_held: bool,
+        /// Whether samples could be received.
+        has_link: bool,
+    },
+}
+
 impl Host {
     /// Raises that the host or its tracker was started at `since_ms`.
     pub(super) fn raise_restarted(&mut self, since_ms: u64, context: &mut Context<'_>) {
@@ -44,7 +57,10 @@ impl Host {
             end,
             ..ConditionRule::at_once(AlertKind::Restarted, &self.rules)
         };
-        self.restarted.judge(now_ms < self.restarted_until_ms, now_ms, &rule, context);
+        // Our clock may have been set back since it ended.
+        let is_recent =
+            now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.holds);
+        self.restarted.judge(is_recent, now_ms, &rule, context);
     }
 
     /// Whether the alert of a restart waits: for a sample, as only that shows that the host stayed
@@ -59,13 +75,24 @@ impl Host {
             && !is_lost
     }
 
-    pub(super) fn judge_silent(
-        &mut self,
-        holds: bool,
-        held: Held,
-        fleet: &Fleet,
-        context: &mut Context<'_>,
-    ) {
+    /// Ends the alerts about its absence by a sample that was taken at `taken_ms`, by our clock.
+    pub(super) fn end_absence(&mut self, is_back: bool, taken_ms: u64, context: &mut Context<'_>) {
+        if self.silent.is_idle() && self.stopped.is_empty() {
+            return;
+        }
+        // A clock that is wrong after a boot does not say when it returned.
+        let alerted_ms = self.silent.alert.message_ms().or(self.stopped.message_ms());
+        let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
+        if is_back && !self.silent.is_idle() {
+            let ended_ms = ended_ms.filter(|_| self.silent.holds);
+            self.judge_silent(Presence::Back(ended_ms), context);
+        }
+        let rule =
+            ConditionRule { ended_ms, ..ConditionRule::at_once(AlertKind::Stopped, &self.rules) };
+        self.stopped.recover(context.now_ms, false, &rule, context);
+    }
+
+    fn judge_silent(&mut self, presence: Presence, context: &mut Context<'_>) {
         let silent = &self.rules.silent;
         if !self.may_be_called_silent() {
             self.silent.end(Subject::default(), EndReason::RuleRemoved, context);
@@ -73,15 +100,21 @@ impl Host {
         }
         let rule = ConditionRule {
             clear_hold_ms: silent.clear_hold_ms,
-            repeat_ms: silent.repeat_ms.filter(|_| fleet.link_down_ms.is_none()),
+            repeat_ms: silent.repeat_ms,
             since_ms: Some(self.received_ms),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
-        if holds && !held.absence && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms)
-        {
-            self.stopped.close(Subject::default(), EndReason::Replaced, context);
-        }
-        self.silent.judge(holds, context.now_ms, &rule.held(held.absence), context);
+        let (holds, rule) = match presence {
+            Presence::Back(ended_ms) => (false, ConditionRule { ended_ms, ..rule }),
+            Presence::Silent { is_held, has_link } => {
+                if !is_held && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms) {
+                    self.stopped.close(Subject::default(), EndReason::Replaced, context);
+                }
+                let repeat_ms = rule.repeat_ms.filter(|_| has_link);
+                (true, ConditionRule { repeat_ms, ..rule.held(is_held) })
+            }
+        };
+        self.silent.judge(holds, context.now_ms, &rule, context);
     }
 
     pub(in super::super) fn may_be_called_silent(&self) -> bool {
@@ -208,8 +241,11 @@ impl Host {
         // Only a sample ends a silence, or its alert.
         let is_silent = self.silent.holds || self.is_silent(fleet, context.now_ms);
         let is_calming = !self.silent.is_idle() && !self.silent.alert.is_open();
-        if is_silent || is_calming || !self.may_be_called_silent() {
-            self.judge_silent(is_silent, held, fleet, context);
+        if is_silent {
+            let has_link = fleet.link_down_ms.is_none();
+            self.judge_silent(Presence::Silent { is_held: held.absence, has_link }, context);
+        } else if is_calming || !self.may_be_called_silent() {
+            self.judge_silent(Presence::Back(None), context);
         }
         self.judge_stopped(held, fleet, context);
         if fleet.has_all_samples(context.now_ms) {

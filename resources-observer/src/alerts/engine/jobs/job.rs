@@ -13,7 +13,9 @@ use resources_rules::alert_slot::{AlertSlot, RaisedAlert};
 use resources_rules::{EventRule, JobRule, Window};
 use serde::{Deserialize, Serialize};
 
-use crate::defaults::{JOB_CLOCK_ERROR_MS, KNOWN_PINGS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS};
+use crate::defaults::{
+    JOB_CLOCK_ERROR_MS, KNOWN_PINGS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS, NEXT_RUN_WAIT_MS,
+};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -44,7 +46,7 @@ pub(super) struct State {
     pub(super) verdict: Verdict,
     pub(super) since_ms: u64,
     pub(super) cause: Option<Box<str>>,
-    /// What became of the run for which it is down.
+    /// What became of the run for which it is down or unknown.
     pub(super) outcome: Option<RunOutcome>,
 }
 
@@ -85,13 +87,39 @@ fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Wind
 }
 
 impl Job {
-    pub(super) fn adopted(alert: &AlertMessage, raised: RaisedAlert) -> Self {
-        let mut job = Self { log_lines: alert.log_lines.clone(), ..Self::default() };
+    pub(super) fn adopt(&mut self, alert: &AlertMessage, raised: RaisedAlert) {
         if !raised.is_dormant() {
-            job.state.set(Verdict::Down, alert.note.as_deref(), alert.episode_ms());
+            let is_unconfirmed = alert.level.is_some();
+            let verdict = if is_unconfirmed { Verdict::Unknown } else { Verdict::Down };
+            self.state.set(verdict, alert.note.as_deref(), alert.episode_ms());
+            self.state.outcome = is_unconfirmed.then_some(RunOutcome::Unknown);
         }
-        job.alert.adopt(raised);
-        job
+        self.log_lines.clone_from(&alert.log_lines);
+        self.alert.adopt(raised);
+    }
+
+    /// Continues from a later `status`. `outcome` is that of the last run that has ended since, if any has.
+    pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
+        let JobStatus { verdict, since_ms, cause, .. } = status.clone();
+        let outcome = outcome.or(self.state.outcome).filter(|_| verdict != Verdict::Up);
+        self.state = State { verdict, since_ms, cause, outcome };
+        if let Some(expected_ms) = status.next_ms {
+            let early_ms = self.window.expected_ms.saturating_sub(self.window.opens_ms);
+            self.window = Window { opens_ms: expected_ms.saturating_sub(early_ms), expected_ms };
+        }
+        let running = status.running_since_ms.into_iter();
+        self.open =
+            running.map(|started_ms| OpenRun { id: None, started_ms, is_overdue: false }).collect();
+        self.pings_ms = status.pinged_ms.into_iter().collect();
+        if verdict == Verdict::Up {
+            (self.succeeded_ms, self.outages_ms) = Default::default();
+        }
+    }
+
+    /// Whether the hub may have missed its last run, and the next one is too far off to wait for.
+    pub(super) fn stays_unconfirmed(&self) -> bool {
+        self.state.outcome == Some(RunOutcome::Unknown)
+            && self.window.expected_ms > self.planned_ms + NEXT_RUN_WAIT_MS
     }
 
     pub(super) const fn is_paused(&self) -> bool {
@@ -172,7 +200,7 @@ impl Job {
         &mut self,
         at_ms: u64,
         receiving_since_ms: u64,
-        rule: &EventRule,
+        JobRule { runs: rule, zone, .. }: &JobRule,
         runs: &mut Vec<JobRun>,
     ) -> bool {
         let mut has_changed = false;
@@ -193,11 +221,15 @@ impl Job {
             }
             self.outages_ms.extend(is_unknown.then_some(receiving_since_ms));
             if is_unknown && self.outages_ms.len() < MAX_UNKNOWN_RUNS {
-                self.state.set(
-                    Verdict::Unknown,
-                    Some(NOT_RECEIVED),
-                    run_ms.max(self.state.since_ms),
-                );
+                let was_unconfirmed = self.state.outcome == Some(RunOutcome::Unknown);
+                let since_ms = if was_unconfirmed {
+                    self.state.since_ms
+                } else {
+                    run_ms.max(self.state.since_ms)
+                };
+                self.state.set(Verdict::Unknown, Some(NOT_RECEIVED), since_ms);
+                // A job that had not run yet was unknown before, for another reason.
+                (self.state.since_ms, self.state.outcome) = (since_ms, Some(RunOutcome::Unknown));
                 self.wait_from(receiving_since_ms.min(at_ms).max(run_ms), rule);
                 continue;
             }
@@ -208,7 +240,11 @@ impl Job {
                 RunOutcome::Unfinished => {
                     format!("started, but not finished after {}", duration(rule.longest_run_ms()))
                 }
-                _ => format!("no ping within {} of the expected time", duration(rule.grace_ms())),
+                _ => {
+                    let (time, grace) =
+                        (zone.at(run_ms).strftime("%H:%M"), duration(rule.grace_ms()));
+                    format!("no ping within {grace} of the expected time, {time} {}", zone.name)
+                }
             };
             self.state.set(Verdict::Down, Some(&cause), due_ms);
             self.state.outcome = Some(outcome);

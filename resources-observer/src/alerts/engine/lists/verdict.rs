@@ -1,6 +1,6 @@
 //! Evaluates one metric, item or list by what the newest list says of it.
 
-use resources_core::contract::{AlertKind, EndReason, FailedService, ItemState};
+use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
 use resources_rules::alert_slot::{Context, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;
@@ -8,7 +8,7 @@ use resources_rules::{HostRules, LimitRule};
 
 use super::{Held, Status};
 use crate::alerts::engine::problems::{About, Explanation, News, Problem};
-use crate::defaults::FORGET_AFTER_MS;
+use crate::defaults::{BOOT_WAIT_MS, FORGET_AFTER_MS, is_urgent};
 
 const STALE: &str = "no data has arrived for three intervals";
 
@@ -16,7 +16,7 @@ impl Problem {
     pub(super) fn judge_listed(
         &mut self,
         held: Option<&Held>,
-        failed: Option<&[FailedService]>,
+        sample: Option<&Analysis>,
         at_ms: u64,
         rules: &HostRules,
         context: &mut Context<'_>,
@@ -41,7 +41,7 @@ impl Problem {
             }
             _ => News::Unknown,
         };
-        let age_ms = self.news_age_ms(at_ms);
+        let (age_ms, failed) = (self.news_age_ms(at_ms), sample.map(|it| &*it.failed_services));
         match self.with_failed_services(news, status, failed, at_ms) {
             News::Value { value, unit } => self.judge_value(value, &unit, at_ms, rules, context),
             News::Unknown => self.condition.judge_unknown(at_ms),
@@ -75,12 +75,16 @@ impl Problem {
                 }
                 // The severities of two states are not comparable.
                 let severity = if is_warning == self.is_warning { severity.into() } else { 0.0 };
+                let uptime_s = sample.and_then(|sample| sample.uptime_seconds);
+                let is_starting = uptime_s.is_some_and(|uptime_s| uptime_s < BOOT_WAIT_MS / 1_000)
+                    && !is_urgent(self.parts().kind);
                 let (subject, condition) = self.split();
                 let note = text.as_deref().filter(|_| holds || is_warning);
                 let subject =
                     Subject { note, log_lines: holds.then_some(&log_lines), severity, ..subject };
                 let end = if is_warning { EndReason::Improved } else { EndReason::Recovered };
-                let rule = ConditionRule::of(AlertKind::Failed, subject, &rule, rules);
+                let rule =
+                    ConditionRule::of(AlertKind::Failed, subject, &rule, rules).held(is_starting);
                 condition.judge(holds, at_ms, &ConditionRule { since_ms, end, ..rule }, context);
             }
         }

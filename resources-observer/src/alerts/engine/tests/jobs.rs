@@ -69,7 +69,8 @@ impl Hub {
         let alerts = self.alerts.drain(..).filter(|alert| !alert.is_update);
         let words = |it: AlertMessage| match it.reason {
             Some(reason) => format!("{reason:?}"),
-            None => it.note.unwrap().into(),
+            // Without the time, which a test of its own checks.
+            None => it.note.unwrap().split(", 08:").next().unwrap().into(),
         };
         alerts.map(words).collect()
     }
@@ -171,6 +172,23 @@ fn an_outage_of_the_hub_hides_a_missed_run_only_if_the_job_usually_runs_then() {
         hub.until(usual_s + 130);
         assert_eq!(hub.told(), told, "every {usual_s} s");
     }
+}
+
+#[test]
+fn a_late_job_names_the_expected_time_with_its_zone() {
+    let mut hub = Hub::new("cron = '2 9 * * *'\nzone = '+01:00'\ngrace = '20s'");
+    hub.until(200);
+    assert_eq!(hub.alerts[0].note.as_deref(), Some(&*format!("{LATE}, 09:02 +01:00")));
+}
+
+#[test]
+fn an_unconfirmed_run_notifies_once_if_the_next_one_is_far_off() {
+    let mut hub = Hub::new("cron = '2 8 * * *'\ngrace = '20s'");
+    hub.web_is_down(125, 130);
+    hub.until(1_000);
+    assert_eq!(hub.alerts.iter().map(|it| it.level).collect::<Vec<_>>(), [Some(Level::Medium)]);
+    hub.ping(Signal::Success, "", "");
+    assert_eq!(hub.told()[1], "Recovered");
 }
 
 #[test]

@@ -182,7 +182,7 @@ proptest! {
         let mut open = BTreeMap::new();
         let mut ids = HashSet::new();
         for AlertMessage { alert, reason, is_update, .. } in play(&inputs, true) {
-            prop_assert_eq!(reason.is_some(), alert.state == AlertState::Cleared);
+            prop_assert!(is_update || reason.is_some() == (alert.state == AlertState::Cleared));
             // Of kinds that exclude each other there is one at a time.
             let kind = format!("{:?}", alert.kind.slot());
             let key = (alert.host.to_string(), alert.resource.clone(), kind);

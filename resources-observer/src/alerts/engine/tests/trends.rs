@@ -131,3 +131,10 @@ fn a_shift_below_the_usual_peaks_is_unusual_also_with_a_long_hold() {
     assert_eq!(unusual_hours("enabled = true", 5, shift), [72]);
     assert_eq!(unusual_hours("enabled = true\nhold = '12h'", 5, shift), [72]);
 }
+
+#[test]
+fn a_brief_peak_does_not_pass_the_hold_while_its_average_decays() {
+    let peak = |hour, step| if (hour, step) == (72, 1) { 100.0 } else { 0.0 };
+    assert_eq!(unusual_hours("enabled = true\nhold = '1h'", 4, peak), [0; 0]);
+    assert_eq!(unusual_hours("enabled = true", 4, peak), [72]);
+}

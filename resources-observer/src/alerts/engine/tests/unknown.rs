@@ -62,7 +62,7 @@ fn an_unknown_item_does_not_recover_when_the_state_is_lost() {
 }
 
 #[test]
-fn an_unknown_item_alerts_again_under_the_new_name_of_its_host() {
+fn an_unknown_item_keeps_its_alert_under_the_new_name_of_its_host() {
     let (mut stage, timestamp_ms) = (with_unknown_ups(), START_MS + 700 * SECOND_MS);
     let removal =
         Removal { host: "web".parse().unwrap(), successor: "nas".parse().ok(), timestamp_ms };
@@ -70,10 +70,14 @@ fn an_unknown_item_alerts_again_under_the_new_name_of_its_host() {
     for second in 701..1_400 {
         let (analysis, now_ms) =
             (sample("nas", second, second * SECOND_MS, 1.0), START_MS + second * SECOND_MS);
-        let lists = ups(ItemState::Unknown);
+        let lists = ups(if second < 1_300 { ItemState::Unknown } else { ItemState::Ok });
         stage.engine.judge_sample(&analysis, &lists, Sending::default(), now_ms, &mut stage.alerts);
     }
-    assert_eq!(stage.take_titles()[2..], ["UPS rack on nas has stopped reporting"]);
+    assert_eq!(stage.alerts[0].id, stage.alerts[1].id);
+    assert_eq!(
+        stage.take_titles(),
+        ["UPS rack on web has stopped reporting", "UPS rack on nas reports again"]
+    );
 }
 
 #[test]

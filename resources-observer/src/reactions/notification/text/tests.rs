@@ -85,7 +85,7 @@ fn an_end_without_a_recovery_says_why_and_brings_no_good_news() {
     };
     for (reason, why) in [
         ("replaced", "the problem goes on, replaced by another alert"),
-        ("host_removed", "no longer watched, as the host was removed or renamed"),
+        ("host_removed", "no longer watched, as the host was removed"),
         ("rule_removed", "no longer watched, as the rule was removed"),
         ("forgotten", "forgotten and no longer watched, its state is unknown"),
         ("gone", "disk /var is gone, its state is unknown"),

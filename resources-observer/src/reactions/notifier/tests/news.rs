@@ -3,7 +3,7 @@
 use resources_core::calendar::DAY_MS;
 use serde_json::{Value, from_value, json};
 
-use super::resend::{MINUTE_MS, NONE, Stage, hook};
+use super::resend::{MINUTE_MS, NONE, Stage, hook, reaction};
 use super::*;
 use crate::engine_event::Outlook;
 
@@ -173,4 +173,18 @@ fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
     };
     assert_eq!(uptime(Some("db-2")), "• db-2: 97.91%, down for 30 min");
     assert_eq!(uptime(None), "• no outages");
+}
+
+#[test]
+fn alertmanager_keeps_the_labels_of_an_alert_whose_host_is_renamed() {
+    let mut stage = Stage::new(&reaction("am", "alertmanager", ""));
+    stage.raise("a");
+    stage.calls();
+    stage.notifier.follow_removal(
+        &from_value(json!({"host": "db", "successor": "sql", "timestamp_ms": 1})).unwrap(),
+    );
+    stage.receive("a", json!({"host": "sql", "state": "cleared"}));
+    stage.notifier.tick(1);
+    let end = stage.notifier.take_notifications().remove(0).1.notification.alerts.remove(0);
+    assert_eq!((end.alert.host.as_str(), end.first_host), ("sql", "db".parse().ok()));
 }

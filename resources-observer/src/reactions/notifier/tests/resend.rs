@@ -10,7 +10,7 @@ use crate::reactions::delivery::{Again, FailedAttempt, Undelivered};
 pub(super) const MINUTE_MS: u64 = 60_000;
 
 /// A reaction with a route of its own.
-fn reaction(name: &str, kind: &str, filter: &str) -> String {
+pub(super) fn reaction(name: &str, kind: &str, filter: &str) -> String {
     let keys = match kind {
         "exec" => "command = ['true']",
         "pagerduty" => "key = '0123456789abcdef0123456789abcdef'",

@@ -6,7 +6,7 @@ use resources_core::service::settings_file::Mistake;
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::reactions::notification::Outcome;
+use crate::reactions::notification::Notification;
 
 /// The severities of PagerDuty, which Alertmanager is sent too.
 const SEVERITIES: [&str; 4] = ["info", "warning", "error", "critical"];
@@ -80,15 +80,9 @@ impl Priority {
         self.0.unwrap_or(default)
     }
 
-    /// The number for a notification, by the defaults for alerts and for recoveries. An end is
-    /// never more urgent than its default or than the alert, and only a recovery is calm.
-    pub(super) fn number(self, outcome: Outcome, raised: i64, recovered: i64) -> i64 {
-        let given = self.or(raised);
-        match outcome {
-            Outcome::Raised => given,
-            Outcome::Ended => given.min(raised),
-            Outcome::Recovered => given.min(recovered),
-        }
+    /// The number for a notification, by the defaults for an `alarm` and for all that is `calm`.
+    pub(super) fn number(self, notification: &Notification, alarm: i64, calm: i64) -> i64 {
+        if notification.is_alarm() { self.or(alarm) } else { self.or(alarm).min(calm) }
     }
 
     /// Whether a chat shows the message without a sound.

@@ -136,7 +136,7 @@ fn a_priority_and_a_topic_reach_the_service() {
     let priority = |keys, reason| {
         fields(&preset("pushover", "", keys), &Notification::of_ends(&[reason]))["priority"].clone()
     };
-    assert_eq!([priority("priority = 2", Recovered), priority("priority = 2", Gone)], [0, 1]);
+    assert_eq!([priority("priority = 2", Recovered), priority("priority = 2", Gone)], [0, 0]);
     assert_eq!(priority("priority = -1", Recovered), -1);
 }
 
@@ -145,8 +145,9 @@ fn only_recoveries_are_coloured_as_good_news() {
     let colour = "/attachments/0/content/body/0/inlines/0/color";
     for (name, field, good, other) in [
         ("ntfy", "/tags", json!("white_check_mark"), json!("grey_question")),
-        ("ntfy", "/priority", json!("3"), json!("4")),
-        ("gotify", "/priority", json!(4), json!(8)),
+        // No end is an alarm.
+        ("ntfy", "/priority", json!("3"), json!("3")),
+        ("gotify", "/priority", json!(4), json!(4)),
         ("teams", colour, json!("Good"), json!("Warning")),
     ] {
         let preset = preset(name, "/t", "");

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{Kind, Message, Request, Scale, Service, below, is_critical};
-use crate::reactions::notification::Notification;
+use crate::reactions::notification::{Listed, Notification};
 use crate::reactions::sender::endpoint::HttpAnswer;
 
 pub(super) const KIND: Kind = Kind {
@@ -24,7 +24,7 @@ impl Service for Alertmanager {
     fn request(&self, message: Message<'_>) -> Option<Request> {
         let Message { url, text, page, priority, notification } = message;
         let now_ms = notification.clock.now_ms;
-        let alert = &notification.alerts.first()?.alert;
+        let Listed { alert, first_host, .. } = notification.alerts.first()?;
         let mut annotations = json!({"summary": text});
         let ends_ms = match alert.end_reason() {
             None => now_ms + FAR_END_MS,
@@ -35,7 +35,7 @@ impl Service for Alertmanager {
         };
         // The labels identify an alert, so its end must have the same.
         let mut labels = json!({
-            "alertname": alert.kind, "instance": alert.host, "id": alert.id,
+            "alertname": alert.kind, "instance": first_host.as_ref().unwrap_or(&alert.host), "id": alert.id,
             "severity": priority.severity(is_critical(alert.kind)),
         });
         if let Some(resource) = &alert.resource {

@@ -20,8 +20,7 @@ struct Gotify {
 impl Service for Gotify {
     fn request(&self, message: Message<'_>) -> Option<Request> {
         let Message { url, text, page, priority, notification } = message;
-        let outcome = notification.outcome();
-        let priority = priority.number(outcome, 8, 4);
+        let priority = priority.number(notification, 8, 4);
         let mut body =
             json!({"title": notification.title(), "message": text, "priority": priority});
         if let Some(page) = page {

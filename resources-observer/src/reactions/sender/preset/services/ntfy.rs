@@ -32,8 +32,7 @@ struct Ntfy {
 impl Service for Ntfy {
     fn request(&self, message: Message<'_>) -> Option<Request> {
         let Message { url, text, page, priority, notification } = message;
-        let outcome = notification.outcome();
-        let tag = match outcome {
+        let tag = match notification.outcome() {
             _ if notification.summary.is_some() => "clipboard",
             Outcome::Raised => "warning",
             Outcome::Ended => "grey_question",
@@ -43,7 +42,7 @@ impl Service for Ntfy {
             Request { method: Method::POST, url: url.clone(), headers: Vec::new(), body: text }
                 .with("content-type", "text/plain; charset=utf-8".to_owned())
                 .with("title", header_text(notification.title()))
-                .with("priority", priority.number(outcome, 4, 3).to_string())
+                .with("priority", priority.number(notification, 4, 3).to_string())
                 .with("tags", tag.to_owned())
                 .with("click", page.map(str::to_owned)),
         )

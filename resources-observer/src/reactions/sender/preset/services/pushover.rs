@@ -30,8 +30,7 @@ struct Pushover {
 impl Service for Pushover {
     fn request(&self, message: Message<'_>) -> Option<Request> {
         let Message { url, text, page, priority, notification } = message;
-        let outcome = notification.outcome();
-        let priority = priority.number(outcome, 1, 0);
+        let priority = priority.number(notification, 1, 0);
         let mut body = json!({
             "token": self.token.reveal(), "user": self.user.reveal(), "title": notification.title(), "message": text,
             "priority": priority,

@@ -1,0 +1,85 @@
+//! Brings a stored state up to date that is older than the stream of alerts: that of a backup, or that
+//! which was left on a full or failing disk.
+//!
+//! Reading the stream again fills the outboxes as it did for the process that lost its later state. The
+//! heartbeats of that process say what it has delivered, which is taken out again.
+
+use resources_core::bus::Delivery;
+use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
+
+use super::{Notifier, Status};
+use crate::reactions::notification::Listed;
+use crate::reactions::route::Target;
+use crate::reactions::router::Beginning;
+
+impl Notifier {
+    /// Receives a message from before the start as at its own time, with the silences of that time.
+    pub(in crate::reactions) fn replay(&mut self, delivery: &Delivery, then_ms: u64) {
+        // A message that is published again has its first time, but the state must not go back.
+        let known_ms = self.last_attempt_ms.max(self.router.silences.last_change_ms());
+        let then_ms = then_ms.max(known_ms).min(self.started_ms);
+        self.end_silences(then_ms);
+        self.receive(delivery, then_ms);
+    }
+
+    /// Whether an attempt at that time was made by an earlier process, and is missing from the state.
+    fn lacks_attempt(&self, at_ms: u64) -> bool {
+        self.last_attempt_ms < at_ms && at_ms < self.started_ms
+    }
+
+    pub(super) fn adopt_deliveries(&mut self, heartbeat: &SignOfLife) {
+        for delivery in &heartbeat.deliveries {
+            // The record does not name the address of an e-mail, and another one may still be waiting.
+            let is_failing =
+                |it: &TargetStatus| it.name == delivery.channel && !Status::of(it).works();
+            let is_unclear = self.receivers_of(&delivery.channel).len() > 1
+                && heartbeat.targets.iter().any(is_failing);
+            if !delivery.failed && !is_unclear && self.lacks_attempt(delivery.at_ms) {
+                self.adopt_delivery(delivery);
+            }
+        }
+        for target in &heartbeat.targets {
+            let status = Status::of(target);
+            if status.last_attempt_ms().is_some_and(|at_ms| self.lacks_attempt(at_ms)) {
+                for index in self.receivers_of(&target.name) {
+                    let state = &mut self.receivers[index];
+                    (state.status, state.has_changes) = (status.clone(), true);
+                    self.has_changes = true;
+                }
+            }
+        }
+    }
+
+    fn receivers_of(&self, channel: &str) -> Vec<usize> {
+        (0..self.receivers.len())
+            .filter(|index| *self.config.reaction_of(*index).name == *channel)
+            .collect()
+    }
+
+    fn adopt_delivery(&mut self, delivery: &AlertDelivery) {
+        let AlertDelivery { id, channel, at_ms, .. } = delivery;
+        for index in self.receivers_of(channel) {
+            let (receiver, state) = (&self.config.receivers[index], &mut self.receivers[index]);
+            // Its earlier messages went before it, also if their record is lost.
+            let is_delivered =
+                |listed: &Listed| listed.delivery(channel, *at_ms, false) == *delivery;
+            let position =
+                state.outbox.listed().filter(|it| it.alert.id == *id).position(is_delivered);
+            (0..position.map_or(0, |at| at + 1)).for_each(|_| state.outbox.drop_oldest(id));
+            self.notifications.retain_mut(|(of, formed)| {
+                let left = state.outbox.under_way().iter().find(|it| it.number == formed.number);
+                *of != index || left.map(|left| formed.clone_from(left)).is_some()
+            });
+            (state.has_changes, self.has_changes) = (true, true);
+            let Some(alert) = self.router.raised(id).filter(|_| !delivery.cleared) else {
+                continue;
+            };
+            // An escalation follows from no message, so reading the stream has not repeated it.
+            let listeners = self.listeners_of(alert, &[Target::new(receiver.reaction, 0)]);
+            self.router.add_listeners(id, listeners);
+            self.router.note_beginning(id, &receiver.key, Beginning::In(0));
+            self.router.note_announcement(id, &receiver.key);
+            self.router.note_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
+        }
+    }
+}
