@@ -125,6 +125,14 @@ bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines;
 		$(if $(ROWS),--rows $(ROWS)) $(if $(BEFORE),--before $(abspath $(BEFORE))) $(if $(WARM_UP),--warm-up $(WARM_UP)) \
 		$(if $(RECORDING),--recording $(abspath $(RECORDING))) $(if $(PROGRAMS),--programs $(abspath $(PROGRAMS)))
 
+# Each run is four weeks of one hub, with the next seed.
+.PHONY: simulation
+simulation: SEED ?= $(shell date +%s)
+simulation: RUNS ?= 130
+simulation: ## Search RUNS random stories from SEED for one that breaks a guarantee of alerting
+	SIMULATION_SEED=$(SEED) SIMULATION_RUNS=$(RUNS) cargo test --locked --release --package resources-simulation -- \
+		--ignored --nocapture search_for_violations
+
 # How long faults last, how long the broker is down, and how many hosts sample how often. The seed
 # decides the order of the faults and is printed, so that a run can be repeated. CHAOS_CLUSTER=1 kills
 # nodes of a cluster of three instead; they share the machine, so fewer samples are sent.

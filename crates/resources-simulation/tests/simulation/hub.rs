@@ -1,0 +1,492 @@
+//! Plays a world to the real observer and the real alerts of the web server, by a virtual clock.
+//!
+//! Weeks are affordable because the hosts promise longer intervals while nothing happens, and because
+//! the hub's routine commits and heartbeats are then made only with their samples.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::bus::{Delivery, Message};
+use resources_core::contract::{
+    Acknowledgement, Alert, AlertMessage, Removal, Silence, TraceParent,
+};
+use resources_model::jobs::{PING_KEY, Ping, Signal};
+use resources_observer::test_support::{SimulatedObserver, Time};
+use resources_store::test_support::{DiskFault, set_disk_fault};
+use resources_store::{Chunk, Disk, copy_database};
+use resources_web::test_support::SimulatedWeb;
+use serde::Serialize;
+use tempfile::TempDir;
+
+use crate::bus::{Bus, Cursor};
+use crate::rules::parse_rules;
+use crate::story::{Channel, Event, Host, Job, MINUTE, Part, What};
+use crate::tracker::{Sampling, Tracker};
+use crate::transcript::{Notification, Transcript};
+use crate::world::{State, World};
+
+/// The shortest interval of samples. It holds from just before each event until `BUSY` after it.
+const SHORTEST_INTERVAL: u64 = 10;
+const BUSY: u64 = 2 * MINUTE;
+
+/// After that, samples come each minute until every hold time is over, and then each hour.
+const ALERT: u64 = 10 * MINUTE;
+pub(crate) const LONGEST_INTERVAL: u64 = 60 * MINUTE;
+
+/// The observer counts a longer pause of its ticks as downtime, and a longer one of pings as a failure.
+const LONGEST_TICK: u64 = 10;
+const LONGEST_HEARTBEAT: u64 = 4 * MINUTE;
+
+const OBSERVER_FILE: &str = "observer.sqlite";
+const HISTORY_FILE: &str = "history.sqlite";
+const FILES: [&str; 3] = [OBSERVER_FILE, "observer.sqlite.reactions", HISTORY_FILE];
+
+pub(crate) fn play(world: &World) -> Transcript {
+    // Waits between retries, and the ids of the hub's own alerts, are random.
+    fastrand::seed(0);
+    let mut hub = Hub::new(world);
+    while hub.now < world.span.end {
+        hub.step();
+    }
+    set_disk_fault(None);
+    hub.transcript.directory = hub.directory.path().display().to_string();
+    hub.transcript.cleared = hub.web.as_ref().map(|web| web.server.cleared()).unwrap_or_default();
+    hub.transcript
+}
+
+struct Observer {
+    service: SimulatedObserver,
+    /// Whether it knows the broker to be up.
+    link_is_up: Option<bool>,
+    /// `None` until it has reached the broker.
+    analyses: Option<Cursor>,
+    alerts: Option<Cursor>,
+}
+
+struct Web {
+    server: SimulatedWeb,
+    /// Those of alerts and of analyses; `None` until it has reached the broker.
+    cursors: Option<(Cursor, Cursor)>,
+    /// Removals that history has not stored.
+    removals: Vec<Delivery>,
+}
+
+struct Hub<'a> {
+    world: &'a World,
+    now: u64,
+    state: &'a State,
+    /// The index of the next state of the world, and when the current one began.
+    next_state: usize,
+    changed_at: u64,
+    next_sample: u64,
+    next_heartbeat: u64,
+    /// The time of the next ping of each job.
+    next_pings: [u64; 2],
+    trackers: [Tracker; 4],
+    bus: Bus,
+    observer: Option<Observer>,
+    web: Option<Web>,
+    transcript: Transcript,
+    /// After the services, whose files are in it.
+    directory: TempDir,
+}
+
+impl<'a> Hub<'a> {
+    fn new(world: &'a World) -> Self {
+        // The stores wait for the disk at each alert.
+        let directory = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
+        let now = world.span.start;
+        Self {
+            world,
+            now,
+            state: &world.states[0].1,
+            next_state: 0,
+            changed_at: now,
+            next_sample: now,
+            next_heartbeat: now,
+            next_pings: Job::ALL.map(|job| job.next_run(now)),
+            trackers: Host::ALL.map(|host| Tracker::new(host, &world.setup)),
+            bus: Bus::new(),
+            observer: None,
+            web: None,
+            transcript: Transcript::default(),
+            directory: directory.expect("a temporary directory"),
+        }
+    }
+
+    fn time(&self) -> Time {
+        Time { wall_ms: self.state.hub_ms(self.now), elapsed: Duration::from_secs(self.now) }
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    fn next_change(&self) -> u64 {
+        self.world.states.get(self.next_state).map_or(self.world.span.end, |(at, _)| *at)
+    }
+
+    fn step(&mut self) {
+        if self.now == self.next_change() {
+            self.change();
+        }
+        let is_sampling = self.now >= self.next_sample;
+        if is_sampling {
+            self.sample();
+        }
+        self.ping(is_sampling);
+        let has_messages = self.publish();
+        self.run_web();
+        let is_busy = self.now < self.changed_at + BUSY;
+        let is_idle = self.run_observer(is_sampling || has_messages || self.now == self.changed_at);
+        let tick = if is_busy && !is_idle { 2 } else { LONGEST_TICK };
+        let due = [self.now + tick, self.next_sample, self.next_change()]
+            .into_iter()
+            .chain(self.next_pings);
+        let next = due.min().expect("there are some");
+        self.deliver(next - self.now);
+        self.now = next;
+    }
+
+    /// Moves on to the next state of the world.
+    fn change(&mut self) {
+        let (world, now) = (self.world, self.now);
+        let starting = || world.events.iter().filter(|event| event.at == now);
+        starting().for_each(|event| self.prepare(event));
+        let before = std::mem::replace(&mut self.state, &world.states[self.next_state].1);
+        (self.next_state, self.changed_at) = (self.next_state + 1, now);
+        set_disk_fault(self.state.disk_fault);
+        self.observer.take_if(|_| !self.state.runs(Part::Observer));
+        self.web.take_if(|_| !self.state.runs(Part::Web));
+        world.events.iter().filter(|event| event.end() == now).for_each(|event| self.finish(event));
+        self.start_services(before);
+        starting().for_each(|event| self.begin(event));
+    }
+
+    /// Does what comes just before `event`.
+    fn prepare(&mut self, event: &Event) {
+        let time = self.time();
+        match event.what {
+            What::Reboot(host) | What::Rename(host) => {
+                self.sample_host(host, SHORTEST_INTERVAL, true);
+            }
+            What::StopServices | What::Restore => {
+                let just_before = Time { wall_ms: time.wall_ms - 1, ..time };
+                self.observer.iter_mut().for_each(|it| _ = it.service.commit(just_before));
+            }
+            _ => {}
+        }
+    }
+
+    fn begin(&mut self, event: &Event) {
+        let now_ms = self.time().wall_ms;
+        match event.what {
+            What::Acknowledge => self.acknowledge(),
+            What::Silence(host) => self.silence(&self.state.name(host), event),
+            What::SilenceChecks => self.silence(Alert::CHECKS, event),
+            What::Rename(host) => {
+                self.trackers[host as usize].restart();
+                self.sample_host(host, SHORTEST_INTERVAL, false);
+            }
+            What::Remove(host) => {
+                let removal = removal(&self.state.name(host), None, now_ms);
+                self.bus.analyses.publish(&removal, now_ms);
+            }
+            What::BrokerLosesData => self.bus.lose_data(),
+            What::Restore => {
+                for name in FILES {
+                    copy_database(&self.file(name), &backup_of(&self.file(name)))
+                        .expect("a backup");
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn finish(&mut self, event: &Event) {
+        let now_ms = self.time().wall_ms;
+        match event.what {
+            What::Reboot(host) | What::Crash(host) | What::Remove(host) => {
+                self.trackers[host as usize].restart();
+            }
+            What::Rename(host) => {
+                let former = host.name(self.state.host(host).renames - 1);
+                self.bus
+                    .analyses
+                    .publish(&removal(&former, Some(&self.state.name(host)), now_ms), now_ms);
+            }
+            What::Restore => {
+                for name in FILES {
+                    // A killed service leaves these.
+                    ["-wal", "-shm"]
+                        .iter()
+                        .for_each(|log| _ = fs::remove_file(self.file(&[name, log].concat())));
+                    fs::rename(backup_of(&self.file(name)), self.file(name)).expect("a backup");
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn start_services(&mut self, before: &State) {
+        let (state, time) = (self.state, self.time());
+        let rules = || parse_rules(&self.world.setup, &state.settings);
+        match &mut self.observer {
+            Some(observer) if before.settings != state.settings => {
+                observer.service.reload(rules(), time);
+            }
+            None if state.runs(Part::Observer) => {
+                let service = SimulatedObserver::open(rules(), &self.file(OBSERVER_FILE), time);
+                // One that fails is started again at the next change.
+                self.observer = service.ok().map(|service| Observer {
+                    service,
+                    link_is_up: None,
+                    analyses: None,
+                    alerts: None,
+                });
+            }
+            _ => {}
+        }
+        if self.web.is_none() && state.runs(Part::Web) {
+            let server = SimulatedWeb::open(&self.file(HISTORY_FILE), time.wall_ms);
+            self.web = Some(Web { server, cursors: None, removals: Vec::new() });
+            self.look_at_dashboard();
+        }
+    }
+
+    fn acknowledge(&mut self) {
+        let timestamp_ms = self.time().wall_ms;
+        let open = self.web.iter().flat_map(|web| web.server.active());
+        for entry in open.filter(|entry| !entry.is_dormant() && entry.acknowledged.is_none()) {
+            let (id, host) = (entry.id.clone(), entry.host.clone());
+            let body =
+                Acknowledgement { id, host, by: "operator".into(), note: None, timestamp_ms };
+            let message = message(&format!("{}.acknowledgement", body.host), &body, timestamp_ms);
+            self.bus.alerts.publish(&message, timestamp_ms);
+            self.transcript.acknowledgements.push((self.now, entry));
+        }
+    }
+
+    fn silence(&mut self, host: &str, event: &Event) {
+        let now_ms = self.time().wall_ms;
+        let silence = Silence {
+            id: format!("{host}-{}-{}", event.at, event.length).into(),
+            host: host.parse().expect("a host name"),
+            resource: None,
+            kind: None,
+            from_ms: now_ms,
+            until_ms: now_ms + event.length * 1_000,
+            by: "operator".into(),
+            reason: None,
+            timestamp_ms: now_ms,
+        };
+        self.bus.alerts.publish(&message(&format!("{host}.silence"), &silence, now_ms), now_ms);
+    }
+
+    fn sample(&mut self) {
+        let wanted = match self.now - self.changed_at {
+            ..BUSY => SHORTEST_INTERVAL,
+            BUSY..ALERT => MINUTE,
+            _ => LONGEST_INTERVAL,
+        };
+        // The last samples before an event promise short intervals, so that a dead host is missed.
+        let until_event = self.next_change().saturating_sub(self.now + SHORTEST_INTERVAL);
+        let interval = wanted.min(until_event).max(SHORTEST_INTERVAL);
+        self.next_sample = self.now + interval;
+        Host::ALL.into_iter().for_each(|host| self.sample_host(host, interval, false));
+    }
+
+    fn sample_host(&mut self, host: Host, interval: u64, is_last: bool) {
+        let (own, tracker) = (self.state.host(host), &mut self.trackers[host as usize]);
+        if !own.is_off && !own.is_removed {
+            tracker.sample(
+                Sampling { time: self.now, interval, is_last },
+                self.state,
+                &self.world.setup,
+            );
+        }
+        if own.is_online() && self.state.runs(Part::Broker) {
+            self.bus.measures.extend(tracker.send());
+        }
+        self.analyze();
+    }
+
+    fn analyze(&mut self) {
+        if self.state.runs(Part::Analyzer) && self.state.runs(Part::Broker) {
+            let now_ms = self.time().wall_ms;
+            self.bus
+                .measures
+                .drain(..)
+                .for_each(|message| self.bus.analyses.publish(&message, now_ms));
+        }
+    }
+
+    /// Has the web server receive the pings of jobs, and send its heartbeat.
+    fn ping(&mut self, is_sampling: bool) {
+        for job in Job::ALL {
+            if self.now != self.next_pings[job as usize] {
+                continue;
+            }
+            let run = job.next_run(self.now - Job::RUN);
+            let is_start = self.now == run;
+            self.next_pings[job as usize] = run + if is_start { Job::RUN } else { job.period() };
+            let signal = match self.world.trouble_of(job, run) {
+                Some(What::JobDoesNotRun(_)) => continue,
+                _ if is_start => Signal::Start,
+                Some(What::JobHangs(_)) => continue,
+                Some(_) => Signal::Failure(Some(1)),
+                None => Signal::Success,
+            };
+            let ping = Ping {
+                job: job.name().into(),
+                signal,
+                run_id: None,
+                duration_ms: None,
+                output: None,
+            };
+            self.send_ping(Some(ping), true);
+        }
+        self.send_ping(
+            None,
+            is_sampling || self.now >= self.next_heartbeat || self.now == self.changed_at,
+        );
+    }
+
+    fn send_ping(&mut self, ping: Option<Ping>, is_published: bool) {
+        let (broker_is_up, now_ms) = (self.state.runs(Part::Broker), self.time().wall_ms);
+        let body = self.web.as_mut().and_then(|web| web.server.ping(ping, broker_is_up, now_ms));
+        if let Some(body) = body.filter(|_| is_published) {
+            self.bus.pings.push((&message(PING_KEY, &body, now_ms)).into());
+            self.next_heartbeat = self.now + LONGEST_HEARTBEAT;
+        }
+    }
+
+    /// Publishes what the services have had ready since the last step. Returns whether there was any.
+    fn publish(&mut self) -> bool {
+        if !self.state.runs(Part::Broker) {
+            return false;
+        }
+        let time = self.time();
+        let mut messages =
+            self.observer.as_mut().map(|it| it.service.publish(time)).unwrap_or_default();
+        self.web.iter_mut().for_each(|web| messages.extend(web.server.publish()));
+        for message in &messages {
+            self.bus.alerts.publish(message, time.wall_ms);
+            if message.topic.last_word() == "alert" {
+                let alert = AlertMessage::decode(message.topic.as_str(), &message.body);
+                self.transcript.published.push((self.now, alert.expect("a valid alert")));
+            }
+        }
+        !messages.is_empty()
+    }
+
+    fn run_web(&mut self) {
+        let (bus, now_ms) = (&self.bus, self.time().wall_ms);
+        let Some(web) = &mut self.web else { return };
+        let mut deliveries = Vec::new();
+        if self.state.runs(Part::Broker) {
+            let (alerts, analyses) = web.cursors.get_or_insert_with(|| {
+                let (alerts, analyses) = web.server.starts();
+                (bus.alerts.subscribe(alerts, now_ms), bus.analyses.subscribe(analyses, now_ms))
+            });
+            web.removals.extend(
+                bus.analyses.read(analyses).filter(|it| it.topic.ends_with(".removal")).cloned(),
+            );
+            deliveries.extend(bus.alerts.read(alerts).cloned());
+        }
+        while web.removals.first().is_some_and(|first| web.server.receive_removal(first, now_ms)) {
+            web.removals.remove(0);
+        }
+        if !deliveries.is_empty() {
+            web.server.receive_alerts(&deliveries, now_ms);
+            web.server.write();
+            self.look_at_dashboard();
+        }
+    }
+
+    fn look_at_dashboard(&mut self) {
+        let Some(web) = &self.web else { return };
+        let entries = web.server.active();
+        if self.transcript.dashboard(self.now) != entries {
+            self.transcript.dashboards.push((self.now, entries));
+        }
+    }
+
+    /// Returns whether the observer is idle afterwards. Unless it `has_input`, an idle one only ticks.
+    fn run_observer(&mut self, has_input: bool) -> bool {
+        let (link_is_up, time, bus) = (self.state.runs(Part::Broker), self.time(), &mut self.bus);
+        let Some(Observer { service, analyses, alerts, link_is_up: known }) = &mut self.observer
+        else {
+            return true;
+        };
+        let is_new = known.replace(link_is_up) != Some(link_is_up);
+        let (mut of_analyses, mut of_alerts) = (Vec::new(), Vec::new());
+        if link_is_up {
+            let analyses = analyses.get_or_insert_with(|| {
+                let read = |start| {
+                    bus.alerts
+                        .read(&mut bus.alerts.subscribe(start, time.wall_ms))
+                        .cloned()
+                        .collect()
+                };
+                bus.analyses.subscribe(service.connect(read, time), time.wall_ms)
+            });
+            let alerts = alerts.get_or_insert_with(|| {
+                bus.alerts.subscribe(service.start_of_alerts(), time.wall_ms)
+            });
+            of_analyses.extend(bus.analyses.read(analyses).cloned());
+            of_alerts.extend(bus.alerts.read(alerts).cloned());
+        }
+        // As the service does at its start.
+        if is_new {
+            service.tick(link_is_up, time);
+        }
+        if is_new || !of_analyses.is_empty() {
+            service.receive_analyses(&Chunk { deliveries: of_analyses, link_is_up }, time);
+        }
+        let pings = if link_is_up { &bus.pings[..] } else { &[] };
+        if (is_new || !pings.is_empty())
+            && service.receive_pings(pings, link_is_up, time)
+            && link_is_up
+        {
+            bus.pings.clear();
+        }
+        if is_new || !of_alerts.is_empty() {
+            service.receive_alerts(&Chunk { deliveries: of_alerts, link_is_up }, time);
+        }
+        service.tick(link_is_up, time);
+        if !has_input && service.is_idle(time) && !(link_is_up && service.is_heartbeat_due()) {
+            return true;
+        }
+        let free_bytes = if self.state.disk_fault == Some(DiskFault::Full) { 0 } else { 20 << 30 };
+        service.work(link_is_up, Disk { total_bytes: 40 << 30, free_bytes, broker_limit: 0 }, time);
+        service.is_idle(time)
+    }
+
+    fn deliver(&mut self, seconds: u64) {
+        let (time, state) = (self.time(), self.state);
+        let Some(observer) = &mut self.observer else { return };
+        let failing: Vec<&str> =
+            Channel::ALL.into_iter().filter(|it| !state.works(*it)).map(Channel::name).collect();
+        let requests = observer.service.deliver(Duration::from_secs(seconds), &failing, time);
+        self.transcript
+            .notifications
+            .extend(requests.into_iter().map(|it| Notification::new(self.now, it)));
+    }
+}
+
+fn backup_of(file: &Path) -> PathBuf {
+    file.with_added_extension("backup")
+}
+
+fn message(key: &str, body: &impl Serialize, now_ms: u64) -> Message {
+    Message::json(key.parse().expect("a routing key"), body, now_ms, TraceParent::begin())
+        .expect("JSON")
+}
+
+fn removal(host: &str, successor: Option<&str>, timestamp_ms: u64) -> Message {
+    let name = |name: &str| name.parse().expect("a host name");
+    let removal = Removal { host: name(host), successor: successor.map(name), timestamp_ms };
+    message(&format!("{host}.removal"), &removal, timestamp_ms)
+}

@@ -1,0 +1,103 @@
+//! Guarantee 6: only present trouble is loud.
+
+use resources_core::contract::AlertState;
+
+use super::subject::Subject;
+use super::truth::{covers, touches};
+use super::{Oracle, Violations, subject_of};
+use crate::story::{Channel, DAY, HOUR, Host, MINUTE, What};
+use crate::transcript::{Listed, Notification};
+
+pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
+    for notification in
+        oracle.transcript.notifications.iter().filter(|it| it.channel != Channel::Pager)
+    {
+        check_notification(oracle, notification, violations);
+    }
+    check_reboots(oracle, violations);
+}
+
+fn check_notification(
+    oracle: &Oracle<'_>,
+    notification: &Notification,
+    violations: &mut Violations,
+) {
+    let Notification { at, alerts, title, link, is_loud, .. } = notification;
+    let raised = alerts.iter().filter(|it| it.alert.state == AlertState::Raised);
+    let trouble = raised.filter_map(|it| Some((it, subject_of(&it.alert)?)));
+    let trouble = trouble.filter(|(_, subject)| !matches!(subject, Subject::Restart(_)));
+    let may_be_wrong = |(_, subject): &(&Listed, Subject)| {
+        touches(&oracle.truths[subject].believed, &(at - 10..*at))
+    };
+    if *is_loud && !trouble.clone().any(|it| may_be_wrong(&it)) {
+        violations.add("only present trouble is loud", *at, title);
+    }
+    let is_wrong = |(listed, subject): &(&Listed, Subject)| {
+        let truth = &oracle.truths[subject];
+        let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
+        covers(&truth.present, &(truth.believed_since(made_at)..at + 10))
+            && !listed.alert.progress().is_dormant()
+            && !alerts
+                .iter()
+                .any(|it| it.alert.id == listed.alert.id && it.alert.state == AlertState::Cleared)
+    };
+    let rank = |subject| matches!(subject, Subject::Offline(_) | Subject::Pipeline);
+    if let Some(worst) = trouble.clone().filter(is_wrong).map(|(_, subject)| rank(subject)).max() {
+        let linked =
+            trouble.filter(may_be_wrong).find(|(listed, _)| link.ends_with(&*listed.alert.id));
+        let is_worst = linked.is_some_and(|(listed, subject)| {
+            rank(subject) >= worst
+                && (subject.host().is_none() || title.contains(listed.alert.host.as_str()))
+        });
+        if !is_loud {
+            violations.add("present trouble is loud", *at, title);
+        } else if !is_worst {
+            violations.add("title and link are those of the worst alert", *at, title);
+        }
+    }
+    for Listed { alert, .. } in alerts.iter().filter(|it| it.alert.state == AlertState::Cleared) {
+        if matches!(subject_of(alert), Some(Subject::Restart(_)))
+            && alert.progress().recurrence.is_none()
+        {
+            violations.add("the end of a restart is no news", *at, title);
+        }
+    }
+}
+
+/// A reboot of the host with the containers and the checked sites, while nothing else happens.
+fn check_reboots(oracle: &Oracle<'_>, violations: &mut Violations) {
+    let (world, setup) = (oracle.world, &oracle.world.setup);
+    for reboot in world
+        .events
+        .iter()
+        .filter(|it| it.what == What::Reboot(Host::Nas) && it.length <= 3 * MINUTE)
+    {
+        let mut others = world.events.iter().filter(|other| *other != reboot);
+        if setup.group.is_some()
+            || others.any(|it| it.at < reboot.at + HOUR && reboot.at < it.end() + 2 * DAY)
+        {
+            continue;
+        }
+        let is_about_it = |it: &&Notification| (reboot.at..reboot.at + HOUR).contains(&it.at);
+        let sent: Vec<&Notification> =
+            oracle.transcript.of(Channel::Phone).filter(is_about_it).collect();
+        let titles: Vec<_> = sent.iter().map(|it| (&it.title, it.is_loud)).collect();
+        if sent.len() > 4 {
+            violations.add("a reboot sends at most four notifications", reboot.at, &titles);
+        }
+        if sent.iter().any(|it| it.is_loud && it.at > reboot.end() + 15) {
+            violations.add(
+                "no notification of a reboot is loud once the host is back",
+                reboot.at,
+                &titles,
+            );
+        }
+        if sent.first().is_none_or(|first| first.at > reboot.at + 35) {
+            violations.add(
+                "the first failed check of a reboot notifies at once",
+                reboot.at,
+                &titles,
+            );
+        }
+    }
+}

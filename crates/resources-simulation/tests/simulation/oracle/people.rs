@@ -1,0 +1,98 @@
+//! Guarantee 4: what people did stays done.
+
+use resources_core::contract::AlertState;
+
+use super::truth::{covers, touches};
+use super::{Notified, Oracle, Violations, subject_of_entry};
+use crate::story::{Channel, MINUTE, Part};
+
+/// The time in which an acknowledgement or a silence reaches all parts that run.
+const SPREADING: u64 = 30;
+
+pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
+    let notified = Channel::ALL.map(|channel| oracle.notified(channel)).concat();
+    check_acknowledgements(oracle, &notified, violations);
+    check_silences(oracle, &notified, violations);
+}
+
+fn check_acknowledgements(
+    oracle: &Oracle<'_>,
+    notified: &[Notified<'_>],
+    violations: &mut Violations,
+) {
+    let (world, transcript) = (oracle.world, oracle.transcript);
+    let shown = world.spans(|state| state.runs(Part::Web) && state.runs(Part::Broker));
+    for (at, entry) in &transcript.acknowledgements {
+        let Some(subject) = subject_of_entry(entry) else { continue };
+        let (truth, stage) = (&oracle.truths[&subject], subject.stage(world.at(*at)));
+        // Until the problem ends or changes. It must not have done so before, unnoticed.
+        let same = world.spans(|state| stage.is_some() && subject.stage(state) == stage);
+        let Some(same) =
+            same.iter().find(|span| span.contains(at) && span.start == truth.believed_since(*at))
+        else {
+            continue;
+        };
+        // An episode that becomes long counts as worse.
+        let has_recurred = truth.problems.iter().any(|problem| problem.start < same.start);
+        let is_long = |lasted_ms: Option<u64>| has_recurred && lasted_ms.is_some();
+        let changes = transcript.dashboards.iter().map(|(time, _)| time + SPREADING);
+        for time in changes.chain([at + SPREADING, same.end - 1]) {
+            let is_kept = transcript.dashboard(time).iter().any(|it| {
+                it.id == entry.id
+                    && (it.acknowledged.is_some()
+                        || is_long(it.progress.and_then(|it| it.lasted_ms)))
+            });
+            if (at + SPREADING..same.end).contains(&time)
+                && covers(&shown, &(time - SPREADING..time))
+                && !is_kept
+            {
+                violations.add("an acknowledgement stays", time, (subject, &entry.id));
+            }
+        }
+        for Notified { at: time, listed, .. } in
+            notified.iter().filter(|it| it.listed.alert.id == entry.id)
+        {
+            let alert = &listed.alert;
+            let is_reminder = listed.unacknowledged_ms.is_some()
+                || (alert.state == AlertState::Raised && alert.repeat > entry.repeat);
+            let made_at = world.time_of(alert.timestamp_ms, *time);
+            if is_reminder
+                && (at + SPREADING..same.end).contains(&made_at)
+                && !is_long(alert.progress().lasted_ms)
+            {
+                violations.add(
+                    "an acknowledged alert sends no reminder",
+                    *time,
+                    (subject, &entry.id),
+                );
+            }
+        }
+    }
+}
+
+fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &mut Violations) {
+    for (&subject, truth) in &oracle.truths {
+        let own = notified
+            .iter()
+            .filter(|it| it.subject == subject && it.listed.alert.state == AlertState::Raised);
+        for silence in own
+            .clone()
+            .next()
+            .map(|_| oracle.world.spans(|state| subject.is_muted(state)))
+            .unwrap_or_default()
+        {
+            for Notified { at, listed, .. } in own.clone() {
+                let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
+                // A problem that outlasts its silence notifies then.
+                let is_released =
+                    *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
+                if (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
+                    .contains(&made_at)
+                    && !is_released
+                {
+                    violations.add("a silence holds notifications back", *at, subject);
+                }
+            }
+        }
+    }
+}

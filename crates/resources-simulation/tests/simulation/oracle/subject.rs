@@ -1,0 +1,213 @@
+//! What an alert can be about, and what the world says about that.
+
+use resources_core::contract::{AlertKind, HostName};
+use resources_model::alert_subject::AlertSubject;
+
+use crate::story::{Channel, Host, Job, MINUTE, Part, Setup, What};
+use crate::world::{JobState, Settings, State};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Subject {
+    Cpu(Host),
+    Disk(Host),
+    Offline(Host),
+    Restart(Host),
+    Clock(Host),
+    Container(usize),
+    Check(usize),
+    Job(Job),
+    Pipeline,
+    HubDisk,
+    Pings,
+    Channel(Channel),
+}
+
+impl Subject {
+    pub(crate) fn all(setup: &Setup) -> Vec<Self> {
+        let of_hosts = [Self::Cpu, Self::Disk, Self::Offline, Self::Restart, Self::Clock];
+        let mut all: Vec<Self> = of_hosts.iter().flat_map(|of| Host::ALL.map(of)).collect();
+        all.extend(
+            (0..setup.containers).map(Self::Container).chain((0..setup.checks).map(Self::Check)),
+        );
+        all.extend(Job::ALL.map(Self::Job).into_iter().chain(Channel::ALL.map(Self::Channel)));
+        all.extend([Self::Pipeline, Self::HubDisk, Self::Pings]);
+        all
+    }
+
+    /// `None` for an alert that nothing in a story can cause.
+    pub(crate) fn of(host: &HostName, kind: AlertKind, resource: Option<&str>) -> Option<Self> {
+        let own = || Host::ALL.into_iter().find(|it| host.as_str().starts_with(&it.name(0)));
+        let number = |name: &str| name.trim_start_matches(char::is_alphabetic).parse().ok();
+        Some(match (AlertSubject::new(host.as_str(), kind, resource), kind) {
+            (AlertSubject::Metric("cpu"), _) => Self::Cpu(own()?),
+            (AlertSubject::Metric("disk:/"), _) => Self::Disk(own()?),
+            (AlertSubject::Host, AlertKind::Silent | AlertKind::Stopped) => Self::Offline(own()?),
+            (AlertSubject::Host, AlertKind::Restarted) => Self::Restart(own()?),
+            (AlertSubject::Host, AlertKind::Clock) => Self::Clock(own()?),
+            (AlertSubject::Item("container", name), _) => Self::Container(number(name)?),
+            (AlertSubject::Check(name), _) => match name.strip_prefix("job:") {
+                Some(name) => Self::Job(Job::ALL.into_iter().find(|job| job.name() == name)?),
+                None => Self::Check(number(name)?),
+            },
+            (AlertSubject::Pipeline, _) => Self::Pipeline,
+            (AlertSubject::HubDisk | AlertSubject::HubDatabase, _) => Self::HubDisk,
+            (AlertSubject::HubPings, _) => Self::Pings,
+            (AlertSubject::Channel(name), _) => {
+                Self::Channel(Channel::ALL.into_iter().find(|it| it.name() == name)?)
+            }
+            _ => return None,
+        })
+    }
+
+    pub(crate) const fn host(self) -> Option<Host> {
+        match self {
+            Self::Cpu(host)
+            | Self::Disk(host)
+            | Self::Offline(host)
+            | Self::Restart(host)
+            | Self::Clock(host) => Some(host),
+            Self::Container(_) => Some(Host::Nas),
+            _ => None,
+        }
+    }
+
+    /// Whether something is down, rather than a value being off.
+    pub(crate) const fn is_outage(self) -> bool {
+        matches!(self, Self::Offline(_) | Self::Container(_) | Self::Check(_) | Self::Job(_))
+    }
+
+    /// Whether it runs on `nas`, and needs a while after a boot.
+    pub(crate) const fn is_served(self) -> bool {
+        matches!(self, Self::Container(_) | Self::Check(1..))
+    }
+
+    /// Whether `what` changes the rules so that its alert ends.
+    pub(crate) fn is_ended_by(self, what: What) -> bool {
+        match what {
+            What::Pause(host) => self.host() == Some(host),
+            What::RaiseThreshold(host) => self == Self::Cpu(host),
+            What::RemoveRoute => self == Self::Channel(Channel::Pager),
+            _ => false,
+        }
+    }
+
+    fn is_watched(self, state: &State) -> bool {
+        self.host().is_none_or(|host| {
+            let has_threshold =
+                self != Self::Cpu(host) || !state.settings.has_high_threshold[host as usize];
+            has_threshold
+                && !state.host(host).is_removed
+                && !state.settings.is_paused[host as usize]
+        })
+    }
+
+    /// How bad its problem is; `None` unless there certainly is one that the hub is to report.
+    pub(crate) fn stage(self, state: &State) -> Option<u64> {
+        let has_problem = match self {
+            _ if !self.is_watched(state) => false,
+            Self::Cpu(host) => state.host(host).has_full_cpu,
+            Self::Disk(host) => {
+                return Some(state.host(host).disk_percentage.into()).filter(|it| *it > 0);
+            }
+            Self::Offline(host) => !state.host(host).is_online(),
+            Self::Container(number) => state.container_fails.get(number) == Some(&true),
+            Self::Check(number) => {
+                let nas = state.host(Host::Nas);
+                state.check_fails.get(number) == Some(&true)
+                    || (number > 0 && !nas.is_online() && !nas.is_removed)
+            }
+            Self::Job(job) => {
+                return if let JobState::Down(run) = state.jobs[job as usize] {
+                    Some(run)
+                } else {
+                    None
+                };
+            }
+            Self::Pipeline => !state.runs(Part::Broker) || !state.runs(Part::Analyzer),
+            Self::HubDisk => state.disk_fault.is_some(),
+            Self::Pings => !state.runs(Part::Web),
+            Self::Restart(_) | Self::Clock(_) | Self::Channel(_) => false,
+        };
+        has_problem.then_some(0)
+    }
+
+    pub(crate) fn is_present(self, state: &State) -> bool {
+        self.stage(state).is_some()
+    }
+
+    /// With one host left, the hub cannot tell a dead analyzer from that host being offline.
+    pub(crate) fn is_stall_ambiguous(state: &State) -> bool {
+        let is_expected =
+            |host: &Host| Self::Offline(*host).is_watched(state) && state.host(*host).is_online();
+        !state.runs(Part::Analyzer) && Host::ALL.into_iter().filter(is_expected).count() <= 1
+    }
+
+    /// Whether an alert about it would be no false alarm.
+    pub(crate) fn is_possible(self, state: &State) -> bool {
+        // A backlog is evaluated by the rules of a later time.
+        let state = &mut state.clone();
+        if !self.is_visible(state) {
+            state.settings = Settings::default();
+        }
+        self.is_present(state)
+            || self.is_watched(state)
+                && match self {
+                    Self::Offline(_) => Self::is_stall_ambiguous(state),
+                    Self::Restart(host) => state.host(host).is_starting && !state.host(host).is_off,
+                    Self::Clock(_) => state.clock_offset != 0,
+                    _ if self.is_served() => state.host(Host::Nas).is_starting,
+                    Self::Job(job) => state.jobs[job as usize] == JobState::Unclear,
+                    Self::Channel(channel) => !state.works(channel),
+                    _ => false,
+                }
+    }
+
+    /// Whether the hub can see how it is now.
+    pub(crate) fn is_visible(self, state: &State) -> bool {
+        let has_samples = state.runs(Part::Broker) && state.runs(Part::Analyzer);
+        state.runs(Part::Observer)
+            && !state.has_stepped
+            && match self {
+                Self::Pipeline | Self::HubDisk | Self::Channel(_) => true,
+                Self::Pings => state.runs(Part::Broker),
+                Self::Job(_) => state.runs(Part::Broker) && state.runs(Part::Web),
+                Self::Offline(_) | Self::Check(_) => has_samples,
+                _ => has_samples && self.host().is_some_and(|host| state.host(host).is_online()),
+            }
+    }
+
+    /// Whether its alert may wait for a parent, or for a host that has booted.
+    pub(crate) fn may_wait(self, state: &State) -> bool {
+        match self {
+            Self::Offline(Host::Pi) => !state.host(Host::Gw).is_online(),
+            Self::Container(_) => state.host(Host::Nas).is_settling,
+            Self::Check(_) => state.hosts.iter().any(|host| host.is_settling),
+            _ => false,
+        }
+    }
+
+    pub(crate) fn is_muted(self, state: &State) -> bool {
+        match self {
+            Self::Check(_) | Self::Job(_) => state.are_checks_silenced,
+            _ => self.host().is_some_and(|host| state.host(host).is_silenced),
+        }
+    }
+
+    /// How long its problem must last for an alert, by the manual.
+    pub(crate) const fn hold(self) -> u64 {
+        match self {
+            Self::Cpu(_) | Self::Pings | Self::Job(_) => 5 * MINUTE,
+            Self::Disk(_) | Self::Offline(_) => MINUTE,
+            _ => 30,
+        }
+    }
+
+    /// How long the hub must see that its problem is over, to end the alert.
+    pub(crate) const fn clear_hold(self) -> u64 {
+        match self {
+            Self::Restart(_) => 7 * MINUTE,
+            Self::Cpu(_) | Self::Disk(_) | Self::Container(_) | Self::Clock(_) => 90,
+            _ => 50,
+        }
+    }
+}

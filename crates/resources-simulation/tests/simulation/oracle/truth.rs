@@ -1,0 +1,75 @@
+//! The problems of one subject in a story, and what the hub can know of them when.
+
+use std::ops::Range;
+
+use super::subject::Subject;
+use crate::story::{MINUTE, Part};
+use crate::world::World;
+
+pub(crate) type Spans = Vec<Range<u64>>;
+
+/// The end of the first time from `from` on in which `spans` hold for `length`.
+pub(crate) fn after(spans: &[Range<u64>], from: u64, length: u64) -> Option<u64> {
+    spans
+        .iter()
+        .map(|span| (span.start.max(from) + length, span.end))
+        .find(|(at, end)| at < end)
+        .map(|(at, _)| at)
+}
+
+pub(crate) fn covers(spans: &[Range<u64>], time: &Range<u64>) -> bool {
+    spans.iter().any(|span| span.start <= time.start && time.end < span.end)
+}
+
+pub(crate) fn touches(spans: &[Range<u64>], time: &Range<u64>) -> bool {
+    spans.iter().any(|span| span.start <= time.end && time.start < span.end)
+}
+
+#[derive(Debug)]
+pub(crate) struct Truth {
+    /// When it certainly has a problem.
+    pub(crate) present: Spans,
+    /// Each problem that it may have, until the hub has seen its end.
+    pub(crate) problems: Spans,
+    /// The same, joined where they overlap: when the hub may believe in a problem.
+    pub(crate) believed: Spans,
+}
+
+impl Truth {
+    pub(crate) fn new(subject: Subject, world: &World) -> Self {
+        let possible = world.spans(|state| subject.is_possible(state));
+        let visible = world.spans(|state| {
+            subject.is_visible(state) && state.runs(Part::Broker) && !subject.is_possible(state)
+        });
+        let until_noticed = |span: &Range<u64>| {
+            let is_recent = |other: &&Range<u64>| {
+                other.start <= span.start && span.start < other.end + 20 * MINUTE
+            };
+            let is_flapping = matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
+                && possible.iter().filter(is_recent).count() >= 3;
+            let noticed = match subject {
+                // Only its next notification shows that a channel works.
+                Subject::Channel(_) => None,
+                _ if is_flapping => {
+                    after(&visible, span.end, 11 * MINUTE + crate::hub::LONGEST_INTERVAL)
+                }
+                _ => after(&visible, span.end, subject.clear_hold()),
+            };
+            span.start..noticed.unwrap_or(u64::MAX / 2)
+        };
+        let problems: Spans = possible.iter().map(until_noticed).collect();
+        let mut believed = Spans::new();
+        for problem in &problems {
+            match believed.last_mut().filter(|last| last.end >= problem.start) {
+                Some(last) => last.end = last.end.max(problem.end),
+                None => believed.push(problem.clone()),
+            }
+        }
+        Self { present: world.spans(|state| subject.is_present(state)), problems, believed }
+    }
+
+    /// Since when the hub may have believed in the problem of `time` without a break.
+    pub(crate) fn believed_since(&self, time: u64) -> u64 {
+        self.believed.iter().find(|span| span.contains(&time)).map_or(time, |span| span.start)
+    }
+}

@@ -1,0 +1,183 @@
+//! Random stories. Events come in storms, and often begin or end within seconds of each other, as the
+//! bugs lie in their combinations.
+
+use std::ops::{Range, RangeInclusive};
+
+use fastrand::Rng;
+
+use crate::story::{DAY, Event, HOUR, Host, Job, MINUTE, Part, Setup, Story, What};
+
+/// How many of the first kinds in [`What::kinds`] are problems of the world.
+const PROBLEM_KINDS: usize = 7;
+
+/// A story of four weeks.
+pub(crate) fn weeks(seed: u64) -> Story {
+    story(seed, 28 * DAY, 12 * HOUR..=5 * DAY)
+}
+
+/// A story of one day, with little calm time to compute.
+pub(crate) fn day(seed: u64) -> Story {
+    story(seed, DAY, 7 * HOUR..=8 * HOUR)
+}
+
+fn story(seed: u64, length: u64, between_storms: RangeInclusive<u64>) -> Story {
+    let mut rng = Rng::with_seed(seed);
+    let is_large = rng.u8(..8) == 0;
+    let setup = Setup {
+        containers: if is_large { 30 } else { 2 },
+        checks: if is_large { 7 } else { 2 },
+        group: pick(&mut rng, &[None, None, None, Some(0), Some(10), Some(2 * MINUTE)]),
+        escalation: pick(&mut rng, &[MINUTE, 3 * MINUTE, 10 * MINUTE]),
+        reminder: pick(&mut rng, &[None, None, Some(30 * MINUTE)]),
+    };
+    let mut events = Vec::new();
+    if length > 7 * DAY && rng.u8(..8) == 0 {
+        events = nightly_backup(&mut rng, length);
+    }
+    let mut start = DAY + rng.u64(..7 * HOUR);
+    while start < DAY + length {
+        if rng.u8(..4) == 0 {
+            start = Job::Sync.next_run(start) - rng.u64(..10 * MINUTE);
+        }
+        if rng.u8(..12) == 0 {
+            events.push(Event {
+                at: start,
+                length: rng.u64(40..150),
+                what: What::Reboot(Host::Nas),
+            });
+        } else {
+            add_storm(&mut rng, start, &mut events);
+        }
+        start += rng.u64(between_storms.clone());
+    }
+    events.sort();
+    Story { setup, events }
+}
+
+fn pick<T: Clone>(rng: &mut Rng, values: &[T]) -> T {
+    values[rng.usize(..values.len())].clone()
+}
+
+/// A backup keeps a CPU busy each night, and on two days a process runs away.
+fn nightly_backup(rng: &mut Rng, length: u64) -> Vec<Event> {
+    let what = What::FullCpu(pick(rng, &Host::ALL));
+    let nights =
+        (1..length / DAY).map(|day| Event { at: day * DAY + 2 * HOUR, length: 20 * MINUTE, what });
+    let runaways = [(rng.u64(4..8), 12), (rng.u64(9..length / DAY), 10)]
+        .map(|(day, hours)| Event { at: day * DAY + 8 * HOUR, length: hours * HOUR, what });
+    nights.chain(runaways).collect()
+}
+
+fn add_storm(rng: &mut Rng, start: u64, events: &mut Vec<Event>) {
+    let (kinds, focus) = (What::kinds(), pick(rng, &Host::ALL));
+    let mut edges = vec![start];
+    for number in 0..rng.usize(4..=14) {
+        let kind = pick(rng, if number < 2 { &kinds[..PROBLEM_KINDS] } else { &kinds });
+        let of_focus: Vec<What> =
+            kind.iter().copied().filter(|it| it.host() == Some(focus)).collect();
+        let what = if !of_focus.is_empty() && rng.u8(..4) > 0 {
+            pick(rng, &of_focus)
+        } else {
+            pick(rng, &kind)
+        };
+        let delay = pick(rng, &[0..20, 0..90, 0..15 * MINUTE]);
+        let at = pick(rng, &edges) + rng.u64(delay);
+        let length =
+            pick(rng, &[2..60, 40..5 * MINUTE, 5 * MINUTE..30 * MINUTE, 20 * MINUTE..90 * MINUTE]);
+        let mut event = Event { at, length: rng.u64(length), what };
+        match what {
+            What::Acknowledge => event.length = 0,
+            // The new name sends its first sample before the hub announces it.
+            What::Rename(_) => event.length = 8,
+            What::Restore => event.at -= pick(rng, &[0, event.length / 2]),
+            _ => {}
+        }
+        if let Some(job) = what.job() {
+            (event.at, event.length) = (job.next_run(start), Job::RUN);
+        }
+        let is_problem = what.job().is_none() && kinds[..PROBLEM_KINDS].contains(&kind);
+        let episodes = if is_problem && event.length < 15 * MINUTE && rng.u8(..4) == 0 {
+            rng.u8(2..7)
+        } else {
+            1
+        };
+        for _ in 0..episodes {
+            events.push(event);
+            if is_supported(events) {
+                edges.extend([event.at, event.end()].into_iter().filter(|at| *at < start + HOUR));
+            } else {
+                events.pop();
+            }
+            event.at = event.end() + pick(rng, &[30, 3 * MINUTE, 8 * MINUTE]) + rng.u64(..MINUTE);
+        }
+    }
+}
+
+const fn overlaps(one: &Range<u64>, other: &Range<u64>, margin: u64) -> bool {
+    one.start < other.end + margin && other.start < one.end + margin
+}
+
+/// Whether people can do all this, and the guarantees hold for it. `docs/internals/guarantees.md` has
+/// the combinations for which they do not.
+fn is_supported(events: &[Event]) -> bool {
+    let is_near =
+        |event: &&Event| events.last().is_some_and(|it| overlaps(&it.span(), &event.span(), DAY));
+    let near: Vec<Event> = events.iter().filter(is_near).copied().collect();
+    near.iter().enumerate().all(|(index, event)| {
+        let others = [&near[..index], &near[index + 1..]].concat();
+        let span = event.span();
+        let any = |margin, is_it: &dyn Fn(What) -> bool| {
+            others.iter().any(|other| is_it(other.what) && overlaps(&other.span(), &span, margin))
+        };
+        let is_down = |part, span: &Range<u64>| {
+            others.iter().filter_map(|it| it.downtime(part)).any(|down| overlaps(&down, span, 30))
+        };
+        let is_disk_fault = |what| matches!(what, What::HubDiskIsFull | What::HubDiskIsReadOnly);
+        let sets_state_back = |what| what == What::Restore || is_disk_fault(what);
+        let restarts_tracker = |what: What| {
+            matches!(what, What::Reboot(_) | What::Crash(_) | What::Rename(_) | What::Remove(_))
+                && what.host() == event.what.host()
+        };
+        let cuts_off = |what: What| {
+            what == What::SiteGoesDark || Some(what) == event.what.host().map(What::Dropout)
+        };
+        let start = event.at..event.at;
+        match event.what {
+            What::Acknowledge | What::Silence(_) | What::SilenceChecks => {
+                !is_down(Part::Web, &start) && !is_down(Part::Broker, &start)
+            }
+            What::Reboot(_) | What::Crash(_) => !any(30, &restarts_tracker),
+            What::Rename(_) | What::Remove(_) => {
+                let is_announced =
+                    [Part::Broker, Part::Analyzer].iter().all(|part| !is_down(*part, &start));
+                // The time of a removal says which samples are from before it.
+                let has_right_time = !any(MINUTE, &|what| matches!(what, What::ClockIsOff(_)));
+                is_announced
+                    && has_right_time
+                    && !any(MINUTE, &restarts_tracker)
+                    && !any(30, &cuts_off)
+            }
+            // The state and the stream are two copies, and one of them must survive.
+            What::BrokerLosesData => {
+                let is_unread = [Part::Observer, Part::Web].map(|part| is_down(part, &start));
+                let is_announcement = |what| matches!(what, What::Rename(_) | What::Remove(_));
+                let loses_announcement =
+                    is_unread.contains(&true) && any(3 * HOUR, &is_announcement);
+                !any(3 * HOUR, &sets_state_back) && !loses_announcement
+            }
+            What::HubDiskIsFull | What::HubDiskIsReadOnly => {
+                let loses_both = is_down(Part::Observer, &span) && is_down(Part::Broker, &span);
+                !any(MINUTE, &sets_state_back) && !loses_both
+            }
+            What::Restore => {
+                !any(MINUTE, &sets_state_back) && !is_down(Part::Broker, &(span.end..span.end))
+            }
+            // Nobody can say when a silence ends, or which copy of a state is the newer one.
+            What::ClockIsOff(_) => !any(2 * HOUR, &|what| {
+                sets_state_back(what)
+                    || matches!(what, What::ClockIsOff(_) | What::Silence(_) | What::SilenceChecks)
+            }),
+            _ => true,
+        }
+    })
+}

@@ -1,0 +1,82 @@
+//! The rules file of the simulated hub. Thresholds and hold times have their defaults.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use resources_observer::alerts::Rules;
+use resources_observer::reactions::Reactions;
+
+use crate::story::{Host, Job, Setup};
+use crate::world::Settings;
+
+/// Channels load the system's certificates, which takes longer than a simulated day. So they are kept.
+pub(crate) fn parse_rules(setup: &Setup, settings: &Settings) -> (Rules, Reactions) {
+    /// All that the routes depend on.
+    type Routes = (Option<u64>, u64, bool);
+    static CHANNELS: Mutex<BTreeMap<Routes, Reactions>> = Mutex::new(BTreeMap::new());
+    let (text, key) =
+        (rules_file(setup, settings), (setup.group, setup.escalation, settings.lacks_route));
+    let parse = || Reactions::parse("rules.toml", &text).expect("valid channels");
+    let channels = CHANNELS.lock().expect("no panic").entry(key).or_insert_with(parse).clone();
+    (Rules::parse("rules.toml", &text).expect("valid rules"), channels)
+}
+
+fn rules_file(setup: &Setup, settings: &Settings) -> String {
+    let seconds =
+        |key, value: Option<u64>| value.map(|it| format!("{key} = '{it}s'")).unwrap_or_default();
+    let (reminder, group) = (seconds("repeat", setup.reminder), seconds("group", setup.group));
+    let (escalation, grace, period) = (setup.escalation, Job::GRACE, Job::Sync.period());
+    let pager_route = if settings.lacks_route { "" } else { "[[route]]\nto = ['pager']" };
+    let name = |host: Host| host.name(settings.renames[host as usize]);
+    let hosts = Host::ALL.map(|host| {
+        let keys = [
+            (settings.is_paused[host as usize], "paused = true".to_owned()),
+            (
+                settings.has_high_threshold[host as usize],
+                "cpu = { raise = 99, clear = 98 }".to_owned(),
+            ),
+            (host == Host::Pi, format!("depends_on = {{ host = '{}' }}", name(Host::Gw))),
+        ];
+        let keys: Vec<String> =
+            keys.into_iter().filter_map(|(is_set, key)| is_set.then_some(key)).collect();
+        if keys.is_empty() {
+            String::new()
+        } else {
+            format!("[host.{}]\n{}\n", name(host), keys.join("\n"))
+        }
+    });
+    let hosts = hosts.concat();
+    format!(
+        "page_url = 'https://hub.example/'
+         [default]
+         silent.intervals = 4
+         {reminder}
+         {hosts}
+         [job.backup]
+         token = 'token-of-backup'
+         cron = '0 3 * * *'
+         grace = '{grace}s'
+         [job.sync]
+         token = 'token-of-sync'
+         every = '{period}s'
+         grace = '{grace}s'
+
+         [reaction.phone]
+         type = 'ntfy'
+         url = 'https://ntfy.example/phone'
+         [reaction.on-call]
+         type = 'ntfy'
+         url = 'https://ntfy.example/on-call'
+         [reaction.pager]
+         type = 'pagerduty'
+         key = 'key-of-pager'
+
+         [[route]]
+         to = ['phone']
+         {group}
+         [[route]]
+         to = ['on-call']
+         after = '{escalation}s'
+         {pager_route}"
+    )
+}

@@ -1,0 +1,238 @@
+//! Stories that break a guarantee unless one particular bug is absent. Paste here what the search prints.
+
+use crate::search::run;
+
+#[track_caller]
+fn assert_holds(story: &str) {
+    let (transcript, violations) = run(&story.parse().expect("a story"));
+    if let Some(violation) = violations.first() {
+        panic!("Expected: {violation}\n\nWhat people saw:\n{transcript}");
+    }
+}
+
+#[test]
+fn a_read_only_disk_is_reported_and_ends_no_notifications() {
+    assert_holds(
+        "day 1 11:43:41 for 3722 s: the observer's disk is read-only
+         day 1 11:44:32 for 1543 s: the CPU of pi is full",
+    );
+}
+
+#[test]
+fn the_dashboard_follows_while_the_disk_is_read_only() {
+    assert_holds(
+        "day 1 18:59:21 for 1585 s: check 1 fails
+         day 1 19:02:36 for 2949 s: the observer's disk is read-only",
+    );
+}
+
+#[test]
+fn a_restart_on_a_full_disk_keeps_the_alert_about_it() {
+    assert_holds(
+        "day 1 18:43:39 for 5351 s: the observer's disk is full
+         day 1 18:44:39 for 1112 s: the observer is killed",
+    );
+}
+
+#[test]
+fn a_run_that_a_restart_hides_is_reported_as_unconfirmed() {
+    assert_holds(
+        "day 1 02:35:40 for 22 s: the services are stopped
+         day 1 03:00:00 for 300 s: the job sync does not run",
+    );
+}
+
+#[test]
+fn a_restore_repeats_no_problem_that_came_and_went() {
+    assert_holds(
+        "day 1 09:03:51 for 1489 s: a backup is made, and then restored
+         day 1 09:16:05 for 100 s: the disk of nas is at 100 %",
+    );
+}
+
+#[test]
+fn a_restore_keeps_an_escalation_and_its_end() {
+    assert_holds(
+        "escalation = 180
+         day 1 13:25:51 for 843 s: nas drops off the network
+         day 1 13:26:13 for 271 s: a backup is made, and then restored",
+    );
+}
+
+#[test]
+fn a_restore_hides_no_missed_run() {
+    assert_holds(
+        "day 1 02:54:45 for 831 s: a backup is made, and then restored
+         day 1 03:00:00 for 300 s: the job backup does not run",
+    );
+}
+
+#[test]
+fn old_samples_after_a_restore_end_no_stall() {
+    assert_holds(
+        "day 1 01:41:14 for 4038 s: a backup is made, and then restored
+         day 1 02:19:29 for 4761 s: the analyzer is killed",
+    );
+}
+
+#[test]
+fn a_restore_does_not_remove_a_host_again() {
+    assert_holds(
+        "day 1 05:48:58 for 3162 s: a backup is made, and then restored
+         day 1 05:52:37 for 98 s: pi is removed
+         day 1 06:10:52 for 3926 s: pi drops off the network",
+    );
+}
+
+#[test]
+fn a_restore_sends_no_beginning_after_its_end() {
+    assert_holds(
+        "group = 10
+         day 1 18:54:31 for 4100 s: a backup is made, and then restored
+         day 1 19:04:09 for 283 s: gw drops off the network
+         day 1 19:05:15 for 96 s: the observer is killed",
+    );
+}
+
+#[test]
+fn short_outages_do_not_add_up_to_an_escalation() {
+    assert_holds(
+        "day 1 23:17:14 for 294 s: nas drops off the network
+         day 1 23:30:10 for 294 s: nas drops off the network
+         day 1 23:43:30 for 294 s: nas drops off the network
+         day 1 23:57:01 for 294 s: nas drops off the network",
+    );
+}
+
+#[test]
+fn a_step_of_the_clock_escalates_nothing() {
+    assert_holds(
+        "escalation = 180
+         day 1 06:43:58 for 135 s: the hub's clock is off by -120 s",
+    );
+}
+
+#[test]
+fn an_alert_continues_the_wait_of_one_that_it_replaces() {
+    assert_holds(
+        "day 1 14:14:41 for 23 s: the disk of hub is at 92 %
+         day 1 14:18:33 for 23 s: the disk of hub is at 92 %
+         day 1 14:22:45 for 23 s: the disk of hub is at 92 %
+         day 1 14:26:45 for 1751 s: the disk of hub is at 92 %",
+    );
+}
+
+#[test]
+fn a_second_restart_has_a_wait_of_its_own() {
+    assert_holds(
+        "day 22 02:58:19 for 1651 s: the hub's clock is off by -5400 s
+         day 22 03:15:51 for 282 s: gw reboots
+         day 22 03:21:07 for 282 s: gw reboots",
+    );
+}
+
+#[test]
+fn a_restart_is_not_loud_and_its_end_is_no_news() {
+    assert_holds("day 2 02:58:37 for 41 s: gw reboots");
+}
+
+#[test]
+fn a_retry_is_not_loud_once_its_problem_is_over() {
+    assert_holds(
+        "escalation = 60
+         day 1 11:00:07 for 229 s: the channel on-call fails
+         day 1 11:01:04 for 51 s: container 1 fails",
+    );
+}
+
+#[test]
+fn the_title_names_the_worst_alert() {
+    assert_holds(
+        "group = 120
+         day 1 19:00:00 for 300 s: the job sync fails
+         day 1 19:05:47 for 4827 s: gw and pi drop off the network",
+    );
+}
+
+#[test]
+fn a_rename_keeps_an_alert_and_its_acknowledgement() {
+    assert_holds(
+        "day 1 19:18:30 for 898 s: the disk of pi is at 92 %
+         day 1 19:20:30 for 0 s: somebody acknowledges all alerts
+         day 1 19:21:41 for 8 s: pi is renamed",
+    );
+}
+
+#[test]
+fn a_rename_keeps_a_running_hold_time() {
+    assert_holds(
+        "day 1 15:59:30 for 904 s: the CPU of nas is full
+         day 1 16:01:25 for 8 s: nas is renamed",
+    );
+}
+
+#[test]
+fn a_pause_says_that_it_is_one() {
+    assert_holds(
+        "day 1 07:13:37 for 630 s: gw drops off the network
+         day 1 07:16:22 for 2779 s: gw is paused",
+    );
+}
+
+#[test]
+fn the_third_outage_of_a_day_gets_its_end() {
+    assert_holds(
+        "day 1 00:44:18 for 1224 s: nas crashes
+         day 1 10:52:24 for 51 s: container 1 fails
+         day 1 10:56:17 for 51 s: container 1 fails",
+    );
+}
+
+#[test]
+fn a_duration_lacks_the_clear_hold() {
+    assert_holds("day 1 19:18:30 for 898 s: the disk of pi is at 92 %");
+}
+
+#[test]
+fn a_backlog_has_the_times_of_its_samples() {
+    assert_holds(
+        "day 1 12:00:00 for 3900 s: the analyzer is killed
+         day 1 12:01:00 for 600 s: the CPU of nas is full",
+    );
+}
+
+#[test]
+fn a_reboot_with_many_containers_and_checks_sends_four_notifications() {
+    assert_holds(
+        "containers = 30
+         checks = 7
+         day 1 02:28:12 for 143 s: nas reboots",
+    );
+}
+
+#[test]
+fn a_clock_that_is_set_back_repeats_no_restart() {
+    assert_holds(
+        "day 1 01:26:02 for 47 s: gw reboots
+         day 1 02:08:30 for 149 s: the hub's clock is off by -5400 s",
+    );
+}
+
+#[test]
+fn a_clock_that_is_set_back_hides_no_dead_web_server() {
+    assert_holds(
+        "day 1 05:10:47 for 187 s: the hub's clock is off by +5400 s
+         day 1 05:35:14 for 1335 s: the web server is killed",
+    );
+}
+
+#[test]
+fn a_clock_that_is_set_back_puts_no_end_before_its_beginning() {
+    assert_holds(
+        "day 1 04:06:32 for 2029 s: the hub's clock is off by +5400 s
+         day 1 04:18:15 for 359 s: gw reboots
+         day 1 04:25:07 for 205 s: gw drops off the network
+         day 1 04:26:05 for 1694 s: the channel phone fails
+         day 1 04:48:26 for 254 s: gw reboots",
+    );
+}

@@ -1,0 +1,355 @@
+//! A story: the setup of a hub, and what happens to it. It is printed, and read again, as plain lines.
+
+use std::fmt;
+use std::ops::Range;
+use std::str::FromStr;
+
+/// Times are seconds since the midnight before day 0, in UTC.
+pub(crate) const MINUTE: u64 = 60;
+pub(crate) const HOUR: u64 = 60 * MINUTE;
+pub(crate) const DAY: u64 = 24 * HOUR;
+
+/// The hub runs the checks and is never offline itself. `nas` has the containers, and serves all checks
+/// but the first. `pi` depends on `gw`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Host {
+    Hub,
+    Nas,
+    Gw,
+    Pi,
+}
+
+impl Host {
+    pub(crate) const ALL: [Self; 4] = [Self::Hub, Self::Nas, Self::Gw, Self::Pi];
+
+    /// Its name after that many renames.
+    pub(crate) fn name(self, renames: u8) -> String {
+        if renames == 0 { self.to_string() } else { format!("{self}-{renames}") }
+    }
+}
+
+/// The phone gets every alert, on-call those that nobody acknowledges, and the pager opens incidents.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Channel {
+    Phone,
+    OnCall,
+    Pager,
+}
+
+impl Channel {
+    pub(crate) const ALL: [Self; 3] = [Self::Phone, Self::OnCall, Self::Pager];
+
+    pub(crate) const fn name(self) -> &'static str {
+        ["phone", "on-call", "pager"][self as usize]
+    }
+}
+
+/// `backup` has a cron schedule, and `sync` a period.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Job {
+    Backup,
+    Sync,
+}
+
+impl Job {
+    pub(crate) const ALL: [Self; 2] = [Self::Backup, Self::Sync];
+    /// The time of day of the first run.
+    pub(crate) const FIRST_RUN: u64 = 3 * HOUR;
+    /// The time from the start of a run to its end.
+    pub(crate) const RUN: u64 = 5 * MINUTE;
+    pub(crate) const GRACE: u64 = 20 * MINUTE;
+
+    pub(crate) const fn name(self) -> &'static str {
+        ["backup", "sync"][self as usize]
+    }
+
+    pub(crate) const fn period(self) -> u64 {
+        [DAY, 8 * HOUR][self as usize]
+    }
+
+    /// The start of its first run from `time` on.
+    pub(crate) const fn next_run(self, time: u64) -> u64 {
+        Self::FIRST_RUN + time.saturating_sub(Self::FIRST_RUN).next_multiple_of(self.period())
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Part {
+    Observer,
+    Web,
+    Analyzer,
+    Broker,
+}
+
+impl Part {
+    pub(crate) const ALL: [Self; 4] = [Self::Observer, Self::Web, Self::Analyzer, Self::Broker];
+}
+
+/// What happens. Most of it lasts, and is undone at the end of its event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum What {
+    FullCpu(Host),
+    NearlyFullDisk(Host),
+    FullDisk(Host),
+    ContainerFails(usize),
+    CheckFails(usize),
+    Dropout(Host),
+    SiteGoesDark,
+    Reboot(Host),
+    Crash(Host),
+    JobFails(Job),
+    JobHangs(Job),
+    JobDoesNotRun(Job),
+
+    Acknowledge,
+    Silence(Host),
+    SilenceChecks,
+    Pause(Host),
+    Rename(Host),
+    Remove(Host),
+    RaiseThreshold(Host),
+    RemoveRoute,
+
+    Kill(Part),
+    StopServices,
+    PowerCut,
+    BrokerLosesData,
+    Restore,
+    HubDiskIsFull,
+    HubDiskIsReadOnly,
+    ChannelFails(Channel),
+    ClockIsOff(i64),
+}
+
+impl What {
+    /// The kinds of events, each with its variants.
+    pub(crate) fn kinds() -> Vec<Vec<Self>> {
+        let all = |what: fn(Host) -> Self| Host::ALL.map(what).to_vec();
+        let remote = |what: fn(Host) -> Self| all(what)[1..].to_vec();
+        let jobs = [Self::JobFails, Self::JobHangs, Self::JobDoesNotRun];
+        vec![
+            all(Self::FullCpu),
+            [all(Self::NearlyFullDisk), all(Self::FullDisk)].concat(),
+            [0, 1].map(Self::ContainerFails).into(),
+            [0, 1].map(Self::CheckFails).into(),
+            [remote(Self::Dropout), vec![Self::SiteGoesDark]].concat(),
+            [remote(Self::Reboot), remote(Self::Crash)].concat(),
+            jobs.iter().flat_map(|what| Job::ALL.map(what)).collect(),
+            vec![Self::Acknowledge],
+            [all(Self::Silence), vec![Self::SilenceChecks]].concat(),
+            [remote(Self::Pause), remote(Self::Remove)].concat(),
+            all(Self::Rename),
+            [all(Self::RaiseThreshold), vec![Self::RemoveRoute]].concat(),
+            Part::ALL.map(Self::Kill).into(),
+            vec![Self::Kill(Part::Observer), Self::StopServices, Self::PowerCut],
+            vec![Self::BrokerLosesData],
+            vec![Self::Restore],
+            vec![Self::HubDiskIsFull, Self::HubDiskIsReadOnly],
+            Channel::ALL.map(Self::ChannelFails).into(),
+            [-5_400, -120, 120, 5_400].map(Self::ClockIsOff).into(),
+        ]
+    }
+
+    /// The host that it happens to.
+    pub(crate) const fn host(self) -> Option<Host> {
+        match self {
+            Self::FullCpu(host)
+            | Self::NearlyFullDisk(host)
+            | Self::FullDisk(host)
+            | Self::Dropout(host)
+            | Self::Reboot(host)
+            | Self::Crash(host)
+            | Self::Silence(host)
+            | Self::Pause(host)
+            | Self::Rename(host)
+            | Self::Remove(host)
+            | Self::RaiseThreshold(host) => Some(host),
+            Self::ContainerFails(_) => Some(Host::Nas),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn job(self) -> Option<Job> {
+        match self {
+            Self::JobFails(job) | Self::JobHangs(job) | Self::JobDoesNotRun(job) => Some(job),
+            _ => None,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Event {
+    pub(crate) at: u64,
+    pub(crate) length: u64,
+    pub(crate) what: What,
+}
+
+impl Event {
+    /// How long the services are down while a backup is restored.
+    pub(crate) const RESTORING: u64 = 30;
+
+    pub(crate) const fn end(&self) -> u64 {
+        self.at + self.length
+    }
+
+    pub(crate) const fn span(&self) -> Range<u64> {
+        self.at..self.end()
+    }
+
+    /// When it keeps `part` from running.
+    pub(crate) fn downtime(&self, part: Part) -> Option<Range<u64>> {
+        let has_state = matches!(part, Part::Observer | Part::Web);
+        match self.what {
+            What::Kill(killed) if killed == part => Some(self.span()),
+            What::StopServices if part != Part::Broker => Some(self.span()),
+            What::BrokerLosesData if part == Part::Broker => Some(self.span()),
+            What::PowerCut => Some(self.span()),
+            What::Restore if has_state => Some(self.end()..self.end() + Self::RESTORING),
+            _ => None,
+        }
+    }
+}
+
+/// The settings that vary between stories.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Setup {
+    pub(crate) containers: usize,
+    pub(crate) checks: usize,
+    /// The `group` of the phone's route; `None` for the default.
+    pub(crate) group: Option<u64>,
+    /// The `after` of the route to on-call.
+    pub(crate) escalation: u64,
+    /// The `repeat` of all rules.
+    pub(crate) reminder: Option<u64>,
+}
+
+impl Default for Setup {
+    fn default() -> Self {
+        Self { containers: 2, checks: 2, group: None, escalation: 10 * MINUTE, reminder: None }
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Story {
+    pub(crate) setup: Setup,
+    /// In the order of their times.
+    pub(crate) events: Vec<Event>,
+}
+
+impl fmt::Display for Host {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(["hub", "nas", "gw", "pi"][*self as usize])
+    }
+}
+
+impl fmt::Display for What {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::FullCpu(host) => write!(f, "the CPU of {host} is full"),
+            Self::NearlyFullDisk(host) => write!(f, "the disk of {host} is at 92 %"),
+            Self::FullDisk(host) => write!(f, "the disk of {host} is at 100 %"),
+            Self::ContainerFails(number) => write!(f, "container {number} fails"),
+            Self::CheckFails(number) => write!(f, "check {number} fails"),
+            Self::Dropout(host) => write!(f, "{host} drops off the network"),
+            Self::SiteGoesDark => f.write_str("gw and pi drop off the network"),
+            Self::Reboot(host) => write!(f, "{host} reboots"),
+            Self::Crash(host) => write!(f, "{host} crashes"),
+            Self::JobFails(job) => write!(f, "the job {} fails", job.name()),
+            Self::JobHangs(job) => write!(f, "the job {} hangs", job.name()),
+            Self::JobDoesNotRun(job) => write!(f, "the job {} does not run", job.name()),
+            Self::Acknowledge => f.write_str("somebody acknowledges all alerts"),
+            Self::Silence(host) => write!(f, "{host} is silenced"),
+            Self::SilenceChecks => f.write_str("checks and jobs are silenced"),
+            Self::Pause(host) => write!(f, "{host} is paused"),
+            Self::Rename(host) => write!(f, "{host} is renamed"),
+            Self::Remove(host) => write!(f, "{host} is removed"),
+            Self::RaiseThreshold(host) => write!(f, "the CPU threshold of {host} is raised"),
+            Self::RemoveRoute => f.write_str("the pager has no route"),
+            Self::Kill(Part::Observer) => f.write_str("the observer is killed"),
+            Self::Kill(Part::Web) => f.write_str("the web server is killed"),
+            Self::Kill(Part::Analyzer) => f.write_str("the analyzer is killed"),
+            Self::Kill(Part::Broker) => f.write_str("the broker is killed"),
+            Self::StopServices => f.write_str("the services are stopped"),
+            Self::PowerCut => f.write_str("the services and the broker are killed"),
+            Self::BrokerLosesData => f.write_str("the broker is down and loses its data"),
+            Self::Restore => f.write_str("a backup is made, and then restored"),
+            Self::HubDiskIsFull => f.write_str("the observer's disk is full"),
+            Self::HubDiskIsReadOnly => f.write_str("the observer's disk is read-only"),
+            Self::ChannelFails(channel) => write!(f, "the channel {} fails", channel.name()),
+            Self::ClockIsOff(by) => write!(f, "the hub's clock is off by {by:+} s"),
+        }
+    }
+}
+
+/// `day 2 03:00:00`.
+pub(crate) fn time_text(time: u64) -> String {
+    let (day, hour, minute) = (time / DAY, time % DAY / HOUR, time % HOUR / MINUTE);
+    format!("day {day} {hour:02}:{minute:02}:{:02}", time % MINUTE)
+}
+
+impl fmt::Display for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} for {} s: {}", time_text(self.at), self.length, self.what)
+    }
+}
+
+/// Settings that have their default are left out.
+impl fmt::Display for Story {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let settings = |setup: Setup| {
+            let Setup { containers, checks, group, escalation, reminder } = setup;
+            [
+                ("containers", Some(containers as u64)),
+                ("checks", Some(checks as u64)),
+                ("group", group),
+                ("escalation", Some(escalation)),
+                ("reminder", reminder),
+            ]
+        };
+        for (own, default) in settings(self.setup).into_iter().zip(settings(Setup::default())) {
+            if let (name, Some(value)) = own
+                && own != default
+            {
+                writeln!(f, "{name} = {value}")?;
+            }
+        }
+        self.events.iter().try_for_each(|event| writeln!(f, "{event}"))
+    }
+}
+
+impl Story {
+    fn read_line(&mut self, line: &str) -> Option<()> {
+        if let Some((name, value)) = line.split_once(" = ") {
+            let setup = &mut self.setup;
+            match name {
+                "containers" => setup.containers = value.parse().ok()?,
+                "checks" => setup.checks = value.parse().ok()?,
+                "group" => setup.group = Some(value.parse().ok()?),
+                "escalation" => setup.escalation = value.parse().ok()?,
+                "reminder" => setup.reminder = Some(value.parse().ok()?),
+                _ => return None,
+            }
+            return Some(());
+        }
+        let (times, text) = line.split_once(" s: ")?;
+        let numbers: Vec<u64> = times.split([' ', ':']).filter_map(|it| it.parse().ok()).collect();
+        let [day, hour, minute, second, length] = numbers.try_into().ok()?;
+        let what = What::kinds().concat().into_iter().find(|what| what.to_string() == text)?;
+        let at = day * DAY + hour * HOUR + minute * MINUTE + second;
+        self.events.push(Event { at, length, what });
+        Some(())
+    }
+}
+
+impl FromStr for Story {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let mut story = Self::default();
+        for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            story.read_line(line).ok_or_else(|| format!("{line:?} is no setting and no event"))?;
+        }
+        story.events.sort();
+        Ok(story)
+    }
+}

@@ -1,0 +1,133 @@
+//! The tracker of one host, with the checker of the hub. It writes its samples as an analyzer leaves them.
+
+use std::collections::VecDeque;
+use std::fmt::Write as _;
+
+use resources_core::bus::Message;
+use resources_core::contract::TraceParent;
+
+use crate::story::{DAY, Host, Setup};
+use crate::world::{EPOCH_MS, STARTING, State};
+
+/// Samples that it keeps while it cannot send. The observer ignores a longer backlog just the same.
+const BUFFERED: usize = 6;
+
+#[derive(Debug)]
+pub(crate) struct Tracker {
+    host: Host,
+    run: u32,
+    sequence: u64,
+    /// The last result of each check.
+    checks: Vec<CheckResult>,
+    unsent: VecDeque<Message>,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct CheckResult {
+    fails: bool,
+    since_ms: u64,
+    read_ms: u64,
+}
+
+/// When a sample is taken, and what it promises.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Sampling {
+    pub(crate) time: u64,
+    /// The time until the next sample.
+    pub(crate) interval: u64,
+    pub(crate) is_last: bool,
+}
+
+impl Tracker {
+    pub(crate) fn new(host: Host, setup: &Setup) -> Self {
+        let checks = vec![CheckResult::default(); if host == Host::Hub { setup.checks } else { 0 }];
+        Self { host, run: 0, sequence: 0, checks, unsent: VecDeque::new() }
+    }
+
+    pub(crate) fn restart(&mut self) {
+        (self.run, self.sequence) = (self.run + 1, 0);
+        self.unsent.clear();
+    }
+
+    pub(crate) fn sample(&mut self, sampling: Sampling, state: &State, setup: &Setup) {
+        let Sampling { time, interval, is_last } = sampling;
+        let (own, name) = (state.host(self.host), state.name(self.host));
+        let clock_ms =
+            if self.host == Host::Hub { state.hub_ms(time) } else { EPOCH_MS + time * 1_000 };
+        // The last sample of a run shares its second with others.
+        let timestamp_ms = clock_ms + u64::from(is_last);
+        let (run, sequence, interval_ms) = (self.run, self.sequence, interval * 1_000);
+        let uptime = own.booted.map_or(time + 30 * DAY, |booted| time - booted + 10);
+        let (cpu, disk) = (if own.has_full_cpu { 97 } else { 5 }, own.disk_percentage.max(40));
+        let level = |percentage| if percentage >= 90 { "HIGH" } else { "LOW" };
+        let (cpu_level, disk_level, worst) = (level(cpu), level(disk), level(cpu.max(disk)));
+        let mut body = format!(
+            r#"{{"host":"{name}","run":"r{run}","sequence":{sequence},"timestamp_ms":{timestamp_ms},"interval_ms":{interval_ms},"uptime_seconds":{uptime},"stopping":{is_last},"cpu_percentage":{cpu},"cpu_result":"{cpu_level}","level":"{worst}","resources":[{{"name":"cpu","percentage":{cpu},"level":"{cpu_level}"}},{{"name":"disk:/","percentage":{disk},"level":"{disk_level}"}}]"#
+        );
+        let list = match self.host {
+            Host::Hub => Some(("check", self.check_items(sampling, clock_ms, state))),
+            Host::Nas => Some(("container", container_items(time, state, setup))),
+            _ => None,
+        };
+        if let Some((kind, items)) = list {
+            let items = items.join(",");
+            write!(
+                body,
+                r#","lists":[{{"kind":"{kind}","every_ms":{interval_ms},"items":[{items}]}}]"#
+            )
+            .expect("a string takes it");
+        }
+        body.push('}');
+        let topic = format!("{name}.analysis").parse().expect("a routing key");
+        let message =
+            Message { topic, body: body.into(), timestamp_ms, trace: TraceParent::begin() };
+        self.unsent.push_front(message);
+        self.unsent.truncate(BUFFERED);
+        self.sequence += 1;
+    }
+
+    /// Each check runs every 30 s, or with each sample where those are rarer.
+    fn check_items(&mut self, sampling: Sampling, now_ms: u64, state: &State) -> Vec<String> {
+        let item = |(number, result): (usize, &mut CheckResult)| {
+            if sampling.interval > 10
+                || (self.sequence + number as u64).is_multiple_of(3)
+                || result.read_ms == 0
+            {
+                let is_served =
+                    state.host(Host::Nas).is_online() || state.host(Host::Nas).is_removed;
+                let lacks_server =
+                    number > 0 && (!is_served || is_starting(number, sampling.time, state));
+                let fails = state.check_fails.get(number) == Some(&true) || lacks_server;
+                let is_same = fails == result.fails && result.read_ms > 0;
+                let since_ms = if is_same { result.since_ms } else { now_ms };
+                *result = CheckResult { fails, since_ms, read_ms: now_ms };
+            }
+            let CheckResult { fails, since_ms, read_ms } = *result;
+            let state = if fails { r#""failed","text":"status 502""# } else { r#""ok""# };
+            format!(
+                r#"{{"name":"site{number}","state":{state},"since_ms":{since_ms},"read_ms":{read_ms}}}"#
+            )
+        };
+        self.checks.iter_mut().enumerate().map(item).collect()
+    }
+
+    /// The newest sample goes first, and then the backlog in its order.
+    pub(crate) fn send(&mut self) -> impl Iterator<Item = Message> {
+        self.unsent.pop_front().into_iter().chain(self.unsent.drain(..).rev())
+    }
+}
+
+/// Whether the container `number` has yet to start after a boot.
+fn is_starting(number: usize, time: u64, state: &State) -> bool {
+    let takes = STARTING - 10 - number as u64 * 17 % (STARTING - 20);
+    state.host(Host::Nas).booted.is_some_and(|booted| time < booted + takes)
+}
+
+fn container_items(time: u64, state: &State, setup: &Setup) -> Vec<String> {
+    let item = |number| {
+        let fails =
+            state.container_fails.get(number) == Some(&true) || is_starting(number, time, state);
+        format!(r#"{{"name":"app{number}","state":"{}"}}"#, if fails { "failed" } else { "ok" })
+    };
+    (0..setup.containers).map(item).collect()
+}

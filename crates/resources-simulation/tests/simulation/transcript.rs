@@ -1,0 +1,139 @@
+//! What people get to see during a story.
+
+use std::fmt;
+
+use resources_core::contract::AlertMessage;
+use resources_history::alerts::AlertEntry;
+use resources_observer::test_support::Request;
+use serde::Deserialize;
+
+use crate::story::{Channel, time_text};
+
+#[derive(Debug, Default)]
+pub(crate) struct Transcript {
+    pub(crate) notifications: Vec<Notification>,
+    /// The open alerts of the dashboard, whenever they change.
+    pub(crate) dashboards: Vec<(u64, Vec<AlertEntry>)>,
+    /// Each alert that was acknowledged, and when.
+    pub(crate) acknowledgements: Vec<(u64, AlertEntry)>,
+    /// Each message that raised or cleared an alert on the broker, as a subscriber gets it.
+    pub(crate) published: Vec<(u64, AlertMessage)>,
+    /// The past alerts that the API lists in the end.
+    pub(crate) cleared: Vec<AlertEntry>,
+    /// That of the hub's files. Alerts name it, and it differs between runs.
+    pub(crate) directory: String,
+}
+
+#[derive(Debug)]
+pub(crate) struct Notification {
+    pub(crate) at: u64,
+    pub(crate) channel: Channel,
+    pub(crate) id: String,
+    pub(crate) alerts: Vec<Listed>,
+    /// These are empty for the pager.
+    pub(crate) title: String,
+    pub(crate) link: String,
+    pub(crate) is_loud: bool,
+    pub(crate) body: String,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct Listed {
+    #[serde(flatten)]
+    pub(crate) alert: AlertMessage,
+    pub(crate) unacknowledged_ms: Option<u64>,
+    #[serde(default)]
+    pub(crate) stays_open: bool,
+}
+
+impl Notification {
+    pub(crate) fn new(at: u64, request: Request) -> Self {
+        #[derive(Deserialize)]
+        struct Fields {
+            id: String,
+            reaction: String,
+            alerts: Vec<Listed>,
+        }
+        let Fields { id, reaction, alerts } =
+            serde_json::from_value(request.notification).expect("a notification");
+        let (headers, body) = request.http.unwrap_or_default();
+        let header = |name| {
+            headers
+                .iter()
+                .find(|(key, _)| *key == name)
+                .map(|(_, value)| value.clone())
+                .unwrap_or_default()
+        };
+        let channel = Channel::ALL.into_iter().find(|it| it.name() == reaction).expect("a channel");
+        let is_loud = header("priority").parse().is_ok_and(|priority: u8| priority > 3);
+        Self {
+            at,
+            channel,
+            id,
+            alerts,
+            title: header("title"),
+            link: header("click"),
+            is_loud,
+            body,
+        }
+    }
+}
+
+impl Transcript {
+    /// The open alerts of the dashboard at `time`.
+    pub(crate) fn dashboard(&self, time: u64) -> &[AlertEntry] {
+        let count = self.dashboards.partition_point(|(at, _)| *at <= time);
+        self.dashboards[..count].last().map_or(&[], |(_, entries)| entries)
+    }
+
+    /// All that was recorded, to compare two runs.
+    pub(crate) fn details(&self) -> String {
+        format!("{self:?}").replace(&self.directory, "")
+    }
+
+    pub(crate) fn of(&self, channel: Channel) -> impl Iterator<Item = &Notification> + Clone {
+        self.notifications.iter().filter(move |notification| notification.channel == channel)
+    }
+}
+
+/// The notifications and the changes of the dashboard, in their order.
+impl fmt::Display for Transcript {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let short = |id: &str| id[id.len() - 4..].to_owned();
+        let mut lines = Vec::new();
+        for Notification { at, channel, alerts, title, is_loud, body, .. } in &self.notifications {
+            let ids: Vec<String> = alerts
+                .iter()
+                .map(|it| format!("{} {:?}", short(&it.alert.id), it.alert.state))
+                .collect();
+            let loud = if *is_loud { ", loud" } else { "" };
+            let body = if *channel == Channel::Pager {
+                String::new()
+            } else {
+                format!("\n{body}").replace('\n', "\n      ")
+            };
+            lines.push((
+                *at,
+                format!("{}{loud} [{}] {title}{body}", channel.name(), ids.join(", ")),
+            ));
+        }
+        for (at, entries) in &self.dashboards {
+            let describe = |entry: &AlertEntry| {
+                let what = entry
+                    .resource
+                    .as_deref()
+                    .map_or_else(|| format!("{:?}", entry.kind), str::to_owned);
+                let dormant = if entry.is_dormant() { " dormant" } else { "" };
+                let acknowledged = if entry.acknowledged.is_some() { " acknowledged" } else { "" };
+                format!("{} {} {what}{dormant}{acknowledged}", short(&entry.id), entry.host)
+            };
+            let entries: Vec<String> = entries.iter().map(describe).collect();
+            lines.push((*at, format!("dashboard [{}]", entries.join(", "))));
+        }
+        lines.sort_by_key(|(at, _)| *at);
+        lines.dedup_by(|later, earlier| later.1 == earlier.1 && later.1.starts_with("dashboard"));
+        lines.iter().try_for_each(|(at, line)| {
+            writeln!(f, "{} {}", time_text(*at), line.replace(&self.directory, ""))
+        })
+    }
+}

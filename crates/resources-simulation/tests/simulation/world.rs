@@ -1,0 +1,288 @@
+//! What is true at each moment of a story. The hub is fed from this, and the oracle compares with it.
+
+use std::ops::Range;
+
+use resources_store::test_support::DiskFault;
+
+use crate::story::{Channel, Event, HOUR, Host, Job, MINUTE, Part, Setup, Story, What};
+
+/// The Unix time of the story's time 0, in milliseconds.
+pub(crate) const EPOCH_MS: u64 = 1_799_971_200_000;
+
+/// After a boot, containers and their checks fail for up to this long.
+pub(crate) const STARTING: u64 = 70;
+
+/// After a boot, the hub may wait this long for them.
+const SETTLING: u64 = 200;
+
+/// How long the dashboard takes to move the settings of a renamed host.
+const MOVING_SETTINGS: u64 = 6;
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct HostState {
+    pub(crate) has_full_cpu: bool,
+    pub(crate) disk_percentage: u8,
+    pub(crate) is_off: bool,
+    pub(crate) is_cut_off: bool,
+    pub(crate) is_removed: bool,
+    /// When it last booted in this story.
+    pub(crate) booted: Option<u64>,
+    pub(crate) is_starting: bool,
+    pub(crate) is_settling: bool,
+    pub(crate) renames: u8,
+    pub(crate) is_silenced: bool,
+}
+
+impl HostState {
+    pub(crate) const fn is_online(&self) -> bool {
+        !self.is_off && !self.is_cut_off && !self.is_removed
+    }
+}
+
+/// What the rules file depends on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Settings {
+    pub(crate) renames: [u8; 4],
+    pub(crate) is_paused: [bool; 4],
+    pub(crate) has_high_threshold: [bool; 4],
+    pub(crate) lacks_route: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum JobState {
+    #[default]
+    Up,
+    /// Its run is under way and will go wrong, or the hub may have missed its ping.
+    Unclear,
+    /// The run that was due at this time has gone wrong, or its ping was lost.
+    Down(u64),
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct State {
+    pub(crate) hosts: [HostState; 4],
+    pub(crate) container_fails: [bool; 2],
+    pub(crate) check_fails: [bool; 2],
+    pub(crate) jobs: [JobState; 2],
+    pub(crate) are_checks_silenced: bool,
+    pub(crate) settings: Settings,
+    is_down: [bool; 4],
+    pub(crate) disk_fault: Option<DiskFault>,
+    channel_fails: [bool; 3],
+    pub(crate) clock_offset: i64,
+    /// Whether the hub's clock has stepped in the last minute.
+    pub(crate) has_stepped: bool,
+}
+
+impl State {
+    pub(crate) const fn host(&self, host: Host) -> &HostState {
+        &self.hosts[host as usize]
+    }
+
+    pub(crate) fn name(&self, host: Host) -> String {
+        host.name(self.host(host).renames)
+    }
+
+    pub(crate) const fn runs(&self, part: Part) -> bool {
+        !self.is_down[part as usize]
+    }
+
+    pub(crate) const fn works(&self, channel: Channel) -> bool {
+        !self.channel_fails[channel as usize]
+    }
+
+    /// What the hub's clock shows at `time`.
+    pub(crate) const fn hub_ms(&self, time: u64) -> u64 {
+        (EPOCH_MS + time * 1_000).saturating_add_signed(self.clock_offset * 1_000)
+    }
+
+    fn at(time: u64, events: &[Event]) -> Self {
+        let mut state = Self::default();
+        for event in events.iter().take_while(|event| event.at <= time) {
+            state.apply_lasting(event, time);
+            if event.span().contains(&time) {
+                state.apply(event.what);
+            }
+        }
+        state
+    }
+
+    /// Applies what outlasts `event`, which has begun by `time`.
+    fn apply_lasting(&mut self, event: &Event, time: u64) {
+        let since_end = time.checked_sub(event.end());
+        for part in Part::ALL {
+            self.is_down[part as usize] |=
+                event.downtime(part).is_some_and(|it| it.contains(&time));
+        }
+        match (event.what, since_end) {
+            (What::Reboot(host) | What::Crash(host), Some(uptime)) => {
+                let host = &mut self.hosts[host as usize];
+                host.booted = Some(event.end());
+                (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);
+            }
+            (What::Rename(host), _) => {
+                self.hosts[host as usize].renames += 1;
+                self.settings.renames[host as usize] +=
+                    u8::from(since_end >= Some(MOVING_SETTINGS));
+            }
+            // That ends its earlier silences.
+            (What::Remove(host), _) => self.hosts[host as usize].is_silenced = false,
+            (What::ClockIsOff(_), _) => {
+                self.has_stepped |= since_end.unwrap_or(time - event.at) < MINUTE;
+            }
+            _ => {}
+        }
+    }
+
+    /// Applies what is so only during an event.
+    fn apply(&mut self, what: What) {
+        let mut other = HostState::default();
+        let host = what.host().map_or(&mut other, |host| &mut self.hosts[host as usize]);
+        match what {
+            What::FullCpu(_) => host.has_full_cpu = true,
+            What::NearlyFullDisk(_) => host.disk_percentage = host.disk_percentage.max(92),
+            What::FullDisk(_) => host.disk_percentage = 100,
+            What::ContainerFails(number) => self.container_fails[number] = true,
+            What::CheckFails(number) => self.check_fails[number] = true,
+            What::Dropout(_) => host.is_cut_off = true,
+            What::SiteGoesDark => {
+                [Host::Gw, Host::Pi]
+                    .iter()
+                    .for_each(|it| self.hosts[*it as usize].is_cut_off = true);
+            }
+            What::Reboot(_) | What::Crash(_) => host.is_off = true,
+            What::Silence(_) => host.is_silenced = true,
+            What::SilenceChecks => self.are_checks_silenced = true,
+            What::Pause(host) => self.settings.is_paused[host as usize] = true,
+            What::Remove(_) => host.is_removed = true,
+            What::RaiseThreshold(host) => self.settings.has_high_threshold[host as usize] = true,
+            What::RemoveRoute => self.settings.lacks_route = true,
+            What::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
+            What::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),
+            What::ChannelFails(channel) => self.channel_fails[channel as usize] = true,
+            What::ClockIsOff(by) => self.clock_offset = by,
+            _ => {}
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct World {
+    pub(crate) setup: Setup,
+    pub(crate) events: Vec<Event>,
+    /// It begins early enough for each job to have run, and ends when all is calm.
+    pub(crate) span: Range<u64>,
+    /// Each time at which something happens, with the state from then on.
+    pub(crate) states: Vec<(u64, State)>,
+}
+
+impl World {
+    pub(crate) fn new(story: &Story) -> Self {
+        let events = story.events.clone();
+        let first = events.first().map_or(24 * HOUR, |event| event.at);
+        let last = events.iter().map(Event::end).max().unwrap_or(first);
+        let span = first - 9 * HOUR..last + HOUR;
+        let mut world = Self { setup: story.setup, events, span, states: Vec::new() };
+        let jobs = Job::ALL.map(|job| world.states_of(job));
+        let mut times = vec![world.span.start];
+        times.extend(world.events.iter().flat_map(edges));
+        times.extend(jobs.iter().flatten().map(|(time, _)| *time));
+        times.retain(|time| world.span.contains(time));
+        times.sort_unstable();
+        times.dedup();
+        for time in times {
+            let job_at = |changes: &Vec<(u64, JobState)>| {
+                changes.iter().rfind(|(at, _)| *at <= time).map(|(_, it)| *it).unwrap_or_default()
+            };
+            let state =
+                State { jobs: jobs.each_ref().map(job_at), ..State::at(time, &world.events) };
+            world.states.push((time, state));
+        }
+        world
+    }
+
+    /// What goes wrong with the run of `job` that is due at `run`.
+    pub(crate) fn trouble_of(&self, job: Job, run: u64) -> Option<What> {
+        self.events.iter().find(|it| it.at == run && it.what.job() == Some(job)).map(|it| it.what)
+    }
+
+    /// The changes of the state of `job`.
+    fn states_of(&self, job: Job) -> Vec<(u64, JobState)> {
+        let mut changes: Vec<(u64, JobState)> = Vec::new();
+        let mut run = job.next_run(self.span.start);
+        while run < self.span.end + 3 * HOUR {
+            let end = run + Job::RUN;
+            let is_blurred = self.events.iter().any(|event| match event.what {
+                What::ClockIsOff(_) => event.at < run + 3 * HOUR && run < event.end() + 11 * HOUR,
+                // The ping may wait in the broker then.
+                What::BrokerLosesData => (run..run + 3 * HOUR).contains(&event.at),
+                _ => false,
+            });
+            let is_lost = self.events.iter().any(|event| {
+                [Part::Web, Part::Broker]
+                    .iter()
+                    .filter_map(|it| event.downtime(*it))
+                    .any(|it| it.contains(&end))
+            });
+            if is_blurred {
+                // The hub may take the run for a success, so a later alert is another one.
+                changes.retain(|(at, _)| *at < run - 3 * HOUR);
+                let unclear = JobState::Unclear;
+                changes.extend([
+                    (run - 3 * HOUR, unclear),
+                    (end, JobState::Up),
+                    (end + 1, unclear),
+                ]);
+            } else if is_lost || self.trouble_of(job, run).is_some() {
+                changes.extend([(run, JobState::Unclear), (end + Job::GRACE, JobState::Down(run))]);
+            } else if changes.last().is_some_and(|(_, state)| *state != JobState::Up) {
+                changes.extend([(run, JobState::Unclear), (end, JobState::Up)]);
+            }
+            run += job.period();
+        }
+        changes
+    }
+
+    pub(crate) fn at(&self, time: u64) -> &State {
+        &self.states[self.states.partition_point(|(at, _)| *at <= time).max(1) - 1].1
+    }
+
+    /// The times in which `holds`.
+    pub(crate) fn spans(&self, holds: impl Fn(&State) -> bool) -> Vec<Range<u64>> {
+        let mut spans: Vec<Range<u64>> = Vec::new();
+        let ends = self.states.iter().skip(1).map(|(at, _)| *at).chain([self.span.end]);
+        for ((start, _), end) in self.states.iter().zip(ends).filter(|((_, state), _)| holds(state))
+        {
+            match spans.last_mut().filter(|last| last.end == *start) {
+                Some(last) => last.end = end,
+                None => spans.push(*start..end),
+            }
+        }
+        spans
+    }
+
+    /// The last time up to `latest` at which the hub's clock showed `hub_ms`.
+    pub(crate) fn time_of(&self, hub_ms: u64, latest: u64) -> u64 {
+        let shown = hub_ms.saturating_sub(EPOCH_MS) / 1_000;
+        let offsets = self.events.iter().filter_map(|event| match event.what {
+            What::ClockIsOff(by) => Some(by),
+            _ => None,
+        });
+        let times = offsets.chain([0]).map(|by| (shown.saturating_add_signed(-by), by));
+        let possible =
+            times.filter(|(time, by)| *time <= latest && self.at(*time).clock_offset == *by);
+        possible.map(|(time, _)| time).max().unwrap_or(latest)
+    }
+}
+
+/// The times at which `event` changes the state.
+fn edges(event: &Event) -> Vec<u64> {
+    let later = match event.what {
+        What::Reboot(_) | What::Crash(_) => vec![event.end() + STARTING, event.end() + SETTLING],
+        What::Rename(_) => vec![event.end() + MOVING_SETTINGS],
+        What::Restore => vec![event.end() + Event::RESTORING],
+        What::ClockIsOff(_) => vec![event.at + MINUTE, event.end() + MINUTE],
+        _ => Vec::new(),
+    };
+    [vec![event.at, event.end()], later].concat()
+}
