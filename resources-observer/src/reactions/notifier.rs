@@ -8,6 +8,7 @@ mod status;
 mod store;
 mod summaries;
 
+use std::collections::HashSet;
 use std::sync::{Arc, LazyLock};
 use std::time::Instant;
 
@@ -52,6 +53,8 @@ pub(super) struct Notifier {
     last_attempt_ms: u64,
     /// The ids of active alerts to publish again.
     to_republish: Vec<Box<str>>,
+    /// Those of which the stream has no current copy yet.
+    republished: HashSet<Box<str>>,
     /// Since when the broker has a problem, and which.
     broker_problem: Option<(u64, Box<str>)>,
     /// Deliveries that no heartbeat has reported yet.
@@ -101,6 +104,7 @@ impl Notifier {
             started_ms: now_ms,
             last_attempt_ms: 0,
             to_republish: Vec::new(),
+            republished: HashSet::new(),
             broker_problem: None,
             deliveries: Vec::new(),
             escalation_ms: None,
@@ -240,6 +244,7 @@ impl Notifier {
                     self.remember_end(&alert);
                 }
                 self.adopt_own(&alert);
+                self.check_republished(&alert);
                 self.router.alert(alert, Some(span.trace()), now_ms, &mut routed);
             }),
             Ok(Kind::Acknowledgement) => {

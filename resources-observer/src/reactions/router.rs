@@ -318,7 +318,7 @@ impl Router {
 
     /// These reactions were notified of a raised alert, and are notified of its end.
     pub(super) fn add_listeners(&mut self, id: &str, listeners: Listeners) {
-        if let Some(episode) = self.active.get_mut(id) {
+        if let Some(episode) = self.episode_mut(id) {
             let before = episode.listeners.len();
             episode.listeners.extend(listeners);
             if episode.listeners.len() > before {
@@ -395,6 +395,10 @@ impl Router {
 
     pub(super) fn episode(&self, id: &str) -> Option<&Episode> {
         self.active.get(id).or_else(|| self.held_back.get(id))
+    }
+
+    fn episode_mut(&mut self, id: &str) -> Option<&mut Episode> {
+        self.active.get_mut(id).or(self.held_back.get_mut(id))
     }
 
     /// The active alert `id` as it is now.

@@ -236,3 +236,44 @@ fn a_clock_that_is_set_back_puts_no_end_before_its_beginning() {
          day 1 04:48:26 for 254 s: gw reboots",
     );
 }
+
+#[test]
+fn a_lost_stream_keeps_no_episode_open_in_the_dashboard() {
+    assert_holds(
+        "day 1 06:17:49 for 23 s: the services are stopped
+         day 1 06:25:55 for 23 s: check 1 fails
+         day 1 06:27:13 for 4767 s: the web server is killed
+         day 1 06:34:23 for 23 s: check 1 fails
+         day 1 06:42:46 for 23 s: check 1 fails
+         day 1 06:43:03 for 4459 s: the broker is down and loses its data",
+    );
+}
+
+#[test]
+fn a_clock_that_was_set_back_makes_no_state_look_outdated() {
+    assert_holds(
+        "day 27 03:00:17 for 216 s: container 0 fails
+         day 27 03:04:43 for 579 s: the hub's clock is off by -5400 s
+         day 27 03:09:12 for 1029 s: the services are stopped",
+    );
+}
+
+#[test]
+fn a_restore_keeps_the_end_that_a_silence_holds_back() {
+    assert_holds(
+        "day 1 11:17:02 for 1695 s: the broker is killed
+         day 1 11:17:14 for 5253 s: a backup is made, and then restored
+         day 1 11:25:02 for 2888 s: the disk of hub is at 100 %
+         day 1 11:37:43 for 2592 s: the channel on-call fails
+         day 1 11:57:31 for 3075 s: hub is silenced",
+    );
+}
+
+#[test]
+fn a_host_returns_after_a_pause_and_a_jump_of_the_clock() {
+    assert_holds(
+        "day 5 00:19:02 for 3423 s: pi drops off the network
+         day 5 00:33:00 for 4107 s: the hub's clock is off by +5400 s
+         day 5 00:33:56 for 297 s: pi is paused",
+    );
+}

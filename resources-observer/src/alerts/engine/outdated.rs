@@ -10,7 +10,7 @@ use resources_core::contract::{AlertMessage, Analysis, Removal};
 use resources_model::jobs::{JobStatus, RunOutcome};
 
 use super::{Engine, mark_changed};
-use crate::defaults::{HOUR_MS, MINUTE_MS};
+use crate::defaults::{DAY_MS, HOUR_MS, MINUTE_MS};
 
 /// A state that was not stored for longer than this has lost more than a kill loses.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
@@ -35,8 +35,11 @@ impl Engine {
         if self.fleet.stored_ms == 0 { self.fleet.ticked_ms } else { self.fleet.stored_ms }
     }
 
+    /// After our clock was set back, the earlier time stays: the alerts until then are no later messages.
     pub(in crate::alerts) const fn set_stored_ms(&mut self, stored_ms: u64) {
-        self.fleet.stored_ms = stored_ms;
+        if stored_ms > self.fleet.stored_ms || self.fleet.stored_ms - stored_ms > DAY_MS {
+            self.fleet.stored_ms = stored_ms;
+        }
     }
 
     /// Whether the process with the later state has evaluated this sample.

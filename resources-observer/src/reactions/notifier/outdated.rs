@@ -10,7 +10,7 @@ use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 use super::{Notifier, Status};
 use crate::reactions::notification::Listed;
 use crate::reactions::route::Target;
-use crate::reactions::router::Beginning;
+use crate::reactions::router::{Beginning, Episode};
 
 impl Notifier {
     /// Receives a message from before the start as at its own time, with the silences of that time.
@@ -71,7 +71,9 @@ impl Notifier {
                 *of != index || left.map(|left| formed.clone_from(left)).is_some()
             });
             (state.has_changes, self.has_changes) = (true, true);
-            let Some(alert) = self.router.raised(id).filter(|_| !delivery.cleared) else {
+            let Some(alert) =
+                self.router.episode(id).map(Episode::current).filter(|_| !delivery.cleared)
+            else {
                 continue;
             };
             // An escalation follows from no message, so reading the stream has not repeated it.

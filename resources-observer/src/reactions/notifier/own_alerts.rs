@@ -271,6 +271,7 @@ impl Notifier {
         let raised = self.router.all_raised().into_iter();
         self.to_republish = raised.map(|message| message.alert.id).collect();
         self.to_republish.sort_unstable();
+        self.republished = self.to_republish.iter().cloned().collect();
         let room = MAX_UNPUBLISHED.saturating_sub(self.own.unpublished.len());
         for end in self.own.recent_ends.iter().take(room) {
             self.own.unpublished.push_front(end.clone());
@@ -278,9 +279,25 @@ impl Notifier {
         (self.own.has_changes, self.has_changes) = (true, true);
     }
 
+    /// Takes a message of the stream. A copy that an update has overtaken there is published once more,
+    /// as the dashboard ignores the update of an alert that it does not know.
+    pub(super) fn check_republished(&mut self, copy: &AlertMessage) {
+        let is_outdated =
+            |current: &AlertMessage| current.progress().revision > copy.progress().revision;
+        if self.republished.contains(&copy.id)
+            && self.router.raised(&copy.id).is_some_and(is_outdated)
+        {
+            self.to_republish.push(copy.id.clone());
+        } else {
+            self.republished.remove(&copy.id);
+        }
+    }
+
     /// The broker has confirmed `alert`.
     pub(in crate::reactions) fn published(&mut self, alert: &AlertMessage) {
-        self.to_republish.retain(|id| *id != alert.id);
+        if let Some(at) = self.to_republish.iter().position(|id| *id == alert.id) {
+            self.to_republish.remove(at);
+        }
         self.own.unpublished.retain(|other| other != alert);
         (self.own.has_changes, self.has_changes) = (true, true);
     }

@@ -54,7 +54,7 @@ impl Router {
         receiver: &str,
         new: Beginning,
     ) {
-        if let Some(Episode { beginnings, .. }) = self.active.get_mut(id)
+        if let Some(Episode { beginnings, .. }) = self.episode_mut(id)
             && !matches!(beginnings.of(receiver), Some(Beginning::In(_)))
         {
             beginnings.set(receiver, new);
@@ -91,7 +91,7 @@ impl Router {
         });
         let ids: Vec<Box<str>> = lost.map(|episode| episode.raised.id.clone()).collect();
         for id in &ids {
-            if let Some(episode) = self.active.get_mut(id).or(self.held_back.get_mut(id)) {
+            if let Some(episode) = self.episode_mut(id) {
                 episode.beginnings.set(receiver, instead);
             }
             self.changes.episodes.insert(id.clone());

@@ -7,7 +7,7 @@ use super::{Context, Episode, Notified, NotifiedAlert, Occasion, Router};
 
 impl Episode {
     /// The alert as it is now, for a receiver that has not heard of it.
-    pub(super) fn current(&self) -> &AlertMessage {
+    pub(in crate::reactions) fn current(&self) -> &AlertMessage {
         self.revised.as_deref().unwrap_or(&self.raised)
     }
 

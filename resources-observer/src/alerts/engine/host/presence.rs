@@ -95,6 +95,8 @@ impl Host {
     fn judge_silent(&mut self, presence: Presence, context: &mut Context<'_>) {
         let silent = &self.rules.silent;
         if !self.may_be_called_silent() {
+            // It was kept for the end of this absence, also if our clock has jumped since.
+            self.delay_ms.take_if(|_| self.silent.holds);
             self.silent.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
