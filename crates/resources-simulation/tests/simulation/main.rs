@@ -16,8 +16,8 @@ use std::env;
 
 use search::{run, search};
 
-/// Together these have the most kinds of events and of their pairs in the time that `make test` allows.
-const FIXED_SEEDS: [u64; 8] = [0, 1, 2, 3, 4, 5, 6, 7];
+/// Chosen so that their stories have many pairs of overlapping events, in the time that `make test` allows.
+const FIXED_SEEDS: [u64; 12] = [714, 1380, 1726, 264, 956, 2718, 2245, 2949, 1746, 2834, 1547, 384];
 
 #[test]
 fn the_guarantees_hold_for_the_fixed_seeds() {
