@@ -10,6 +10,8 @@ pub(crate) const BOOT_WAIT_MS: u64 = 2 * MINUTE_MS;
 pub(crate) const RENAMED_RULES_MS: u64 = 10 * MINUTE_MS;
 /// An unusual average counts for this long after the last unusual value, unless a hold time is running.
 pub(crate) const UNUSUAL_ECHO_MS: u64 = HOUR_MS;
+/// The shortest hold of `unusual` for a metric that has always had the same value.
+pub(crate) const UNUSUAL_CONSTANT_HOLD_MS: u64 = 15 * MINUTE_MS;
 
 // Checks and dependencies
 

@@ -171,9 +171,9 @@ mod tests {
             ("12345: is no client", ""),
             ("The code is invalid", ""),
         ] {
-            let refusal =
+            let response =
                 Refusal { error: String::new(), error_description: Some(description.into()) };
-            assert_eq!(refusal.number(), number);
+            assert_eq!(response.number(), number);
         }
     }
 }

@@ -277,3 +277,22 @@ fn a_host_returns_after_a_pause_and_a_jump_of_the_clock() {
          day 5 00:33:56 for 297 s: pi is paused",
     );
 }
+
+#[test]
+fn a_backup_with_a_long_backlog_repeats_nothing() {
+    assert_holds(
+        "day 1 21:19:40 for 3718 s: container 0 fails
+         day 1 21:20:28 for 3863 s: the services are stopped
+         day 1 22:24:52 for 14 s: a backup is made, and then restored",
+    );
+}
+
+#[test]
+fn a_restore_resolves_an_incident_whose_route_is_gone() {
+    assert_holds(
+        "day 1 03:14:59 for 212 s: container 0 fails
+         day 1 03:15:17 for 1039 s: a backup is made, and then restored
+         day 1 03:18:42 for 1487 s: the observer is killed
+         day 1 03:30:31 for 1491 s: the pager has no route",
+    );
+}

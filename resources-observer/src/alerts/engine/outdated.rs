@@ -60,7 +60,10 @@ impl Engine {
         if !later.ids.is_empty() {
             let has_changed = &|id: &str| later.ids.contains(id);
             // The position in the stream is older than the state where it had a backlog.
-            self.fleet.evaluated = stored_ms.saturating_sub(HOUR_MS)..later.last_alert_ms + 1;
+            let known_ms =
+                Some(self.fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
+            self.fleet.evaluated =
+                known_ms.min(stored_ms).saturating_sub(HOUR_MS)..later.last_alert_ms + 1;
             self.fleet.pipeline.forget_outdated(has_changed);
             self.fleet.pings.forget_outdated(has_changed);
             self.checks.forget_outdated(has_changed);

@@ -21,7 +21,7 @@ use thin_vec::ThinVec;
 
 use super::limits::details;
 use super::problems::is_of_script;
-use crate::defaults::{FORGET_AFTER_MS, UNUSUAL_ECHO_MS};
+use crate::defaults::{FORGET_AFTER_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 
@@ -267,7 +267,7 @@ impl Compared {
     #[expect(clippy::cast_possible_truncation, reason = "the bands have seven digits")]
     fn judge(&mut self, (latest, unit): (f64, &str), rules: &HostRules, context: &mut Context<'_>) {
         let Self { name, sampled_ms, averages, bands, outside_ms, raised_ms, condition, .. } = self;
-        let rule = rule(name, rules);
+        let mut rule = rule(name, rules);
         let is_outside = |(value, [low, high]): &(f32, [f32; 2])| !(low..=high).contains(&value);
         let mut known = averages
             .iter()
@@ -278,6 +278,10 @@ impl Compared {
             condition.judge_absent(EndReason::Forgotten, *sampled_ms, &rule, context);
             return;
         };
+        // Of a metric that has never moved, nobody knows which values are small. A script's are rare.
+        if band[0] >= band[1] && !is_of_script(name) {
+            rule.hold_ms = rule.hold_ms.max(UNUSUAL_CONSTANT_HOLD_MS);
+        }
         let was_open = condition.alert.is_open();
         let is_paused = !was_open && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
         if bands.iter().flatten().any(|band| is_outside(&(latest as f32, *band))) {

@@ -9,7 +9,7 @@ use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 
 use super::{Notifier, Status};
 use crate::reactions::notification::Listed;
-use crate::reactions::route::Target;
+use crate::reactions::route::{Target, targets};
 use crate::reactions::router::{Beginning, Episode};
 
 impl Notifier {
@@ -77,7 +77,16 @@ impl Notifier {
                 continue;
             };
             // An escalation follows from no message, so reading the stream has not repeated it.
-            let listeners = self.listeners_of(alert, &[Target::new(receiver.reaction, 0)]);
+            let (target, reaction) =
+                (Target::new(receiver.reaction, 0), self.config.reaction_of(index));
+            let mut listeners = self.listeners_of(alert, &[target]);
+            // Its route may have been removed since.
+            if targets(&self.config.routes, alert, None)
+                .iter()
+                .all(|it| it.reaction != target.reaction)
+            {
+                listeners.insert(reaction.name.clone(), target.group_ms);
+            }
             self.router.add_listeners(id, listeners);
             self.router.note_beginning(id, &receiver.key, Beginning::In(0));
             self.router.note_announcement(id, &receiver.key);

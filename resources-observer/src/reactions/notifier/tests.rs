@@ -5,7 +5,7 @@ mod undelivered;
 use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source};
-use resources_core::contract::{AlertState, HostName, Topic, TraceParent};
+use resources_core::contract::{Alert, AlertState, HostName, Topic, TraceParent};
 
 use super::*;
 use crate::reactions::Reactions;

@@ -186,17 +186,24 @@ fn check_times(
                 || state.host(host).is_removed
         });
         let is_uncertain = subject.is_possible(state) && !subject.is_present(state);
-        lacks_samples
+        state.clock_offset != 0
+            || lacks_samples
             || is_reconfigured
             || is_uncertain
             || !state.runs(Part::Broker)
-            || state.clock_offset != 0
     };
     let loses_samples = world.events.iter().any(|event| {
         matches!(
             event.what,
             What::Restore | What::BrokerLosesData | What::HubDiskIsFull | What::HubDiskIsReadOnly
         ) && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
+    });
+    // The reported times may be those of a wrong clock, and of another problem.
+    let has_wrong_clock = world.events.iter().any(|event| {
+        let What::ClockIsOff(by) = event.what else { return false };
+        let margin = by.unsigned_abs() + 2 * MINUTE;
+        event.at < until.max(problem.end) + margin
+            && since.min(problem.start) < event.end() + margin
     });
     let is_wrong = since.abs_diff(problem.start) > TIME_TOLERANCE
         || until.abs_diff(problem.end) > TIME_TOLERANCE;
@@ -206,7 +213,12 @@ fn check_times(
             .iter()
             .find(|it| it.contains(&problem.start))
             .map_or(around.end, |it| it.end);
-    if is_wrong && is_alone && !loses_samples && !touches(&world.spans(is_blurred), &noticed) {
+    if is_wrong
+        && is_alone
+        && !loses_samples
+        && !has_wrong_clock
+        && !touches(&world.spans(is_blurred), &noticed)
+    {
         let detail = (
             subject,
             since.cast_signed() - problem.start.cast_signed(),
