@@ -18,8 +18,8 @@ use resources_core::contract::Alert;
 use resources_history::alerts::AlertEntry;
 
 use self::subject::Subject;
-use self::truth::{Truth, after};
-use crate::story::{Channel, Event, Part, What, time_text};
+use self::truth::Truth;
+use crate::story::{Channel, time_text};
 use crate::transcript::{Listed, Transcript};
 use crate::world::World;
 
@@ -88,20 +88,6 @@ impl Oracle<'_> {
             Some(Notified { at, subject: subject_of(&listed.alert)?, listed })
         })
         .collect()
-    }
-
-    /// Whether the observer ends after a delivery at `time` that neither its file nor the broker has noted.
-    fn may_forget_delivery(&self, time: u64) -> bool {
-        let World { events, .. } = self.world;
-        let loses_state = |event: &Event| {
-            matches!(event.what, What::Restore | What::HubDiskIsFull | What::HubDiskIsReadOnly)
-                && event.span().contains(&time)
-        };
-        let recording =
-            self.world.spans(|state| state.runs(Part::Observer) && state.runs(Part::Broker));
-        let unrecorded = time..after(&recording, time, 30).unwrap_or(u64::MAX);
-        let mut downtimes = events.iter().filter_map(|event| event.downtime(Part::Observer));
-        events.iter().any(loses_state) && downtimes.any(|down| unrecorded.contains(&down.start))
     }
 
     /// The longest time from an alert to its notification on `channel`.

@@ -132,8 +132,7 @@ fn is_supported(events: &[Event]) -> bool {
         let is_down = |part, span: &Range<u64>| {
             others.iter().filter_map(|it| it.downtime(part)).any(|down| overlaps(&down, span, 30))
         };
-        let is_disk_fault = |what| matches!(what, What::HubDiskIsFull | What::HubDiskIsReadOnly);
-        let sets_state_back = |what| what == What::Restore || is_disk_fault(what);
+        let sets_state_back = What::sets_state_back;
         let restarts_tracker = |what: What| {
             matches!(what, What::Reboot(_) | What::Crash(_) | What::Rename(_) | What::Remove(_))
                 && what.host() == event.what.host()
@@ -146,6 +145,10 @@ fn is_supported(events: &[Event]) -> bool {
             What::Acknowledge | What::Silence(_) | What::SilenceChecks => {
                 !is_down(Part::Web, &start) && !is_down(Part::Broker, &start)
             }
+            // Samples that are read again are evaluated by the later rules.
+            What::Pause(_) | What::RaiseThreshold(_) => !others.iter().any(|it| {
+                it.what.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
+            }),
             What::Reboot(_) | What::Crash(_) => !any(30, &restarts_tracker),
             What::Rename(_) | What::Remove(_) => {
                 let is_announced =
@@ -163,7 +166,16 @@ fn is_supported(events: &[Event]) -> bool {
                 let is_announcement = |what| matches!(what, What::Rename(_) | What::Remove(_));
                 let loses_announcement =
                     is_unread.contains(&true) && any(3 * HOUR, &is_announcement);
-                !any(3 * HOUR, &sets_state_back) && !loses_announcement
+                // The web server can publish those again only once the broker is back.
+                let is_muting = |what| {
+                    matches!(what, What::Acknowledge | What::Silence(_) | What::SilenceChecks)
+                };
+                let mut ends =
+                    others.iter().filter_map(|it| it.downtime(Part::Observer)).map(|down| down.end);
+                let loses_muting = is_unread[0]
+                    && any(3 * HOUR, &is_muting)
+                    && ends.any(|end| span.contains(&end));
+                !any(3 * HOUR, &sets_state_back) && !loses_announcement && !loses_muting
             }
             What::HubDiskIsFull | What::HubDiskIsReadOnly => {
                 let loses_both = is_down(Part::Observer, &span) && is_down(Part::Broker, &span);

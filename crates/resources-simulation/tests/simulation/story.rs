@@ -169,6 +169,11 @@ impl What {
         }
     }
 
+    /// Whether the observer's file can be out of date afterwards.
+    pub(crate) const fn sets_state_back(self) -> bool {
+        matches!(self, Self::Restore | Self::HubDiskIsFull | Self::HubDiskIsReadOnly)
+    }
+
     pub(crate) const fn job(self) -> Option<Job> {
         match self {
             Self::JobFails(job) | Self::JobHangs(job) | Self::JobDoesNotRun(job) => Some(job),

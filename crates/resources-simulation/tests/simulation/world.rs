@@ -15,6 +15,9 @@ pub(crate) const STARTING: u64 = 70;
 /// After a boot, the hub may wait this long for them.
 const SETTLING: u64 = 200;
 
+/// The time in which the broker has what the observer has done, with the steps of the simulation.
+const RECORDING: u64 = 30;
+
 /// How long the dashboard takes to move the settings of a renamed host.
 const MOVING_SETTINGS: u64 = 6;
 
@@ -224,7 +227,7 @@ impl World {
                     .filter_map(|it| event.downtime(*it))
                     .any(|it| it.contains(&end))
             });
-            if is_blurred {
+            if is_blurred || self.may_forget(end) {
                 // The hub may take the run for a success, so a later alert is another one.
                 changes.retain(|(at, _)| *at < run - 3 * HOUR);
                 let unclear = JobState::Unclear;
@@ -241,6 +244,19 @@ impl World {
             run += job.period();
         }
         changes
+    }
+
+    /// Whether the observer ends so soon after `time` that neither its file nor the broker has what it did then.
+    pub(crate) fn may_forget(&self, time: u64) -> bool {
+        let downtimes = |part| self.events.iter().filter_map(move |event| event.downtime(part));
+        let mut recorded = time + RECORDING;
+        while let Some(down) =
+            downtimes(Part::Broker).find(|it| it.start < recorded && recorded < it.end + RECORDING)
+        {
+            recorded = down.end + RECORDING;
+        }
+        self.events.iter().any(|event| event.what.sets_state_back() && event.span().contains(&time))
+            && downtimes(Part::Observer).any(|down| (time..recorded).contains(&down.start))
     }
 
     pub(crate) fn at(&self, time: u64) -> &State {
@@ -263,15 +279,20 @@ impl World {
 
     /// The last time up to `latest` at which the hub's clock showed `hub_ms`.
     pub(crate) fn time_of(&self, hub_ms: u64, latest: u64) -> u64 {
+        self.times_of(hub_ms, latest).max().unwrap_or(latest)
+    }
+
+    /// All such times.
+    pub(crate) fn times_of(&self, hub_ms: u64, latest: u64) -> impl Iterator<Item = u64> {
         let shown = hub_ms.saturating_sub(EPOCH_MS) / 1_000;
         let offsets = self.events.iter().filter_map(|event| match event.what {
             What::ClockIsOff(by) => Some(by),
             _ => None,
         });
-        let times = offsets.chain([0]).map(|by| (shown.saturating_add_signed(-by), by));
-        let possible =
-            times.filter(|(time, by)| *time <= latest && self.at(*time).clock_offset == *by);
-        possible.map(|(time, _)| time).max().unwrap_or(latest)
+        let times = offsets.chain([0]).map(move |by| (shown.saturating_add_signed(-by), by));
+        times
+            .filter(move |(time, by)| *time <= latest && self.at(*time).clock_offset == *by)
+            .map(|(time, _)| time)
     }
 }
 

@@ -38,7 +38,7 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
             covers(&oracle.truths[&subject].believed, &wait) && !touches(&muted, &wait)
         };
         let has_waited = match listed.unacknowledged_ms {
-            Some(_) => has_waited(world.time_of(alert.timestamp_ms, at)),
+            Some(_) => world.times_of(alert.timestamp_ms, at).any(has_waited),
             // It is sent again, after the channel has failed.
             None => oracle.truths[&subject]
                 .believed

@@ -91,7 +91,7 @@ fn check_channel(
         ) {
             let own = notified.iter().filter(|it| it.subject == subject && it.at <= time);
             let last: BTreeMap<_, _> = own.map(|it| (&it.listed.alert.id, it)).collect();
-            let known = last.into_values().filter(|it| !oracle.may_forget_delivery(it.at));
+            let known = last.into_values().filter(|it| !oracle.world.may_forget(it.at));
             for alert in
                 known.map(|it| &it.listed.alert).filter(|it| it.state == AlertState::Raised)
             {
@@ -193,10 +193,8 @@ fn check_times(
             || !state.runs(Part::Broker)
     };
     let loses_samples = world.events.iter().any(|event| {
-        matches!(
-            event.what,
-            What::Restore | What::BrokerLosesData | What::HubDiskIsFull | What::HubDiskIsReadOnly
-        ) && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
+        (event.what.sets_state_back() || event.what == What::BrokerLosesData)
+            && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
     });
     // The reported times may be those of a wrong clock, and of another problem.
     let has_wrong_clock = world.events.iter().any(|event| {

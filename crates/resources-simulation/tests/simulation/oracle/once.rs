@@ -62,7 +62,7 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
         });
         let problems = unused.get_mut(&subject).expect("it is true");
         match problems.iter().position(|problem| problem.contains(&at)) {
-            _ if succeeds_other_kind => {}
+            _ if succeeds_other_kind || oracle.world.may_forget(at) => {}
             Some(index) => drop(problems.remove(index)),
             None => violations.add("one problem has one id", at, describe),
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use resources_core::contract::AlertState;
+use resources_core::contract::{AlertState, EndReason};
 
 use super::subject::Subject;
 use super::truth::{Truth, touches};
@@ -109,9 +109,13 @@ fn check_channel(
 /// The alerts that a channel knows to be open at `time`, whether their problem is present or recurs.
 fn open_ids<'a>(notified: &[Notified<'a>], time: u64) -> BTreeSet<&'a str> {
     let mut open = BTreeSet::new();
-    for Notified { listed, .. } in notified.iter().filter(|it| it.at <= time) {
+    for Notified { at, listed, .. } in notified.iter().filter(|it| it.at <= time) {
+        // Its successor is on the way.
+        let is_just_replaced = listed.alert.reason == Some(EndReason::Replaced) && time < at + 30;
         match listed.alert.state {
-            AlertState::Cleared if !listed.stays_open => open.remove(&*listed.alert.id),
+            AlertState::Cleared if !listed.stays_open && !is_just_replaced => {
+                open.remove(&*listed.alert.id)
+            }
             _ => open.insert(&*listed.alert.id),
         };
     }

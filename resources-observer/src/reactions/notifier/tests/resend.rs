@@ -6,6 +6,7 @@ use serde_json::json;
 use super::*;
 use crate::broker::BrokerState;
 use crate::reactions::delivery::{Again, FailedAttempt, Undelivered};
+use crate::reactions::notification::Listed;
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 
