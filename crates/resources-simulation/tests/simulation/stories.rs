@@ -296,3 +296,17 @@ fn a_restore_resolves_an_incident_whose_route_is_gone() {
          day 1 03:30:31 for 1491 s: the pager has no route",
     );
 }
+
+#[test]
+fn one_long_incident_does_not_hide_the_next() {
+    assert_holds(
+        "day 1 02:00:00 for 1200 s: the CPU of nas is full
+         day 2 02:00:00 for 1200 s: the CPU of nas is full
+         day 3 02:00:00 for 1200 s: the CPU of nas is full
+         day 4 02:00:00 for 1200 s: the CPU of nas is full
+         day 4 08:00:00 for 43200 s: the CPU of nas is full
+         day 5 02:00:00 for 1200 s: the CPU of nas is full
+         day 6 02:00:00 for 1200 s: the CPU of nas is full
+         day 6 08:00:00 for 36000 s: the CPU of nas is full",
+    );
+}
