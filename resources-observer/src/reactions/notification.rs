@@ -65,7 +65,7 @@ pub(super) struct Listed {
     /// In an end: whether only an outage of a recurring alert is over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) stays_open: bool,
-    /// The name under which the alert was raised, if its host was renamed since.
+    /// The name under which the alert was raised, if its host was renamed since and Alertmanager needs that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) first_host: Option<HostName>,
     /// Whether its problem has ended while the notification was being sent.

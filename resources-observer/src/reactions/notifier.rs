@@ -287,6 +287,9 @@ impl Notifier {
 
     pub(super) fn follow_removal(&mut self, removal: &Removal) {
         if let Some(successor) = &removal.successor {
+            if self.config.reactions.iter().any(|it| it.sender.resend_every().is_some()) {
+                self.router.keep_first_host(&removal.host);
+            }
             self.router.rename(&removal.host, successor);
         }
         self.own.ledgers.values_mut().for_each(|ledger| ledger.follow(removal));

@@ -102,7 +102,7 @@ pub(super) struct Episode {
     /// The receivers that were sent it as present, and no end of that outage since.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     announced: BTreeSet<Box<str>>,
-    /// The name under which it was raised, if its host was renamed since.
+    /// The name under which it was raised, if its host was renamed since and Alertmanager needs that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) first_host: Option<HostName>,
 }

@@ -54,13 +54,18 @@ impl Engine {
         true
     }
 
-    /// Gives the hosts their own rules whose rename is long ago.
+    /// Forgets the former name of each host whose table has followed, or whose rename is long ago.
     pub(super) fn drop_former_rules(&mut self, now_ms: u64) {
-        let is_old = |_: &_, (_, renamed_ms): &mut (_, u64)| {
-            now_ms.abs_diff(*renamed_ms) >= RENAMED_RULES_MS
+        let is_done = |(name, (_, renamed_ms)): &(&HostName, &(HostName, u64))| {
+            self.fleet.name_in_rules(name, &self.rules) == *name
+                || now_ms.abs_diff(*renamed_ms) >= RENAMED_RULES_MS
         };
-        let renamed: Vec<_> = self.fleet.former_names.extract_if(.., is_old).collect();
-        renamed.iter().for_each(|(name, _)| self.look_up_rules(name));
+        let done: Vec<HostName> =
+            self.fleet.former_names.iter().filter(is_done).map(|(name, _)| name.clone()).collect();
+        for name in done {
+            self.fleet.former_names.remove(&name);
+            self.look_up_rules(&name);
+        }
     }
 
     fn look_up_rules(&mut self, name: &HostName) {

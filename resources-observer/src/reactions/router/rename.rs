@@ -6,13 +6,24 @@ use super::{Episode, Router};
 
 impl Episode {
     fn rename(&mut self, successor: &HostName) {
-        self.first_host.get_or_insert_with(|| self.raised.host.clone());
         let messages = [Some(&mut self.raised), self.revised.as_deref_mut(), self.cleared.as_mut()];
         messages.into_iter().flatten().for_each(|message| message.host = successor.clone());
     }
 }
 
 impl Router {
+    /// Has the open alerts of `host` remember that name, for a service that knows them by it.
+    pub(in crate::reactions) fn keep_first_host(&mut self, host: &HostName) {
+        let all = self.active.of_host(host).chain(self.held_back.values());
+        let ids: Vec<_> =
+            all.filter(|it| it.raised.host == *host).map(|it| it.raised.id.clone()).collect();
+        for id in ids {
+            if let Some(episode) = self.episode_mut(&id) {
+                episode.first_host.get_or_insert_with(|| host.clone());
+            }
+        }
+    }
+
     pub(in crate::reactions) fn rename(&mut self, host: &HostName, successor: &HostName) {
         for mut episode in self.active.take_of_host(host) {
             episode.rename(successor);

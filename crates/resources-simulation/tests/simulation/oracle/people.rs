@@ -4,7 +4,7 @@ use resources_core::contract::AlertState;
 
 use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::story::{Channel, MINUTE, Part};
+use crate::story::{Channel, Host, MINUTE, Part};
 
 /// The time in which an acknowledgement or a silence reaches all parts that run.
 const SPREADING: u64 = 30;
@@ -86,8 +86,17 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                 // A problem that outlasts its silence notifies then.
                 let is_released =
                     *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
-                if (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
-                    .contains(&made_at)
+                // In a backlog, nobody knows yet that this name will be that of the silence.
+                let is_former = |host: Host| {
+                    let mut earlier = 0..oracle.world.at(made_at).host(host).renames;
+                    let was_silenced =
+                        |it: u8| oracle.world.at(silence.start).host(host).renames <= it;
+                    earlier
+                        .any(|it| host.name(it) == listed.alert.host.as_str() && !was_silenced(it))
+                };
+                if !subject.host().is_some_and(is_former)
+                    && (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
+                        .contains(&made_at)
                     && !is_released
                 {
                     violations.add("a silence holds notifications back", *at, subject);
