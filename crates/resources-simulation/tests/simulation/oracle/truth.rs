@@ -37,7 +37,17 @@ pub(crate) struct Truth {
 
 impl Truth {
     pub(crate) fn new(subject: Subject, world: &World) -> Self {
-        let possible = world.spans(|state| subject.is_possible(state));
+        let mut possible = world.spans(|state| subject.is_possible(state));
+        // A pause may end between the return of a host and its first sample.
+        if let Subject::Offline(host) = subject {
+            let paused = world.spans(|state| state.settings.is_paused[host as usize]);
+            let is_just_back = |end: &u64| {
+                !world.at(end - 15).host(host).is_online() && !touches(&possible, &(*end..*end))
+            };
+            let ends: Vec<u64> = paused.iter().map(|it| it.end).filter(is_just_back).collect();
+            possible.extend(ends.into_iter().map(|end| end..end + 1));
+            possible.sort_by_key(|span| span.start);
+        }
         let visible = world.spans(|state| {
             subject.is_visible(state) && state.runs(Part::Broker) && !subject.is_possible(state)
         });
