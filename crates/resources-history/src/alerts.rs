@@ -12,7 +12,7 @@ pub(super) mod uptime;
 use std::sync::Arc;
 
 use resources_core::bus::Position;
-use resources_core::contract::{EndReason, HostName};
+use resources_core::contract::HostName;
 use resources_store::{Database, Json, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, named_params, params};
@@ -224,13 +224,17 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
     let host = match entry.cleared_ms {
         // As its messages name it, until the last one.
         None => Some(entry.host.as_str().to_owned()),
-        // It may have begun under another name, while a removed host had this one.
-        Some(cleared_ms)
-            if !matches!(entry.reason, Some(EndReason::HostRemoved | EndReason::Forgotten)) =>
-        {
-            current_name(transaction, entry.host.as_str(), cleared_ms)?
+        Some(cleared_ms) => {
+            // It may have begun under another name, while a host that is now removed had this one.
+            let renamed_ms: Option<u64> = transaction
+                .prepare_cached("SELECT max(until_ms) FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3")?
+                .query_row((entry.host.as_str(), entry.since_ms, cleared_ms), |row| row.get(0))?;
+            current_name(
+                transaction,
+                entry.host.as_str(),
+                renamed_ms.map_or(entry.since_ms, |ms| ms + 1),
+            )?
         }
-        Some(_) => current_name(transaction, entry.host.as_str(), entry.since_ms)?,
     };
     let Some(host) = host else {
         transaction.prepare_cached("DELETE FROM alert WHERE id = ?1")?.execute([&entry.id])?;
@@ -467,5 +471,10 @@ mod tests {
         let absent = |host| absences(&store.connection, host, 0).unwrap().len();
         assert_eq!(["web", "shop"].map(absent), [1, 0]);
         assert_eq!((hosts(&store), host_of(&store, "late")), ([None, None, web], None));
+
+        // A host with an open alert takes the name of the removed one.
+        remove("new", Some("shop"), removed_ms + 2);
+        write(&mut store, AlertEntry { host: HostName::new("shop").unwrap(), ..cleared("moved") });
+        assert_eq!(host_of(&store, "moved").as_deref(), Some("shop"));
     }
 }

@@ -21,7 +21,7 @@ use thin_vec::ThinVec;
 
 use super::limits::details;
 use super::problems::is_of_script;
-use crate::defaults::{FORGET_AFTER_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
+use crate::defaults::{FORGET_AFTER_MS, MINUTE_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 
@@ -62,9 +62,9 @@ struct Compared {
     /// The moving average of each of the [`TIMESCALES`]. Steps of a second would vanish in an `f32`.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
-    /// When a value itself was last outside a band.
+    /// The minute in which a value itself was last outside a band. It wraps around, so that it fits beside `count`.
     #[serde(skip_serializing_if = "is_default")]
-    outside_ms: u64,
+    outside_minute: u16,
     /// When it last raised an alert.
     #[serde(skip_serializing_if = "is_default")]
     raised_ms: u64,
@@ -266,7 +266,9 @@ impl Compared {
 
     #[expect(clippy::cast_possible_truncation, reason = "the bands have seven digits")]
     fn judge(&mut self, (latest, unit): (f64, &str), rules: &HostRules, context: &mut Context<'_>) {
-        let Self { name, sampled_ms, averages, bands, outside_ms, raised_ms, condition, .. } = self;
+        let Self {
+            name, sampled_ms, averages, bands, outside_minute, raised_ms, condition, ..
+        } = self;
         let mut rule = rule(name, rules);
         let is_outside = |(value, [low, high]): &(f32, [f32; 2])| !(low..=high).contains(&value);
         let mut known = averages
@@ -284,14 +286,15 @@ impl Compared {
         }
         let was_open = condition.alert.is_open();
         let is_paused = !was_open && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
+        let minute = (*sampled_ms / MINUTE_MS) as u16;
         if bands.iter().flatten().any(|band| is_outside(&(latest as f32, *band))) {
-            *outside_ms = *sampled_ms;
+            *outside_minute = minute;
         }
+        let inside_ms = u64::from(minute.wrapping_sub(*outside_minute)) * MINUTE_MS;
         // An average returns to a narrow band only hours after the values have.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
-        let holds =
-            is_outside(&(value, band)) && sampled_ms.abs_diff(*outside_ms) <= echo_ms && !is_paused;
+        let holds = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
         let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
         context.with_details(
             || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },
