@@ -1,14 +1,43 @@
 //! A cluster of three nodes, and the loss of one.
 
+use std::time::Duration;
+
 use resources_core::bus::inspect::{Declaration, Inspector, Presence};
 use resources_core::bus::{Source, Start};
 use resources_core::test_support::{Nats, bus_config, free_port, open_bus};
 use serde_json::Value;
+use tokio::time::{sleep, timeout};
 
 use super::{bus, operate};
 use crate::bus_suite::{bodies, publish, subscribed};
 
-fn cluster() -> [Nats; 3] {
+/// Now and then NATS forms its cluster without one of the nodes, and never takes that in. Such a cluster
+/// is replaced.
+async fn cluster() -> [Nats; 3] {
+    for _ in 0..3 {
+        let nodes = start_nodes();
+        if timeout(Duration::from_secs(40), until_all_take_streams(&nodes[0])).await.is_ok() {
+            return nodes;
+        }
+    }
+    panic!("NATS forms no cluster of three nodes");
+}
+
+async fn until_all_take_streams(node: &Nats) {
+    let (client, stream) = (node.client().await, r#"{"name":"probe","num_replicas":3}"#);
+    loop {
+        // Without a leader there is no response.
+        let request = client.request("$JS.API.STREAM.CREATE.probe", stream.into());
+        if let Ok(Ok(response)) = timeout(Duration::from_secs(2), request).await
+            && serde_json::from_slice::<Value>(&response.payload).unwrap()["error"].is_null()
+        {
+            return;
+        }
+        sleep(Duration::from_millis(100)).await;
+    }
+}
+
+fn start_nodes() -> [Nats; 3] {
     let ports = [(); 3].map(|()| free_port());
     let routes = ports.map(|port| format!("nats://127.0.0.1:{port}")).join(", ");
     std::array::from_fn(|node| {
@@ -21,12 +50,7 @@ fn cluster() -> [Nats; 3] {
 
 #[tokio::test]
 async fn a_cluster_gets_three_replicas_and_outlives_the_node_of_a_reader() {
-    let mut nodes = cluster();
-    // Another installation, which waits until all three nodes take streams.
-    let first = open_bus(&format!("{}?replicas=3", nodes[0].url()), "first");
-    publish(&first, "web.measure", "0").await;
-    first.close().await;
-
+    let mut nodes = cluster().await;
     let bus = bus(&nodes[0]);
     let mut reader = subscribed(&bus, Source::Analyses(Start::First)).await;
     let stream = operate(&nodes[0], "STREAM.INFO.resources_analyses", Value::Null).await;
@@ -45,7 +69,7 @@ async fn a_cluster_gets_three_replicas_and_outlives_the_node_of_a_reader() {
 
 #[tokio::test]
 async fn one_replica_in_a_cluster_is_a_difference_unless_the_url_asks_for_it() {
-    let nodes = cluster();
+    let nodes = cluster().await;
     let single = format!("{}?replicas=1", nodes[0].url());
     let bus = open_bus(&single, "resources");
     publish(&bus, "web.measure", "0").await;
