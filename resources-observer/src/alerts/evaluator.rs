@@ -124,7 +124,8 @@ impl Evaluator {
         if self.is_new() {
             Past::default()
         } else {
-            Past::after(self.judge.engine.stored_ms(), self.started_ms)
+            let engine = &self.judge.engine;
+            Past::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
         }
     }
 
@@ -218,6 +219,8 @@ impl Evaluator {
         }
         if self.has_past {
             self.judge.engine.set_stored_ms(now.ms);
+        } else {
+            self.judge.engine.extend_unconnected(self.started_ms, now.ms);
         }
         self.judge.checkpoint.return_to_file(now.instant.into_std());
         self.judge.store()?;

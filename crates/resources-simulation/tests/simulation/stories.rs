@@ -1,6 +1,7 @@
 //! Stories that break a guarantee unless one particular bug is absent. Paste here what the search prints.
 
 use crate::search::run;
+use crate::story::{DAY, HOUR, MINUTE};
 
 #[track_caller]
 fn assert_holds(story: &str) {
@@ -309,4 +310,21 @@ fn one_long_incident_does_not_hide_the_next() {
          day 6 02:00:00 for 1200 s: the CPU of nas is full
          day 6 08:00:00 for 36000 s: the CPU of nas is full",
     );
+}
+
+#[test]
+fn two_restarts_while_the_broker_is_down_keep_a_running_hold_time() {
+    let story = "day 1 12:00:00 for 1800 s: the CPU of nas is full
+                 day 1 12:04:00 for 600 s: the broker is killed
+                 day 1 12:04:10 for 10 s: the observer is killed
+                 day 1 12:10:00 for 10 s: the observer is killed";
+    assert_holds(story);
+    // The oracle allows a new hold time after an outage, but only one minute of it is left.
+    let (transcript, _) = run(&story.parse().expect("a story"));
+    let (raised_at, _) = transcript
+        .published
+        .iter()
+        .find(|(_, alert)| alert.resource.as_deref() == Some("cpu"))
+        .expect("an alert about the CPU");
+    assert!(raised_at % DAY < 12 * HOUR + 16 * MINUTE, "{transcript}");
 }

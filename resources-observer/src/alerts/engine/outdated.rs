@@ -5,6 +5,7 @@
 //! alerts and jobs over, and only skims the samples that it had evaluated.
 
 use std::collections::{BTreeMap, HashSet};
+use std::ops::Range;
 
 use resources_core::contract::{AlertMessage, Analysis, Removal};
 use resources_model::jobs::{JobStatus, RunOutcome};
@@ -35,8 +36,21 @@ impl Engine {
         if self.fleet.stored_ms == 0 { self.fleet.ticked_ms } else { self.fleet.stored_ms }
     }
 
+    /// The time after [`stored_ms`](Self::stored_ms) in which it ran without having caught up.
+    pub(in crate::alerts) fn unconnected(&self) -> Range<u64> {
+        self.fleet.unconnected.clone()
+    }
+
+    /// It is stored at `now_ms` by a process that has not caught up since `started_ms`.
+    pub(in crate::alerts) fn extend_unconnected(&mut self, started_ms: u64, now_ms: u64) {
+        let Range { start, end } = self.unconnected();
+        let start = if start < end { start.min(started_ms) } else { started_ms };
+        self.fleet.unconnected = start..end.max(now_ms + 1);
+    }
+
     /// After our clock was set back, the earlier time stays: the alerts until then are no later messages.
     pub(in crate::alerts) const fn set_stored_ms(&mut self, stored_ms: u64) {
+        self.fleet.unconnected = 0..0;
         if stored_ms > self.fleet.stored_ms || self.fleet.stored_ms - stored_ms > DAY_MS {
             self.fleet.stored_ms = stored_ms;
         }
