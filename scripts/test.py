@@ -150,15 +150,16 @@ class Suite:
     def check_documentation_and_benchmarks(self) -> None:
         if not self.is_compiled:
             return
-        self.report.run("Rust: rustdoc", *LOWEST_PRIORITY, *rust.documentation_check(self.crates))
+        documented = [crate for crate in self.crates if (CRATES[crate] / "src").is_dir()]
+        self.report.run("Rust: rustdoc", *LOWEST_PRIORITY, *rust.documentation_check(documented))
         if self.wants("rust"):
             command = [*LOWEST_PRIORITY, "cargo", *rust.benchmarks()]
             rust.compile_and_lint(self.report, "Rust: compile and lint the benchmarks", command)
 
     def check_and_test_documentation(self) -> None:
         self.check_documentation_and_benchmarks()
-        # The CLI has no library, and so no documentation tests.
-        if self.crates != [rust.CLI]:
+        # Only libraries have documentation tests.
+        if any((CRATES[crate] / "src/lib.rs").is_file() for crate in self.crates):
             command = ["cargo", "test", "--locked", "--doc", *rust.packages(self.crates)]
             self.report.run("Rust: documentation tests", *LOWEST_PRIORITY, *command)
 
