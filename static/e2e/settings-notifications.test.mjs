@@ -143,7 +143,7 @@ describe('notifications in the settings', () => {
     await stage.isAccessible('notifications');
 
     await set({ 'host.hub.paused': true });
-    await until(() => about(/no longer watched/));
+    await until(() => about(/paused, and not watched/));
     await hub.open('viewer', '#/host/hub');
     await stage.page.locator('[data-rules-summary]').getByText('paused').waitFor();
   });
