@@ -89,6 +89,7 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     };
     let episodes = progress
         .recurrence
+        .filter(|it| it.episodes > 1)
         .map(|it| format!(" ({} times since {})", it.episodes, time(it.first_ms)));
     // The name of a process or a directory must not forge a line.
     plain_line(&(line + &episodes.unwrap_or_default()))

@@ -117,7 +117,8 @@ export function asOf(alert: AlertEntry, nowMs: number): string {
 export function recurrence({ progress }: AlertEntry, nowMs: number): string {
   if (progress?.recurrence === undefined) return '';
   const { episodes, first_ms } = progress.recurrence;
-  return `${format.count(episodes)} times since ${moment(first_ms, nowMs)}`;
+  const count = episodes === 1 ? 'once' : `${format.count(episodes)} times`;
+  return `${count} since ${moment(first_ms, nowMs)}`;
 }
 
 /** Whether an active, recurring alert is in an episode; empty for other alerts. */
