@@ -2,13 +2,15 @@
 
 use crate::search::run;
 use crate::story::{DAY, HOUR, MINUTE};
+use crate::transcript::Transcript;
 
 #[track_caller]
-fn assert_holds(story: &str) {
+fn assert_holds(story: &str) -> Transcript {
     let (transcript, violations) = run(&story.parse().expect("a story"));
     if let Some(violation) = violations.first() {
         panic!("Expected: {violation}\n\nWhat people saw:\n{transcript}");
     }
+    transcript
 }
 
 #[test]
@@ -318,13 +320,24 @@ fn two_restarts_while_the_broker_is_down_keep_a_running_hold_time() {
                  day 1 12:04:00 for 600 s: the broker is killed
                  day 1 12:04:10 for 10 s: the observer is killed
                  day 1 12:10:00 for 10 s: the observer is killed";
-    assert_holds(story);
+    let transcript = assert_holds(story);
     // The oracle allows a new hold time after an outage, but only one minute of it is left.
-    let (transcript, _) = run(&story.parse().expect("a story"));
     let (raised_at, _) = transcript
         .published
         .iter()
         .find(|(_, alert)| alert.resource.as_deref() == Some("cpu"))
         .expect("an alert about the CPU");
     assert!(raised_at % DAY < 12 * HOUR + 16 * MINUTE, "{transcript}");
+}
+
+#[test]
+fn one_episode_of_a_flapping_container_is_not_counted_aloud() {
+    let story = "day 1 10:59:17 for 8 s: container 0 fails
+                 day 1 11:00:52 for 8 s: container 0 fails
+                 day 1 11:01:16 for 3461 s: the web server is killed
+                 day 1 11:04:57 for 8 s: container 0 fails
+                 day 1 11:13:41 for 8 s: container 0 fails
+                 day 1 11:15:10 for 8 s: container 0 fails";
+    let transcript = assert_holds(story).to_string();
+    assert!(transcript.contains("stable again") && !transcript.contains("1 times"), "{transcript}");
 }

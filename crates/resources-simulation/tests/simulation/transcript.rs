@@ -80,6 +80,14 @@ impl Notification {
 }
 
 impl Transcript {
+    /// Whether the dashboard or a notification has shown that the alert stays open between episodes.
+    pub(crate) fn was_dormant(&self, id: &str) -> bool {
+        let mut entries = self.dashboards.iter().flat_map(|(_, entries)| entries);
+        let mut listed = self.notifications.iter().flat_map(|it| &it.alerts);
+        entries.any(|it| &*it.id == id && it.is_dormant())
+            || listed.any(|it| &*it.alert.id == id && it.alert.progress().is_dormant())
+    }
+
     /// The open alerts of the dashboard at `time`.
     pub(crate) fn dashboard(&self, time: u64) -> &[AlertEntry] {
         let count = self.dashboards.partition_point(|(at, _)| *at <= time);

@@ -96,12 +96,7 @@ fn check_channel(
                 known.map(|it| &it.listed.alert).filter(|it| it.state == AlertState::Raised)
             {
                 // An incident stays open as long as its alert, and a metric is only said to recur.
-                let stays_open = oracle
-                    .transcript
-                    .dashboards
-                    .iter()
-                    .flat_map(|(_, entries)| entries)
-                    .any(|it| it.id == alert.id && it.is_dormant())
+                let stays_open = oracle.transcript.was_dormant(&alert.id)
                     || alert.progress().recurrence.is_some();
                 let needs_end = match channel {
                     Channel::Pager => !stays_open,
