@@ -43,9 +43,10 @@ fn check_notification(
     };
     let rank = |subject| matches!(subject, Subject::Offline(_) | Subject::Pipeline);
     if let Some(worst) = trouble.clone().filter(is_wrong).map(|(_, subject)| rank(subject)).max() {
-        let linked =
-            trouble.filter(may_be_wrong).find(|(listed, _)| link.ends_with(&*listed.alert.id));
-        let is_worst = linked.is_some_and(|(listed, subject)| {
+        // A late notification may list an alert under both names of its host.
+        let mut linked =
+            trouble.filter(may_be_wrong).filter(|(listed, _)| link.ends_with(&*listed.alert.id));
+        let is_worst = linked.any(|(listed, subject)| {
             rank(subject) >= worst
                 && (subject.host().is_none() || title.contains(listed.alert.host.as_str()))
         });
