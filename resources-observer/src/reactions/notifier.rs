@@ -170,7 +170,7 @@ impl Notifier {
             }
         }
         // New receivers are not notified of the failure of a reaction that is gone or has no route.
-        self.judge_reactions(now_ms);
+        self.clear_channel_alerts(now_ms);
         self.offer(self.router.all_raised(), upgraded);
     }
 
@@ -333,7 +333,8 @@ impl Notifier {
             self.config.routes.iter().map(|route| route.after_ms).filter(|ms| *ms > 0).collect();
         self.escalation_ms = self.router.escalate(&waits_ms, self.started_ms, now_ms, &mut routed);
         self.add_routed(routed, now_ms);
-        self.judge_reactions(now_ms);
+        self.clear_channel_alerts(now_ms);
+        self.raise_channel_alerts(now_ms);
         for index in 0..self.receivers.len() {
             self.add_due(index, now_ms);
             self.add_regular(index, now_ms);

@@ -341,3 +341,13 @@ fn one_episode_of_a_flapping_container_is_not_counted_aloud() {
     let transcript = assert_holds(story).to_string();
     assert!(transcript.contains("stable again") && !transcript.contains("1 times"), "{transcript}");
 }
+
+#[test]
+fn a_restore_keeps_the_one_alert_about_a_failing_channel() {
+    assert_holds(
+        "day 1 16:50:36 for 3928 s: the channel pager fails
+         day 1 16:53:14 for 44 s: pi reboots
+         day 1 17:00:31 for 479 s: the pager has no route
+         day 1 17:05:43 for 321 s: a backup is made, and then restored",
+    );
+}

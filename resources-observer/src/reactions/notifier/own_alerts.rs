@@ -61,8 +61,8 @@ pub(super) fn failing_reaction(alert: &Alert) -> Option<&str> {
 }
 
 impl Notifier {
-    /// Raises an alert for each reaction that keeps failing, and clears the others.
-    pub(super) fn judge_reactions(&mut self, now_ms: u64) {
+    /// Clears the alert of each channel that works again, or is no longer used.
+    pub(super) fn clear_channel_alerts(&mut self, now_ms: u64) {
         let end_of = |alert: &AlertMessage| {
             let name = failing_reaction(alert)?;
             let reason = match self.config.reactions.iter().position(|it| *it.name == *name) {
@@ -74,6 +74,11 @@ impl Notifier {
         };
         let ends: Vec<_> = self.own.raised.iter().filter_map(end_of).collect();
         ends.into_iter().for_each(|(alert, reason)| self.clear_own(alert, reason, now_ms));
+    }
+
+    /// Raises an alert for each channel that keeps failing. That needs a state that is up to date, as the
+    /// stream may already have one.
+    pub(super) fn raise_channel_alerts(&mut self, now_ms: u64) {
         for index in 0..self.config.reactions.len() {
             let name = &*self.config.reactions[index].name;
             if let Some(since_ms) = self.failing_since_ms(index)
