@@ -351,3 +351,22 @@ fn a_restore_keeps_the_one_alert_about_a_failing_channel() {
          day 1 17:05:43 for 321 s: a backup is made, and then restored",
     );
 }
+
+#[test]
+fn a_restore_does_not_repeat_the_restart_of_a_host_that_sent_one_sample() {
+    assert_holds(
+        "day 1 14:18:19 for 242 s: nas reboots
+         day 1 14:21:24 for 293 s: a backup is made, and then restored
+         day 1 14:22:29 for 2671 s: nas drops off the network",
+    );
+}
+
+#[test]
+fn a_restore_keeps_the_end_of_an_escalation_that_was_sent_without_a_broker() {
+    assert_holds(
+        "escalation = 180
+         day 1 10:18:52 for 309 s: the broker is killed
+         day 1 10:20:16 for 1307 s: a backup is made, and then restored
+         day 1 10:24:02 for 1274 s: the channel on-call fails",
+    );
+}

@@ -9,6 +9,7 @@ use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 
 use super::{Notifier, Status};
 use crate::reactions::notification::Listed;
+use crate::reactions::outbox::Entry;
 use crate::reactions::route::{Target, targets};
 use crate::reactions::router::{Beginning, Episode};
 
@@ -71,12 +72,14 @@ impl Notifier {
                 *of != index || left.map(|left| formed.clone_from(left)).is_some()
             });
             (state.has_changes, self.has_changes) = (true, true);
-            let Some(alert) =
-                self.router.episode(id).map(Episode::current).filter(|_| !delivery.cleared)
-            else {
+            if delivery.cleared {
+                continue;
+            }
+            // An escalation follows from no message, so reading the stream has not repeated it.
+            let Some(alert) = self.router.episode(id).map(Episode::current) else {
+                self.add_end_of_escalation(index, delivery);
                 continue;
             };
-            // An escalation follows from no message, so reading the stream has not repeated it.
             let (target, reaction) =
                 (Target::new(receiver.reaction, 0), self.config.reaction_of(index));
             let mut listeners = self.listeners_of(alert, &[target]);
@@ -91,6 +94,20 @@ impl Notifier {
             self.router.note_beginning(id, &receiver.key, Beginning::In(0));
             self.router.note_announcement(id, &receiver.key);
             self.router.note_escalation(id, delivery.unacknowledged_ms.unwrap_or(0));
+        }
+    }
+
+    /// The record of an escalation comes after the end of its alert if the broker was down. The receiver
+    /// is then owed that end, unless a later record takes it out again.
+    fn add_end_of_escalation(&mut self, receiver: usize, delivery: &AlertDelivery) {
+        let is_waiting =
+            self.receivers[receiver].outbox.listed().any(|it| it.alert.id == delivery.id);
+        if delivery.unacknowledged_ms.is_some()
+            && !is_waiting
+            && let Some(end) = self.own.recent_end(&delivery.id)
+        {
+            let listed = self.listed(end.clone(), None);
+            self.add(receiver, Entry { listed, window_ms: 0, began_in: None }, delivery.at_ms);
         }
     }
 }

@@ -41,6 +41,12 @@ pub(in crate::reactions) struct OwnAlerts {
     pub(in crate::reactions) has_changes: bool,
 }
 
+impl OwnAlerts {
+    pub(super) fn recent_end(&self, id: &str) -> Option<&AlertMessage> {
+        self.recent_ends.iter().find(|end| &*end.id == id)
+    }
+}
+
 /// Why such an alert is raised, for people.
 #[derive(Debug, Clone, Copy)]
 struct Cause<'a> {
@@ -262,8 +268,8 @@ impl Notifier {
     }
 
     pub(super) fn remember_end(&mut self, end: &AlertMessage) {
-        let ends = &mut self.own.recent_ends;
-        if !ends.iter().any(|known| known.id == end.id) {
+        if self.own.recent_end(&end.id).is_none() {
+            let ends = &mut self.own.recent_ends;
             ends.truncate(MAX_RECENT_ENDS - 1);
             ends.push_front(end.clone());
             self.own.has_changes = true;

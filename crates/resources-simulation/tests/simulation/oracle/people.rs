@@ -4,7 +4,7 @@ use resources_core::contract::AlertState;
 
 use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::story::{Channel, Host, MINUTE, Part};
+use crate::story::{Channel, Host, MINUTE, Part, What};
 
 /// The time in which an acknowledgement or a silence reaches all parts that run.
 const SPREADING: u64 = 30;
@@ -98,10 +98,23 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                     && (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
                         .contains(&made_at)
                     && !is_released
+                    && !is_not_published_again(oracle, silence.start, made_at)
                 {
                     violations.add("a silence holds notifications back", *at, subject);
                 }
             }
         }
     }
+}
+
+/// Whether the broker has lost a silence of `silenced_at` while the observer was down, and that has only
+/// just returned at `time`. The web server notices the loss with the first message on the new stream.
+fn is_not_published_again(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
+    let downtimes = oracle.world.spans(|state| !state.runs(Part::Observer));
+    let mut losses = oracle.world.events.iter().filter(|it| it.what == What::BrokerLosesData);
+    losses.any(|loss| {
+        downtimes.iter().any(|down| {
+            down.contains(&loss.at) && down.contains(&silenced_at) && time < down.end + SPREADING
+        })
+    })
 }

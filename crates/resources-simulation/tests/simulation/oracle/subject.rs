@@ -144,6 +144,7 @@ impl Subject {
 
     /// Whether an alert about it would be no false alarm.
     pub(crate) fn is_possible(self, state: &State) -> bool {
+        let is_ambiguous = Self::is_stall_ambiguous(state);
         // A backlog is evaluated by the rules of a later time.
         let state = &mut state.clone();
         if !self.is_visible(state) {
@@ -152,7 +153,7 @@ impl Subject {
         self.is_present(state)
             || self.is_watched(state)
                 && match self {
-                    Self::Offline(_) => Self::is_stall_ambiguous(state),
+                    Self::Offline(_) => is_ambiguous,
                     Self::Restart(host) => state.host(host).is_starting && !state.host(host).is_off,
                     Self::Clock(_) => state.clock_offset != 0,
                     _ if self.is_served() => state.host(Host::Nas).is_starting,

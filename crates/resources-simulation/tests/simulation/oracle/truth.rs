@@ -25,6 +25,10 @@ pub(crate) fn touches(spans: &[Range<u64>], time: &Range<u64>) -> bool {
     spans.iter().any(|span| span.start <= time.end && time.start < span.end)
 }
 
+fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
+    spans.iter().map(|span| span.end.min(time.end).saturating_sub(span.start.max(time.start))).sum()
+}
+
 #[derive(Debug)]
 pub(crate) struct Truth {
     /// When it certainly has a problem.
@@ -52,8 +56,10 @@ impl Truth {
             subject.is_visible(state) && state.runs(Part::Broker) && !subject.is_possible(state)
         });
         let until_noticed = |span: &Range<u64>| {
+            // Gaps in the samples do not count.
             let is_recent = |other: &&Range<u64>| {
-                other.start <= span.start && span.start < other.end + 20 * MINUTE
+                other.start <= span.start
+                    && length_within(&visible, &(other.end..span.start)) < 20 * MINUTE
             };
             let is_flapping = matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
                 && possible.iter().filter(is_recent).count() >= 3;

@@ -145,8 +145,10 @@ impl Host {
         let ran_before = sampled_ms.saturating_sub(age_ms) < self.timestamp_ms;
         let is_other_machine =
             is_twin || ran_before || uptimes.is_some_and(|(own, other)| own.excludes(other));
-        // A run with one sample so far may have crashed at its start.
-        let has_ended = has_ended || (!self.is_run_established && !is_other_machine);
+        // A run with one sample so far may have crashed at its start. And a state that catches up has
+        // forgotten that a run was stopped or late.
+        let may_have_ended = !self.is_run_established || sending.was_evaluated;
+        let has_ended = has_ended || (may_have_ended && !is_other_machine);
         // Its oldest sample may have waited since before the last message of the judged run.
         let alone_ms = (sampled_ms - since_ms).saturating_sub(sending.wait_ms.into());
         if !self.is_replaced(has_ended, has_interval, alone_ms) {
