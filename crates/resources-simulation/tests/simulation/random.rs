@@ -155,8 +155,12 @@ fn is_supported(events: &[Event]) -> bool {
                     [Part::Broker, Part::Analyzer].iter().all(|part| !is_down(*part, &start));
                 // The time of a removal says which samples are from before it.
                 let has_right_time = !any(MINUTE, &|what| matches!(what, What::ClockIsOff(_)));
+                // The observer learns the new name only after the silence.
+                let is_silence = |what| Some(what) == event.what.host().map(What::Silence);
+                let misses_silence = is_down(Part::Observer, &span) && any(2 * HOUR, &is_silence);
                 is_announced
                     && has_right_time
+                    && !misses_silence
                     && !any(MINUTE, &restarts_tracker)
                     && !any(30, &cuts_off)
             }

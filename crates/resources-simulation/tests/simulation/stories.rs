@@ -370,3 +370,13 @@ fn a_restore_keeps_the_end_of_an_escalation_that_was_sent_without_a_broker() {
          day 1 10:24:02 for 1274 s: the channel on-call fails",
     );
 }
+
+#[test]
+fn a_restart_just_after_the_clock_was_corrected_ends_the_alerts_about_it() {
+    assert_holds(
+        "day 1 06:53:37 for 205 s: the hub's clock is off by -120 s
+         day 1 06:54:08 for 211 s: gw crashes
+         day 1 06:54:55 for 157 s: the CPU of gw is full
+         day 1 06:57:06 for 4 s: the services are stopped",
+    );
+}

@@ -3,7 +3,7 @@
 use resources_core::contract::{AlertKind, AlertMessage, EndReason};
 use resources_rules::alert_slot::{Context, Subject};
 
-use super::Engine;
+use super::{Engine, mark_changed};
 
 /// Hosts are only counted once nothing was received for this long, in milliseconds.
 const STALLED_MS: u64 = 5_000;
@@ -55,7 +55,10 @@ impl Engine {
         let after_ms = self.rules.pipeline().after_ms;
         let is_long_ago = |since_ms: &u64| now_ms.saturating_sub(*since_ms) >= after_ms;
         if let Some(away_ms) = self.fleet.absence_ms(now_ms) {
-            self.hosts.values_mut().for_each(|host| host.resume(away_ms, now_ms));
+            for (name, host) in &mut self.hosts {
+                host.resume(away_ms, now_ms);
+                mark_changed(&mut self.changed, name, host);
+            }
             self.checks.resume(away_ms, now_ms);
         }
         self.fleet.tick(now_ms);
