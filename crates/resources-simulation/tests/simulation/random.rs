@@ -150,6 +150,11 @@ fn is_supported(events: &[Event]) -> bool {
                 it.what.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
             }),
             What::Reboot(_) | What::Crash(_) => !any(30, &restarts_tracker),
+            // The samples that a restarted observer reads again look like a working analyzer.
+            What::Kill(Part::Analyzer) => {
+                let mut outages = others.iter().filter_map(|it| it.downtime(Part::Broker));
+                !outages.any(|down| span.contains(&down.end) && is_down(Part::Observer, &down))
+            }
             What::Rename(_) | What::Remove(_) => {
                 let is_announced =
                     [Part::Broker, Part::Analyzer].iter().all(|part| !is_down(*part, &start));

@@ -380,3 +380,13 @@ fn a_restart_just_after_the_clock_was_corrected_ends_the_alerts_about_it() {
          day 1 06:57:06 for 4 s: the services are stopped",
     );
 }
+
+#[test]
+fn a_restore_adds_no_end_to_the_late_escalation_of_a_restart() {
+    assert_holds(
+        "escalation = 180
+         day 1 18:06:37 for 196 s: gw crashes
+         day 1 18:06:52 for 5269 s: a backup is made, and then restored
+         day 1 18:07:39 for 1206 s: the channel on-call fails",
+    );
+}

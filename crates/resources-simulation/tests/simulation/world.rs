@@ -75,6 +75,9 @@ pub(crate) struct State {
     pub(crate) clock_offset: i64,
     /// Whether the hub's clock has stepped in the last minute.
     pub(crate) has_stepped: bool,
+    /// Whether the analyzer is down, and the hub has since expected samples of at most one host. It cannot
+    /// tell that from this host being offline.
+    pub(crate) is_stall_ambiguous: bool,
 }
 
 impl State {
@@ -201,7 +204,23 @@ impl World {
                 State { jobs: jobs.each_ref().map(job_at), ..State::at(time, &world.events) };
             world.states.push((time, state));
         }
+        world.mark_ambiguous_stalls();
         world
+    }
+
+    fn mark_ambiguous_stalls(&mut self) {
+        // A host that returns during a stall stays offline to the hub.
+        let (mut seems_online, mut is_ambiguous) = ([true; 4], false);
+        for (_, state) in &mut self.states {
+            let is_stalled = !state.runs(Part::Analyzer);
+            for (seems_online, host) in seems_online.iter_mut().zip(&state.hosts) {
+                *seems_online = host.is_online() && (*seems_online || !is_stalled);
+            }
+            let hosts = seems_online.iter().zip(state.settings.is_paused);
+            let expected = hosts.filter(|(seems_online, is_paused)| **seems_online && !is_paused);
+            is_ambiguous = is_stalled && (is_ambiguous || expected.count() <= 1);
+            state.is_stall_ambiguous = is_ambiguous;
+        }
     }
 
     /// What goes wrong with the run of `job` that is due at `run`.

@@ -7,6 +7,7 @@
 use resources_core::bus::Delivery;
 use resources_core::contract::{AlertDelivery, SignOfLife, TargetStatus};
 
+use super::routing::is_news_for;
 use super::{Notifier, Status};
 use crate::reactions::notification::Listed;
 use crate::reactions::outbox::Entry;
@@ -105,6 +106,7 @@ impl Notifier {
         if delivery.unacknowledged_ms.is_some()
             && !is_waiting
             && let Some(end) = self.own.recent_end(&delivery.id)
+            && is_news_for(&self.config.reaction_of(receiver).sender, end)
         {
             let listed = self.listed(end.clone(), None);
             self.add(receiver, Entry { listed, window_ms: 0, began_in: None }, delivery.at_ms);

@@ -11,6 +11,15 @@ use crate::reactions::notification::Listed;
 use crate::reactions::outbox::Entry;
 use crate::reactions::route::{Target, listeners, targets, targets_after};
 use crate::reactions::router::{Beginning, Listeners, NotifiedAlert, Occasion};
+use crate::reactions::sender::Sender;
+
+/// People need not read that a host has stayed up after one restart.
+pub(super) fn is_news_for(sender: &Sender, alert: &AlertMessage) -> bool {
+    let is_end_of_one_restart = (alert.kind, alert.state)
+        == (AlertKind::Restarted, AlertState::Cleared)
+        && alert.progress().recurrence.is_none();
+    !(is_end_of_one_restart && sender.is_only_read())
+}
 
 impl Notifier {
     /// Adds what the router decided to the outboxes of the reactions it is for.
@@ -54,15 +63,12 @@ impl Notifier {
                 found.push(Target::new(reaction, group_ms));
             }
         }
-        let is_end_of_one_restart = (alert.kind, alert.state)
-            == (AlertKind::Restarted, AlertState::Cleared)
-            && alert.progress().recurrence.is_none();
         found.retain(|target| {
             let sender = &reactions[target.reaction].sender;
             match one.occasion {
                 Occasion::EndOfIncident => sender.keeps_incidents_open(),
                 Occasion::EndOfOutage => !sender.tracks_alerts(),
-                _ => !(is_end_of_one_restart && sender.is_only_read()),
+                _ => is_news_for(sender, alert),
             }
         });
         found

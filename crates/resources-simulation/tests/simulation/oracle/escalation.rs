@@ -24,7 +24,8 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
         escalated.push(&alert.id);
         // A step of the clock while no observer runs looks like time that has passed.
         let steps = world.events.iter().filter(|it| matches!(it.what, What::ClockIsOff(_)));
-        let recent = oracle.truths[&subject].believed_since(at)..at;
+        let recent =
+            oracle.truths[&subject].believed_since(world.time_of(alert.timestamp_ms, at))..at;
         let is_unseen = |step: u64| {
             recent.contains(&step)
                 && [step - 1, step].iter().any(|it| !world.at(*it).runs(Part::Observer))

@@ -58,9 +58,8 @@ fn windows(
     let clear = oracle
         .world
         .spans(|state| subject.is_visible(state) && !subject.may_wait(state) && is_clear(state));
-    let ambiguous = oracle
-        .world
-        .spans(|state| subject == Subject::Pipeline && Subject::is_stall_ambiguous(state));
+    let ambiguous =
+        oracle.world.spans(|state| subject == Subject::Pipeline && state.is_stall_ambiguous);
     let present = oracle.truths[&subject].present.iter().filter(|it| !touches(&ambiguous, it));
     let both = present.flat_map(|present| {
         clear

@@ -135,16 +135,8 @@ impl Subject {
         self.stage(state).is_some()
     }
 
-    /// With one host left, the hub cannot tell a dead analyzer from that host being offline.
-    pub(crate) fn is_stall_ambiguous(state: &State) -> bool {
-        let is_expected =
-            |host: &Host| Self::Offline(*host).is_watched(state) && state.host(*host).is_online();
-        !state.runs(Part::Analyzer) && Host::ALL.into_iter().filter(is_expected).count() <= 1
-    }
-
     /// Whether an alert about it would be no false alarm.
     pub(crate) fn is_possible(self, state: &State) -> bool {
-        let is_ambiguous = Self::is_stall_ambiguous(state);
         // A backlog is evaluated by the rules of a later time.
         let state = &mut state.clone();
         if !self.is_visible(state) {
@@ -153,7 +145,7 @@ impl Subject {
         self.is_present(state)
             || self.is_watched(state)
                 && match self {
-                    Self::Offline(_) => is_ambiguous,
+                    Self::Offline(_) => state.is_stall_ambiguous,
                     Self::Restart(host) => state.host(host).is_starting && !state.host(host).is_off,
                     Self::Clock(_) => state.clock_offset != 0,
                     _ if self.is_served() => state.host(Host::Nas).is_starting,
