@@ -18,6 +18,9 @@ const SETTLING: u64 = 200;
 /// The time in which the broker has what the observer has done, with the steps of the simulation.
 const RECORDING: u64 = 30;
 
+/// How soon a host that is back has sent a sample.
+pub(crate) const FIRST_SAMPLE: u64 = 15;
+
 /// How long the dashboard takes to move the settings of a renamed host.
 const MOVING_SETTINGS: u64 = 6;
 
@@ -209,16 +212,18 @@ impl World {
     }
 
     fn mark_ambiguous_stalls(&mut self) {
-        // A host that returns during a stall stays offline to the hub.
-        let (mut seems_online, mut is_ambiguous) = ([true; 4], false);
-        for (_, state) in &mut self.states {
-            let is_stalled = !state.runs(Part::Analyzer);
-            for (seems_online, host) in seems_online.iter_mut().zip(&state.hosts) {
-                *seems_online = host.is_online() && (*seems_online || !is_stalled);
+        let (mut online_since, mut stalled_since, mut is_ambiguous) = ([None; 4], None, false);
+        for (time, state) in &mut self.states {
+            for (since, host) in online_since.iter_mut().zip(&state.hosts) {
+                *since = since.or(Some(*time)).filter(|_| host.is_online());
             }
-            let hosts = seems_online.iter().zip(state.settings.is_paused);
-            let expected = hosts.filter(|(seems_online, is_paused)| **seems_online && !is_paused);
-            is_ambiguous = is_stalled && (is_ambiguous || expected.count() <= 1);
+            stalled_since = stalled_since.or(Some(*time)).filter(|_| !state.runs(Part::Analyzer));
+            // A host stays offline to the hub unless its first sample came before the stall.
+            let is_expected = |(since, is_paused): &(&Option<u64>, bool)| {
+                !is_paused && since.is_some_and(|since| Some(since + FIRST_SAMPLE) <= stalled_since)
+            };
+            let expected = online_since.iter().zip(state.settings.is_paused).filter(is_expected);
+            is_ambiguous = stalled_since.is_some() && (is_ambiguous || expected.count() <= 1);
             state.is_stall_ambiguous = is_ambiguous;
         }
     }

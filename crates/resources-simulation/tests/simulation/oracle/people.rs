@@ -86,6 +86,12 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                 // A problem that outlasts its silence notifies then.
                 let is_released =
                     *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
+                // A notification that waits for its channel from before is brought up to date.
+                let has_waited = *at >= silence.end
+                    && Channel::ALL.iter().any(|it| !oracle.world.at(silence.start).works(*it))
+                    && oracle.transcript.published.iter().any(|(published_at, alert)| {
+                        *published_at < silence.start && alert.id == listed.alert.id
+                    });
                 // In a backlog, nobody knows yet that this name will be that of the silence.
                 let is_former = |host: Host| {
                     let mut earlier = 0..oracle.world.at(made_at).host(host).renames;
@@ -98,6 +104,7 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                     && (silence.start + SPREADING..silence.end - SPREADING.min(silence.end))
                         .contains(&made_at)
                     && !is_released
+                    && !has_waited
                     && !is_not_published_again(oracle, silence.start, made_at)
                 {
                     violations.add("a silence holds notifications back", *at, subject);

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::subject::Subject;
 use crate::story::{MINUTE, Part};
-use crate::world::World;
+use crate::world::{FIRST_SAMPLE, World};
 
 pub(crate) type Spans = Vec<Range<u64>>;
 
@@ -46,7 +46,8 @@ impl Truth {
         if let Subject::Offline(host) = subject {
             let paused = world.spans(|state| state.settings.is_paused[host as usize]);
             let is_just_back = |end: &u64| {
-                !world.at(end - 15).host(host).is_online() && !touches(&possible, &(*end..*end))
+                !world.at(end - FIRST_SAMPLE).host(host).is_online()
+                    && !touches(&possible, &(*end..*end))
             };
             let ends: Vec<u64> = paused.iter().map(|it| it.end).filter(is_just_back).collect();
             possible.extend(ends.into_iter().map(|end| end..end + 1));
