@@ -219,8 +219,8 @@ impl Evaluator {
         }
         if self.has_past {
             self.judge.engine.set_stored_ms(now.ms);
-        } else {
-            self.judge.engine.extend_unconnected(self.started_ms, now.ms);
+        } else if self.judge.has_alerts() {
+            self.judge.engine.add_unconnected(self.started_ms, now.ms);
         }
         self.judge.checkpoint.return_to_file(now.instant.into_std());
         self.judge.store()?;

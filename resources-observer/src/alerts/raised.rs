@@ -32,8 +32,8 @@ const RECENT: Duration = Duration::from_secs(60);
 pub(crate) struct Past {
     /// The time between the last commit and the start of this process; `None` for a new state.
     lacking: Option<Range<u64>>,
-    /// The part of that time whose messages the state knows.
-    known: Range<u64>,
+    /// The parts of that time whose messages the state knows.
+    known: Vec<Range<u64>>,
     active: ActiveAlerts<AlertMessage>,
     /// When the oldest alert in it was published.
     pub(super) since_ms: Option<u64>,
@@ -41,9 +41,9 @@ pub(crate) struct Past {
 }
 
 impl Past {
-    /// For a state that was stored at `stored_ms`, and also knows the messages of the time `known`.
-    pub(super) fn after(stored_ms: u64, known: Range<u64>, now_ms: u64) -> Self {
-        Self { lacking: Some(stored_ms + 1..now_ms), known, ..Self::default() }
+    /// For a state that was stored at `stored_ms`, and also knows the messages of the periods `known`.
+    pub(super) fn after(stored_ms: u64, known: &[Range<u64>], now_ms: u64) -> Self {
+        Self { lacking: Some(stored_ms + 1..now_ms), known: known.to_vec(), ..Self::default() }
     }
 
     /// From where to read the stream at `now_ms`.
@@ -69,7 +69,7 @@ impl Past {
 
     fn lacks(&self, timestamp_ms: u64) -> bool {
         self.lacking.as_ref().is_none_or(|lacking| lacking.contains(&timestamp_ms))
-            && !self.known.contains(&timestamp_ms)
+            && !self.known.iter().any(|known| known.contains(&timestamp_ms))
     }
 
     /// Receives the next message of the stream. The web server rejects invalid ones.

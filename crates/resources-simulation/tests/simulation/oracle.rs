@@ -73,6 +73,7 @@ struct Oracle<'a> {
 #[derive(Debug, Clone, Copy)]
 struct Notified<'a> {
     at: u64,
+    channel: Channel,
     subject: Subject,
     listed: &'a Listed,
 }
@@ -85,7 +86,7 @@ impl Oracle<'_> {
             .of(channel)
             .flat_map(|it| it.alerts.iter().map(|listed| (it.at, listed)));
         all.filter_map(|(at, listed)| {
-            Some(Notified { at, subject: subject_of(&listed.alert)?, listed })
+            Some(Notified { at, channel, subject: subject_of(&listed.alert)?, listed })
         })
         .collect()
     }

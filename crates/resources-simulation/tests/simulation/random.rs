@@ -161,8 +161,12 @@ fn is_supported(events: &[Event]) -> bool {
                 // The time of a removal says which samples are from before it.
                 let has_right_time = !any(MINUTE, &|what| matches!(what, What::ClockIsOff(_)));
                 // The observer learns the new name only after the silence.
-                let is_silence = |what| Some(what) == event.what.host().map(What::Silence);
-                let misses_silence = is_down(Part::Observer, &span) && any(2 * HOUR, &is_silence);
+                let misses_silence = matches!(event.what, What::Rename(_))
+                    && is_down(Part::Observer, &span)
+                    && others.iter().any(|it| {
+                        Some(it.what) == event.what.host().map(What::Silence)
+                            && (event.at..event.at + 2 * HOUR).contains(&it.at)
+                    });
                 is_announced
                     && has_right_time
                     && !misses_silence

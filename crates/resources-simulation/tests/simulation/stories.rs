@@ -390,3 +390,18 @@ fn a_restore_adds_no_end_to_the_late_escalation_of_a_restart() {
          day 1 18:07:39 for 1206 s: the channel on-call fails",
     );
 }
+
+#[test]
+fn a_backup_from_a_start_without_a_broker_raises_no_later_alert_again() {
+    let story = "day 1 10:00:00 for 600 s: the broker is killed
+                 day 1 10:00:10 for 10 s: the observer is killed
+                 day 1 10:05:00 for 7200 s: a backup is made, and then restored
+                 day 1 10:30:00 for 900 s: the CPU of nas is full
+                 day 1 12:04:50 for 300 s: the broker is killed
+                 day 1 12:07:00 for 10 s: the observer is killed";
+    // A restore without a broker may repeat notifications, so not all guarantees hold.
+    let (transcript, _) = run(&story.parse().expect("a story"));
+    let of_cpu =
+        transcript.published.iter().filter(|(_, it)| it.resource.as_deref() == Some("cpu"));
+    assert_eq!(of_cpu.count(), 2, "one beginning and one end:\n{transcript}");
+}

@@ -102,7 +102,7 @@ impl State {
 
     /// What the hub's clock shows at `time`.
     pub(crate) const fn hub_ms(&self, time: u64) -> u64 {
-        // A real step is no whole number of seconds. One that is would repeat the times in an alert's id.
+        // A step of whole seconds could repeat a timestamp, and with it an alert's id.
         let fraction_ms = if self.clock_offset == 0 { 0 } else { 250 };
         (EPOCH_MS + time * 1_000 + fraction_ms).saturating_add_signed(self.clock_offset * 1_000)
     }

@@ -35,8 +35,10 @@ pub(in crate::alerts) struct Fleet {
     pub(super) ticked_ms: u64,
     /// When this state was stored. A later alert in the stream is one that it does not know.
     pub(super) stored_ms: u64,
-    /// A later time whose alerts it does know, as it has made them before it could read the stream.
-    pub(super) unconnected: Range<u64>,
+    /// The periods after `stored_ms` in which an observer made alerts before it had read the stream. This
+    /// state has those alerts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) unconnected: Vec<Range<u64>>,
     /// The times of the samples that a process with a later state has evaluated.
     pub(super) evaluated: Range<u64>,
     /// What to add to the time of a sample for that comparison, for each host whose clock was wrong.

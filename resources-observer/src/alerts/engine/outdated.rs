@@ -16,6 +16,9 @@ use crate::defaults::{DAY_MS, HOUR_MS, MINUTE_MS};
 /// A state that was not stored for longer than this has lost more than a kill loses.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
 
+/// How many starts without a broker are remembered. The oldest is dropped.
+const MAX_UNCONNECTED: usize = 64;
+
 /// What an observer has published after a state was stored.
 #[derive(Debug, Default)]
 pub(in crate::alerts) struct LaterMessages {
@@ -36,21 +39,22 @@ impl Engine {
         if self.fleet.stored_ms == 0 { self.fleet.ticked_ms } else { self.fleet.stored_ms }
     }
 
-    /// The time after [`stored_ms`](Self::stored_ms) in which it ran without having caught up.
-    pub(in crate::alerts) fn unconnected(&self) -> Range<u64> {
-        self.fleet.unconnected.clone()
+    /// The periods after [`stored_ms`](Self::stored_ms) whose alerts the state has.
+    pub(in crate::alerts) fn unconnected(&self) -> &[Range<u64>] {
+        &self.fleet.unconnected
     }
 
-    /// It is stored at `now_ms` by a process that has not caught up since `started_ms`.
-    pub(in crate::alerts) fn extend_unconnected(&mut self, started_ms: u64, now_ms: u64) {
-        let Range { start, end } = self.unconnected();
-        let start = if start < end { start.min(started_ms) } else { started_ms };
-        self.fleet.unconnected = start..end.max(now_ms + 1);
+    /// Records that a process stores alerts at `now_ms`, and has not caught up since `started_ms`.
+    pub(in crate::alerts) fn add_unconnected(&mut self, started_ms: u64, now_ms: u64) {
+        let periods = &mut self.fleet.unconnected;
+        periods.retain(|period| period.start != started_ms);
+        periods.truncate(MAX_UNCONNECTED - 1);
+        periods.insert(0, started_ms..now_ms + 1);
     }
 
     /// After our clock was set back, the earlier time stays: the alerts until then are no later messages.
-    pub(in crate::alerts) const fn set_stored_ms(&mut self, stored_ms: u64) {
-        self.fleet.unconnected = 0..0;
+    pub(in crate::alerts) fn set_stored_ms(&mut self, stored_ms: u64) {
+        self.fleet.unconnected.clear();
         if stored_ms > self.fleet.stored_ms || self.fleet.stored_ms - stored_ms > DAY_MS {
             self.fleet.stored_ms = stored_ms;
         }

@@ -103,10 +103,12 @@ impl Notifier {
     fn add_end_of_escalation(&mut self, receiver: usize, delivery: &AlertDelivery) {
         let is_waiting =
             self.receivers[receiver].outbox.listed().any(|it| it.alert.id == delivery.id);
+        let (routes, channel) = (&self.config.routes, self.config.receivers[receiver].reaction);
         if delivery.unacknowledged_ms.is_some()
             && !is_waiting
             && let Some(end) = self.own.recent_end(&delivery.id)
             && is_news_for(&self.config.reaction_of(receiver).sender, end)
+            && targets(routes, end, None).iter().any(|target| target.reaction == channel)
         {
             let listed = self.listed(end.clone(), None);
             self.add(receiver, Entry { listed, window_ms: 0, began_in: None }, delivery.at_ms);

@@ -12,7 +12,7 @@ const TOLERANCE: u64 = 15;
 
 pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
     let (world, mut escalated) = (oracle.world, Vec::new());
-    for Notified { at, subject, listed } in oracle.notified(Channel::OnCall) {
+    for Notified { at, subject, listed, .. } in oracle.notified(Channel::OnCall) {
         let alert = &listed.alert;
         // The failure of a channel goes to whoever can be reached.
         if alert.state == AlertState::Cleared

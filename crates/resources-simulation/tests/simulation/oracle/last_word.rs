@@ -120,7 +120,7 @@ fn check_channel(
 
 fn check_end(
     oracle: &Oracle<'_>,
-    &Notified { at, subject, listed }: &Notified<'_>,
+    &Notified { at, subject, listed, .. }: &Notified<'_>,
     violations: &mut Violations,
 ) {
     let (alert, world) = (&listed.alert, oracle.world);

@@ -81,14 +81,14 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
             .map(|_| oracle.world.spans(|state| subject.is_muted(state)))
             .unwrap_or_default()
         {
-            for Notified { at, listed, .. } in own.clone() {
+            for Notified { at, channel, listed, .. } in own.clone() {
                 let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
                 // A problem that outlasts its silence notifies then.
                 let is_released =
                     *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
                 // A notification that waits for its channel from before is brought up to date.
                 let has_waited = *at >= silence.end
-                    && Channel::ALL.iter().any(|it| !oracle.world.at(silence.start).works(*it))
+                    && !oracle.world.at(silence.start).works(*channel)
                     && oracle.transcript.published.iter().any(|(published_at, alert)| {
                         *published_at < silence.start && alert.id == listed.alert.id
                     });
@@ -105,7 +105,7 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                         .contains(&made_at)
                     && !is_released
                     && !has_waited
-                    && !is_not_published_again(oracle, silence.start, made_at)
+                    && !is_silence_lost(oracle, silence.start, made_at)
                 {
                     violations.add("a silence holds notifications back", *at, subject);
                 }
@@ -114,11 +114,15 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
     }
 }
 
-/// Whether the broker has lost a silence of `silenced_at` while the observer was down, and that has only
-/// just returned at `time`. The web server notices the loss with the first message on the new stream.
-fn is_not_published_again(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
+/// Whether the broker has lost a silence of `silenced_at` that the observer had not read, and the observer
+/// has only just returned at `time`. The web server publishes it again after the new stream's first message.
+fn is_silence_lost(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
     let downtimes = oracle.world.spans(|state| !state.runs(Part::Observer));
-    let mut losses = oracle.world.events.iter().filter(|it| it.what == What::BrokerLosesData);
+    let mut losses = oracle
+        .world
+        .events
+        .iter()
+        .filter(|it| it.what == What::BrokerLosesData && silenced_at <= it.at);
     losses.any(|loss| {
         downtimes.iter().any(|down| {
             down.contains(&loss.at) && down.contains(&silenced_at) && time < down.end + SPREADING
