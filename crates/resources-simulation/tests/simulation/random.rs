@@ -143,7 +143,14 @@ fn is_supported(events: &[Event]) -> bool {
         let start = event.at..event.at;
         match event.what {
             What::Acknowledge | What::Silence(_) | What::SilenceChecks => {
-                !is_down(Part::Web, &start) && !is_down(Part::Broker, &start)
+                // An observer that was down can read it only once the broker is up too.
+                let mut downtimes = others.iter().filter_map(|it| it.downtime(Part::Observer));
+                let stays_unread = is_down(Part::Observer, &start)
+                    && downtimes.any(|down| {
+                        (event.at..event.at + 3 * HOUR).contains(&down.end)
+                            && is_down(Part::Broker, &(down.end..down.end))
+                    });
+                !is_down(Part::Web, &start) && !is_down(Part::Broker, &start) && !stays_unread
             }
             // Samples that are read again are evaluated by the later rules.
             What::Pause(_) | What::RaiseThreshold(_) => !others.iter().any(|it| {
