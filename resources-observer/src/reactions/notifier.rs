@@ -54,6 +54,8 @@ pub(super) struct Notifier {
     to_republish: Vec<Box<str>>,
     /// Those of which the stream has no current copy yet.
     republished: HashSet<Box<str>>,
+    /// Deliveries of an earlier process that the stream has recorded before their alerts.
+    early_deliveries: Vec<AlertDelivery>,
     /// Since when the broker has a problem, and which.
     broker_problem: Option<(u64, Box<str>)>,
     /// Deliveries that no heartbeat has reported yet.
@@ -104,6 +106,7 @@ impl Notifier {
             last_attempt_ms: 0,
             to_republish: Vec::new(),
             republished: HashSet::new(),
+            early_deliveries: Vec::new(),
             broker_problem: None,
             deliveries: Vec::new(),
             escalation_ms: None,

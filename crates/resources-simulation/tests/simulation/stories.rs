@@ -405,3 +405,15 @@ fn a_backup_from_a_start_without_a_broker_raises_no_later_alert_again() {
         transcript.published.iter().filter(|(_, it)| it.resource.as_deref() == Some("cpu"));
     assert_eq!(of_cpu.count(), 2, "one beginning and one end:\n{transcript}");
 }
+
+#[test]
+fn a_restore_repeats_no_alert_that_was_delivered_before_it_was_published() {
+    assert_holds(
+        "day 14 23:15:17 for 3168 s: the observer is killed
+         day 14 23:15:21 for 83 s: container 0 fails
+         day 14 23:16:15 for 8 s: gw is renamed
+         day 14 23:22:01 for 8 s: gw is renamed
+         day 14 23:23:06 for 5043 s: check 1 fails
+         day 14 23:59:20 for 693 s: a backup is made, and then restored",
+    );
+}

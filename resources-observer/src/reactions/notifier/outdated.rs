@@ -14,6 +14,9 @@ use crate::reactions::outbox::Entry;
 use crate::reactions::route::{Target, targets};
 use crate::reactions::router::{Beginning, Episode};
 
+/// Most records of deliveries that wait for their alerts. Further alerts are sent again.
+const MAX_EARLY_DELIVERIES: usize = 256;
+
 impl Notifier {
     /// Receives a message from before the start as at its own time, with the silences of that time.
     pub(in crate::reactions) fn replay(&mut self, delivery: &Delivery, then_ms: u64) {
@@ -22,6 +25,17 @@ impl Notifier {
         let then_ms = then_ms.max(known_ms).min(self.started_ms);
         self.end_silences(then_ms);
         self.receive(delivery, then_ms);
+        for early in std::mem::take(&mut self.early_deliveries) {
+            if self.router.is_over(&early.id) || (!early.cleared && self.knows(&early.id)) {
+                self.adopt_delivery(&early);
+            } else {
+                self.early_deliveries.push(early);
+            }
+        }
+    }
+
+    fn knows(&self, id: &str) -> bool {
+        self.router.episode(id).is_some() || self.router.is_over(id)
     }
 
     /// Whether an attempt at that time was made by an earlier process, and is missing from the state.
@@ -38,6 +52,10 @@ impl Notifier {
                 && heartbeat.targets.iter().any(is_failing);
             if !delivery.failed && !is_unclear && self.lacks_attempt(delivery.at_ms) {
                 self.adopt_delivery(delivery);
+                // The notifier gets an alert directly when publishing it takes long.
+                if !self.knows(&delivery.id) && self.early_deliveries.len() < MAX_EARLY_DELIVERIES {
+                    self.early_deliveries.push(delivery.clone());
+                }
             }
         }
         for target in &heartbeat.targets {
