@@ -18,6 +18,9 @@ const SETTLING: u64 = 200;
 /// The time in which the broker has what the observer has done, with the steps of the simulation.
 const RECORDING: u64 = 30;
 
+/// The same for its own file.
+const NOTING: u64 = 10;
+
 /// How soon a host that is back has sent a sample.
 pub(crate) const FIRST_SAMPLE: u64 = 15;
 
@@ -283,6 +286,14 @@ impl World {
         }
         self.events.iter().any(|event| event.what.sets_state_back() && event.span().contains(&time))
             && downtimes(Part::Observer).any(|down| (time..recorded).contains(&down.start))
+    }
+
+    /// Whether the observer ends before it has noted a delivery at `time`, and then cannot repeat it.
+    pub(crate) fn may_seem_undelivered(&self, channel: Channel, time: u64) -> bool {
+        let mut downtimes = self.events.iter().filter_map(|event| event.downtime(Part::Observer));
+        downtimes.any(|down| {
+            (time..=time + NOTING).contains(&down.start) && !self.at(down.end).works(channel)
+        })
     }
 
     pub(crate) fn at(&self, time: u64) -> &State {

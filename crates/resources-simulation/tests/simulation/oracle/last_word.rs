@@ -91,7 +91,10 @@ fn check_channel(
         ) {
             let own = notified.iter().filter(|it| it.subject == subject && it.at <= time);
             let last: BTreeMap<_, _> = own.map(|it| (&it.listed.alert.id, it)).collect();
-            let known = last.into_values().filter(|it| !oracle.world.may_forget(it.at));
+            let known = last.into_values().filter(|it| {
+                !oracle.world.may_forget(it.at)
+                    && !oracle.world.may_seem_undelivered(channel, it.at)
+            });
             for alert in
                 known.map(|it| &it.listed.alert).filter(|it| it.state == AlertState::Raised)
             {
