@@ -23,10 +23,7 @@ mod api;
 mod assets;
 mod base_path;
 mod checks;
-// The unit tests read messages as all tests do. As a dependency the reader would bring its own copy
-// of this crate's types.
-#[cfg(test)]
-#[path = "../../crates/resources-testkit/src/client.rs"]
+#[cfg(any(test, feature = "test-support"))]
 pub mod client;
 mod command_line;
 mod config;

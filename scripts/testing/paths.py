@@ -9,4 +9,5 @@ TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 LOGS = TARGET / "test-logs"
 
 # The directory of each crate, by its name.
-CRATES = {crate.name: crate for parent in (ROOT, ROOT / "crates") for crate in parent.glob("resources-*")}
+CRATE_PARENTS = (ROOT, ROOT / "crates", ROOT / "tools")
+CRATES = {crate.name: crate for parent in CRATE_PARENTS for crate in parent.glob("resources-*")}

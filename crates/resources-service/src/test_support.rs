@@ -3,6 +3,7 @@
 pub mod generated;
 mod programs;
 
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 pub use programs::installed;
@@ -35,4 +36,15 @@ pub async fn in_time<T>(what: &str, work: impl Future<Output = T>) -> T {
         Ok(done) => done,
         Err(_) => panic!("not within {EVENTUALLY:?}: {what}"),
     }
+}
+
+/// The `src` directory of every crate that is part of a program.
+pub fn source_directories() -> Vec<PathBuf> {
+    let libraries = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let parents = [libraries.join(".."), libraries];
+    let entries = parents.iter().flat_map(|parent| parent.read_dir().expect("the workspace"));
+    let crates = entries
+        .flatten()
+        .filter(|entry| entry.file_name().to_string_lossy().starts_with("resources-"));
+    crates.map(|entry| entry.path().join("src")).collect()
 }

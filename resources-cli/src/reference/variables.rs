@@ -80,7 +80,7 @@ fn defaults(readers: &[(&str, Flag)]) -> String {
 /// The variables that the sources of the programs name, and that the page lacks.
 pub(super) fn undescribed(commands: &[Named]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
-    for sources in resources_testkit::source_directories() {
+    for sources in resources_service::test_support::source_directories() {
         collect_names(&sources, &mut names);
     }
     assert!(names.contains("NO_COLOR"), "the search finds nothing");

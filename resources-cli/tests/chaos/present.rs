@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt as _;
 use resources_core::test_support::in_time;
-use resources_testkit::client::View;
+use resources_web::client::View;
 use tokio::net::TcpStream;
 use tokio::time::Instant;
 use tokio_tungstenite::tungstenite::{self, Utf8Bytes};

@@ -126,7 +126,7 @@ impl Crate {
 #[test]
 fn no_crate_has_a_circle_of_imports() {
     let mut circles = BTreeMap::new();
-    for sources in resources_testkit::source_directories() {
+    for sources in resources_service::test_support::source_directories() {
         let mut files = Crate::default();
         files.read(&sources, &[]);
         circles.insert(sources, files.in_circles());

@@ -8,8 +8,9 @@ mod archive;
 mod assets;
 mod broker;
 mod check_import;
-// Not a dependency: Cargo would build it, and with it this crate a second time, for the unit tests.
-#[path = "../../../crates/resources-testkit/src/client.rs"]
+// Included by its path: to turn on the feature `test-support`, this crate would have to depend on
+// itself, and Cargo would build it a second time for the unit tests.
+#[path = "../../src/client.rs"]
 pub mod client;
 mod dashboard;
 mod feed;

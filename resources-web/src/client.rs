@@ -1,4 +1,5 @@
-//! The state a page has after the messages of a dashboard. It does no I/O.
+//! A WebSocket client for tests and benchmarks: it applies the server's messages as the dashboard
+//! does, and holds the resulting state. It does no I/O.
 
 use std::collections::BTreeMap;
 

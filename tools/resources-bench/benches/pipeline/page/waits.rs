@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use resources_core::contract::HostName;
 use resources_core::service::now_ms;
-use resources_testkit::client::View;
+use resources_web::client::View;
 use resources_web::protocol::Message;
 use serde::Deserialize;
 

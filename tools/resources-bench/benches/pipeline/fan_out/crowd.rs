@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
-use resources_testkit::client::View;
+use resources_web::client::View;
 use serde::Deserialize;
 use tokio::task::JoinSet;
 use tokio::time::{Instant as Deadline, timeout};

@@ -9,7 +9,7 @@ use anyhow::{Context as _, ensure};
 use resources_core::bus::Message;
 use resources_core::contract::Kind;
 use resources_core::test_support::unique_exchange;
-use resources_testkit::client::View;
+use resources_web::client::View;
 use tokio::time::{Instant as Deadline, timeout_at};
 
 use crate::amqp::{self, Queues, Reader};

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use resources_core::service::now_ms;
-use resources_testkit::client::View;
+use resources_web::client::View;
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep};
 
 use crate::dashboard::Client;
