@@ -4,7 +4,7 @@ use std::error::Error;
 use std::path::Path;
 use std::{env, fs};
 
-const MODULES: &str = "src/reactions/sender/preset/services.rs";
+const MODULES: &str = "src/notifications/sender/preset/services.rs";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={MODULES}");

@@ -8,7 +8,7 @@ use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, read_text};
 
 use crate::alerts::Rules;
-use crate::reactions::{InForce, Reactions};
+use crate::notifications::{Channels, InForce};
 use crate::rules_file::{RulesFile, named_files};
 
 const SERVICE: &str = "resources-observer";
@@ -20,7 +20,7 @@ pub struct Checked {
     /// Its rules for alerts.
     pub rules: Rules,
     /// Its reactions and routes.
-    pub reactions: Reactions,
+    pub reactions: Channels,
     /// A line that says which file it is, and whose settings were used.
     pub heading: String,
     /// Whether the service's settings were used.

@@ -11,8 +11,8 @@ use tokio::sync::watch;
 
 use crate::alerts::Rules;
 use crate::check::source;
-use crate::reactions::InForce;
-use crate::reactions::Reactions;
+use crate::notifications::Channels;
+use crate::notifications::InForce;
 use crate::rules_file::{RulesFile, read_rules};
 
 /// Rules for alerts, and where the state is stored.
@@ -51,7 +51,7 @@ pub struct Settings {
     /// When alerts are raised and cleared.
     pub rules: Rules,
     /// How people and programs are notified.
-    pub reactions: Reactions,
+    pub reactions: Channels,
     /// Where the state is stored.
     pub state: Location,
     /// Whether notifications are logged instead of sent.

@@ -3,4 +3,4 @@
 use resources_store::repair::Kind;
 
 /// How the state of alerts and that of reactions are repaired.
-pub const DATABASES: [&Kind; 2] = [&crate::alerts::REPAIR, &crate::reactions::REPAIR];
+pub const DATABASES: [&Kind; 2] = [&crate::alerts::REPAIR, &crate::notifications::REPAIR];

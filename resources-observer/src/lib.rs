@@ -2,7 +2,7 @@
 //! retries.
 //!
 //! - [`alerts`] raises and clears alerts by rules, and publishes them as `<host>.alert`.
-//! - [`reactions`] notify people and programs of alerts: web hooks, e-mails, programs.
+//! - [`notifications`] notify people and programs of alerts: web hooks, e-mails, programs.
 //! - [`run`] is the service that does both; [`run_reloading`] also follows the rules file.
 //! - [`observer`] is the library: it calls functions with events; see [`Observer::on`].
 //! - [`filter`] selects events by their fields, [`program`] runs a program for an event.
@@ -21,10 +21,10 @@ pub mod filter;
 #[doc(hidden)]
 pub mod http;
 mod hub_certificates;
+pub mod notifications;
 mod now;
 pub mod observer;
 pub mod program;
-pub mod reactions;
 mod rules_file;
 mod service;
 mod sign_of_life;
@@ -38,6 +38,8 @@ pub use command_line::CommandLine;
 pub use config::{ObserverArgs, ReloadingSettings, Settings};
 #[doc(hidden)]
 pub use databases::DATABASES;
+/// The former name of [`notifications`].
+pub use notifications as reactions;
 pub use observer::{Event, Events, Observer, ObserverError, Reject, SendError, Sender};
 pub use resources_store::{Location, OpenError};
 pub use rules_file::{named_files, read_rules};
@@ -46,7 +48,7 @@ pub use service::{run, run_reloading};
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    pub use crate::reactions::secret::mask_answer;
+    pub use crate::notifications::secret::mask_answer;
 }
 
 /// Compiles the examples of the documentation.

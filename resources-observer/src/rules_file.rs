@@ -12,7 +12,7 @@ use resources_core::service::reload::{Format, Source};
 use resources_rules::Rules;
 use toml::de::{DeTable, DeValue};
 
-use crate::reactions::{InForce, Reactions};
+use crate::notifications::{Channels, InForce};
 
 pub(crate) struct RulesFile;
 
@@ -23,7 +23,7 @@ impl Format for RulesFile {
 
     fn parse(&self, path: &str, text: &str) -> Result<InForce, Failure> {
         let rules = Rules::parse(path, text).map_err(Failure::settings)?;
-        let reactions = Reactions::parse(path, text).map_err(Failure::settings)?;
+        let reactions = Channels::parse(path, text).map_err(Failure::settings)?;
         Ok(InForce { rules, reactions: Some(reactions) })
     }
 
@@ -42,7 +42,7 @@ impl Format for RulesFile {
 ///
 /// # Errors
 /// Names the file, and the line and what is allowed there.
-pub fn read_rules(path: &Path) -> Result<(Rules, Reactions), Failure> {
+pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
     let InForce { rules, reactions } = Source::new(path).read(&RulesFile)?;
     Ok((rules, reactions.unwrap_or_default()))
 }

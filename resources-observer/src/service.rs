@@ -9,9 +9,9 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::broker::Broker;
-use crate::reactions::InForce;
+use crate::notifications::InForce;
 use crate::sign_of_life::Signs;
-use crate::{ReloadingSettings, Settings, alerts, engine_event, reactions};
+use crate::{ReloadingSettings, Settings, alerts, engine_event, notifications};
 
 /// Raises alerts from the analyses of `bus`, publishes them and sends notifications, until `stop`
 /// or until the bus is closed.
@@ -43,9 +43,9 @@ async fn observe(
     let ReloadingSettings { in_force, state, dry_run } = settings;
     // Alerts and signs of life of a dry run stay in this process.
     let (mode, alerts_bus) = if dry_run {
-        (reactions::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))
+        (notifications::Mode::DryRun, Bus::open(BusConfig::in_memory("dry run")))
     } else {
-        (reactions::Mode::Act, bus.clone())
+        (notifications::Mode::Act, bus.clone())
     };
     // When one of the two ends, the other stops.
     let stop = stop.child_token();
@@ -59,7 +59,7 @@ async fn observe(
         broker: broker.clone(),
         to_notifier,
     };
-    let of_reactions = reactions::Wiring {
+    let of_reactions = notifications::Wiring {
         broker: broker.clone(),
         broker_limit: broker_limit(&bus),
         from_engine,
@@ -87,7 +87,7 @@ async fn observe(
             return Ok(());
         }
         let _stop_when_it_ends = stop.clone().drop_guard();
-        reactions::run_with(
+        notifications::run_with(
             in_force.clone(),
             mode,
             Some(of_reactions),

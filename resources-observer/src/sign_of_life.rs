@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 
 use crate::broker::{AFTER_REJECTION, Broker};
-use crate::reactions::InForce;
+use crate::notifications::InForce;
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 

@@ -13,10 +13,10 @@ use tokio::time::Instant;
 
 use crate::alerts::{Evaluator, StoredAlert};
 use crate::broker::BrokerState;
+pub use crate::notifications::test_support::Request;
+use crate::notifications::test_support::SimulatedNotifier;
+use crate::notifications::{Channels, InForce};
 use crate::now::Now;
-pub use crate::reactions::test_support::Request;
-use crate::reactions::test_support::SimulatedNotifier;
-use crate::reactions::{InForce, Reactions};
 use crate::sign_of_life;
 
 /// The two clocks of the simulated hub.
@@ -61,7 +61,7 @@ fn broker_state(is_up: bool) -> BrokerState {
 impl SimulatedObserver {
     /// Starts with its state in `file`.
     pub fn open(
-        (rules, channels): (Rules, Reactions),
+        (rules, channels): (Rules, Channels),
         file: &Path,
         time: Time,
     ) -> Result<Self, OpenError> {
@@ -73,7 +73,7 @@ impl SimulatedObserver {
     }
 
     /// Applies another rules file.
-    pub fn reload(&mut self, (rules, channels): (Rules, Reactions), time: Time) {
+    pub fn reload(&mut self, (rules, channels): (Rules, Channels), time: Time) {
         self.config = InForce { rules, reactions: Some(channels) };
         self.evaluator.reload(&self.config, time.into());
         self.notifier.reload(self.config.clone(), time.into());

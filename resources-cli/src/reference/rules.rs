@@ -2,7 +2,7 @@
 
 use resources_analyzer::Resource;
 use resources_observer::alerts::Rules;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 use resources_service::test_support::generated::{Page, code, codes, escaped};
 
 /// Tests of the observer keep the values in this file equal to the defaults.
@@ -64,7 +64,7 @@ fn reactions(page: &mut Page) {
 }
 
 fn mistake(file: &str) -> String {
-    Reactions::parse("rules.toml", file).expect_err("a mistake").to_string()
+    Channels::parse("rules.toml", file).expect_err("a mistake").to_string()
 }
 
 /// The keys that an error about the unknown key `zzz` offers.

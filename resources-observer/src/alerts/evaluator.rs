@@ -17,8 +17,8 @@ use super::raised::Past;
 use super::report;
 use crate::broker::BrokerState;
 use crate::engine_event::{EngineEvent, EngineStatus};
+use crate::notifications::{Channels, InForce};
 use crate::now::Now;
-use crate::reactions::{InForce, Reactions};
 
 /// Alerts that are published at a time; further ones wait in the database.
 pub(super) const MAX_PUBLISHING: usize = 256;
@@ -154,8 +154,7 @@ impl Evaluator {
         // Only a whole observer publishes reports, and only those of a state that is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_past) {
             self.judge.follow_jobs(config.reactions.as_ref(), now.ms);
-            notifier.has_summaries =
-                config.reactions.as_ref().is_some_and(Reactions::has_summaries);
+            notifier.has_summaries = config.reactions.as_ref().is_some_and(Channels::has_summaries);
             notifier.status = None;
         }
     }

@@ -9,7 +9,7 @@ use resources_rules::Rules;
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
 
-use crate::reactions::InForce;
+use crate::notifications::InForce;
 
 /// The queue `<exchange>.on.observer-events` keeps them while no observer runs.
 const LISTENER: &str = "observer-events";

@@ -19,7 +19,7 @@ use super::engine::Engine;
 use super::events::{host_of, names_of};
 use super::raised::Past;
 use crate::defaults::{MAX_CHECKS, MAX_PLACES};
-use crate::reactions::Reactions;
+use crate::notifications::Channels;
 
 /// How far back a first start reads: trackers send their labels once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);
@@ -190,7 +190,7 @@ impl Judge {
     }
 
     /// Takes the jobs of the rules, whose tokens are among the secrets of `reactions`, and reports them.
-    pub(super) fn follow_jobs(&mut self, reactions: Option<&Reactions>, now_ms: u64) {
+    pub(super) fn follow_jobs(&mut self, reactions: Option<&Channels>, now_ms: u64) {
         let mut alerts = Vec::new();
         self.engine.follow_jobs(|job| reactions?.job_token(job), now_ms, &mut alerts);
         self.add(alerts, None);

@@ -16,7 +16,7 @@ use tokio::sync::{mpsc, watch};
 
 use super::engine::Reported;
 use crate::broker::publish_until_accepted;
-use crate::reactions::{InForce, Reactions};
+use crate::notifications::{Channels, InForce};
 
 /// Most hosts in one report, and of one second. With the longest names it has room in a message.
 pub(super) const MAX_HOSTS: usize = 500;
@@ -57,7 +57,7 @@ pub(super) async fn publish(
 }
 
 /// One report for all hosts with the same rules and notifications.
-fn reports(hosts: Vec<Reported>, reactions: &Reactions, known_since_ms: u64) -> Vec<Report> {
+fn reports(hosts: Vec<Reported>, reactions: &Channels, known_since_ms: u64) -> Vec<Report> {
     let report = |rules, notifications| Report {
         hosts: Vec::new(),
         rules,

@@ -19,8 +19,8 @@ use super::raised::{self, Past};
 use super::report;
 use crate::broker::Broker;
 use crate::engine_event::EngineEvent;
+use crate::notifications::InForce;
 use crate::now::Now;
-use crate::reactions::InForce;
 use crate::state_writer::StateWriter;
 
 /// How often skipped messages are summed up in the log.

@@ -3,7 +3,7 @@
 use resources_core::editing::Refusal;
 use toml::{Table, Value};
 
-use crate::reactions::reads_environment;
+use crate::notifications::reads_environment;
 
 const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];

@@ -6,7 +6,7 @@ use toml::{Table, Value};
 use url::Url;
 
 use super::{RulesFile, allowed};
-use crate::reactions::{InForce, OF_PAGE, Reactions};
+use crate::notifications::{Channels, InForce, OF_PAGE};
 
 /// The keys of a reaction that hold no secret. Any other key is hidden, also one that is added later.
 const PUBLIC: [&str; 22] = [
@@ -85,7 +85,7 @@ impl Editable for RulesFile {
     }
 
     fn warnings(InForce { rules, reactions }: &InForce) -> Vec<String> {
-        rules.warnings().into_iter().chain(reactions.iter().flat_map(Reactions::warnings)).collect()
+        rules.warnings().into_iter().chain(reactions.iter().flat_map(Channels::warnings)).collect()
     }
 
     fn is_address(path: &[&str]) -> bool {

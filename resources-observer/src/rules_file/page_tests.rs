@@ -6,7 +6,7 @@ use resources_core::service::reload::Format as _;
 use serde_json::Value;
 
 use super::RulesFile;
-use crate::reactions::InForce;
+use crate::notifications::InForce;
 
 const PHONE: &str = "reaction.phone = { type = 'ntfy', url = 'http://127.0.0.1:1/topic' }\n";
 

@@ -5,7 +5,7 @@ use resources_core::contract::{CheckRule, Kind, ReportMessage, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::in_time;
 use resources_observer::alerts::Rules;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 use resources_observer::{Location, Settings};
 use serde_json::{Value, json};
 use tokio::time::{Duration, interval};
@@ -80,7 +80,7 @@ async fn a_dead_target_is_notified_at_once_and_cleared_after_a_restart() {
     );
     let settings = Settings {
         rules: Rules::parse("r.toml", &text).expect("rules"),
-        reactions: Reactions::parse("r.toml", &text).expect("reactions"),
+        reactions: Channels::parse("r.toml", &text).expect("reactions"),
         state: Location::File(folder.path().join("state")),
         dry_run: false,
     };

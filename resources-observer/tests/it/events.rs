@@ -7,7 +7,7 @@ use resources_core::contract::{Alert, AlertKind, AlertState, Report, Topic, Trac
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus, shared_broker, unique_exchange};
 use resources_observer::alerts::Rules;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 use resources_observer::{Location, ObserverArgs, Settings};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
@@ -50,7 +50,7 @@ async fn a_missing_backup_is_raised_and_cleared_while_the_heartbeat_beats() {
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let settings = Settings {
         rules: Rules::parse("r.toml", &file).expect("rules"),
-        reactions: Reactions::parse("r.toml", &file).expect("reactions"),
+        reactions: Channels::parse("r.toml", &file).expect("reactions"),
         state: Location::Memory,
         dry_run: false,
     };

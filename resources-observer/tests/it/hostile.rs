@@ -7,7 +7,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::service::Failure;
 use resources_core::test_support::in_time;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 use tokio::task::{JoinHandle, spawn_blocking};
 
 /// Takes one call and has `answer` write until the other side has enough; gives what that gives.
@@ -34,7 +34,7 @@ fn server<T: Send + 'static>(
 async fn notify(url: &str) -> Result<String, Failure> {
     // Long enough for the head of an answer on a machine that stalls.
     let rules = format!("[reaction.hook]\ntype = \"webhook\"\nurl = \"{url}\"\ntimeout = \"9s\"\n");
-    let reactions = Reactions::parse("r.toml", &rules).expect("rules");
+    let reactions = Channels::parse("r.toml", &rules).expect("rules");
     let bus = Bus::open(BusConfig::in_memory("test"));
     in_time("it ends", reactions.test("hook", &bus.publisher())).await
 }

@@ -16,7 +16,7 @@ use resources_core::contract::{
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
 use resources_observer::Location;
-use resources_observer::reactions::{self, Mode, Reactions};
+use resources_observer::notifications::{self, Channels, Mode};
 use ring::hmac;
 use serde::Serialize;
 use tempfile::TempDir;
@@ -42,11 +42,11 @@ impl Running {
         let folder = tempfile::tempdir().expect("a folder");
         let state = Location::File(folder.path().join("state"));
         let bus = Bus::open(BusConfig::in_memory("test"));
-        let reactions = Reactions::parse("r.toml", rules).expect("rules");
+        let reactions = Channels::parse("r.toml", rules).expect("rules");
         let (served, stop) = (bus.clone(), CancellationToken::new());
         let stopped = stop.clone();
         let work = tokio::spawn(async move {
-            reactions::run(reactions, mode, &state, served, stopped)
+            notifications::run(reactions, mode, &state, served, stopped)
                 .await
                 .expect("it runs to the end");
         });

@@ -13,7 +13,7 @@ use resources_core::test_support::{
     Mode, Nats, Proxy, in_time, open_bus, past_reports, shared_broker, unique_exchange,
 };
 use resources_observer::alerts::Rules;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 use resources_observer::{Location, Settings};
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -40,7 +40,7 @@ impl Observer {
             text += &format!("[reaction.{name}]\ntype = 'webhook'\nurl = '{url}'\n");
         }
         let rules = Rules::parse("r.toml", &text).expect("rules");
-        let reactions = Reactions::parse("r.toml", &text).expect("reactions");
+        let reactions = Channels::parse("r.toml", &text).expect("reactions");
         let (settings, stop) =
             (Settings { rules, reactions, state, dry_run }, CancellationToken::new());
         let running = resources_observer::run(settings, bus.clone(), stop.clone());

@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use resources_observer::alerts::Rules;
-use resources_observer::reactions::Reactions;
+use resources_observer::notifications::Channels;
 
 use crate::story::{Host, Job, Setup};
 use crate::world::Settings;
 
 /// Channels load the system's certificates, which takes longer than a simulated day. So they are kept.
-pub(crate) fn parse_rules(setup: &Setup, settings: &Settings) -> (Rules, Reactions) {
+pub(crate) fn parse_rules(setup: &Setup, settings: &Settings) -> (Rules, Channels) {
     /// All that the routes depend on.
     type Routes = (Option<u64>, u64, bool);
-    static CHANNELS: Mutex<BTreeMap<Routes, Reactions>> = Mutex::new(BTreeMap::new());
+    static CHANNELS: Mutex<BTreeMap<Routes, Channels>> = Mutex::new(BTreeMap::new());
     let (text, key) =
         (rules_file(setup, settings), (setup.group, setup.escalation, settings.lacks_route));
-    let parse = || Reactions::parse("rules.toml", &text).expect("valid channels");
+    let parse = || Channels::parse("rules.toml", &text).expect("valid channels");
     let channels = CHANNELS.lock().expect("no panic").entry(key).or_insert_with(parse).clone();
     (Rules::parse("rules.toml", &text).expect("valid rules"), channels)
 }

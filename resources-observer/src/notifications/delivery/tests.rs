@@ -1,0 +1,125 @@
+use axum::http::StatusCode;
+use resources_core::bus::{Bus, BusConfig};
+use resources_core::contract::Alert;
+use resources_core::test_support::in_time;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpListener;
+
+use super::*;
+use crate::notifications::Channels;
+use crate::notifications::notification::{Counts, Listed};
+
+/// Whether the reaction of `rules` settles `formed`.
+async fn is_settled(rules: &str, bus: &Bus, formed: Formed) -> bool {
+    let config = Channels::parse("r.toml", rules).unwrap().0;
+    let (outcomes, mut events) = mpsc::channel(16);
+    let (sender, notifications) = mpsc::channel(1);
+    let (_assigned, assignment) = watch::channel(Assignment { config, receiver: 0 });
+    let worker = DeliveryWorker {
+        transport: Network,
+        number: 0,
+        assignment,
+        not_before: Mutex::default(),
+        mode: Mode::Act,
+        publisher: bus.publisher(),
+        outcomes,
+        metrics: ReactionMetrics::of("hook"),
+        stop: CancellationToken::new(),
+    };
+    sender.send(formed).await.unwrap();
+    drop(sender);
+    in_time("the worker ends", worker.run(notifications)).await;
+    std::iter::from_fn(|| events.try_recv().ok()).any(|it| matches!(it.1, Outcome::Settled(_)))
+}
+
+#[tokio::test]
+async fn a_notification_that_cannot_be_rejected_is_not_settled() {
+    let rules = "[reaction.hook]\ntype = \"webhook\"\nurl = \"http://127.0.0.1:1/\"\n\
+                     retry_for = \"0s\"";
+    for closed in [false, true] {
+        let bus = Bus::open(BusConfig::in_memory("test"));
+        if closed {
+            bus.close().await;
+        }
+        let notification = Notification::made_up("hook", 0, None, false);
+        assert_eq!(is_settled(rules, &bus, Formed { notification, number: 1 }).await, !closed);
+    }
+}
+
+#[tokio::test]
+async fn the_time_before_the_start_does_not_count_as_retrying() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let rules = format!(
+        "[reaction.hook]\ntype = \"webhook\"\nurl = \"http://{}/\"\nretry_for = \"1h\"",
+        listener.local_addr().unwrap()
+    );
+    // Formed long before the network is up again.
+    let notification = Notification::made_up("hook", 0, None, false);
+    let stored = serde_json::json!({ "at_ms": 0, "notification": notification });
+    let formed = serde_json::from_value(stored).unwrap();
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let serve = async {
+        drop(listener.accept().await.unwrap());
+        let (mut second, _) = in_time("it is retried", listener.accept()).await.unwrap();
+        second.read_exact(&mut [0]).await.unwrap();
+        second.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await.unwrap();
+        // Open until the answer was read.
+        second.read_to_end(&mut Vec::new()).await.ok();
+    };
+    let (is_settled, ()) = tokio::join!(is_settled(&rules, &bus, formed), serve);
+    assert!(is_settled);
+}
+
+#[tokio::test]
+async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let bodies = Arc::new(Mutex::new(Vec::new()));
+    let received = Arc::clone(&bodies);
+    let answer = async move |body: String| {
+        let mut bodies = received.lock().unwrap();
+        bodies.push(body);
+        let status = if bodies.len() == 1 { StatusCode::TOO_MANY_REQUESTS } else { StatusCode::OK };
+        (status, [("retry-after", "3")])
+    };
+    tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(answer)).await });
+    // From two minutes on each line says that it is late.
+    let almost_late_ms = now_ms() - 118_000;
+    let alert =
+        Notification::made_up("hook", almost_late_ms, None, false).alerts.remove(0).alert.alert;
+    let hosts: Vec<String> = (0..80).map(|number| format!("host-{number:02}")).collect();
+    let of =
+        |host: &String| Listed::new(Alert { host: host.parse().unwrap(), ..alert.clone() }, None);
+    let counts = Counts { count: 80, raised: 80, cleared: 0 };
+    let notification = Notification::new("hook", counts, hosts.iter().map(of).collect(), None);
+    let rules = format!("[reaction.hook]\ntype = 'discord'\nurl = 'http://{address}/'");
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    assert!(is_settled(&rules, &bus, Formed { notification, number: 1 }).await);
+    let accepted = bodies.lock().unwrap()[1..].concat();
+    assert!(accepted.contains("late"), "{accepted}");
+    assert!(hosts.iter().all(|host| accepted.matches(host).count() == 1), "{accepted}");
+}
+
+#[test]
+fn a_refused_login_keeps_failing_at_once_and_a_busy_server_only_after_a_while() {
+    let lasts =
+        |class: &'static str, elapsed| is_lasting(&SendError::temporary(class, ""), elapsed);
+    assert!(lasts("http_401", Duration::ZERO));
+    for class in ["http_429", "http_503", "timeout"] {
+        assert!(!lasts(class, LASTING / 2) && lasts(class, LASTING), "{class}");
+    }
+    let retry = Retry::After(LASTING_PAUSE);
+    assert!(is_lasting(
+        &SendError { retry, ..SendError::temporary("http_429", "") },
+        Duration::ZERO
+    ));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_broker_that_is_away_does_not_hold_up_a_receiver() {
+    let rules = "[reaction.hook]\ntype = 'exec'\ncommand = ['false']\nretry_for = '0s'";
+    let url = format!("nats://127.0.0.1:{}", resources_core::test_support::free_port());
+    let bus = resources_core::test_support::open_bus(&url, "test");
+    let notification = Notification::made_up("hook", 0, None, false);
+    assert!(is_settled(rules, &bus, Formed { notification, number: 1 }).await);
+}

@@ -1,0 +1,277 @@
+//! The decisions of the notifier's worker: which input counts when, which alerts about the hub are
+//! raised, and when a heartbeat is due. It reads no clock and waits for nothing, so the service and the
+//! simulation both drive it.
+
+mod startup;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::Duration;
+
+use resources_core::bus::Start;
+use resources_core::contract::{AlertMessage, SignOfLife};
+use resources_rules::Rules;
+use resources_store::{Chunk, Disk, Displaced, Location, OpenError};
+use tokio::time::Instant;
+
+use self::startup::Startup;
+use super::deliveries::Deliveries;
+use super::delivery::{FailedAttempt, Outcome, Settled, Transport};
+use super::notifier::Notifier;
+use super::{Channels, Config, InForce};
+use crate::broker::BrokerState;
+use crate::engine_event::{ALERT_DELAY, EngineEvent, EngineStatus, MAX_WAITING, Outlook, Traced};
+use crate::now::Now;
+
+/// Longest sleep: the clock of the machine may be set meanwhile, and the health check has to see
+/// that the worker runs.
+pub(super) const LONGEST_SLEEP: Duration = Duration::from_secs(5);
+
+/// After an old message of the stream, more of a backlog is expected for this long.
+const BACKLOG_PAUSE: Duration = Duration::from_secs(1);
+
+/// How much longer than the engine the notifier waits before it raises an alert about the broker, so
+/// that the engine's comes first. In milliseconds.
+const AFTER_ENGINE_MS: u64 = 10_000;
+
+/// For this long after its last status, the engine counts as working.
+const ENGINE_TIMEOUT: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
+
+/// A larger difference between the two clocks means that the wall clock was set, in milliseconds.
+const CLOCK_STEP_MS: u64 = 2_000;
+
+/// What the worker finds out about the hub, for the alerts about it.
+#[derive(Debug)]
+pub(super) struct HubHealth<'a> {
+    pub(super) broker: BrokerState,
+    /// The disk of the state.
+    pub(super) disk: Option<Disk>,
+    /// What is wrong with the hub's certificates.
+    pub(super) certificates: Option<&'a str>,
+}
+
+/// Decides who is notified, stores that, and then has the notifications delivered.
+pub(super) struct Dispatcher<T> {
+    notifier: Notifier,
+    deliveries: Deliveries<T>,
+    rules: Rules,
+    startup: Startup,
+    /// When it last received anything or ticked.
+    last: Now,
+    /// The last status of the engine, and when it came; `None` without an engine in this process.
+    engine: Option<(EngineStatus, Instant)>,
+    /// The engine's alerts, each until its copy in the stream has had time to arrive.
+    delayed: VecDeque<(Instant, Box<Traced>)>,
+    /// Until then the stream counts as having a backlog.
+    backlog_until: Instant,
+    is_heartbeat_due: bool,
+    /// The notifier's own alerts are published one at a time.
+    is_publishing: bool,
+}
+
+impl<T: Transport> Dispatcher<T> {
+    /// Opens the state.
+    pub(super) fn open(
+        (rules, config): (Rules, Arc<Config>),
+        state: &Location,
+        mut deliveries: Deliveries<T>,
+        has_engine: bool,
+        now: Now,
+    ) -> Result<Self, OpenError> {
+        let notifier = Notifier::open(Arc::clone(&config), state, now.ms)?;
+        deliveries.configure(&config);
+        Ok(Self {
+            notifier,
+            deliveries,
+            rules,
+            startup: Startup::new(now),
+            last: now,
+            engine: has_engine.then(|| (EngineStatus::default(), now.instant)),
+            delayed: VecDeque::new(),
+            backlog_until: now.instant,
+            is_heartbeat_due: false,
+            is_publishing: false,
+        })
+    }
+
+    /// From where to read the stream of alerts.
+    pub(super) fn start(&self) -> Start {
+        self.notifier.start()
+    }
+
+    pub(super) fn reload(&mut self, InForce { rules, reactions }: InForce, now: Now) {
+        self.rules = rules;
+        if let Some(Channels(config)) = reactions {
+            self.send_stored();
+            self.deliveries.configure(&config);
+            self.notifier.reconfigure(config, now.ms);
+        }
+    }
+
+    /// Receives messages of the stream of alerts.
+    pub(super) fn receive(&mut self, chunk: &Chunk, now: Now) {
+        self.follow_clock(now);
+        self.startup.note_link(chunk.link_is_up, now);
+        // The times of messages are in whole seconds.
+        let sent_ms = chunk.deliveries.last().and_then(|last| last.timestamp_ms);
+        let age = Duration::from_millis(sent_ms.map_or(0, |ms| now.ms.saturating_sub(ms)));
+        if age > ALERT_DELAY + Duration::from_secs(1) {
+            self.backlog_until = now.instant + BACKLOG_PAUSE;
+        }
+        for delivery in &chunk.deliveries {
+            match self.startup.time_of(delivery, now) {
+                Some(then_ms) => self.notifier.replay(delivery, then_ms),
+                None => self.notifier.receive(delivery, now.ms),
+            }
+        }
+    }
+
+    fn follow_clock(&mut self, now: Now) {
+        let last = std::mem::replace(&mut self.last, now);
+        let expected_ms = last.ms.saturating_add((now.instant - last.instant).as_millis() as u64);
+        if now.ms.abs_diff(expected_ms) > CLOCK_STEP_MS {
+            self.notifier
+                .follow_clock_step(now.ms.cast_signed() - expected_ms.cast_signed(), now.ms);
+        }
+    }
+
+    /// How many more events of the engine it takes.
+    pub(super) fn capacity(&self) -> usize {
+        MAX_WAITING.saturating_sub(self.delayed.len())
+    }
+
+    pub(super) fn receive_event(&mut self, event: EngineEvent, now: Now) {
+        match event {
+            EngineEvent::Alert(alert) => self.delayed.push_back((now.instant + ALERT_DELAY, alert)),
+            EngineEvent::Status { status, absence_ms, outlook } => {
+                (self.engine, self.is_heartbeat_due) = (Some((status, now.instant)), true);
+                self.notifier.summarize(outlook.as_deref(), absence_ms, now.ms);
+            }
+        }
+    }
+
+    /// Receives the outcome of the delivery worker with the number `worker`.
+    pub(super) fn receive_outcome(&mut self, (worker, outcome): (u64, Outcome), now: Now) {
+        let Some(receiver) = self.deliveries.receiver_of(worker) else { return };
+        match outcome {
+            Outcome::Failed { cause, is_lasting } => {
+                self.notifier.failed(&FailedAttempt { receiver, cause, is_lasting }, now.ms);
+            }
+            Outcome::Settled(Settled { id, undelivered }) => {
+                self.notifier.settle(receiver, &id, undelivered.as_ref(), now.ms);
+            }
+        }
+    }
+
+    /// When [`tick`](Self::tick) is to be called next, unless something is received before.
+    pub(super) fn next_tick(&self, now: Now) -> Instant {
+        if let Some(until) = self.startup.waits_until(now) {
+            return until;
+        }
+        let wait_ms = self.notifier.due_ms().map(|due_ms| due_ms.saturating_sub(now.ms));
+        let due =
+            now.instant + wait_ms.map_or(LONGEST_SLEEP, Duration::from_millis).min(LONGEST_SLEEP);
+        match self.delayed.front() {
+            _ if self.backlog_until > now.instant => due.min(self.backlog_until),
+            Some((delayed_until, _)) => due.min(*delayed_until),
+            None => due,
+        }
+    }
+
+    /// Raises and clears the alerts about the hub, and forms the notifications that are due.
+    pub(super) fn tick(&mut self, health: HubHealth<'_>, now: Now) {
+        self.follow_clock(now);
+        if self.startup.waits_until(now).is_some() {
+            return;
+        }
+        let engine = self.engine.as_ref().map(|(status, _)| status);
+        let rule = self.rules.pipeline();
+        let is_watched = rule.enabled && engine.is_some_and(|engine| !engine.has_pipeline_alert);
+        let limit_ms = is_watched.then(|| rule.after_ms.saturating_add(AFTER_ENGINE_MS));
+        self.notifier.judge_broker(health.broker, limit_ms, now.ms);
+        let of_engine = engine.and_then(|engine| engine.displaced.as_ref());
+        let displaced: Vec<Displaced> =
+            of_engine.into_iter().chain(self.notifier.displaced()).cloned().collect();
+        self.notifier.judge_storage(health.disk, &displaced, now.ms);
+        self.notifier.evaluate_certificates(health.certificates, now.ms);
+        // A backlog may hold a silence for an alert of the engine, which therefore waits.
+        if self.backlog_until <= now.instant {
+            while let Some((_, alert)) = self.delayed.pop_front_if(|(due, _)| *due <= now.instant) {
+                self.notifier.receive_direct(*alert, now.ms);
+            }
+            self.notifier.clear_orphans(now.ms);
+        }
+        self.notifier.tick(now.ms);
+        if self.engine.is_none() {
+            self.notifier.summarize(Some(&Outlook::default()), 0, now.ms);
+        }
+    }
+
+    /// Stores all changes, and then sends the new notifications; to be called again when it fails.
+    pub(super) fn store(&mut self, now: Now) -> rusqlite::Result<()> {
+        self.notifier.return_to_file(now.instant.into_std());
+        self.notifier.store()?;
+        if self.startup.waits_until(self.last).is_none() {
+            self.send_stored();
+        }
+        self.is_heartbeat_due |= self.notifier.take_news();
+        Ok(())
+    }
+
+    fn send_stored(&mut self) {
+        for (receiver, notification) in self.notifier.take_notifications() {
+            self.deliveries.send(receiver, notification);
+        }
+    }
+
+    /// The next alert that the notifier itself publishes. It is to be [confirmed](Self::confirm).
+    pub(super) fn take_unpublished(&mut self) -> Option<AlertMessage> {
+        let alert = self.notifier.unpublished().filter(|_| !self.is_publishing)?;
+        self.is_publishing = true;
+        Some(alert.clone())
+    }
+
+    pub(super) fn confirm(&mut self, alert: &AlertMessage) {
+        self.notifier.published(alert);
+        self.is_publishing = false;
+    }
+
+    /// A heartbeat says that both workers run, so it needs a recent status of an engine that reads.
+    pub(super) fn has_heartbeat(&self, now: Now) -> bool {
+        let works = |(status, at): &(EngineStatus, Instant)| {
+            status.is_reading && now.instant - *at <= ENGINE_TIMEOUT
+        };
+        self.is_heartbeat_due && self.engine.as_ref().is_some_and(works)
+    }
+
+    /// Since when the engine knows alerts, and the notifier's part of the heartbeat.
+    pub(super) fn take_heartbeat(&mut self) -> (u64, SignOfLife) {
+        let known_since_ms = self.engine.as_ref().map_or(0, |(status, _)| status.known_since_ms);
+        let heartbeat = self.notifier.take_sign();
+        self.is_heartbeat_due = self.notifier.take_news();
+        (known_since_ms, heartbeat)
+    }
+
+    pub(super) const fn displaced(&self) -> Option<&Displaced> {
+        self.notifier.displaced()
+    }
+
+    #[cfg(feature = "test-support")]
+    pub(super) const fn is_heartbeat_due(&self) -> bool {
+        self.is_heartbeat_due
+    }
+
+    #[cfg(feature = "test-support")]
+    pub(super) fn has_in_flight(&self) -> bool {
+        self.notifier.has_in_flight()
+    }
+
+    /// Lets the channel of outcomes end with the last delivery worker.
+    pub(super) fn close(&mut self) {
+        self.deliveries.close();
+    }
+
+    pub(super) fn log_summary(&mut self) {
+        self.notifier.log_summary();
+    }
+}

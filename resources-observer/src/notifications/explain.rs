@@ -1,0 +1,179 @@
+//! Reactions and routes in words, for `resources observer check`.
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use humantime::format_duration;
+use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText};
+use resources_model::alert_subject::{checks_host, hub_host};
+use resources_rules::{HostRules, Rules};
+
+use super::Channels;
+use super::config::{Config, PERIODS, Reaction};
+use super::notification::example;
+use super::outbox::{Limits, Rate};
+use super::route::{Route, Target, as_cleared, listeners, targets};
+
+impl Channels {
+    /// Each reaction and each route in words; nothing when there is none.
+    #[must_use]
+    pub fn explain(&self) -> String {
+        let Config { reactions, routes, .. } = &*self.0;
+        let mut text = String::new();
+        if !reactions.is_empty() {
+            text.push_str("\nReactions:\n");
+        }
+        for (index, reaction) in reactions.iter().enumerate() {
+            // Writing to a string cannot fail.
+            writeln!(text, "  {:<10} {}", reaction.name, words(reaction)).ok();
+            if !self.0.is_used(index) {
+                writeln!(text, "  {:<10} never used: no [[route]] leads to it", "").ok();
+            }
+        }
+        if let Some(heartbeat) = &self.0.heartbeat {
+            let (server, every) = (heartbeat.endpoint.server(), format_duration(heartbeat.every));
+            writeln!(text, "\nHeartbeat to {server} every {every}").ok();
+        }
+        if !routes.is_empty() {
+            text.push_str("\nRoutes, in this order:\n");
+        }
+        for route in routes {
+            writeln!(text, "  {}", self.route_words(route)).ok();
+        }
+        text.extend(self.unreachable_routes().map(|warning| format!("\nWarning: {warning}\n")));
+        text
+    }
+
+    fn route_words(&self, route: &Route) -> String {
+        let filter = if route.filter.takes_everything() {
+            "every alert goes".to_owned()
+        } else {
+            format!("alerts with {} go", route.filter)
+        };
+        let to: Vec<&str> = route.to.iter().map(|index| &*self.0.reactions[*index].name).collect();
+        let stop = if route.stop { "; later routes are skipped" } else { "" };
+        format!(
+            "{filter} to {}, {}{stop}",
+            to.join(", "),
+            wait_words(route.after_ms, route.usual_group_ms())
+        )
+    }
+
+    /// Which reactions notify of each kind of alert for `host`, by the default rules.
+    #[must_use]
+    pub fn explain_host(&self, host: &HostName) -> String {
+        self.explain_host_with(host, &Labels::default(), &Rules::default())
+    }
+
+    /// Which reactions notify of each kind of alert that `rules` can raise for `host`.
+    #[must_use]
+    pub fn explain_host_with(&self, host: &HostName, labels: &Labels, rules: &Rules) -> String {
+        if self.0.reactions.is_empty() {
+            return String::new();
+        }
+        let shown = |RuleText { name, text, .. }: &RuleText| {
+            format!("  {name:<10} {}\n", text.replace('\n', "\n               "))
+        };
+        let lines = self.lines_of_host(host, labels, &rules.for_host(host, labels));
+        let mut text = format!("\nNotifications about {host}:\n");
+        text.extend(lines.iter().map(shown));
+        text += "\nNotifications when no samples arrive from any host:\n";
+        text +=
+            &shown(&self.line("pipeline", &example(&hub_host(), AlertKind::Pipeline, None).into()));
+        text += "\nNotifications about checks:\n";
+        let down = example(&checks_host(), AlertKind::Failed, Some("check:example"));
+        let resource = Some("certificate:example".into());
+        let certificate = Alert { resource, level: Some(Level::Medium), ..down.clone() };
+        text += &shown(&self.line("check", &down.into()));
+        text += &shown(&self.line("certificate", &certificate.into()));
+        text
+    }
+
+    /// A line for each kind of alert that `rules` can raise; none when there is no reaction.
+    pub(crate) fn lines_of_host(
+        &self,
+        host: &HostName,
+        labels: &Labels,
+        rules: &HostRules,
+    ) -> Vec<RuleText> {
+        if self.0.reactions.is_empty() {
+            return Vec::new();
+        }
+        let line = |(name, kind, resource): (String, _, Option<String>)| {
+            let mut alert = AlertMessage::from(example(host, kind, resource.as_deref()));
+            alert.labels = Some(labels.clone().into());
+            self.line(&name, &alert)
+        };
+        rules.examples().into_iter().map(line).collect()
+    }
+
+    /// Which reactions notify when `alert` is raised, and where that differs, of reminders and when
+    /// it is cleared.
+    fn line(&self, name: &str, alert: &AlertMessage) -> RuleText {
+        let routes = &self.0.routes;
+        let raised = targets(routes, alert, None);
+        let mut reminder = alert.clone();
+        reminder.repeat = Some(1);
+        let reminders = targets(routes, &reminder, None);
+        let mut ends = targets(routes, &as_cleared(alert), Some(alert));
+        for target in listeners(routes, &reminder, &reminders) {
+            if !ends.iter().any(|known| known.reaction == target.reaction) {
+                ends.push(target);
+            }
+        }
+        let mut text = self.target_words(&raised);
+        for (when, targets) in [("reminders", reminders), ("when cleared", ends)] {
+            if targets != raised {
+                text += &format!("\n{when}: {}", self.target_words(&targets));
+            }
+        }
+        RuleText::new(name, text)
+    }
+
+    fn target_words(&self, targets: &[Target]) -> String {
+        let words = |target: &Target| {
+            let Reaction { name, limits, .. } = &self.0.reactions[target.reaction];
+            format!(
+                "{name}, {}",
+                wait_words(target.after_ms, if limits.per_alert { 0 } else { target.group_ms })
+            )
+        };
+        let targets: Vec<String> = targets.iter().map(words).collect();
+        if targets.is_empty() { "nobody".to_owned() } else { targets.join("; ") }
+    }
+}
+
+fn wait_words(after_ms: u64, group_ms: u64) -> String {
+    match group_ms {
+        _ if after_ms > 0 => format!(
+            "if not acknowledged within {}",
+            format_duration(Duration::from_millis(after_ms))
+        ),
+        0 => "at once".to_owned(),
+        _ => format!("grouped for {}", format_duration(Duration::from_millis(group_ms))),
+    }
+}
+
+fn words(reaction: &Reaction) -> String {
+    let Reaction {
+        sender, limits: Limits { rate, parallel, listed, per_alert }, retry_for, ..
+    } = reaction;
+    let rate = rate.map_or_else(String::new, |Rate { count, period_ms }| {
+        let period = PERIODS.iter().find(|(_, ms, _)| *ms == period_ms);
+        format!(", at most {count} times {}", period.map_or("", |(_, _, words)| words))
+    });
+    let parallel =
+        if *parallel > 1 { format!(", {parallel} notifications at a time") } else { String::new() };
+    let lists = match per_alert {
+        true => "one notification for each alert, at once".to_owned(),
+        false => format!("lists up to {listed} alerts in one notification"),
+    };
+    let logs = if reaction.has_log_lines { "; includes log lines" } else { "" };
+    let summary = reaction.summary.map(|schedule| format!("; gets {schedule}")).unwrap_or_default();
+    let origin = if reaction.is_of_page { "; created in the dashboard" } else { "" };
+    format!(
+        "{}{rate}{parallel}; {lists}; retried for {}{logs}{summary}{origin}",
+        sender.target(),
+        format_duration(*retry_for),
+    )
+}

@@ -1,0 +1,13 @@
+//! What the last good rules file says.
+
+use resources_rules::Rules;
+
+use super::Channels;
+
+/// The rules and reactions in force.
+#[derive(Debug, Clone)]
+pub(crate) struct InForce {
+    pub(crate) rules: Rules,
+    /// `None` while they cannot be used. Alerts and notifications wait until then.
+    pub(crate) reactions: Option<Channels>,
+}

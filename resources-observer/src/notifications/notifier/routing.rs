@@ -1,0 +1,145 @@
+//! Takes each alert that the router has released along its routes, into the outboxes of the receivers.
+
+use std::sync::Arc;
+
+use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState, TraceParent};
+
+use super::Notifier;
+use super::own_alerts::failing_reaction;
+use crate::notifications::Config;
+use crate::notifications::notification::Listed;
+use crate::notifications::outbox::Entry;
+use crate::notifications::route::{Target, listeners, targets, targets_after};
+use crate::notifications::router::{Beginning, Listeners, NotifiedAlert, Occasion};
+use crate::notifications::sender::Sender;
+
+/// People need not read that a host has stayed up after one restart.
+pub(super) fn is_news_for(sender: &Sender, alert: &AlertMessage) -> bool {
+    let is_end_of_one_restart = (alert.kind, alert.state)
+        == (AlertKind::Restarted, AlertState::Cleared)
+        && alert.progress().recurrence.is_none();
+    !(is_end_of_one_restart && sender.is_only_read())
+}
+
+impl Notifier {
+    /// Adds what the router decided to the outboxes of the reactions it is for.
+    pub(super) fn add_routed(&mut self, routed: Vec<NotifiedAlert>, now_ms: u64) {
+        self.count_finished();
+        let changes = &self.router.changes;
+        self.has_changes |= !changes.episodes.is_empty() || !changes.cleared.is_empty();
+        let config = Arc::clone(&self.config);
+        for one in routed {
+            let targets = self.targets_for(&one);
+            if one.alert.state == AlertState::Raised {
+                self.router.add_listeners(&one.alert.id, self.listeners_of(&one.alert, &targets));
+            }
+            for (index, receiver) in config.receivers.iter().enumerate() {
+                let target = targets.iter().find(|target| target.reaction == receiver.reaction);
+                if let Some(entry) =
+                    target.and_then(|it| self.entry_of(&one, it, &receiver.key, now_ms))
+                {
+                    self.add(index, entry, now_ms);
+                }
+            }
+            self.has_changes = true;
+        }
+    }
+
+    /// The reactions that send `one`.
+    fn targets_for(&self, one: &NotifiedAlert) -> Vec<Target> {
+        let (Config { reactions, routes, .. }, alert) = (&*self.config, &one.alert);
+        let mut found = match one.occasion {
+            Occasion::Escalation(waited_ms) => {
+                targets_after(routes, &(waited_ms..=waited_ms), alert, None)
+            }
+            _ => self.targets_of(alert, one.raised.as_ref()),
+        };
+        found.retain(|target| failing_reaction(alert) != Some(&reactions[target.reaction].name));
+        for (name, &group_ms) in &one.listeners {
+            let index = reactions.iter().position(|reaction| reaction.name == *name);
+            if let Some(reaction) = index
+                && !found.iter().any(|target| target.reaction == reaction)
+            {
+                found.push(Target::new(reaction, group_ms));
+            }
+        }
+        found.retain(|target| {
+            let sender = &reactions[target.reaction].sender;
+            match one.occasion {
+                Occasion::EndOfIncident => sender.keeps_incidents_open(),
+                Occasion::EndOfOutage => !sender.tracks_alerts(),
+                _ => is_news_for(sender, alert),
+            }
+        });
+        found
+    }
+
+    /// `one` for the outbox of the receiver `key`; `None` for an end whose beginning that lacks.
+    fn entry_of(
+        &self,
+        one: &NotifiedAlert,
+        target: &Target,
+        key: &str,
+        now_ms: u64,
+    ) -> Option<Entry> {
+        let stays_open = one.occasion == Occasion::EndOfOutage;
+        let began_in = match one.beginnings.of(key) {
+            Some(Beginning::In(number)) => Some(number),
+            None if !stays_open => None,
+            _ => return None,
+        };
+        // A failed check does not wait, but many that fail in a row must not be a notification each.
+        let window_ms = match target.busy_group_ms {
+            _ if self.config.reactions[target.reaction].limits.per_alert => 0,
+            busy_ms if busy_ms > target.group_ms && self.router.has_recent_failure(key, now_ms) => {
+                busy_ms
+            }
+            _ => target.group_ms,
+        };
+        let mut listed = self.listed(one.alert.clone(), one.trace);
+        listed.first_host = listed.first_host.or_else(|| one.first_host.clone());
+        (listed.stays_open, listed.is_flexible) = (stays_open, target.is_flexible);
+        if let Occasion::Escalation(waited_ms) = one.occasion {
+            listed.unacknowledged_ms = Some(waited_ms);
+        }
+        Some(Entry { listed, window_ms, began_in })
+    }
+
+    pub(super) fn listed(&self, alert: AlertMessage, trace: Option<TraceParent>) -> Listed {
+        let first_host = self.router.episode(&alert.id).and_then(|it| it.first_host.clone());
+        let mut listed = Listed::new(alert, trace);
+        listed.first_host = first_host;
+        listed
+    }
+
+    /// Of the reactions that were `notified` of a raised alert, those that notify of its end.
+    pub(super) fn listeners_of(&self, alert: &AlertMessage, notified: &[Target]) -> Listeners {
+        let Config { reactions, routes, .. } = &*self.config;
+        let mut found = listeners(routes, alert, notified);
+        if failing_reaction(alert).is_some() {
+            let routed = targets(routes, alert, None);
+            found.extend(notified.iter().filter(|target| !routed.contains(target)));
+        }
+        found.iter().map(|one| (reactions[one.reaction].name.clone(), one.group_ms)).collect()
+    }
+
+    /// Adds an alert to the outbox of a receiver. A raised one that finds no room is added later.
+    pub(super) fn add(&mut self, receiver: usize, entry: Entry, now_ms: u64) {
+        let limits = &self.config.reaction_of(receiver).limits;
+        let state = &mut self.receivers[receiver];
+        let Alert { id, state: alert_state, .. } = &*entry.listed.alert;
+        let raised_id = (*alert_state == AlertState::Raised).then(|| id.clone());
+        let beginning = if raised_id.is_some() && state.outbox.room(limits) == 0 {
+            state.resend.has_all_due = false;
+            Beginning::Due
+        } else {
+            Beginning::In(state.outbox.add(entry, now_ms, limits))
+        };
+        if let Some(id) = raised_id {
+            let key = &self.config.receivers[receiver].key;
+            self.router.note_beginning(&id, key, beginning);
+            self.router.note_announcement(&id, key);
+        }
+        (state.has_changes, self.has_changes) = (true, true);
+    }
+}

@@ -1,0 +1,190 @@
+//! Alerts that get worse, routes that wait, log lines, and summaries.
+
+use resources_core::calendar::DAY_MS;
+use serde_json::{Value, from_value, json};
+
+use super::resend::{MINUTE_MS, NONE, Stage, hook, reaction};
+use super::*;
+use crate::engine_event::Outlook;
+
+fn worse() -> Value {
+    json!({"repeat": 1, "progress": {"revision": 5, "worse_revision": 5}})
+}
+
+impl Stage {
+    fn acknowledge(&mut self, id: &str) {
+        let known = json!({"id": id, "host": "db", "by": "operator", "timestamp_ms": self.now_ms});
+        self.notifier.router.acknowledge(&from_value(known).unwrap());
+    }
+}
+
+#[test]
+fn a_waiting_route_gets_only_unacknowledged_alerts_as_they_are_then_and_their_ends() {
+    let rules = hook("chat") + &hook("on-call") + "after = '15m'";
+    let mut stage = Stage::new(&rules);
+    ["a", "b", "c"].into_iter().for_each(|id| stage.raise(id));
+    assert_eq!(stage.calls(), ["chat a", "chat b", "chat c"]);
+    assert_eq!(stage.notifier.due_ms(), Some(stage.now_ms + 15 * MINUTE_MS));
+    stage.acknowledge("b");
+    stage.receive("c", json!({"state": "cleared"}));
+    stage.receive("a", json!({"is_update": true, "note": "new", "progress": {"revision": 1}}));
+    stage.restart(&rules);
+    assert_eq!(stage.calls_after(14 * MINUTE_MS), ["chat c Recovered"]);
+    assert_eq!(stage.calls_after(MINUTE_MS), ["on-call a (new)"]);
+    stage.restart(&rules);
+    assert_eq!(stage.calls_after(DAY_MS), NONE);
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls(), ["chat a Recovered", "on-call a Recovered"]);
+
+    stage.receive("b", worse());
+    assert_eq!(stage.calls(), ["chat b"], "in spite of the acknowledgement");
+    assert_eq!(stage.calls_after(15 * MINUTE_MS), ["on-call b"]);
+    let last = stage.notifier.take_sign().deliveries.pop().unwrap();
+    assert_eq!((&*last.id, &*last.channel, last.failed), ("b", "on-call", false));
+}
+
+#[test]
+fn what_got_worse_during_a_silence_is_sent_after_it() {
+    let mut stage = Stage::new(&hook("chat"));
+    stage.raise("a");
+    stage.calls();
+    let silence = json!({"id": "s", "host": "db", "by": "operator", "from_ms": 0, "until_ms": MINUTE_MS, "timestamp_ms": 0});
+    stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 1);
+    stage.receive("a", worse());
+    assert_eq!(stage.calls(), NONE);
+    assert_eq!(stage.calls_after(MINUTE_MS), ["chat a"]);
+}
+
+#[test]
+fn the_kind_down_selects_hosts_and_checks() {
+    let mut stage = Stage::new(&(hook("chat") + "where = 'kind=down'"));
+    stage.receive("offline", json!({"kind": "silent", "resource": null}));
+    stage.receive("container:app", json!({"kind": "failed"}));
+    for id in ["check:shop", "certificate:shop"] {
+        stage.receive(id, json!({"kind": "failed", "host": Alert::CHECKS}));
+    }
+    assert_eq!(stage.calls(), ["chat offline", "chat check:shop"]);
+}
+
+#[test]
+fn only_a_channel_that_asks_gets_log_lines() {
+    let mut stage = Stage::new(&(hook("a").replace("type", "log_lines = true\ntype") + &hook("b")));
+    stage.receive("service:db", json!({"kind": "failed", "log_lines": ["hunter2"]}));
+    stage.notifier.tick(1);
+    let formed = stage.notifier.take_notifications();
+    let sent =
+        formed.iter().map(|(_, formed)| stage.notifier.config.timed(&formed.notification, 0));
+    let found: Vec<_> = sent
+        .map(|it| [it.text(), json!(it).to_string()].map(|it| it.contains("hunter2")))
+        .collect();
+    assert_eq!(found, [[true; 2], [false; 2]]);
+    assert!(Channels::parse("r.toml", "reaction.a = { type = 'log', log_lines = true }").is_err());
+}
+
+#[test]
+fn a_summary_reports_its_period_once_also_after_a_restart() {
+    let rules = "reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }";
+    let outlook = |used| Outlook {
+        hosts: 2,
+        checks: 1,
+        disks: [("/", 95.0), ("/var", used)]
+            .map(|(disk, used)| ("db".parse().unwrap(), disk.into(), used))
+            .into(),
+        rules: resources_rules::Rules::parse("r.toml", "host.db.display_name = '東京 DB'").unwrap(),
+        certificates: vec![("shop".into(), 12.5)],
+    };
+    let mut stage = Stage::new(rules);
+    stage.notifier.summarize(Some(&outlook(70.0)), 0, 0);
+    for (id, since_ms) in [("a", 0), ("b", 60 * MINUTE_MS)] {
+        stage.now_ms = since_ms + 6 * MINUTE_MS;
+        for state in ["raised", "cleared"] {
+            stage.receive(
+                id,
+                json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+            );
+        }
+    }
+    stage.receive("memory", json!({"percentage": 93}));
+    stage.restart(rules);
+    for (absence_ms, now_ms) in [(MINUTE_MS, DAY_MS - 1), (0, DAY_MS), (0, DAY_MS + 1)] {
+        stage.notifier.summarize(Some(&outlook(75.0)), absence_ms, now_ms);
+    }
+    let [(_, Formed { notification, .. })] = &*stage.notifier.take_notifications() else {
+        panic!("not one summary")
+    };
+    assert_eq!(notification.title(), "Daily summary: 1 open problem, 1 recurring");
+    let expected = [
+        "The last 24 h of 2 hosts and 1 check.",
+        "Open:",
+        "• Memory on 東京 DB is at 93% (22 h 54 min)",
+        "Recurring:",
+        "• 東京 DB keeps going offline (2 episodes)",
+        "Uptime:",
+        "• unknown for 1 min, while monitoring was down",
+        "• 東京 DB: 99.16%, down for 12 min",
+        "Disks that are filling:",
+        "• /var on 東京 DB: 75%, full within 5 days",
+        "Certificates:",
+        "• shop: expires in 12 days",
+    ];
+    assert_eq!(notification.lines(true), expected);
+}
+
+/// The uptime in the daily summary after `db` was offline from minute 60 to 90, and `then` has happened.
+fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage)) -> String {
+    let mut stage =
+        Stage::new("reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }");
+    stage.notifier.summarize(Some(&Outlook::default()), 0, 0);
+    for (id, minutes) in maintenance.iter().enumerate() {
+        let [from_ms, until_ms] = minutes.map(|minute| minute * MINUTE_MS);
+        let silence = json!({
+            "id": id.to_string(), "host": "db", "by": "operator", "timestamp_ms": 0,
+            "from_ms": from_ms, "until_ms": until_ms, "maintenance": true,
+        });
+        stage.notifier.router.silence(from_value::<SilenceMessage>(silence).unwrap(), 0);
+    }
+    stage.calls_after(90 * MINUTE_MS);
+    for state in ["raised", "cleared"] {
+        let since_ms = 60 * MINUTE_MS;
+        stage.receive(
+            "a",
+            json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+        );
+    }
+    then(&mut stage);
+    stage.notifier.summarize(Some(&Outlook::default()), 0, DAY_MS);
+    stage.notifier.take_notifications()[0].1.notification.lines(true).pop().unwrap()
+}
+
+#[test]
+fn a_summary_leaves_out_maintenance_that_has_ended_or_overlaps() {
+    let uptime = |maintenance| uptime_after_an_outage(maintenance, |_| {});
+    assert_eq!(uptime(&[[50, 70], [65, 80]]), "• db: 99.30%, down for 10 min");
+    assert_eq!(uptime(&[[50, 120]]), "• no outages");
+}
+
+#[test]
+fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
+    let uptime = |successor: Option<&str>| {
+        let removal = json!({"host": "db", "successor": successor, "timestamp_ms": 0});
+        uptime_after_an_outage(&[], |stage| {
+            stage.notifier.follow_removal(&from_value(removal).unwrap());
+        })
+    };
+    assert_eq!(uptime(Some("db-2")), "• db-2: 97.91%, down for 30 min");
+    assert_eq!(uptime(None), "• no outages");
+}
+
+#[test]
+fn alertmanager_keeps_the_labels_of_an_alert_whose_host_is_renamed() {
+    let mut stage = Stage::new(&reaction("am", "alertmanager", ""));
+    stage.raise("a");
+    stage.calls();
+    stage.notifier.follow_removal(
+        &from_value(json!({"host": "db", "successor": "sql", "timestamp_ms": 1})).unwrap(),
+    );
+    stage.receive("a", json!({"host": "sql", "state": "cleared"}));
+    stage.notifier.tick(1);
+    let end = stage.notifier.take_notifications().remove(0).1.notification.alerts.remove(0);
+    assert_eq!((end.alert.host.as_str(), end.first_host), ("sql", "db".parse().ok()));
+}

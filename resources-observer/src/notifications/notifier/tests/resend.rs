@@ -1,0 +1,410 @@
+//! Receivers that refuse, are added or need alerts again, and the alerts about alerting itself.
+
+use resources_core::contract::{AlertKind, EndReason};
+use serde_json::json;
+
+use super::*;
+use crate::broker::BrokerState;
+use crate::notifications::delivery::{Again, FailedAttempt, Undelivered};
+use crate::notifications::notification::Listed;
+
+pub(super) const MINUTE_MS: u64 = 60_000;
+
+/// A reaction with a route of its own.
+pub(super) fn reaction(name: &str, kind: &str, filter: &str) -> String {
+    let keys = match kind {
+        "exec" => "command = ['true']",
+        "pagerduty" => "key = '0123456789abcdef0123456789abcdef'",
+        _ => "url = 'http://127.0.0.1:1/'",
+    };
+    let filter = if filter.is_empty() { String::new() } else { format!("where = '{filter}'") };
+    format!(
+        "[reaction.{name}]\ntype = '{kind}'\n{keys}\n[[route]]\n{filter}\nto = ['{name}']\n\
+         group = '0s'\n"
+    )
+}
+
+pub(super) fn hook(name: &str) -> String {
+    reaction(name, "webhook", "")
+}
+
+/// A notifier whose receivers answer at once.
+pub(super) struct Stage {
+    folder: tempfile::TempDir,
+    pub(super) notifier: Notifier,
+    pub(super) now_ms: u64,
+    /// Reactions and ids of alerts that are refused.
+    refused: Vec<&'static str>,
+    again: Again,
+}
+
+impl Stage {
+    pub(super) fn new(rules: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let notifier = open(&folder.path().join("state"), rules);
+        Self { folder, notifier, now_ms: 1, refused: Vec::new(), again: Again::AfterPause }
+    }
+
+    /// Runs `sql` on the state while no notifier has it open.
+    fn restart_after(&mut self, sql: &str, rules: &str) {
+        self.notifier.store().unwrap();
+        self.notifier = Notifier::open(config(""), &Location::Memory, 0).unwrap();
+        let path = self.folder.path().join("state");
+        rusqlite::Connection::open(&path).unwrap().execute_batch(sql).unwrap();
+        self.notifier = Notifier::open(config(rules), &Location::File(path), self.now_ms).unwrap();
+    }
+
+    pub(super) fn restart(&mut self, rules: &str) {
+        self.restart_after("", rules);
+    }
+
+    /// Raises an alert of the host `db` about the resource `id`, unless `fields` say otherwise.
+    pub(super) fn receive(&mut self, id: &str, fields: serde_json::Value) {
+        let mut alert = json!({
+            "id": id, "host": "db", "resource": id, "kind": "level", "state": "raised",
+            "since_ms": self.now_ms, "timestamp_ms": self.now_ms,
+        });
+        alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        self.notifier.receive_direct((serde_json::from_value(alert).unwrap(), None), self.now_ms);
+    }
+
+    pub(super) fn raise(&mut self, id: &str) {
+        self.receive(id, json!({}));
+    }
+
+    /// Every attempt until nothing is left to send: `reaction alert [reason] [note] [refused]`.
+    pub(super) fn calls_after(&mut self, wait_ms: u64) -> Vec<String> {
+        self.now_ms += wait_ms;
+        let mut calls = Vec::new();
+        loop {
+            self.notifier.tick(self.now_ms);
+            let formed = self.notifier.take_notifications();
+            if formed.is_empty() {
+                return calls;
+            }
+            for (receiver, Formed { notification, .. }) in formed {
+                let mut undelivered =
+                    Undelivered { again: self.again, cause: "400".into(), ..Default::default() };
+                for (at, Listed { alert, .. }) in notification.alerts.iter().enumerate() {
+                    let is_own = alert.id.starts_with("reactions-");
+                    let own = alert.resource.as_deref().unwrap_or("pipeline");
+                    let name = if is_own { own } else { &alert.id };
+                    let mut call = format!("{} {name}", notification.reaction);
+                    call.extend(alert.end_reason().map(|reason| format!(" {reason:?}")));
+                    call.extend(alert.note.as_ref().map(|note| format!(" ({note})")));
+                    if self.refused.iter().any(|it| [name, &notification.reaction].contains(it)) {
+                        undelivered.listed.insert(at);
+                        call += " refused";
+                    }
+                    calls.push(call);
+                }
+                let undelivered = (!undelivered.listed.is_empty()).then_some(&undelivered);
+                self.notifier.settle(receiver, &notification.id, undelivered, self.now_ms);
+            }
+            assert!(calls.len() < 100, "a loop: {calls:?}");
+        }
+    }
+
+    pub(super) fn calls(&mut self) -> Vec<String> {
+        self.calls_after(0)
+    }
+}
+
+pub(super) const NONE: [&str; 0] = [];
+
+#[test]
+fn a_refused_alert_is_sent_again_after_growing_pauses_until_it_is_taken() {
+    let mut stage = Stage::new(&hook("one"));
+    stage.refused = vec!["one"];
+    stage.raise("a");
+    assert_eq!(stage.calls(), ["one a refused"]);
+    assert_eq!(stage.calls_after(29_000), NONE);
+    assert_eq!(stage.calls_after(1_000), ["one a refused"]);
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(59_000), NONE);
+    assert_eq!(stage.calls_after(1_000), ["one a"]);
+    assert_eq!(stage.calls_after(600 * MINUTE_MS), NONE);
+}
+
+#[test]
+fn a_service_that_wants_no_retry_gets_the_alert_after_a_start_a_success_or_an_hour() {
+    for way in ["start", "success", "hour"] {
+        let mut stage = Stage::new(&hook("one"));
+        (stage.refused, stage.again) = (vec!["one"], Again::Seldom);
+        stage.raise("a");
+        stage.calls();
+        stage.refused.clear();
+        assert_eq!(stage.calls_after(59 * MINUTE_MS), NONE);
+        match way {
+            "start" => stage.restart(&hook("one")),
+            "success" => stage.raise("b"),
+            _ => stage.now_ms += MINUTE_MS,
+        }
+        assert_eq!(stage.calls().last().unwrap(), "one a", "{way}");
+    }
+}
+
+#[test]
+fn a_target_that_is_added_gets_the_raised_alerts_and_their_ends() {
+    let mut stage = Stage::new(&hook("one"));
+    stage.raise("a");
+    assert_eq!(stage.calls(), ["one a"]);
+    let rules = hook("one") + &hook("two") + &reaction("other", "webhook", "host=web");
+    stage.restart(&rules);
+    assert_eq!(stage.calls(), ["two a"]);
+    stage.restart(&rules);
+    assert_eq!(stage.calls(), NONE);
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls(), ["one a Recovered", "two a Recovered"]);
+}
+
+#[test]
+fn an_upgrade_sends_an_alert_only_to_targets_that_lack_it() {
+    let rules = hook("one") + &reaction("once", "webhook", "state=raised");
+    let edit = |table: &str, path: &str| {
+        format!(
+            "UPDATE {table} SET state = CAST(json_remove(CAST(state AS TEXT), '{path}') AS BLOB);"
+        )
+    };
+    let format_2 = edit("outboxes", "$.status") + "DROP TABLE incidents; DROP TABLE own_alerts;";
+    let format_1 = format_2.clone() + &edit("episodes", "$.beginnings");
+    for sql in [format_1 + "PRAGMA user_version = 1", format_2 + "PRAGMA user_version = 2"] {
+        let mut stage = Stage::new(&rules);
+        stage.raise("a");
+        assert_eq!(stage.calls(), ["once a", "one a"]);
+        let more = rules.clone() + &hook("two");
+        stage.restart_after(&sql, &more);
+        assert_eq!(stage.calls(), ["two a"], "{sql}");
+        stage.restart(&more);
+        assert_eq!(stage.calls(), NONE, "{sql}");
+    }
+}
+
+#[test]
+fn a_target_that_keeps_failing_is_an_alert_through_the_others_until_it_works() {
+    let others = reaction("chat", "webhook", "host=web") + &reaction("fix", "exec", "host=web");
+    let rules = hook("phone") + &others;
+    let mut stage = Stage::new(&rules);
+    let passing = FailedAttempt { receiver: 2, cause: "503".into(), is_lasting: false };
+    stage.notifier.failed(&passing, 1);
+    assert_eq!(stage.calls_after(5), NONE, "a passing failure is no alert");
+    stage.refused = vec!["phone"];
+    stage.raise("a");
+    assert_eq!(stage.calls(), ["phone a refused", "chat notification:phone (400)"]);
+    let published = stage.notifier.unpublished().unwrap().clone();
+    AlertMessage::decode("resources.pipeline.alert", &serde_json::to_vec(&published).unwrap())
+        .unwrap();
+    stage.notifier.published(&published);
+    stage.notifier.receive_direct((published, None), stage.now_ms);
+    stage.restart(&rules);
+    assert_eq!(stage.calls(), ["phone a refused"], "neither its copy nor a start repeats it");
+    let status = stage.notifier.statuses().pop().unwrap();
+    assert_eq!((&*status.name, &*status.kind), ("phone", "webhook"));
+    assert_eq!((status.failing_since_ms, status.last_failure.as_deref()), (Some(1), Some("400")));
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(MINUTE_MS), ["phone a", "chat notification:phone Recovered"]);
+    let status = stage.notifier.statuses().pop().unwrap();
+    assert_eq!((status.failing_since_ms, status.last_success_ms), (None, Some(stage.now_ms)));
+    assert_eq!(stage.notifier.unpublished().unwrap().reason, Some(EndReason::Recovered));
+}
+
+#[test]
+fn a_route_of_the_page_does_not_take_the_alert_about_a_failure_from_the_operator() {
+    let of_page = hook("page").replace("[[route]]", "of_page = true\n[[route]]");
+    let mut stage =
+        Stage::new(&(of_page + &hook("phone") + &reaction("ops", "webhook", "host=web")));
+    stage.refused = vec!["phone"];
+    stage.raise("a");
+    let calls = stage.calls();
+    for expected in ["page notification:phone (400)", "ops notification:phone (400)"] {
+        assert!(calls.iter().any(|call| call == expected), "{calls:?}");
+    }
+}
+
+#[test]
+fn deleting_a_failing_reaction_clears_its_alert() {
+    let mut stage = Stage::new(&(hook("chat") + &hook("phone")));
+    stage.refused = vec!["phone"];
+    stage.raise("a");
+    stage.calls();
+    stage.restart(&hook("chat"));
+    assert_eq!(stage.calls(), ["chat notification:phone RuleRemoved"]);
+}
+
+#[test]
+fn two_failing_targets_reach_a_third_and_cause_no_loop() {
+    let mut stage = Stage::new(&(hook("a") + &hook("b") + &reaction("c", "webhook", "host=web")));
+    stage.refused = vec!["a", "b"];
+    stage.receive("x", json!({}));
+    let calls = stage.calls();
+    for expected in ["c notification:a (400)", "c notification:b (400)"] {
+        assert_eq!(calls.iter().filter(|call| *call == expected).count(), 1, "{calls:?}");
+    }
+    assert!(!calls.iter().any(|call| call.starts_with("a notification:a")), "{calls:?}");
+}
+
+#[test]
+fn an_alert_that_is_refused_for_its_content_causes_no_loop() {
+    let mut stage = Stage::new(&(hook("a") + &hook("b")));
+    stage.refused = vec!["poison"];
+    stage.raise("poison");
+    stage.calls();
+    assert!(stage.notifier.statuses().iter().all(|it| it.failing_since_ms.is_none()));
+    assert_eq!(stage.calls_after(MINUTE_MS), ["a poison refused", "b poison refused"]);
+}
+
+#[test]
+fn one_failing_address_makes_an_e_mail_reaction_fail() {
+    let rules = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\
+                 to = ['b@b.c', 'c@b.c']\n[[route]]\nto = ['mail']";
+    let mut notifier = Stage::new(rules).notifier;
+    notifier.failed(&FailedAttempt { receiver: 1, cause: "full".into(), is_lasting: true }, 5);
+    notifier.failed(&FailedAttempt { receiver: 0, cause: "busy".into(), is_lasting: false }, 6);
+    notifier.succeeded(0, 7);
+    assert!(notifier.take_news() && !notifier.take_news());
+    let [status] = &*notifier.statuses() else { panic!("one status for each reaction") };
+    assert_eq!((status.last_success_ms, status.failing_since_ms), (Some(7), Some(5)));
+    assert_eq!(status.last_failure.as_deref(), Some("c@b.c: full"));
+}
+
+#[test]
+fn an_alert_of_a_lost_state_about_a_reaction_is_cleared() {
+    let mut notifier = Notifier::open(config(""), &Location::Memory, 100).unwrap();
+    for (id, at_ms) in [("reactions-lost", 50), ("reactions-of-another-observer", 150)] {
+        let alert = json!({
+            "id": id, "host": Alert::PIPELINE, "resource": format!("notification:{id}"),
+            "kind": "failed", "state": "raised", "since_ms": at_ms, "timestamp_ms": at_ms,
+        });
+        notifier.receive_direct((serde_json::from_value(alert).unwrap(), None), 200);
+    }
+    notifier.clear_orphans(200);
+    let end = notifier.unpublished().unwrap().clone();
+    assert_eq!((&*end.id, end.reason), ("reactions-lost", Some(EndReason::Forgotten)));
+    notifier.published(&end);
+    assert_eq!(notifier.unpublished(), None);
+}
+
+#[test]
+fn a_broker_that_is_away_is_one_alert_with_its_cause() {
+    let away = |stage: &mut Stage, wait_ms| {
+        stage.now_ms += wait_ms;
+        stage.notifier.judge_broker(BrokerState::Problem("away".into()), Some(40), stage.now_ms);
+    };
+    let mut stage = Stage::new(&hook("one"));
+    away(&mut stage, 0);
+    let kind = AlertKind::Pipeline;
+    stage.receive("engine", json!({"host": Alert::PIPELINE, "resource": null, "kind": kind}));
+    away(&mut stage, 100);
+    assert_eq!(stage.calls(), ["one engine (away)"]);
+    let end = json!({"host": Alert::PIPELINE, "resource": null, "kind": kind, "state": "cleared"});
+    stage.receive("engine", end);
+    away(&mut stage, 1);
+    assert_eq!(stage.calls(), ["one engine Recovered"], "one link may return later");
+
+    // An engine without hosts raises none.
+    let mut stage = Stage::new(&hook("one"));
+    away(&mut stage, 0);
+    away(&mut stage, 39);
+    assert_eq!(stage.calls(), NONE);
+    away(&mut stage, 1);
+    assert_eq!(stage.calls(), ["one pipeline (away)"]);
+    stage.restart(&hook("one"));
+    away(&mut stage, 0);
+    away(&mut stage, 100);
+    stage.notifier.judge_broker(BrokerState::Unknown, Some(40), stage.now_ms);
+    assert_eq!(stage.calls(), NONE);
+    stage.notifier.judge_broker(BrokerState::Works, Some(40), stage.now_ms);
+    assert_eq!(stage.calls(), ["one pipeline Recovered (the broker works again)"]);
+}
+
+#[test]
+fn alertmanager_gets_raised_alerts_every_minute_also_acknowledged_ones() {
+    let mut stage = Stage::new(&(hook("chat") + &reaction("manager", "alertmanager", "")));
+    stage.calls();
+    stage.raise("a");
+    assert_eq!(stage.calls(), ["chat a", "manager a"]);
+    let known = json!({"id": "a", "host": "db", "by": "ada", "timestamp_ms": 1});
+    stage.notifier.router.acknowledge(&serde_json::from_value(known).unwrap());
+    assert_eq!(stage.calls_after(MINUTE_MS - 1), NONE);
+    assert_eq!(stage.calls_after(1), ["manager a"]);
+    stage.refused = vec!["a"];
+    assert_eq!(stage.calls_after(MINUTE_MS)[0], "manager a refused");
+    stage.refused.clear();
+    stage.receive("a", json!({"state": "cleared"}));
+    assert!(stage.calls().contains(&"manager a Recovered".to_owned()));
+    assert_eq!(stage.calls_after(MINUTE_MS), NONE);
+}
+
+#[test]
+fn the_incident_of_a_replaced_alert_is_resolved_when_its_successor_recovers() {
+    let rules = hook("chat") + &reaction("duty", "pagerduty", "");
+    let alert = |kind: &str, reason: Option<&str>| {
+        let state = if reason.is_some() { "cleared" } else { "raised" };
+        json!({"resource": "disk:/", "kind": kind, "state": state, "reason": reason})
+    };
+    for reason in ["recovered", "gone"] {
+        let mut stage = Stage::new(&rules);
+        stage.receive("first", alert("filling", None));
+        stage.receive("first", alert("filling", Some("replaced")));
+        stage.receive("second", alert("level", None));
+        stage.raise("cpu");
+        stage.receive("cpu", json!({"state": "cleared"}));
+        assert!(!stage.calls().contains(&"duty first Recovered".to_owned()));
+        stage.restart(&rules);
+        stage.receive("second", alert("level", Some(reason)));
+        let calls = stage.calls();
+        if reason == "gone" {
+            assert_eq!(calls, ["chat second Gone", "duty second Gone"]);
+        } else {
+            let ends = ["chat second Recovered", "duty first Recovered", "duty second Recovered"];
+            assert_eq!(calls, ends);
+            stage.restart(&rules);
+            assert!(stage.notifier.router.incidents.open.is_empty());
+        }
+    }
+}
+
+#[test]
+fn the_incident_of_the_pipeline_is_resolved_with_the_silent_host_that_replaced_it() {
+    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    for (id, host, kind, reason) in
+        [("all", Alert::PIPELINE, "pipeline", "replaced"), ("one", "db", "silent", "recovered")]
+    {
+        let mut alert = json!({"host": host, "resource": null, "kind": kind});
+        stage.receive(id, alert.clone());
+        (alert["state"], alert["reason"]) = ("cleared".into(), reason.into());
+        stage.receive(id, alert);
+    }
+    assert!(stage.calls().contains(&"duty all Recovered".to_owned()));
+}
+
+#[test]
+fn the_incident_of_the_pipeline_is_resolved_when_its_silent_host_returns_by_a_reboot() {
+    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    for (id, host, kind, reason) in [
+        ("all", Alert::PIPELINE, "pipeline", None),
+        ("all", Alert::PIPELINE, "pipeline", Some("replaced")),
+        ("one", "db", "silent", None),
+        ("boot", "db", "restarted", None),
+        ("one", "db", "silent", Some("recovered")),
+    ] {
+        let state = if reason.is_some() { "cleared" } else { "raised" };
+        stage.receive(
+            id,
+            json!({"host": host, "resource": null, "kind": kind, "state": state, "reason": reason}),
+        );
+    }
+    assert!(stage.calls().contains(&"duty all Recovered".to_owned()));
+}
+
+#[test]
+fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
+    let mut stage = Stage::new(&reaction("duty", "pagerduty", ""));
+    stage.raise("a");
+    stage.calls();
+    stage.refused = vec!["b"];
+    stage.raise("b");
+    stage.receive("a", json!({"state": "cleared", "reason": "gone"}));
+    assert_eq!(stage.calls(), ["duty b refused", "duty a Gone"]);
+    assert!(stage.notifier.statuses()[0].failing_since_ms.is_some());
+}

@@ -1,0 +1,316 @@
+//! Sends an e-mail, to each receiver apart.
+
+mod oauth;
+mod smtp;
+
+use std::net::IpAddr;
+use std::time::Duration;
+
+use lettre::Message;
+use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
+use lettre::message::{Mailbox, Mailboxes};
+use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
+use serde::Deserialize;
+use toml::Spanned;
+
+use self::oauth::{OAuth, OAuthTable};
+use self::smtp::{LOGIN_REFUSED, Login, Server, TlsMode};
+use super::template::{Form, Template};
+use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use crate::notifications::notification::Notification;
+use crate::notifications::secret::Hidden;
+
+/// How long the server may take for one receiver by default.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+const LONGEST_TIMEOUT_MS: u64 = 10 * 60 * 1000;
+
+const SUBJECT: &str = "[resources] {{ subject }}";
+
+const BODY: &str = "{{ text }}\n";
+
+/// Longest subject, in characters.
+const SUBJECT_CHARACTERS: usize = 200;
+
+/// `type = "email"`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct EmailTable {
+    server: Spanned<String>,
+    port: Option<u16>,
+    tls: Option<TlsMode>,
+    /// The name of this machine in `EHLO`.
+    hello: Option<Spanned<String>>,
+    user: Option<Spanned<Hidden>>,
+    password: Option<Spanned<Hidden>>,
+    oauth: Option<Spanned<OAuthTable>>,
+    from: Address,
+    to: Spanned<Vec<Address>>,
+    subject: Option<Spanned<String>>,
+    body: Option<Spanned<String>>,
+    timeout: Option<DurationWithin<SHORTEST_TIMEOUT_MS, LONGEST_TIMEOUT_MS>>,
+}
+
+/// An address of e-mail, with or without a name.
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Address(Mailbox);
+
+impl TryFrom<String> for Address {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse().map(Self).map_err(|error| {
+            let example = "write ops@example.com or \"Operations <ops@example.com>\"";
+            format!("{text:?} is no address ({error}); {example}")
+        })
+    }
+}
+
+/// How the sender signs in.
+enum Account {
+    None,
+    Password { user: String, password: Hidden },
+    OAuth { user: String, tokens: Box<OAuth> },
+}
+
+impl Account {
+    async fn login(&self) -> Result<Option<Login>, SendError> {
+        Ok(match self {
+            Self::None => None,
+            Self::Password { user, password } => Some(Login::password(user, password.reveal())),
+            Self::OAuth { user, tokens } => Some(Login::token(user, &tokens.token().await?)),
+        })
+    }
+}
+
+/// An e-mail to people.
+pub(in crate::notifications) struct Email {
+    server: Server,
+    account: Account,
+    from: Mailbox,
+    to: Vec<Mailbox>,
+    subject: Template,
+    body: Template,
+    timeout: Duration,
+}
+
+impl Email {
+    pub(super) fn new(table: EmailTable) -> Result<Self, Mistake> {
+        let EmailTable {
+            server,
+            port,
+            tls,
+            hello,
+            user,
+            password,
+            oauth,
+            from,
+            to,
+            subject,
+            body,
+            timeout,
+        } = table;
+        let name = server.get_ref().clone();
+        if !is_host(&name) {
+            let allowed =
+                "server is a name such as \"smtp.example.com\"; write its port as port = 587";
+            return Err(Mistake::of(&server, allowed));
+        }
+        if to.get_ref().is_empty() {
+            let allowed = "to names at least one receiver: to = [\"ops@example.com\"]";
+            return Err(Mistake::of(&to, allowed));
+        }
+        if let Some(hello) = hello.as_ref().filter(|hello| !is_host(hello.get_ref())) {
+            return Err(Mistake::of(hello, "hello is a name such as \"monitor.example.com\""));
+        }
+        let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
+        // A server on this port waits for TLS, while STARTTLS would wait for its greeting.
+        let tls =
+            tls.unwrap_or(if port == Some(465) { TlsMode::Implicit } else { TlsMode::Starttls });
+        let account = account(tls, user, password, oauth, &from.0)?;
+        let server = Server::new(&name, port, tls, hello.map(Spanned::into_inner))
+            .map_err(|error| Mistake::of(&server, format!("server: {error}")))?;
+        let mut receivers: Vec<Mailbox> = Vec::new();
+        for Address(receiver) in to.into_inner() {
+            if receivers.iter().all(|other| other.email != receiver.email) {
+                receivers.push(receiver);
+            }
+        }
+        let template = |given: Option<Spanned<String>>, default: &str| {
+            let source = given.unwrap_or_else(|| Spanned::new(0..0, default.to_owned()));
+            Template::read(&source, Form::Plain)
+        };
+        Ok(Self {
+            server,
+            account,
+            from: from.0,
+            to: receivers,
+            subject: template(subject, SUBJECT)?,
+            body: template(body, BODY)?,
+            timeout,
+        })
+    }
+
+    pub(in crate::notifications) fn addresses(&self) -> impl Iterator<Item = &str> {
+        self.to.iter().map(|one| one.email.as_ref())
+    }
+
+    pub(super) fn target(&self) -> String {
+        format!("e-mail to {} by {}", self.addresses().collect::<Vec<_>>().join(", "), self.server)
+    }
+
+    /// How long an attempt may take: the timeout is for each receiver.
+    pub(super) fn longest_attempt(&self) -> Duration {
+        let each = match &self.account {
+            Account::OAuth { tokens, .. } => self.timeout + tokens.longest_request(),
+            _ => self.timeout,
+        };
+        each.saturating_mul(u32::try_from(self.to.len()).unwrap_or(u32::MAX))
+    }
+
+    /// Sends an e-mail to the receiver with this index.
+    pub(super) async fn send(
+        &self,
+        notification: &Notification,
+        receiver: usize,
+    ) -> Result<Sent, SendError> {
+        let message = self.message(notification)?.formatted();
+        let (server, address) = (&self.server.name, &self.to[receiver].email);
+        let login = self.account.login().await?;
+        match self.server.send(login, (&self.from.email, address), &message, self.timeout).await {
+            Ok(answer) => {
+                Ok(Sent { answer, ..format!("{server} accepted the e-mail for {address}").into() })
+            }
+            Err(error) => {
+                // The token may be revoked, or lack a right that was granted since.
+                if let Account::OAuth { tokens, .. } = &self.account
+                    && error.class == LOGIN_REFUSED
+                {
+                    tokens.forget().await;
+                }
+                let (causes, hint) = (&error.cause, self.server.hint());
+                // The only receiver is retried even then: its account gets fixed.
+                let can_be_split =
+                    error.retry == Retry::WithFewerAlerts && notification.alerts.len() > 1;
+                let retry =
+                    if self.to.len() == 1 && !can_be_split { Retry::Later } else { error.retry };
+                let cause =
+                    format!("{server} did not accept the e-mail for {address}: {causes}{hint}");
+                Err(SendError { cause, retry, ..error })
+            }
+        }
+    }
+
+    /// The subject and the body. When a template fails, people get the usual words and the cause.
+    fn words(&self, notification: &Notification) -> (String, String) {
+        let subject = self.subject.render(notification);
+        let words = subject.and_then(|subject| Ok((subject, self.body.render(notification)?)));
+        words.unwrap_or_else(|cause| {
+            let reaction = &*notification.reaction;
+            tracing::warn!(
+                reaction,
+                "notification channel {reaction} sends the default text, as \
+                                      {cause}"
+            );
+            let body = format!("{}\n\nThis is the default text, as {cause}\n", notification.text());
+            (format!("[resources] {}", notification.subject()), body)
+        })
+    }
+
+    fn message(&self, notification: &Notification) -> Result<Message, SendError> {
+        let (subject, body) = self.words(notification);
+        let domain = self.from.email.domain();
+        let mut message = Message::builder()
+            .from(self.from.clone())
+            .mailbox(lettre::message::header::To::from(Mailboxes::from_iter(self.to.clone())))
+            .subject(one_line(&subject, SUBJECT_CHARACTERS))
+            .message_id(Some(format!("<{}@{domain}>", notification.id)))
+            .header(MIME_VERSION_1_0)
+            .header(ContentType::TEXT_PLAIN)
+            .body(body)
+            .map_err(SendError::template)?;
+        let mut add = |name: &'static str, value: &str| {
+            let name = HeaderName::new_from_ascii_str(name);
+            message.headers_mut().insert_raw(HeaderValue::new(name, value.to_owned()));
+        };
+        // Keeps out-of-office notes from coming back.
+        add("Auto-Submitted", "auto-generated");
+        if let Some(trace) = &notification.traceparent {
+            add("Traceparent", trace);
+        }
+        Ok(message)
+    }
+}
+
+fn is_host(name: &str) -> bool {
+    let is_name = !name.is_empty()
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
+    is_name || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+}
+
+fn account(
+    tls: TlsMode,
+    user: Option<Spanned<Hidden>>,
+    password: Option<Spanned<Hidden>>,
+    oauth: Option<Spanned<OAuthTable>>,
+    from: &Mailbox,
+) -> Result<Account, Mistake> {
+    const NEEDS_TLS: &str = "credentials are sent over TLS only; remove them, or tls = \"none\"";
+    let name = |user: Spanned<Hidden>| user.get_ref().reveal().to_owned();
+    match (user, password, oauth) {
+        (None, None, None) => Ok(Account::None),
+        (_, Some(password), Some(_)) => {
+            Err(Mistake::of(&password, "oauth replaces password; remove one of them"))
+        }
+        (_, None, Some(oauth)) if tls == TlsMode::None => Err(Mistake::of(&oauth, NEEDS_TLS)),
+        (user, None, Some(oauth)) => Ok(Account::OAuth {
+            user: user.map_or_else(|| from.email.to_string(), name),
+            tokens: OAuth::new(oauth.into_inner())?.into(),
+        }),
+        (Some(user), Some(_), None) if tls == TlsMode::None => Err(Mistake::of(&user, NEEDS_TLS)),
+        (Some(user), Some(password), None) => {
+            Ok(Account::Password { user: name(user), password: password.into_inner() })
+        }
+        (Some(one), None, None) | (None, Some(one), None) => {
+            Err(Mistake::of(&one, "user and password go together"))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn port_465_has_tls_from_the_first_byte() {
+        let target = |more: &str| {
+            let table =
+                format!("server = 'a.example'\nfrom = 'a@b.c'\nto = ['b@b.c', 'b@b.c']\n{more}");
+            Email::new(toml::from_str(&table).unwrap()).unwrap().target()
+        };
+        assert_eq!(target("port = 465"), "e-mail to b@b.c by a.example:465 with TLS");
+        assert_eq!(target(""), "e-mail to b@b.c by a.example:587 with STARTTLS");
+    }
+
+    #[test]
+    fn a_template_that_fails_costs_only_the_wording() {
+        let table = "server = 'a.example'\nfrom = 'a@b.c'\nto = ['b@b.c']\n\
+            body = '{{ text * 9999999 if reaction == \"mail\" }}'";
+        let email = Email::new(toml::from_str(table).unwrap()).unwrap();
+        let notification = Notification::made_up("mail", 0, None, false);
+        let (subject, body) = email.words(&notification);
+        assert!(subject.ends_with(&notification.subject()), "{subject}");
+        assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");
+    }
+
+    #[test]
+    fn the_name_of_a_server_may_have_an_underscore() {
+        let table = "server = 'mail_relay'\nfrom = 'a@b.c'\nto = ['b@b.c']";
+        let email = Email::new(toml::from_str(table).unwrap()).unwrap();
+        assert_eq!(email.target(), "e-mail to b@b.c by mail_relay:587 with STARTTLS");
+    }
+}

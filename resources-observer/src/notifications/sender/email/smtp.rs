@@ -1,0 +1,304 @@
+//! Gives one e-mail to a server.
+
+use std::fmt;
+use std::net::{IpAddr, Ipv4Addr};
+use std::time::Duration;
+
+use lettre::Address;
+use lettre::transport::smtp::Error;
+use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS, Mechanism};
+use lettre::transport::smtp::client::{AsyncSmtpConnection, CertificateStore, TlsParameters};
+use lettre::transport::smtp::commands::{Auth, Data, Mail, Rcpt};
+use lettre::transport::smtp::extension::{ClientId, MailParameter};
+use resources_core::trust::Trust;
+use rustls::client::danger::ServerCertVerifier as _;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use serde::Deserialize;
+use tokio::time::timeout;
+
+use crate::notifications::secret::Secrets;
+use crate::notifications::sender::{Retry, SendError, one_line};
+
+/// Answers to `RCPT` that refuse the address itself. Others are about the login or the server, which
+/// may be mended.
+const ABOUT_ADDRESS: [&str; 4] = ["501", "550", "551", "553"];
+
+/// The class of the error of a server that does not accept the login.
+pub(super) const LOGIN_REFUSED: &str = "login";
+
+/// How much of an answer is quoted, in characters.
+const QUOTED_CHARACTERS: usize = 400;
+
+/// How long the answer to `QUIT` is waited for.
+const QUIT_LIMIT: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum TlsMode {
+    /// The connection begins in plain text, and nothing is sent before TLS is on.
+    #[serde(alias = "STARTTLS", alias = "StartTLS")]
+    Starttls,
+    /// TLS from the first byte.
+    #[serde(alias = "ssl", alias = "SSL")]
+    Implicit,
+    #[serde(alias = "off")]
+    None,
+}
+
+/// A user with a password, or with a token of OAuth 2.
+pub(super) struct Login {
+    credentials: Credentials,
+    is_token: bool,
+    /// In each form in which they are sent: a server may repeat a command that it does not know.
+    secrets: Secrets,
+}
+
+impl Login {
+    pub(super) fn password(user: &str, password: &str) -> Self {
+        Self::new(user, password, false)
+    }
+
+    pub(super) fn token(user: &str, token: &str) -> Self {
+        Self::new(user, token, true)
+    }
+
+    fn new(user: &str, secret: &str, is_token: bool) -> Self {
+        let credentials = Credentials::new(user.to_owned(), secret.to_owned());
+        let mut secrets = Secrets::default();
+        secrets.add(secret);
+        for (mechanism, challenge) in [
+            (Mechanism::Plain, None),
+            (Mechanism::Login, Some("Password")),
+            (Mechanism::Xoauth2, None),
+        ] {
+            if let Ok(response) = mechanism.response(&credentials, challenge) {
+                secrets.add_base64(&response);
+            }
+        }
+        Self { credentials, is_token, secrets }
+    }
+
+    async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), SendError> {
+        let refused = |error: Error| match error.is_permanent() {
+            true => SendError::temporary(LOGIN_REFUSED, causes(&error)),
+            false => about_server(error),
+        };
+        if !self.is_token {
+            let signing_in = connection.auth(DEFAULT_MECHANISMS, &self.credentials);
+            return signing_in.await.map(drop).map_err(refused);
+        }
+        if !connection.server_info().supports_auth_mechanism(Mechanism::Xoauth2) {
+            let cause = "it offers no XOAUTH2; sign in with user and password";
+            return Err(SendError::temporary(LOGIN_REFUSED, cause));
+        }
+        let auth =
+            Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(refused)?;
+        // Some servers refuse with a challenge, and give their reason after an empty line.
+        if connection.command(auth).await.map_err(refused)?.has_code(334) {
+            connection.command("\r\n").await.map_err(refused)?;
+        }
+        Ok(())
+    }
+}
+
+/// A mail server.
+pub(super) struct Server {
+    pub(super) name: String,
+    port: u16,
+    mode: TlsMode,
+    /// They accept any certificate whose key the server has, as lettre takes no verifier of ours.
+    /// [`verify`](Self::verify) checks it before the login or the e-mail is sent.
+    parameters: TlsParameters,
+    trust: Trust,
+    hello: ClientId,
+}
+
+impl fmt::Display for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mode = match self.mode {
+            TlsMode::Starttls => "with STARTTLS",
+            TlsMode::Implicit => "with TLS",
+            TlsMode::None => "without TLS",
+        };
+        write!(f, "{}:{} {mode}", self.name, self.port)
+    }
+}
+
+impl Server {
+    pub(super) fn new(
+        name: &str,
+        port: Option<u16>,
+        mode: TlsMode,
+        hello: Option<String>,
+    ) -> Result<Self, Error> {
+        let name = name.trim_matches(['[', ']']).to_owned();
+        let parameters = TlsParameters::builder(name.clone())
+            .certificate_store(CertificateStore::None)
+            .dangerous_accept_invalid_certs(true)
+            .dangerous_accept_invalid_hostnames(true)
+            .build_rustls()?;
+        let port = port.unwrap_or(match mode {
+            TlsMode::Starttls => 587,
+            TlsMode::Implicit => 465,
+            TlsMode::None => 25,
+        });
+        let hello = hello.map_or_else(|| strict_id(ClientId::default()), given_id);
+        Ok(Self { name, port, mode, parameters, trust: Trust::of_system(), hello })
+    }
+
+    /// What to add to an error when the port is for another kind of TLS.
+    pub(super) const fn hint(&self) -> &'static str {
+        match (self.port, self.mode) {
+            (465, TlsMode::Starttls | TlsMode::None) => "; port 465 needs tls = \"implicit\"",
+            (25 | 587, TlsMode::Implicit) => "; this port needs tls = \"starttls\"",
+            _ => "",
+        }
+    }
+
+    /// Returns the answer of the server. Neither it nor an error holds a secret.
+    pub(super) async fn send(
+        &self,
+        login: Option<Login>,
+        envelope: (&Address, &Address),
+        message: &[u8],
+        limit: Duration,
+    ) -> Result<String, SendError> {
+        let outcome = self.converse(login.as_ref(), envelope, message, limit).await;
+        let secrets = login.map(|login| login.secrets).unwrap_or_default();
+        let shown = |text: &str| one_line(&secrets.masked(text), QUOTED_CHARACTERS);
+        outcome
+            .map(|answer| shown(&answer))
+            .map_err(|error| SendError { cause: shown(&error.cause), ..error })
+    }
+
+    async fn converse(
+        &self,
+        login: Option<&Login>,
+        (from, to): (&Address, &Address),
+        message: &[u8],
+        limit: Duration,
+    ) -> Result<String, SendError> {
+        let sending = async {
+            let mut connection = self.connect().await?;
+            if let Some(login) = login {
+                login.sign_in(&mut connection).await?;
+            }
+            // Command by command, to know whether a refusal is about the recipient.
+            let is_ascii = from.to_string().is_ascii() && to.to_string().is_ascii();
+            let parameters = if is_ascii { vec![] } else { vec![MailParameter::SmtpUtfEight] };
+            let mail = Mail::new(Some(from.clone()), parameters);
+            connection.command(mail).await.map_err(about_server)?;
+            connection.command(Rcpt::new(to.clone(), vec![])).await.map_err(about_recipient)?;
+            connection.command(Data).await.map_err(about_server)?;
+            Ok((connection.message(message).await.map_err(about_content)?, connection))
+        };
+        let (answer, mut connection) = timeout(limit, sending).await.map_err(|_| {
+            let limit = humantime::format_duration(limit);
+            SendError::temporary("timeout", format_args!("no response within {limit}"))
+        })??;
+        // The server has the e-mail, whatever it answers to that.
+        timeout(QUIT_LIMIT, connection.quit()).await.ok();
+        Ok(format!("{} {}", answer.code(), answer.first_line().unwrap_or_default()))
+    }
+
+    async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
+        let (address, hello) = ((&*self.name, self.port), &self.hello);
+        let tls = (self.mode == TlsMode::Implicit).then(|| self.parameters.clone());
+        let connecting = AsyncSmtpConnection::connect_tokio1(address, None, hello, tls, None);
+        let mut connection = connecting.await.map_err(about_server)?;
+        if self.mode == TlsMode::Starttls {
+            connection.starttls(self.parameters.clone(), hello).await.map_err(about_server)?;
+        }
+        if self.mode != TlsMode::None {
+            self.verify(&connection)?;
+        }
+        Ok(connection)
+    }
+
+    fn verify(&self, connection: &AsyncSmtpConnection) -> Result<(), SendError> {
+        let refused = |cause: &dyn fmt::Display| SendError::temporary("tls", cause);
+        let chain = connection.certificate_chain().map_err(|error| refused(&error))?;
+        let chain: Vec<CertificateDer<'_>> = chain.into_iter().map(Into::into).collect();
+        let (own, others) = chain.split_first().ok_or_else(|| refused(&"it has no certificate"))?;
+        let name = ServerName::try_from(&*self.name).map_err(|error| refused(&error))?;
+        let verified = self.trust.verify_server_cert(own, others, &name, &[], UnixTime::now());
+        verified.map(drop).map_err(|error| refused(&error))
+    }
+}
+
+/// Strict servers refuse a name without a domain, such as that of a container, and accept an address.
+fn strict_id(id: ClientId) -> ClientId {
+    match &id {
+        ClientId::Domain(name) if !name.contains('.') => ClientId::Ipv4(Ipv4Addr::LOCALHOST),
+        _ => id,
+    }
+}
+
+fn given_id(name: String) -> ClientId {
+    match name.trim_matches(['[', ']']).parse() {
+        Ok(IpAddr::V4(address)) => ClientId::Ipv4(address),
+        Ok(IpAddr::V6(address)) => ClientId::Ipv6(address),
+        Err(_) => ClientId::Domain(name),
+    }
+}
+
+fn about_server(error: Error) -> SendError {
+    let class = match error.status() {
+        Some(code) => format!("smtp_{code}"),
+        None if error.is_timeout() => "timeout".to_owned(),
+        None if error.is_tls() => "tls".to_owned(),
+        None => "connect".to_owned(),
+    };
+    SendError::temporary(class, causes(&error))
+}
+
+fn about_recipient(error: Error) -> SendError {
+    let code = error.status().map(|code| code.to_string()).unwrap_or_default();
+    let error = about_server(error);
+    // Servers refuse with the same codes for their policy and for a full mailbox.
+    let cause = error.cause.to_lowercase();
+    let may_be_mended = ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| cause.contains(word));
+    let is_permanent =
+        ABOUT_ADDRESS.contains(&&*code) && (cause.contains("5.1.1 ") || !may_be_mended);
+    if is_permanent { SendError::permanent(error.class, error.cause) } else { error }
+}
+
+/// A filter or a limit on size refuses the same e-mail each time, and later ones would wait behind it.
+fn about_content(error: Error) -> SendError {
+    let retry = if error.is_permanent() { Retry::WithFewerAlerts } else { Retry::Later };
+    SendError { retry, ..about_server(error) }
+}
+
+/// An error and its causes, in a line.
+fn causes(error: &dyn std::error::Error) -> String {
+    let causes = std::iter::successors(Some(error), |&error| error.source());
+    let text = causes.fold(String::new(), |text, cause| match cause.to_string() {
+        cause if text.is_empty() => cause,
+        cause if text.contains(&cause) => text,
+        cause => format!("{text}: {cause}"),
+    });
+    text.replace(['\r', '\n'], " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_or_token_that_the_server_repeats_is_masked_in_every_form() {
+        let Login { secrets, .. } = Login::password("monitor", "s3cret");
+        let xoauth2 = "dXNlcj1tb25pdG9yAWF1dGg9QmVhcmVyIHMzY3JldAEB";
+        for sent in ["AG1vbml0b3IAczNjcmV0", "czNjcmV0", "s3cret", xoauth2] {
+            assert_eq!(secrets.masked(&format!("500 unknown: {sent}")), "500 unknown: ***");
+        }
+        assert!(!secrets.are_in("535 authentication of monitor failed"));
+    }
+
+    #[test]
+    fn the_greeting_has_a_full_name_or_an_address() {
+        let of_machine = |name: &str| strict_id(ClientId::Domain(name.into())).to_string();
+        assert_eq!(of_machine("3f2a9c01b7de"), "[127.0.0.1]");
+        assert_eq!(of_machine("hub.example.com"), "hub.example.com");
+        assert_eq!(given_id("192.0.2.1".into()).to_string(), "[192.0.2.1]");
+    }
+}

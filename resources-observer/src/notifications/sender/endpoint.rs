@@ -1,0 +1,228 @@
+//! Calls a web server, for web hooks, presets and the heartbeat.
+
+use std::fmt;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::fmt::rfc2822::DateTimeParser;
+use reqwest::header::{DATE, HeaderMap, RETRY_AFTER};
+use reqwest::{Client, Method, Proxy, RequestBuilder, Response, StatusCode};
+use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
+use serde::Deserialize;
+use serde_json::Value;
+use toml::Spanned;
+use url::Url;
+
+use super::{Retry, SHORTEST_TIMEOUT_MS, SendError, Sent, one_line};
+use crate::http;
+use crate::notifications::secret::Secrets;
+use crate::notifications::values::HttpUrl;
+
+/// How long a call may take by default.
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Longest wait that a server can ask for.
+const LONGEST_RETRY_AFTER: Duration = Duration::from_secs(60 * 60);
+
+/// Most that is read of an answer, in bytes, so that its connection can be used again.
+const MAX_ANSWER_BYTES: usize = 64 * 1024;
+
+/// How much of an answer is quoted, in characters.
+const QUOTED_CHARACTERS: usize = 300;
+
+pub(super) type Timeout = DurationWithin<SHORTEST_TIMEOUT_MS, { 5 * 60 * 1000 }>;
+
+/// How a server is reached, as it is written in a rules file.
+#[derive(Deserialize)]
+pub(in crate::notifications) struct Access {
+    pub(in crate::notifications) timeout: Option<Timeout>,
+    pub(in crate::notifications) proxy: Option<Spanned<HttpUrl>>,
+}
+
+/// What a web server answered. It may hold secrets.
+pub(super) struct HttpAnswer {
+    pub(super) status: StatusCode,
+    pub(super) headers: HeaderMap,
+    pub(super) body: String,
+}
+
+impl HttpAnswer {
+    /// What the status and a wait in the answer mean for any web server.
+    pub(super) fn retry(&self) -> Retry {
+        match self.status.as_u16() {
+            400 | 413 | 414 | 422 => Retry::WithFewerAlerts,
+            405 | 410 | 411 | 415 => Retry::Never,
+            _ => retry_after(&self.headers, &self.body, self.date().unwrap_or_else(Timestamp::now))
+                .map_or(Retry::Later, Retry::After),
+        }
+    }
+
+    pub(super) fn header(&self, name: &str) -> Option<&str> {
+        Some(self.headers.get(name)?.to_str().ok()?.trim())
+    }
+
+    /// The wait of a header that counts seconds.
+    pub(super) fn wait_in(&self, header: &str) -> Option<Duration> {
+        bounded_wait(self.header(header)?.parse().ok()?)
+    }
+
+    /// The time by the server's clock.
+    pub(super) fn date(&self) -> Option<Timestamp> {
+        DateTimeParser::new().parse_timestamp(self.header(DATE.as_str())?).ok()
+    }
+}
+
+/// A web server.
+pub(in crate::notifications) struct Endpoint {
+    client: Client,
+    pub(in crate::notifications) url: Url,
+    /// Kept out of logs and errors, also when the server repeats them.
+    pub(super) secrets: Secrets,
+    pub(super) timeout: Duration,
+}
+
+impl fmt::Debug for Endpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.server())
+    }
+}
+
+impl Endpoint {
+    /// `secrets` are those beside the URL.
+    pub(in crate::notifications) fn new(
+        url: Url,
+        access: Access,
+        mut secrets: Secrets,
+    ) -> Result<Self, Mistake> {
+        secrets.add_url(&url);
+        let timeout = access.timeout.map_or(TIMEOUT, DurationWithin::duration);
+        let mut client = http::client(timeout)
+            .user_agent(concat!("resources-observer/", env!("CARGO_PKG_VERSION")));
+        if let Some(proxy) = access.proxy {
+            let HttpUrl(address) = proxy.get_ref();
+            secrets.add_url(address);
+            let refused = |_| Mistake::of(&proxy, "the HTTP client cannot use this proxy");
+            client = client.proxy(Proxy::all(address.clone()).map_err(refused)?);
+        }
+        let client = client.build().map_err(|error| Mistake::at(0, error.without_url()))?;
+        Ok(Self { client, url, secrets, timeout })
+    }
+
+    /// Scheme, host and port: the rest of the URL may be a secret.
+    pub(in crate::notifications) fn server(&self) -> String {
+        self.url.origin().ascii_serialization()
+    }
+
+    pub(in crate::notifications) fn request(&self, method: Method, url: Url) -> RequestBuilder {
+        self.client.request(method, url)
+    }
+
+    /// Any 2xx answer is success.
+    pub(in crate::notifications) async fn call(
+        &self,
+        request: RequestBuilder,
+    ) -> Result<Sent, SendError> {
+        let answer = self.fetch(request).await?;
+        if answer.status.is_success() {
+            Ok(self.sent(&answer))
+        } else {
+            Err(self.refusal(&answer, answer.retry()))
+        }
+    }
+
+    /// Fails only when there is no answer.
+    pub(super) async fn fetch(&self, request: RequestBuilder) -> Result<HttpAnswer, SendError> {
+        let mut response = request.send().await.map_err(|error| self.no_answer(error))?;
+        let body = read_some(&mut response).await;
+        let headers = std::mem::take(response.headers_mut());
+        Ok(HttpAnswer { status: response.status(), headers, body })
+    }
+
+    pub(super) fn sent(&self, HttpAnswer { status, body, .. }: &HttpAnswer) -> Sent {
+        let how = format!("{} answered {status}", self.server());
+        let words = self.secrets.masked(body).split_whitespace().collect::<Vec<_>>().join(" ");
+        Sent { answer: one_line(&words, QUOTED_CHARACTERS), ..how.into() }
+    }
+
+    /// The error for an answer that is no success, with the reason that the server gives.
+    pub(super) fn refusal(&self, answer: &HttpAnswer, retry: Retry) -> SendError {
+        let Sent { how, answer: quoted, .. } = self.sent(answer);
+        if answer.status.is_redirection() {
+            let cause =
+                format!("{how}, a redirect, which is not followed; give the URL it leads to");
+            return SendError { class: "redirect".into(), cause, retry };
+        }
+        let cause = if quoted.is_empty() { how } else { format!("{how}: {quoted}") };
+        SendError { class: format!("http_{}", answer.status.as_u16()).into(), cause, retry }
+    }
+
+    fn no_answer(&self, error: reqwest::Error) -> SendError {
+        let server = self.server();
+        if error.is_timeout() {
+            let limit = humantime::format_duration(self.timeout);
+            let cause = format!("{server} did not respond within {limit}");
+            return SendError::temporary("timeout", cause);
+        }
+        let class = if error.is_connect() { "connect" } else { "broken" };
+        SendError::temporary(class, format!("{server} cannot be called: {}", http::cause(error)))
+    }
+}
+
+/// The beginning of an answer. The connection is closed when there is more than
+/// [`MAX_ANSWER_BYTES`].
+async fn read_some(response: &mut Response) -> String {
+    let mut read = Vec::new();
+    while read.len() < MAX_ANSWER_BYTES
+        && let Ok(Some(chunk)) = response.chunk().await
+    {
+        let room = MAX_ANSWER_BYTES - read.len();
+        read.extend_from_slice(&chunk[..chunk.len().min(room)]);
+    }
+    String::from_utf8_lossy(&read).into_owned()
+}
+
+/// How long a server asks to wait: by the header, or in the body as Discord, Telegram and Matrix do.
+fn retry_after(headers: &HeaderMap, body: &str, now: Timestamp) -> Option<Duration> {
+    let of_header = || {
+        let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
+        let date = || DateTimeParser::new().parse_timestamp(text).ok();
+        text.parse().ok().or_else(|| Some(date()?.duration_since(now).as_secs_f64()))
+    };
+    let of_body = || {
+        let body: Value = serde_json::from_str(body).ok()?;
+        let fields =
+            [("/retry_after", 1.0), ("/parameters/retry_after", 1.0), ("/retry_after_ms", 1e-3)];
+        fields.into_iter().find_map(|(path, unit)| Some(body.pointer(path)?.as_f64()? * unit))
+    };
+    bounded_wait(of_header().or_else(of_body)?)
+}
+
+fn bounded_wait(seconds: f64) -> Option<Duration> {
+    (seconds > 0.0).then(|| Duration::from_secs_f64(seconds.min(LONGEST_RETRY_AFTER.as_secs_f64())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wait_is_read_in_every_form_and_is_bounded() {
+        let now = "2026-01-01T00:00:00Z".parse().unwrap();
+        for (header, body, seconds) in [
+            ("20", "", Some(20.0)),
+            ("1.5", r#"{"retry_after": 9}"#, Some(1.5)),
+            ("Thu, 01 Jan 2026 00:00:30 GMT", "", Some(30.0)),
+            ("Wed, 31 Dec 2025 00:00:00 GMT", "", None),
+            ("99999999999999999999", "", Some(3_600.0)),
+            ("NaN", "", None),
+            ("", r#"{"parameters": {"retry_after": 7}}"#, Some(7.0)),
+            ("", r#"{"retry_after_ms": 2500}"#, Some(2.5)),
+            ("soon", "later", None),
+        ] {
+            let headers = HeaderMap::from_iter([(RETRY_AFTER, header.parse().unwrap())]);
+            let wait = retry_after(&headers, body, now).map(|wait| wait.as_secs_f64());
+            assert_eq!(wait, seconds, "{header} {body}");
+        }
+    }
+}

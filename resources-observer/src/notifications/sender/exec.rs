@@ -1,0 +1,237 @@
+//! Runs a program.
+
+use std::collections::BTreeMap;
+use std::error::Error as _;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::service::settings_file::Mistake;
+use resources_rules::bounded::DurationWithin;
+use serde::{Deserialize, Serialize};
+use toml::Spanned;
+
+use super::{SHORTEST_TIMEOUT_MS, SendError, one_line};
+use crate::notifications::message::as_json;
+use crate::notifications::notification::{Listed, Notification};
+use crate::notifications::secret::{Hidden, Secrets};
+use crate::program::{MAX_OUTPUT_BYTES, Program, ProgramError};
+
+/// How long a program may run by default.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+const LONGEST_TIMEOUT_MS: u64 = 60 * 60 * 1000;
+
+/// How much of what a program prints is logged, in bytes of each output.
+const LOGGED_BYTES: usize = 4 * 1024;
+
+/// Variables of the observer that programs get, too. Others may be secrets.
+const INHERITED: [&str; 6] = ["HOME", "LANG", "LC_ALL", "PATH", "TMPDIR", "TZ"];
+
+/// `type = "exec"`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ExecTable {
+    command: Spanned<Vec<String>>,
+    #[serde(default)]
+    env: BTreeMap<VariableName, Hidden>,
+    folder: Option<PathBuf>,
+    timeout: Option<DurationWithin<SHORTEST_TIMEOUT_MS, LONGEST_TIMEOUT_MS>>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(try_from = "String")]
+struct VariableName(String);
+
+impl TryFrom<String> for VariableName {
+    type Error = &'static str;
+
+    fn try_from(name: String) -> Result<Self, Self::Error> {
+        if name.is_empty() || name.contains(['=', '\0']) {
+            // Not shown: people write `"NAME=secret"` there.
+            return Err("this is not the name of an environment variable; write env.NAME = \"…\"");
+        }
+        Ok(Self(name))
+    }
+}
+
+/// A program with its arguments, started without a shell.
+pub(in crate::notifications) struct Exec {
+    program: Program,
+    environment: BTreeMap<VariableName, Hidden>,
+    /// Kept out of logs and errors, also when the program prints them.
+    secrets: Secrets,
+    pub(super) timeout: Duration,
+}
+
+impl Exec {
+    pub(super) fn new(table: ExecTable) -> Result<Self, Mistake> {
+        let ExecTable { command, env: environment, folder, timeout } = table;
+        let words = command.get_ref();
+        let (Some((path, arguments)), false) =
+            (words.split_first(), words.iter().any(|word| word.contains('\0')))
+        else {
+            let allowed =
+                "command is a program and its arguments: [\"/usr/local/bin/page\", \"-v\"]";
+            return Err(Mistake::of(&command, allowed));
+        };
+        let mut secrets = Secrets::default();
+        environment.values().for_each(|value| secrets.add(value.reveal()));
+        let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
+        let arguments = arguments.iter().map(Into::into).collect();
+        let program = Program::new(Path::new(path), arguments, timeout, folder)
+            .map_err(|error| Mistake::of(&command, cannot_start(path, &error)))?
+            .inheriting(&INHERITED);
+        Ok(Self { program, environment, secrets, timeout })
+    }
+
+    pub(super) fn program(&self) -> String {
+        self.program.path().display().to_string()
+    }
+
+    pub(super) async fn send(&self, notification: &Notification) -> Result<String, SendError> {
+        let body = as_json(notification).map_err(SendError::template)?;
+        let own = self.environment.iter();
+        let own = own.map(|(VariableName(name), value)| (&**name, value.reveal().to_owned()));
+        let variables = variables(notification).into_iter().chain(own);
+        let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
+        let program = self.program();
+        // The program may print the log lines that it was given.
+        let shown =
+            |bytes| if notification.has_log_lines() { String::new() } else { self.masked(bytes) };
+        let (output, errors) = (shown(&printed.output), shown(&printed.errors));
+        log(notification, &program, &output, &errors);
+        match outcome {
+            Ok(()) => Ok(format!("{program} ended with exit code 0")),
+            Err(error) => {
+                let last = last_line(if errors.is_empty() { &output } else { &errors });
+                Err(SendError::temporary(class_of(&error), format!("{error}{last}")))
+            }
+        }
+    }
+
+    /// What a program printed, without its secrets.
+    fn masked(&self, printed: &[u8]) -> String {
+        let text = String::from_utf8_lossy(printed);
+        let is_cut_off = printed.len() >= MAX_OUTPUT_BYTES;
+        // The last line may end within a secret.
+        let whole = if is_cut_off { text.rsplit_once('\n').unwrap_or_default().0 } else { &text };
+        self.secrets.masked(whole)
+    }
+}
+
+/// Shows only the first word of the path: people write a whole command line there.
+fn cannot_start(path: &str, error: &ProgramError) -> String {
+    let program = path.split([' ', '=']).next().unwrap_or_default();
+    let cause = error.source().map(ToString::to_string).unwrap_or_default();
+    let hint = if program == path {
+        ""
+    } else {
+        "; write each argument as a text of its own: [\"/usr/local/bin/page\", \"-v\"]"
+    };
+    format!("cannot start {program}: {cause}{hint}")
+}
+
+/// The class of the error of a program that has done nothing.
+pub(in super::super) const CANNOT_START: &str = "start";
+
+const fn class_of(error: &ProgramError) -> &'static str {
+    match error {
+        ProgramError::Start { .. } => CANNOT_START,
+        ProgramError::Ended { .. } => "exit_code",
+        ProgramError::TookTooLong { .. } => "timeout",
+    }
+}
+
+/// The notification as variables, for programs that do not read JSON. Of several alerts host,
+/// resource, kind and the like are those of the first.
+fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
+    let counts = notification.group;
+    let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
+    let mut variables = vec![
+        ("RESOURCES_NOTIFICATION", Some(notification.id.to_string())),
+        ("RESOURCES_REACTION", Some(notification.reaction.to_string())),
+        ("RESOURCES_COUNT", Some(counts.count.to_string())),
+        ("RESOURCES_RAISED", Some(counts.raised.to_string())),
+        ("RESOURCES_CLEARED", Some(counts.cleared.to_string())),
+        ("RESOURCES_OUTCOME", word(notification.outcome())),
+        ("RESOURCES_TITLE", Some(notification.title())),
+        ("RESOURCES_SUBJECT", Some(notification.subject())),
+        ("RESOURCES_PAGE_URL", text(&notification.page_url)),
+        ("TRACEPARENT", text(&notification.traceparent)),
+    ];
+    if let Some(Listed { alert: first, .. }) = notification.alerts.first() {
+        variables.extend([
+            ("RESOURCES_ALERT", Some(first.id.to_string())),
+            ("RESOURCES_HOST", Some(first.host.to_string())),
+            ("RESOURCES_STATE", word(first.state)),
+            ("RESOURCES_REASON", word(first.end_reason())),
+            ("RESOURCES_NOTE", text(&first.note)),
+            ("RESOURCES_KIND", word(first.kind)),
+            ("RESOURCES_RESOURCE", text(&first.resource)),
+            ("RESOURCES_LEVEL", first.level.map(|level| level.to_string())),
+        ]);
+    }
+    // A zero byte would end the variable, and the name of a resource may hold one.
+    let given = |(name, value): (_, Option<String>)| Some((name, value?.replace('\0', "")));
+    variables.into_iter().filter_map(given).collect()
+}
+
+/// The word that stands for a value in JSON.
+fn word(value: impl Serialize) -> Option<String> {
+    serde_json::to_value(value).ok()?.as_str().map(str::to_owned)
+}
+
+fn log(notification: &Notification, program: &str, output: &str, errors: &str) {
+    let beginning = |text: &str| text[..text.floor_char_boundary(LOGGED_BYTES)].to_owned();
+    if !(output.is_empty() && errors.is_empty()) {
+        tracing::info!(
+            reaction = &*notification.reaction,
+            notification = &*notification.id,
+            trace_id = notification.trace_id(),
+            stdout = beginning(output),
+            stderr = beginning(errors),
+            "output of {program}"
+        );
+    }
+}
+
+/// The last line of what a program printed, to follow a cause.
+fn last_line(text: &str) -> String {
+    match text.trim_end().lines().next_back() {
+        None | Some("") => String::new(),
+        Some(line) => format!(": {}", one_line(line, 200)),
+    }
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_knows_why_an_alert_ended() {
+        let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+        let variables = BTreeMap::from_iter(variables(&gone));
+        assert_eq!(
+            [&variables["RESOURCES_OUTCOME"], &variables["RESOURCES_REASON"]],
+            ["ended", "gone"]
+        );
+        let input: serde_json::Value = serde_json::from_str(&as_json(&gone).unwrap()).unwrap();
+        assert_eq!([&input["outcome"], &input["alerts"][0]["reason"]], ["ended", "gone"]);
+    }
+
+    #[tokio::test]
+    async fn a_program_knows_the_kind_and_its_secrets_are_kept_out_of_errors() {
+        let text = "env.TOKEN = 'T0ken-1'\ncommand = ['sh', '-c', '''\
+                    echo no: $TOKEN >&2; [ $RESOURCES_KIND = silent ] && exit 3''']";
+        let exec = Exec::new(toml::from_str(text).unwrap()).unwrap();
+        let mut notification = Notification::made_up("page", 0, None, true);
+        notification.alerts.remove(0);
+        let SendError { class, cause, .. } = exec.send(&notification).await.unwrap_err();
+        assert!(cause.ends_with("exit status: 3: no: ***"), "{cause}");
+        assert_eq!(class, "exit_code");
+        assert_eq!(exec.masked(b"begun\n+ curl -H T0ken-1\n"), "begun\n+ curl -H ***\n");
+        let mut cut_off = vec![b'\n'; MAX_OUTPUT_BYTES - 5];
+        cut_off.extend(b"T0ken");
+        assert!(!exec.masked(&cut_off).contains("T0k"));
+    }
+}

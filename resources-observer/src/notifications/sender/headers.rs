@@ -1,0 +1,77 @@
+//! The `headers` of web hooks and presets.
+
+use std::collections::HashMap;
+
+use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
+use serde::Deserialize;
+
+use crate::notifications::secret::{Hidden, Secrets};
+
+/// The id of the notification, the same in each attempt: a receiver that drops an id it knows gets
+/// no notification twice.
+pub(super) const IDEMPOTENCY: &str = "idempotency-key";
+
+/// Time and HMAC-SHA256 of time and body.
+pub(super) const SIGNATURE: &str = "x-resources-signature";
+
+pub(super) const TRACE: &str = "traceparent";
+
+/// Headers that the settings cannot change.
+const OWN: [&str; 6] = ["content-length", "content-type", "host", IDEMPOTENCY, SIGNATURE, TRACE];
+
+/// Headers that hold no secret, with or without `x-` before them.
+const PUBLIC: [&str; 7] =
+    ["accept", "accept-language", "markdown", "priority", "tags", "title", "user-agent"];
+
+/// `headers`, as they are written in a rules file.
+#[derive(Default, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Headers(HashMap<SettableHeader, SecretHeader>);
+
+impl Headers {
+    /// Adds the values that may be secret to `secrets`.
+    pub(super) fn into_map(self, secrets: &mut Secrets) -> HeaderMap {
+        let mut headers = HeaderMap::new();
+        for (SettableHeader(name), SecretHeader(value)) in self.0 {
+            if !PUBLIC.contains(&name.as_str().trim_start_matches("x-")) {
+                secrets.add_unless_common(&String::from_utf8_lossy(value.as_bytes()));
+            }
+            headers.insert(name, value);
+        }
+        headers
+    }
+}
+
+#[derive(PartialEq, Eq, Hash, Deserialize)]
+#[serde(try_from = "String")]
+struct SettableHeader(HeaderName);
+
+impl TryFrom<String> for SettableHeader {
+    type Error = String;
+
+    fn try_from(name: String) -> Result<Self, String> {
+        match HeaderName::try_from(&name) {
+            Ok(name) if OWN.contains(&name.as_str()) => {
+                Err(format!("the header {name} is set by the notification channel itself"))
+            }
+            Ok(name) => Ok(Self(name)),
+            // Not shown: people write `"Authorization: Bearer …"` there.
+            Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
+        }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(try_from = "Hidden")]
+struct SecretHeader(HeaderValue);
+
+impl TryFrom<Hidden> for SecretHeader {
+    type Error = &'static str;
+
+    fn try_from(value: Hidden) -> Result<Self, Self::Error> {
+        let mut value = HeaderValue::try_from(value.reveal())
+            .map_err(|_| "a header cannot hold a line end or another control character")?;
+        value.set_sensitive(true);
+        Ok(Self(value))
+    }
+}

@@ -1,0 +1,180 @@
+//! Reactions for well-known services. `services` has one file for each, and `service` says what it holds.
+
+mod answer;
+mod copied;
+#[cfg(test)]
+mod form;
+mod priority;
+mod request;
+mod service;
+mod services;
+
+use reqwest::header::{AUTHORIZATION, HeaderMap};
+use resources_core::service::settings_file::Mistake;
+use serde::Deserialize;
+use toml::Spanned;
+use toml::de::DeValue;
+
+use self::copied::{Token, base_url};
+use self::priority::{GivenPriority, Priority};
+use self::request::{Message, Request};
+use self::service::{Kind, Service};
+use super::endpoint::{Access, Endpoint, HttpAnswer, Timeout};
+use super::headers::Headers;
+use super::{SendError, Sent};
+use crate::notifications::notification::Notification;
+use crate::notifications::secret::{MASK, Secrets};
+use crate::notifications::values::{HttpUrl, read};
+
+/// A reaction that notifies one of these.
+pub(in crate::notifications) struct Preset {
+    /// Its `type`.
+    pub(super) name: Box<str>,
+    kind: &'static Kind,
+    service: Box<dyn Service>,
+    priority: Priority,
+    headers: HeaderMap,
+    pub(super) endpoint: Endpoint,
+}
+
+/// The keys that every preset takes.
+const COMMON_KEYS: [&str; 5] = ["url", "priority", "headers", "timeout", "proxy"];
+
+#[derive(Deserialize)]
+struct CommonTable {
+    url: Option<Spanned<HttpUrl>>,
+    priority: Option<Spanned<GivenPriority>>,
+    #[serde(default)]
+    headers: Headers,
+    timeout: Option<Timeout>,
+    proxy: Option<Spanned<HttpUrl>>,
+}
+
+fn with_common_keys(mut mistake: Mistake) -> Mistake {
+    if mistake.reason.starts_with("unknown field") {
+        mistake.reason = mistake.reason.replace(", there are no fields", "");
+        let common = COMMON_KEYS.map(|key| format!("`{key}`")).join(", ");
+        mistake.reason.push_str(&format!("; every preset takes {common}"));
+    }
+    mistake
+}
+
+impl Preset {
+    pub(super) fn names() -> impl Iterator<Item = &'static str> {
+        services::ALL.iter().map(|(name, _)| *name)
+    }
+
+    /// Reads a reaction of the type `name`; `None` when that is no preset.
+    pub(super) fn read(
+        name: &str,
+        mut table: Spanned<DeValue<'_>>,
+    ) -> Result<Option<Self>, Mistake> {
+        let Some((_, kind)) = services::ALL.iter().find(|(known, _)| *known == name) else {
+            return Ok(None);
+        };
+        let span = table.span();
+        let DeValue::Table(keys) = table.get_mut() else { return Ok(None) };
+        let common = COMMON_KEYS.iter().filter_map(|key| keys.remove_entry(*key)).collect();
+        let CommonTable { url, priority, headers, timeout, proxy } =
+            read(Spanned::new(span.clone(), DeValue::Table(common)))?;
+        let service = (kind.read)(table).map_err(with_common_keys)?;
+        if let Some(url) = &url
+            && let Some(reason) = service.mistake_in(&url.get_ref().0)
+        {
+            return Err(Mistake::of(url, reason));
+        }
+        let url = url.map(|url| url.into_inner().0).or_else(|| kind.default_url?.parse().ok());
+        let url = url.ok_or_else(|| Mistake::at(span.start, "missing field `url`"))?;
+        let mut secrets = Secrets::default();
+        service.tokens().into_iter().for_each(|token| secrets.add(token.reveal()));
+        let headers = headers.into_map(&mut secrets);
+        if headers.contains_key(AUTHORIZATION) && service.authorization().is_some() {
+            let reason =
+                "the token or key is sent in the header Authorization; remove it from headers";
+            return Err(Mistake::at(span.start, reason));
+        }
+        let priority = Priority::new(priority, kind.priorities.as_ref())?;
+        // What is cut off may be a token, too.
+        secrets.add_url(&url);
+        let url = base_url(url, kind.shown_paths, kind.kept_segments);
+        let endpoint = Endpoint::new(url, Access { timeout, proxy }, secrets)?;
+        Ok(Some(Self { name: name.into(), kind, service, priority, headers, endpoint }))
+    }
+
+    /// Most requests at a time that the service allows.
+    pub(in crate::notifications) const fn most_parallel(&self) -> usize {
+        self.kind.most_parallel
+    }
+
+    /// Whether the service has an incident for each alert, so that it needs a request for each.
+    pub(in crate::notifications) const fn opens_incidents(&self) -> bool {
+        self.kind.opens_incidents
+    }
+
+    /// Most notifications per minute by default: no more than the service takes for long.
+    pub(in crate::notifications) const fn per_minute(&self) -> usize {
+        self.kind.per_minute
+    }
+
+    pub(super) fn has_room_for(&self, notification: &Notification) -> bool {
+        (notification.alerts.len() == 1 || !self.opens_incidents())
+            && self.kind.longest.allows(&self.service.text(notification))
+    }
+
+    /// The body, without the keys in it.
+    pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
+        let body = self.request(notification)?.body;
+        let hide = |body: String, token: &Token| body.replace(token.reveal(), MASK);
+        Some(self.service.tokens().into_iter().fold(body, hide))
+    }
+
+    /// `None` when the service is sent nothing.
+    fn request(&self, notification: &Notification) -> Option<Request> {
+        self.service.request(Message {
+            url: &self.endpoint.url,
+            text: self.kind.longest.cut(self.service.text(notification)),
+            page: notification.page_url.as_deref(),
+            priority: self.priority,
+            notification,
+        })
+    }
+
+    /// The headers and the body that the service is sent, if any.
+    #[cfg(feature = "test-support")]
+    pub(in crate::notifications) fn headers_and_body(
+        &self,
+        notification: &Notification,
+    ) -> Option<(Vec<(&'static str, String)>, String)> {
+        self.request(notification).map(|request| (request.headers, request.body))
+    }
+
+    pub(super) async fn send(&self, notification: &Notification) -> Result<Sent, SendError> {
+        if self.opens_incidents() && notification.alerts.is_empty() {
+            return Err(SendError::template("the notification lists no alert"));
+        }
+        let Some(request) = self.request(notification) else {
+            return Ok("the incident stays open, as its problem was not seen to end"
+                .to_owned()
+                .into());
+        };
+        let mut answer = self.fetch(request).await?;
+        let corrected = self.service.by_its_clock(notification, &answer);
+        if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
+            answer = self.fetch(request).await?;
+        }
+        self.service.judge(&self.endpoint, answer)
+    }
+
+    async fn fetch(&self, request: Request) -> Result<HttpAnswer, SendError> {
+        let Request { method, url, headers, body } = request;
+        let request = self.endpoint.request(method, url).body(body);
+        let login = self.service.authorization().map(|login| ("authorization", login));
+        let own = headers.into_iter().chain(login);
+        let request = own.fold(request, |it, (name, value)| it.header(name, value));
+        let answer = self.endpoint.fetch(request.headers(self.headers.clone())).await;
+        answer.map_err(|error| SendError { retry: self.service.paused(error.retry, None), ..error })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,56 @@
+//! URLs and tokens of presets, in the forms in which people copy them from a service's pages.
+
+use serde::Deserialize;
+use url::Url;
+
+use crate::notifications::secret::{Hidden, unescaped};
+
+/// `url` without one of the `shown_paths`, or its beginning, at its end.
+pub(super) fn base_url(mut url: Url, shown_paths: &[&str], kept_segments: usize) -> Url {
+    let path = url.path().trim_end_matches('/').to_owned();
+    if shown_paths.is_empty() {
+        return url;
+    }
+    let segments: Vec<&str> = path.split('/').skip(1).collect();
+    let is_shown = |from: &usize| shown_paths.iter().any(|it| begins(it, &segments[*from..]));
+    let end = (kept_segments..segments.len()).find(is_shown).unwrap_or(segments.len());
+    url.set_path(&segments[..end].join("/"));
+    url
+}
+
+/// Whether the path `shown` begins with `segments`.
+fn begins(shown: &str, segments: &[&str]) -> bool {
+    let mut shown = shown.split('/');
+    segments.iter().all(|segment| match shown.next() {
+        Some("*") => true,
+        Some("bot*") => segment.starts_with("bot") && unescaped(segment).contains([':', '<']),
+        other => other == Some(segment),
+    })
+}
+
+/// A secret that can stand in a header, a path and JSON as it is.
+#[derive(Deserialize)]
+#[serde(try_from = "Hidden")]
+pub(super) struct Token(pub(super) Box<str>);
+
+impl TryFrom<Hidden> for Token {
+    type Error = &'static str;
+
+    fn try_from(secret: Hidden) -> Result<Self, Self::Error> {
+        // Examples show a token within its header.
+        const BEFORE: [&str; 4] = ["authorization:", "x-gotify-key:", "bearer", "geniekey"];
+        let is_before = |word: &&str| BEFORE.iter().any(|known| known.eq_ignore_ascii_case(word));
+        let is_plain = |byte: u8| byte.is_ascii_graphic() && !matches!(byte, b'"' | b'\\');
+        let mut words = secret.reveal().split_whitespace().skip_while(is_before);
+        match (words.next(), words.next()) {
+            (Some(token), None) if token.bytes().all(is_plain) => Ok(Self(token.into())),
+            _ => Err("a token or key is one word, without blanks or quotes; copy it again"),
+        }
+    }
+}
+
+impl Token {
+    pub(super) fn reveal(&self) -> &str {
+        &self.0
+    }
+}

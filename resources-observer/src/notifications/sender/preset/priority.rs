@@ -1,0 +1,97 @@
+//! The `priority` of a preset, on the scale of its service.
+
+use std::ops::RangeInclusive;
+
+use resources_core::service::settings_file::Mistake;
+use serde::Deserialize;
+use toml::Spanned;
+
+use crate::notifications::notification::Notification;
+
+/// The severities of PagerDuty, which Alertmanager is sent too.
+const SEVERITIES: [&str; 4] = ["info", "warning", "error", "critical"];
+
+/// `priority`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "write a whole number or a word, such as 4 or \"high\"")]
+pub(super) enum GivenPriority {
+    Number(i64),
+    Word(String),
+}
+
+/// The priority of raised alerts, as a number on the scale of the service; `None` for the default.
+#[derive(Clone, Copy)]
+pub(super) struct Priority(Option<i64>);
+
+/// The priorities of a service.
+pub(super) struct Scale {
+    /// The numbers that may be written.
+    pub(super) numbers: Option<RangeInclusive<i64>>,
+    /// The words for the numbers, from the first of them or from 0.
+    pub(super) words: &'static [&'static str],
+    pub(super) allowed: &'static str,
+}
+
+impl Scale {
+    pub(super) const SEVERITY: Self = Self {
+        numbers: None,
+        words: &SEVERITIES,
+        allowed: "\"info\", \"warning\", \"error\" or \"critical\"",
+    };
+    pub(super) const CHAT: Self = Self {
+        numbers: None,
+        words: &["low", "normal"],
+        allowed: "\"low\", which makes no sound, or \"normal\"",
+    };
+
+    fn number(&self, given: &GivenPriority) -> Option<i64> {
+        let checked = |number| self.numbers.as_ref()?.contains(&number).then_some(number);
+        let word = match given {
+            GivenPriority::Number(number) => return checked(*number),
+            GivenPriority::Word(word) => word.trim().to_lowercase(),
+        };
+        // ntfy has two words for its highest priority.
+        let word = if word == "urgent" { "max" } else { &word };
+        let first = self.numbers.as_ref().map_or(0, |numbers| *numbers.start());
+        let named = (first..).zip(self.words).find(|(_, known)| known.eq_ignore_ascii_case(word));
+        named.map(|(number, _)| number).or_else(|| checked(word.parse().ok()?))
+    }
+}
+
+impl Priority {
+    pub(super) fn new(
+        given: Option<Spanned<GivenPriority>>,
+        scale: Option<&Scale>,
+    ) -> Result<Self, Mistake> {
+        let Some(given) = given else { return Ok(Self(None)) };
+        let Some(scale) = scale else {
+            return Err(Mistake::of(
+                &given,
+                "messages of this service have no priority; remove it",
+            ));
+        };
+        match scale.number(given.get_ref()) {
+            None => Err(Mistake::of(&given, format!("priority is {}", scale.allowed))),
+            number => Ok(Self(number)),
+        }
+    }
+
+    pub(super) fn or(self, default: i64) -> i64 {
+        self.0.unwrap_or(default)
+    }
+
+    /// The number for a notification, by the defaults for an `alarm` and for all that is `calm`.
+    pub(super) fn number(self, notification: &Notification, alarm: i64, calm: i64) -> i64 {
+        if notification.is_alarm() { self.or(alarm) } else { self.or(alarm).min(calm) }
+    }
+
+    /// Whether a chat shows the message without a sound.
+    pub(super) fn is_quiet(self) -> bool {
+        self.0 == Some(0)
+    }
+
+    pub(super) fn severity(self, is_critical: bool) -> &'static str {
+        let given = self.0.and_then(|number| SEVERITIES.get(usize::try_from(number).ok()?));
+        given.copied().unwrap_or(if is_critical { "critical" } else { "warning" })
+    }
+}

@@ -1,0 +1,88 @@
+//! Alertmanager.
+
+use resources_model::zone::timestamp;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Message, Request, Scale, Service, below, is_critical};
+use crate::notifications::notification::{Listed, Notification};
+use crate::notifications::sender::endpoint::HttpAnswer;
+
+pub(super) const KIND: Kind = Kind {
+    shown_paths: &["api/v2/alerts", "api/v1/alerts"],
+    per_minute: 1_000,
+    opens_incidents: true,
+    priorities: Some(Scale::SEVERITY),
+    ..Kind::of::<Alertmanager>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Alertmanager {}
+
+impl Service for Alertmanager {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let now_ms = notification.clock.now_ms;
+        let Listed { alert, first_host, .. } = notification.alerts.first()?;
+        let mut annotations = json!({"summary": text});
+        let ends_ms = match alert.end_reason() {
+            None => now_ms + FAR_END_MS,
+            Some(reason) => {
+                annotations["reason"] = json!(reason);
+                alert.timestamp_ms.min(now_ms.saturating_sub(CLOCK_MARGIN_MS))
+            }
+        };
+        // The labels identify an alert, so its end must have the same.
+        let mut labels = json!({
+            "alertname": alert.kind, "instance": first_host.as_ref().unwrap_or(&alert.host), "id": alert.id,
+            "severity": priority.severity(is_critical(alert.kind)),
+        });
+        if let Some(resource) = &alert.resource {
+            labels["resource"] = json!(resource);
+        }
+        // The clock of the host may be ahead, and an end before the start is refused.
+        let starts_ms = alert.since_ms.min(alert.timestamp_ms).min(ends_ms);
+        let mut body = json!({
+            "labels": labels, "annotations": annotations,
+            "startsAt": timestamp(starts_ms).to_string(), "endsAt": timestamp(ends_ms).to_string(),
+        });
+        if let Some(page) = page {
+            body["generatorURL"] = page.into();
+        }
+        Some(Request::json(below(url, &["api", "v2", "alerts"]), &json!([body])))
+    }
+
+    /// It gets a raised alert again and again, which is no delay.
+    fn text(&self, notification: &Notification) -> String {
+        notification.lines(false).join("\n")
+    }
+
+    /// An end for Alertmanager by its own clock, if its answer shows that the margin is too small.
+    fn by_its_clock(&self, sent: &Notification, answer: &HttpAnswer) -> Option<Notification> {
+        let its_ms = u64::try_from(answer.date()?.as_millisecond()).ok()?;
+        let is_end = sent.group.cleared > 0 && answer.status.is_success();
+        let is_behind = its_ms + CLOCK_MARGIN_MS / 2 < sent.clock.now_ms;
+        (is_end && is_behind).then(|| {
+            let mut corrected = sent.clone();
+            corrected.clock.now_ms = its_ms;
+            corrected
+        })
+    }
+}
+
+/// Alertmanager resolves an alert that is not sent again within minutes, unless it has an end. So a
+/// raised one ends this much later.
+const FAR_END_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
+
+/// Alertmanager ignores an end that is in its future. So ends are this much earlier than our clock.
+const CLOCK_MARGIN_MS: u64 = 5 * 60 * 1_000;
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Alertmanager",
+        [Field::new("url", "Server URL", "http://alertmanager.example.com:9093")],
+    )
+}

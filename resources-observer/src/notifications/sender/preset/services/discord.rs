@@ -1,0 +1,76 @@
+//! Discord.
+
+use std::time::Duration;
+
+use serde::Deserialize;
+use serde_json::json;
+use url::Url;
+
+use super::{Kind, Longest, Message, Request, Scale, Service, with_link};
+use crate::notifications::notification::Notification;
+use crate::notifications::sender::endpoint::HttpAnswer;
+
+pub(super) const KIND: Kind = Kind {
+    shown_paths: &["slack", "github"],
+    longest: Longest::Characters(2_000),
+    per_minute: 30,
+    priorities: Some(Scale::CHAT),
+    ..Kind::of::<Discord>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Discord {}
+
+impl Service for Discord {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, priority, .. } = message;
+        let mut body = json!({"content": text, "allowed_mentions": {"parse": []}});
+        if priority.is_quiet() {
+            body["flags"] = SUPPRESS_NOTIFICATIONS.into();
+        }
+        Some(Request::json(waiting(url), &body))
+    }
+
+    fn text(&self, notification: &Notification) -> String {
+        let escaped = |c: char| "\\*_~`|<[".contains(c).then_some('\\').into_iter().chain([c]);
+        with_link(notification, |lines| lines.chars().flat_map(escaped).collect())
+    }
+
+    fn mistake_in(&self, url: &Url) -> Option<&'static str> {
+        url.path().starts_with("/channels/").then_some(
+            "url is the link of a channel; copy the URL of a webhook from its Integrations",
+        )
+    }
+
+    /// It blocks an address that keeps repeating such requests.
+    fn is_final(&self, status: u16) -> bool {
+        matches!(status, 401 | 403 | 404)
+    }
+
+    fn announced_pause(&self, answer: &HttpAnswer) -> Option<Duration> {
+        let is_used_up = answer.header("x-ratelimit-remaining") == Some("0");
+        answer.wait_in("x-ratelimit-reset-after").filter(|_| is_used_up)
+    }
+}
+
+/// Discord's flag for a message without a sound.
+const SUPPRESS_NOTIFICATIONS: u32 = 1 << 12;
+
+/// Without `wait=true` Discord answers with success also for a message that it does not save.
+fn waiting(url: &Url) -> Url {
+    let mut waiting = url.clone();
+    let others = url.query_pairs().filter(|(name, _)| name != "wait");
+    waiting.query_pairs_mut().clear().extend_pairs(others).append_pair("wait", "true");
+    waiting
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Discord",
+        [Field::new("url", "Webhook URL", "https://discord.com/api/webhooks/1/KEY")
+            .hint("In the settings of the channel: Integrations, Webhooks, Copy Webhook URL.")],
+    )
+}

@@ -1,0 +1,87 @@
+//! Matrix.
+
+use reqwest::Method;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Message, Request, Scale, Service, Token, below};
+use crate::notifications::notification::Notification;
+use crate::notifications::secret::unescaped;
+
+pub(super) const KIND: Kind = Kind {
+    shown_paths: &["_matrix/*/*/*/*/*/*/*"],
+    per_minute: 12,
+    priorities: Some(Scale::CHAT),
+    ..Kind::of::<Matrix>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Matrix {
+    room: Room,
+    token: Token,
+}
+
+impl Service for Matrix {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, priority, notification, .. } = message;
+        // The server drops a second message with the same id.
+        let (room, id) = (&*self.room.0, &*notification.id);
+        let path = ["_matrix", "client", "v3", "rooms", room, "send", "m.room.message", id];
+        let kind = if priority.is_quiet() { "m.notice" } else { "m.text" };
+        let body = json!({"msgtype": kind, "body": text, "m.mentions": {}});
+        Some(Request { method: Method::PUT, ..Request::json(below(url, &path), &body) })
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.token]
+    }
+
+    fn text(&self, notification: &Notification) -> String {
+        notification.text()
+    }
+
+    fn authorization(&self) -> Option<String> {
+        Some(format!("Bearer {}", self.token.reveal()))
+    }
+}
+
+/// A room of Matrix.
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Room(String);
+
+impl TryFrom<String> for Room {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        // Links are `https://matrix.to/#/ID?via=…` and `https://app.element.io/#/room/ID`.
+        let id = match text.split_once("/#/") {
+            Some((_, link)) => {
+                let link = link.trim_start_matches("room/");
+                unescaped(link.split(['?', '/']).next().unwrap_or_default())
+            }
+            None => unescaped(text.trim()),
+        };
+        if id.starts_with('!') {
+            Ok(Self(id))
+        } else {
+            Err("write the id of the room, such as \"!AbCd:example.com\"; its settings show it")
+        }
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Matrix",
+        [
+            Field::new("url", "Homeserver URL", "https://matrix.example.com"),
+            Field::new("room", "Room ID", "!AbCd:example.com")
+                .hint("In the settings of the room, under Advanced."),
+            Field::new("token", "Access token", "syt_abc123")
+                .hint("The token of an account in the room. Element shows it under Help & About."),
+        ],
+    )
+}

@@ -1,0 +1,70 @@
+//! Mattermost. It has no plain text mode, but ignores Markdown and mentions in a code block.
+
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Longest, Message, Request, Service, with_link};
+use crate::notifications::notification::Notification;
+
+/// Servers with an old database schema split posts at 4,000 characters, even within a code block.
+pub(super) const KIND: Kind = Kind { longest: Longest::Bytes(3_900), ..Kind::of::<Mattermost>() };
+
+const CLOSING_FENCE: &str = "\n```";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Mattermost {}
+
+impl Service for Mattermost {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, .. } = message;
+        Some(Request::json(url.clone(), &json!({"text": with_closing_fence(text)})))
+    }
+
+    fn text(&self, notification: &Notification) -> String {
+        with_link(notification, code_block)
+    }
+}
+
+/// Zero-width spaces keep names from closing the block, and the server from rewriting `<!channel>`.
+fn code_block(lines: &str) -> String {
+    let escaped = lines.replace('`', "`\u{200b}").replace('<', "<\u{200b}");
+    format!("```\n{escaped}{CLOSING_FENCE}")
+}
+
+/// Truncating a long alert removes the closing fence.
+fn with_closing_fence(mut text: String) -> String {
+    if !text.lines().skip(1).any(|line| line == "```") {
+        text.push_str(CLOSING_FENCE);
+    }
+    text
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Mattermost",
+        [Field::new("url", "Webhook URL", "https://mattermost.example.com/hooks/KEY")
+            .hint("In Mattermost: Integrations, Incoming Webhooks, Add Incoming Webhook.")],
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_stay_inside_the_code_block() {
+        assert_eq!(
+            with_closing_fence(code_block("*a*\n```\n@all <!here>")),
+            "```\n*a*\n`\u{200b}`\u{200b}`\u{200b}\n@all <\u{200b}!here>\n```"
+        );
+    }
+
+    #[test]
+    fn a_truncated_code_block_is_closed() {
+        let text = with_closing_fence(KIND.longest.cut(code_block(&"@all ".repeat(1_000))));
+        assert!(text.ends_with("…\n```") && text.len() <= 4_000);
+    }
+}

@@ -1,0 +1,94 @@
+//! ntfy.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use reqwest::Method;
+use serde::Deserialize;
+use url::Url;
+
+use super::{Kind, Longest, Message, Request, Scale, Service, Token};
+use crate::notifications::notification::Outcome;
+use crate::notifications::sender::Retry;
+
+pub(super) const KIND: Kind = Kind {
+    shown_paths: &["json", "sse", "ws", "raw", "publish", "send", "trigger"],
+    // A topic may have any name.
+    kept_segments: 1,
+    longest: Longest::Bytes(4_095),
+    per_minute: 12,
+    priorities: Some(Scale {
+        numbers: Some(1..=5),
+        words: &["min", "low", "default", "high", "max"],
+        allowed: "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
+    }),
+    ..Kind::of::<Ntfy>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Ntfy {
+    token: Option<Token>,
+}
+
+impl Service for Ntfy {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let tag = match notification.outcome() {
+            _ if notification.summary.is_some() => "clipboard",
+            Outcome::Raised => "warning",
+            Outcome::Ended => "grey_question",
+            Outcome::Recovered => "white_check_mark",
+        };
+        Some(
+            Request { method: Method::POST, url: url.clone(), headers: Vec::new(), body: text }
+                .with("content-type", "text/plain; charset=utf-8".to_owned())
+                .with("title", header_text(notification.title()))
+                .with("priority", priority.number(notification, 4, 3).to_string())
+                .with("tags", tag.to_owned())
+                .with("click", page.map(str::to_owned)),
+        )
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        self.token.iter().collect()
+    }
+
+    fn authorization(&self) -> Option<String> {
+        Some(format!("Bearer {}", self.token.as_ref()?.reveal()))
+    }
+
+    fn mistake_in(&self, url: &Url) -> Option<&'static str> {
+        url.path()
+            .trim_matches('/')
+            .is_empty()
+            .then_some("url ends in the topic, as in \"https://ntfy.sh/TOPIC\"")
+    }
+
+    /// It names no wait. It allows one more request every 5 to 10 seconds.
+    fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
+        (status == Some(429) && retry == Retry::Later).then_some(10)
+    }
+}
+
+/// ntfy decodes RFC 2047, so a name that looks like it must be encoded too.
+fn header_text(text: String) -> String {
+    if text.is_ascii() && !text.contains("=?") {
+        text
+    } else {
+        format!("=?UTF-8?B?{}?=", BASE64_STANDARD.encode(text))
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "ntfy",
+        [
+            Field::new("url", "Topic URL", "https://ntfy.sh/a-topic-nobody-guesses")
+                .hint("Install the ntfy app on your phone and subscribe to a topic that is hard to guess."),
+            Field::new("token", "Access token", "tk_abc123")
+                .hint("Only if the topic is protected.")
+                .rare(),
+        ],
+    )
+}

@@ -1,0 +1,81 @@
+//! Opsgenie.
+
+use std::time::Duration;
+
+use reqwest::StatusCode;
+use resources_core::contract::EndReason;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, is_critical};
+use crate::notifications::sender::endpoint::HttpAnswer;
+
+pub(super) const KIND: Kind = Kind {
+    default_url: Some("https://api.opsgenie.com"),
+    shown_paths: &["v2/alerts", "v1/json/*"],
+    longest: Longest::Characters(15_000),
+    opens_incidents: true,
+    priorities: Some(Scale {
+        numbers: Some(1..=5),
+        words: &["P1", "P2", "P3", "P4", "P5"],
+        allowed: "\"P1\" to \"P5\"",
+    }),
+    ..Kind::of::<Opsgenie>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Opsgenie {
+    key: Token,
+}
+
+impl Service for Opsgenie {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let alert = &notification.alerts.first()?.alert;
+        let alerts = below(url, &["v2", "alerts"]);
+        if let Some(resolves) = alert.end_reason().map(EndReason::resolves_incident) {
+            let mut url = below(&alerts, &[&alert.id, if resolves { "close" } else { "notes" }]);
+            url.set_query(Some("identifierType=alias"));
+            return Some(Request::json(url, &json!({"source": "Resources", "note": text})));
+        }
+        let priority = priority.or(if is_critical(alert.kind) { 2 } else { 3 });
+        let mut body = json!({
+            "alias": alert.id, "description": text, "entity": alert.host, "source": "Resources",
+            "priority": format!("P{priority}"),
+        });
+        body["message"] = Longest::Characters(130).cut(text).into();
+        if let Some(page) = page {
+            body["details"] = json!({"page": page});
+        }
+        Some(Request::json(alerts, &body))
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.key]
+    }
+
+    fn authorization(&self) -> Option<String> {
+        Some(format!("GenieKey {}", self.key.reveal()))
+    }
+
+    fn announced_pause(&self, answer: &HttpAnswer) -> Option<Duration> {
+        answer
+            .wait_in("x-ratelimit-period-in-sec")
+            .filter(|_| answer.status == StatusCode::TOO_MANY_REQUESTS)
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Opsgenie",
+        [
+            Field::new("key", "API key", "abcd-1234").hint("In Settings: Integrations, API."),
+            Field::new("url", "API URL", "https://api.opsgenie.com")
+                .hint("For the EU: https://api.eu.opsgenie.com")
+                .rare(),
+        ],
+    )
+}

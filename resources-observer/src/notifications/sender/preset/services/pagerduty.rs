@@ -1,0 +1,71 @@
+//! PagerDuty.
+
+use resources_model::zone::timestamp;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Longest, Message, Request, Scale, Service, Token, below, is_critical};
+use crate::notifications::sender::Retry;
+
+pub(super) const KIND: Kind = Kind {
+    default_url: Some("https://events.pagerduty.com"),
+    shown_paths: &["v2/enqueue", "integration/*/enqueue", "generic/*/create_event.json"],
+    longest: Longest::Characters(1_024),
+    per_minute: 120,
+    opens_incidents: true,
+    priorities: Some(Scale::SEVERITY),
+    ..Kind::of::<PagerDuty>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PagerDuty {
+    key: Token,
+}
+
+impl Service for PagerDuty {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let alert = &notification.alerts.first()?.alert;
+        let mut body = json!({"routing_key": self.key.reveal(), "dedup_key": alert.id});
+        match alert.end_reason() {
+            Some(reason) if reason.resolves_incident() => body["event_action"] = "resolve".into(),
+            // There is no event for a note, and a trigger would open an incident that a person closed.
+            Some(_) => return None,
+            None => {
+                body["event_action"] = "trigger".into();
+                body["payload"] = json!({
+                    "summary": text, "source": alert.host,
+                    "severity": priority.severity(is_critical(alert.kind)),
+                    "timestamp": timestamp(alert.since_ms).to_string(), "class": alert.kind,
+                    "custom_details": alert,
+                });
+                body["links"] = page.map(|page| json!({"href": page})).into_iter().collect();
+            }
+        }
+        Some(Request::json(below(url, &["v2", "enqueue"]), &body))
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.key]
+    }
+
+    fn pause_s(&self, _: Retry, status: Option<u16>) -> Option<u64> {
+        matches!(status, Some(429 | 500..)).then_some(30)
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "PagerDuty",
+        [
+            Field::new("key", "Integration key", "abcd1234")
+                .hint("In the service: Integrations, Events API v2."),
+            Field::new("url", "API URL", "https://events.pagerduty.com")
+                .hint("For the EU: https://events.eu.pagerduty.com")
+                .rare(),
+        ],
+    )
+}

@@ -1,0 +1,73 @@
+//! Pushover.
+
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{Kind, Longest, Message, Request, Scale, Service, Token, below};
+use crate::notifications::sender::Retry;
+
+pub(super) const KIND: Kind = Kind {
+    default_url: Some("https://api.pushover.net"),
+    shown_paths: &["1/messages.json"],
+    longest: Longest::Characters(1_024),
+    per_minute: 12,
+    most_parallel: 2,
+    priorities: Some(Scale {
+        numbers: Some(-2..=2),
+        words: &["lowest", "low", "normal", "high", "emergency"],
+        allowed: "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
+    }),
+    ..Kind::of::<Pushover>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Pushover {
+    token: Token,
+    user: Token,
+}
+
+impl Service for Pushover {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, priority, notification } = message;
+        let priority = priority.number(notification, 1, 0);
+        let mut body = json!({
+            "token": self.token.reveal(), "user": self.user.reveal(), "title": notification.title(), "message": text,
+            "priority": priority,
+        });
+        if priority == 2 {
+            // An emergency is refused without its repeats, in seconds.
+            (body["retry"], body["expire"]) = (120.into(), 3_600.into());
+        }
+        if let Some(page) = page.filter(|page| page.len() <= 512) {
+            body["url"] = page.into();
+        }
+        Some(Request::json(below(url, &["1", "messages.json"]), &body))
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.token, &self.user]
+    }
+
+    /// It blocks an address that repeats such requests. Its 429 means that the month's messages are used up.
+    fn is_final(&self, status: u16) -> bool {
+        matches!(status, 400..=499)
+    }
+
+    fn pause_s(&self, _: Retry, _: Option<u16>) -> Option<u64> {
+        Some(5)
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Pushover",
+        [
+            Field::new("user", "User key", "uAbCd123").hint("On your dashboard at pushover.net."),
+            Field::new("token", "API token", "aAbCd123")
+                .hint("On that dashboard: Create an Application/API Token."),
+        ],
+    )
+}

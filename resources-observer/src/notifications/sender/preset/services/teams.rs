@@ -1,0 +1,70 @@
+//! Microsoft Teams.
+
+use reqwest::StatusCode;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::{Kind, Longest, Message, Request, Service};
+use crate::notifications::notification::Outcome;
+use crate::notifications::sender::Retry;
+
+pub(super) const KIND: Kind = Kind {
+    // Of 28 KB for the whole card, in which each line has about 80 bytes more.
+    longest: Longest::Bytes(6_000),
+    per_minute: 30,
+    ..Kind::of::<Teams>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Teams {}
+
+impl Service for Teams {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, page, notification, .. } = message;
+        let outcome = notification.outcome();
+        Some(Request::json(url.clone(), &card(&notification.title(), &text, outcome, page)))
+    }
+
+    /// The connectors of Teams answer 200, and name a failure only in their text.
+    fn status_in_text(&self, body: &str) -> Option<StatusCode> {
+        match body.split_once("returned HTTP error ") {
+            Some((_, rest)) => rest.get(..3)?.parse().ok(),
+            None => body.contains("message delivery failed").then_some(StatusCode::BAD_GATEWAY),
+        }
+    }
+
+    /// It names no wait.
+    fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
+        (status == Some(429) && retry == Retry::Later).then_some(10)
+    }
+}
+
+/// An Adaptive Card. Unlike a `TextBlock`, a `TextRun` is not read as Markdown.
+fn card(title: &str, text: &str, outcome: Outcome, page: Option<&str>) -> Value {
+    let block = |run: Value| json!({"type": "RichTextBlock", "inlines": [run]});
+    let color = match outcome {
+        Outcome::Raised => "Attention",
+        Outcome::Ended => "Warning",
+        Outcome::Recovered => "Good",
+    };
+    let heading = json!({"type": "TextRun", "text": title, "weight": "Bolder", "color": color});
+    let lines = text.lines().map(|line| json!({"type": "TextRun", "text": line}));
+    let body: Vec<Value> = [heading].into_iter().chain(lines).map(block).collect();
+    let open = |page| json!({"type": "Action.OpenUrl", "title": "Open the dashboard", "url": page});
+    let actions: Vec<Value> = page.map(open).into_iter().collect();
+    json!({"type": "message", "attachments": [{
+        "contentType": "application/vnd.microsoft.card.adaptive",
+        "content": {"type": "AdaptiveCard", "version": "1.2", "body": body, "actions": actions},
+    }]})
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Microsoft Teams",
+        [Field::new("url", "Webhook URL", "https://example.logic.azure.com/workflows/KEY")
+            .hint("In the menu of the channel: Workflows, then the template for webhook alerts.")],
+    )
+}

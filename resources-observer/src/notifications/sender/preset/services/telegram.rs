@@ -1,0 +1,125 @@
+//! Telegram.
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::{Kind, Longest, Message, Request, Scale, Service, Token, below};
+use crate::notifications::notification::Notification;
+use crate::notifications::secret::Hidden;
+
+pub(super) const KIND: Kind = Kind {
+    default_url: Some("https://api.telegram.org"),
+    shown_paths: &["bot*/*", "bot"],
+    longest: Longest::Characters(4_096),
+    per_minute: 20,
+    priorities: Some(Scale::CHAT),
+    ..Kind::of::<Telegram>()
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Telegram {
+    #[serde(deserialize_with = "of_bot")]
+    token: Token,
+    chat: Chat,
+    topic: Option<Topic>,
+}
+
+impl Service for Telegram {
+    fn request(&self, message: Message<'_>) -> Option<Request> {
+        let Message { url, text, priority, .. } = message;
+        let preview = json!({"is_disabled": true});
+        let mut body =
+            json!({"chat_id": self.chat.id(), "text": text, "link_preview_options": preview});
+        if let Some(topic) = self.topic.and_then(Topic::thread) {
+            body["message_thread_id"] = topic.into();
+        }
+        if priority.is_quiet() {
+            body["disable_notification"] = true.into();
+        }
+        Some(Request::json(
+            below(url, &[&format!("bot{}", self.token.reveal()), "sendMessage"]),
+            &body,
+        ))
+    }
+
+    fn tokens(&self) -> Vec<&Token> {
+        vec![&self.token]
+    }
+
+    fn text(&self, notification: &Notification) -> String {
+        notification.text()
+    }
+}
+
+/// Without the `bot` that stands before it in Telegram's URLs. The token begins with a digit.
+fn of_bot<'de, D: serde::Deserializer<'de>>(written: D) -> Result<Token, D::Error> {
+    let Token(token) = Token::deserialize(written)?;
+    let bare = token.strip_prefix("bot").filter(|bare| bare.starts_with(char::is_numeric));
+    Ok(Token(bare.unwrap_or(&token).into()))
+}
+
+/// A chat of Telegram.
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "write the number of the chat, or \"@channel\"")]
+enum Chat {
+    Number(i64),
+    /// Also a number in quotes, a name without its `@`, or a link.
+    Name(Hidden),
+}
+
+impl Chat {
+    /// The `chat_id` of a request.
+    fn id(&self) -> Value {
+        let name = match self {
+            Self::Number(number) => return (*number).into(),
+            Self::Name(name) => name.reveal().trim(),
+        };
+        let path = name.split_once("t.me/").map_or(name, |(_, path)| path);
+        let mut segments = path.split(['/', '?']);
+        match (segments.next().unwrap_or_default(), segments.next()) {
+            // The link of a private group has its number without the `-100` before it.
+            ("c", Some(number)) => format!("-100{number}").into(),
+            (name, _) if name.starts_with(char::is_alphabetic) => format!("@{name}").into(),
+            _ => name.into(),
+        }
+    }
+}
+
+/// A topic of a group in Telegram.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(try_from = "Value")]
+struct Topic(u64);
+
+impl TryFrom<Value> for Topic {
+    type Error = &'static str;
+
+    fn try_from(given: Value) -> Result<Self, Self::Error> {
+        let number = given.as_u64().or_else(|| given.as_str()?.trim().parse().ok());
+        let allowed = "write the number of the topic, such as 7 of the link https://t.me/c/123/7";
+        number.filter(|number| *number > 0).map(Self).ok_or(allowed)
+    }
+}
+
+impl Topic {
+    /// The `message_thread_id` of a request. Telegram refuses that of "General", which is 1.
+    fn thread(self) -> Option<u64> {
+        (self.0 > 1).then_some(self.0)
+    }
+}
+
+#[cfg(test)]
+pub(super) fn form() -> super::Form {
+    use super::{Field, Form};
+    Form::new(
+        "Telegram",
+        [
+            Field::new("token", "Bot token", "123456:ABC-DEF")
+                .hint("Send /newbot to @BotFather, and copy the token."),
+            Field::new("chat", "Chat", "@channel").hint(
+                "The number of the chat, @channel or its link. Add the bot to the chat first.",
+            ),
+            Field::new("topic", "Topic", "7").hint("The number of a topic in a group.").rare(),
+        ],
+    )
+}

@@ -1,0 +1,248 @@
+use std::time::Duration;
+
+use reqwest::StatusCode;
+use resources_core::contract::EndReason::{self, *};
+use serde_json::{Value, json};
+use toml::de::DeTable;
+
+use super::*;
+use crate::notifications::sender::Retry;
+
+/// A preset at `path`, with the keys that it needs unless `keys` has them.
+fn preset(name: &str, path: &str, keys: &str) -> Preset {
+    let needed: &[&str] = match name {
+        "telegram" => &["token = '1:AA'", "chat = 1"],
+        "matrix" => &["token = 'a'", "room = '!a:b'"],
+        "gotify" => &["token = 'a'"],
+        "pushover" => &["token = 'a'", "user = 'b'"],
+        "pagerduty" | "opsgenie" | "jsm" => &["key = 'a'"],
+        _ => &[],
+    };
+    let missing = needed.iter().filter(|line| !keys.contains(line.split('=').next().unwrap()));
+    let url =
+        if path == "default" { String::new() } else { format!("url = 'https://a.example{path}'") };
+    let text = missing.fold(format!("{url}\n{keys}"), |text, line| format!("{text}\n{line}"));
+    let table = DeTable::parse(&text).unwrap().into_inner();
+    Preset::read(name, Spanned::new(0..0, DeValue::Table(table))).expect(&text).unwrap()
+}
+
+fn raised() -> Notification {
+    Notification::made_up("test", 0, None, false)
+}
+
+/// The JSON of a request, with its headers as further fields.
+fn fields(preset: &Preset, notification: &Notification) -> Value {
+    let request = preset.request(notification).unwrap();
+    let mut fields = serde_json::from_str(&request.body).unwrap_or(json!({}));
+    if let Value::Array(alerts) = &mut fields {
+        return alerts.remove(0);
+    }
+    for (name, value) in request.headers {
+        fields[name] = value.into();
+    }
+    fields
+}
+
+fn answer(status: u16, headers: &[(&'static str, &str)], body: &str) -> HttpAnswer {
+    let headers =
+        headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
+    let status = StatusCode::from_u16(status).unwrap();
+    HttpAnswer { status, headers: headers.collect(), body: body.to_owned() }
+}
+
+#[test]
+fn a_url_works_as_it_is_copied() {
+    let telegram = "/bot1:AA/sendMessage";
+    for (name, copied, expected) in [
+        (
+            "telegram",
+            &["", "/bot", "/bot1:AA/", "/bot1:AA/getUpdates", "/bot<token>/sendMessage"][..],
+            telegram,
+        ),
+        ("telegram", &["/bots"], "/bots/bot1:AA/sendMessage"),
+        (
+            "alertmanager",
+            &["/", "/api", "/api/v2", "/api/v2/alerts/", "/api/v1/alerts"],
+            "/api/v2/alerts",
+        ),
+        ("alertmanager", &["/api/prom", "/api/prom/api/v2"], "/api/prom/api/v2/alerts"),
+        ("opsgenie", &["/v2", "/v2/alerts", "/v1/json/api"], "/v2/alerts"),
+        ("jsm", &["default", "/jsm/ops/integration/v2/alerts"], "/jsm/ops/integration/v2/alerts"),
+        ("pagerduty", &["/v2", "/integration/a/enqueue"], "/v2/enqueue"),
+        ("pushover", &["/1", "/1/messages.json"], "/1/messages.json"),
+        ("gotify", &["/g/", "/g/message"], "/g/message"),
+        (
+            "matrix",
+            &["/_matrix", "/_matrix/client/r0"],
+            "/_matrix/client/v3/rooms/!a:b/send/m.room.message/ID",
+        ),
+        ("ntfy", &["/json", "/json/", "/json/sse"], "/json"),
+        (
+            "discord",
+            &["/api/webhooks/1/a", "/api/webhooks/1/a/slack?wait=false"],
+            "/api/webhooks/1/a?wait=true",
+        ),
+        ("discord", &["/api/webhooks/1/a?thread_id=7"], "/api/webhooks/1/a?thread_id=7&wait=true"),
+    ] {
+        for path in copied {
+            let url = preset(name, path, "").request(&raised()).unwrap().url;
+            let sent = url[url::Position::BeforePath..].replace(&*raised().id, "ID");
+            assert_eq!(sent, expected, "{name} {path}");
+        }
+    }
+}
+
+#[test]
+fn a_token_chat_or_room_works_as_it_is_copied() {
+    let path =
+        |name, keys| preset(name, "", keys).request(&raised()).unwrap().url.path().to_owned();
+    assert_eq!(path("telegram", "token = ' bot1:AA '"), "/bot1:AA/sendMessage");
+    assert!(path("matrix", "room = 'https://matrix.to/#/%21r%3Ab?via=b'").contains("/rooms/!r:b/"));
+    let login = |name, keys| preset(name, "/t", keys).service.authorization().unwrap();
+    assert_eq!(login("ntfy", "token = 'Authorization: Bearer tk_1'"), "Bearer tk_1");
+    assert_eq!(login("jsm", "key = 'GenieKey k'"), "GenieKey k");
+    for (chat, id) in [
+        ("-1007", "-1007"),
+        ("@ops", "@ops"),
+        ("ops", "@ops"),
+        ("https://t.me/ops", "@ops"),
+        ("https://t.me/c/123/7", "-100123"),
+    ] {
+        assert_eq!(
+            fields(&preset("telegram", "", &format!("chat = '{chat}'")), &raised())["chat_id"],
+            id
+        );
+    }
+}
+
+#[test]
+fn a_priority_and_a_topic_reach_the_service() {
+    for (name, keys, field, expected) in [
+        ("ntfy", "priority = 'Urgent'", "/priority", json!("5")),
+        ("gotify", "priority = '10'", "/priority", json!(10)),
+        ("pushover", "priority = 'lowest'", "/priority", json!(-2)),
+        ("pushover", "priority = 2", "/expire", json!(3_600)),
+        ("pagerduty", "priority = 'info'", "/payload/severity", json!("info")),
+        ("alertmanager", "priority = 'error'", "/labels/severity", json!("error")),
+        ("jsm", "priority = 'P1'", "/priority", json!("P1")),
+        ("telegram", "priority = 'low'", "/disable_notification", json!(true)),
+        ("telegram", "topic = 7", "/message_thread_id", json!(7)),
+        ("discord", "priority = 'low'", "/flags", json!(4_096)),
+        ("matrix", "priority = 'low'", "/msgtype", json!("m.notice")),
+    ] {
+        let fields = fields(&preset(name, "/t", keys), &raised());
+        assert_eq!(fields.pointer(field), Some(&expected), "{name} {keys}");
+    }
+    let priority = |keys, reason| {
+        fields(&preset("pushover", "", keys), &Notification::of_ends(&[reason]))["priority"].clone()
+    };
+    assert_eq!([priority("priority = 2", Recovered), priority("priority = 2", Gone)], [0, 0]);
+    assert_eq!(priority("priority = -1", Recovered), -1);
+}
+
+#[test]
+fn only_recoveries_are_coloured_as_good_news() {
+    let colour = "/attachments/0/content/body/0/inlines/0/color";
+    for (name, field, good, other) in [
+        ("ntfy", "/tags", json!("white_check_mark"), json!("grey_question")),
+        // No end is an alarm.
+        ("ntfy", "/priority", json!("3"), json!("3")),
+        ("gotify", "/priority", json!(4), json!(4)),
+        ("teams", colour, json!("Good"), json!("Warning")),
+    ] {
+        let preset = preset(name, "/t", "");
+        let of = |ends: &[EndReason]| {
+            fields(&preset, &Notification::of_ends(ends)).pointer(field).cloned().unwrap()
+        };
+        assert_eq!(of(&[Recovered, Recovered]), good);
+        for reason in [Replaced, HostRemoved, RuleRemoved, Forgotten, Gone, Unknown] {
+            assert_eq!(
+                [&of(&[reason]), &of(&[Recovered, reason])],
+                [&other; 2],
+                "{name} {reason:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn only_a_recovery_or_an_act_of_a_person_resolves_an_incident() {
+    let (pagerduty, opsgenie) = (preset("pagerduty", "", ""), preset("opsgenie", "", ""));
+    for (reasons, resolves) in [
+        (&[Recovered, HostRemoved, RuleRemoved][..], true),
+        (&[Replaced, Forgotten, Gone, Unknown], false),
+    ] {
+        for end in reasons.iter().map(|reason| Notification::of_ends(&[*reason])) {
+            assert_eq!(
+                pagerduty.request(&end).map(|it| it.body.contains("resolve")),
+                resolves.then_some(true)
+            );
+            let url = opsgenie.request(&end).unwrap().url;
+            assert!(url.path().ends_with(if resolves { "/close" } else { "/notes" }), "{url}");
+        }
+    }
+}
+
+#[test]
+fn an_end_is_in_the_past_of_an_alertmanager_whose_clock_is_behind() {
+    let manager = preset("alertmanager", "", "");
+    let noon_ms = 12 * 3_600_000;
+    let mut end = Notification::made_up("test", noon_ms, None, false).cleared(None);
+    end.clock.now_ms = noon_ms;
+    let sent = fields(&manager, &end);
+    assert_eq!([&sent["startsAt"], &sent["endsAt"]], ["1970-01-01T11:55:00Z"; 2]);
+    assert_eq!(sent["annotations"]["reason"], "recovered");
+    let at = |time| answer(200, &[("date", &format!("Thu, 01 Jan 1970 {time} GMT"))], "");
+    assert!(manager.service.by_its_clock(&end, &at("11:59:00")).is_none());
+    let again = manager.service.by_its_clock(&end, &at("11:00:00")).unwrap();
+    assert_eq!(fields(&manager, &again)["endsAt"], "1970-01-01T10:55:00Z");
+}
+
+#[test]
+fn each_service_gets_its_pause_or_no_retry() {
+    let after = |seconds| Retry::After(Duration::from_secs(seconds));
+    let teams = "Microsoft Teams endpoint returned HTTP error 429 with ContextId 1";
+    for (name, answer, expected) in [
+        ("pushover", answer(500, &[], ""), after(5)),
+        ("pushover", answer(400, &[], ""), Retry::Never),
+        ("pushover", answer(429, &[], ""), Retry::Never),
+        ("pagerduty", answer(503, &[], ""), after(30)),
+        ("pagerduty", answer(429, &[("retry-after", "90")], ""), after(90)),
+        ("discord", answer(404, &[], ""), Retry::Never),
+        ("slack", answer(403, &[], ""), Retry::Never),
+        ("slack", answer(500, &[], ""), Retry::Later),
+        ("ntfy", answer(429, &[], ""), after(10)),
+        ("ntfy", answer(404, &[], ""), Retry::Later),
+        ("opsgenie", answer(429, &[("x-ratelimit-period-in-sec", "60")], ""), after(60)),
+        ("teams", answer(200, &[], teams), after(10)),
+        ("teams", answer(200, &[], &teams.replace("429", "413")), Retry::WithFewerAlerts),
+        ("gotify", answer(200, &[], "\n<!DOCTYPE html><title>Sign in</title>"), Retry::Later),
+    ] {
+        let (preset, status) = (preset(name, "/t", ""), answer.status);
+        let error = preset.service.judge(&preset.endpoint, answer).unwrap_err();
+        assert_eq!(error.retry, expected, "{name} {status}");
+    }
+    assert_eq!(preset("pushover", "", "").service.paused(Retry::Later, None), after(5));
+    let discord = preset("discord", "/t", "");
+    let used_up =
+        answer(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");
+    let sent = discord.service.judge(&discord.endpoint, used_up).unwrap();
+    assert_eq!(sent.pause, Some(Duration::from_millis(1_500)));
+}
+
+#[test]
+fn generated_forms_are_current() {
+    use resources_core::editing::Editable as _;
+
+    let presets = services::ALL.iter().zip(services::FORMS);
+    let mut forms: Vec<_> =
+        presets.map(|((name, kind), form)| (*name, form().with_common_fields(kind))).collect();
+    forms.extend([("email", form::Form::of_email()), ("webhook", form::Form::of_webhook())]);
+    // The quickest to set up come first.
+    forms.sort_by_key(|(name, _)| (*name != "ntfy", *name != "email"));
+    let is_secret = |key: &str| crate::rules_file::RulesFile::is_secret(&["reaction", "a", key]);
+    let forms: Value =
+        forms.into_iter().map(|(name, form)| form.into_json(name, is_secret)).collect();
+    let file = "static/src/lib/notifications/services.json";
+    resources_service::test_support::generated::keep_current(file, &format!("{forms:#}\n"));
+}

@@ -1,0 +1,73 @@
+//! Publishes to another key of the same exchange.
+
+use resources_core::bus::{PublishError, Publisher};
+use resources_core::contract::{Kind, Topic};
+use resources_core::service::settings_file::Mistake;
+use serde::Deserialize;
+use toml::Spanned;
+
+use super::SendError;
+use super::template::{Form, Template};
+use crate::notifications::message::{as_json, message};
+use crate::notifications::notification::Notification;
+
+/// `type = "publish"`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct PublishTable {
+    key: Spanned<String>,
+    template: Option<Spanned<String>>,
+}
+
+/// Another key.
+pub(in crate::notifications) struct PublishTo {
+    /// The key as it is written in the rules file.
+    pub(super) source: String,
+    key: Template,
+    template: Option<Template>,
+}
+
+impl PublishTo {
+    pub(super) fn new(table: PublishTable) -> Result<Self, Mistake> {
+        let PublishTable { key: source, template } = table;
+        let key = Template::read(&source, Form::Plain)?;
+        let example = key.render(&Notification::made_up("test", 0, None, false));
+        example.and_then(|key| topic(&key)).map_err(|reason| Mistake::of(&source, reason))?;
+        let template = template.map(|source| Template::read(&source, Form::Json)).transpose()?;
+        Ok(Self { source: source.into_inner(), key, template })
+    }
+
+    pub(super) async fn send(
+        &self,
+        notification: &Notification,
+        publisher: &Publisher,
+    ) -> Result<String, SendError> {
+        let key = self.key.render(notification).map_err(SendError::template)?;
+        let topic = topic(&key).map_err(SendError::template)?;
+        let message = match &self.template {
+            Some(template) => message(topic, notification, |some| template.render(some)),
+            None => message(topic, notification, as_json),
+        };
+        match publisher.publish(&message.map_err(SendError::template)?).await {
+            Ok(()) => Ok(format!("the broker has the message with key {key}")),
+            Err(PublishError::Unroutable(_)) => Ok(format!("no queue takes the key {key}")),
+            Err(error @ PublishError::Refused(_)) => {
+                Err(SendError::permanent("refused", format!("publishing to {key}: {error}")))
+            }
+            Err(error) => {
+                Err(SendError::temporary("not_accepted", format!("publishing to {key}: {error}")))
+            }
+        }
+    }
+}
+
+/// Reactions cannot publish to the keys of Resources itself.
+fn topic(key: &str) -> Result<Topic, String> {
+    let topic = Topic::new(key).map_err(|error| format!("key: {error}"))?;
+    match Kind::ALL.into_iter().find(|kind| kind.as_str() == topic.last_word()) {
+        None => Ok(topic),
+        Some(kind) => {
+            Err(format!("key: what ends in .{kind} is for Resources itself; end it otherwise"))
+        }
+    }
+}

@@ -1,0 +1,492 @@
+//! Texts with the fields of a notification in them.
+
+mod limits;
+mod meter;
+
+use std::collections::{BTreeMap, HashSet};
+
+use minijinja::value::{Object, Serde, Value};
+use minijinja::{
+    AutoEscape, Environment, Error, ErrorKind, State, UndefinedBehavior, context, escape_formatter,
+};
+use resources_core::service::settings_file::Mistake;
+use resources_model::zone::Zone;
+use toml::Spanned;
+use url::form_urlencoded::byte_serialize;
+
+use crate::notifications::notification::Notification;
+use crate::notifications::secret::{Hidden, MASK, Secrets};
+
+/// What the engine calls every template.
+const NAME: &str = "template";
+
+/// The variables of a template.
+const VARIABLES: [&str; 13] = [
+    "alerts",
+    "group",
+    "id",
+    "outcome",
+    "page_url",
+    "reaction",
+    "title",
+    "summary",
+    "test",
+    "subject",
+    "text",
+    "traceparent",
+    "truncated",
+];
+
+/// The variables that only the template of a web hook has: secrets by name.
+const ENV: &str = "env";
+const SECRETS: &str = "secrets";
+
+/// The variable by which filters know the time zone.
+const ZONE: &str = "__zone";
+
+#[derive(Debug, Default)]
+struct TemplateZone(Zone);
+
+impl Object for TemplateZone {}
+
+/// How values are escaped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// `{{ text }}` writes a JSON string with its quotes.
+    Json,
+    Html,
+    /// The fields of a form, or a query.
+    UrlEncoded,
+    Plain,
+}
+
+impl Form {
+    const fn escape(self) -> AutoEscape {
+        match self {
+            Self::Json => AutoEscape::Json,
+            Self::Html => AutoEscape::Html,
+            Self::UrlEncoded | Self::Plain => AutoEscape::None,
+        }
+    }
+}
+
+/// A template that works: it was tried with example notifications.
+pub(super) struct Template {
+    environment: Environment<'static>,
+    source: String,
+    form: Form,
+    /// Those that it writes, to keep them out of its errors.
+    secrets: Secrets,
+}
+
+impl Template {
+    /// Reads a template of a rules file and tries it.
+    pub(super) fn read(source: &Spanned<String>, form: Form) -> Result<Self, Mistake> {
+        Self::new(source.get_ref().clone(), form, None)
+            .map_err(|reason| Mistake::of(source, reason))
+    }
+
+    /// The same for a template that may write `secrets.NAME` for one of `named`, and `env.NAME` for a
+    /// variable of the environment. Adds all that it may hold of secrets to `secrets`.
+    pub(super) fn read_with_secrets(
+        source: &Spanned<String>,
+        form: Form,
+        named: BTreeMap<String, Hidden>,
+        secrets: &mut Secrets,
+    ) -> Result<Self, Mistake> {
+        let template = Self::new(source.get_ref().clone(), form, Some(named));
+        let template = template.map_err(|reason| Mistake::of(source, reason))?;
+        secrets.extend(&template.secrets);
+        secrets.add_written(source.get_ref());
+        Ok(template)
+    }
+
+    fn new(
+        source: String,
+        form: Form,
+        named: Option<BTreeMap<String, Hidden>>,
+    ) -> Result<Self, String> {
+        let mut environment = limits::environment();
+        // Some alerts have no resource or no level: nothing is written for it.
+        environment.set_undefined_behavior(UndefinedBehavior::Chainable);
+        environment.set_formatter(move |output, state, value| {
+            if form == Form::UrlEncoded && !value.is_safe() {
+                let text: String = byte_serialize(value.to_string().as_bytes()).collect();
+                return Ok(output.write_str(&text)?);
+            }
+            escape_formatter(output, state, value)
+        });
+        if form == Form::UrlEncoded {
+            // The built-in one marks its result as escaped.
+            environment.add_filter("tojson", |value: Value| {
+                serde_json::to_string(&value)
+                    .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
+            });
+        }
+        let source = limits::without_constant_products(&source);
+        let mut template = Self { environment, source, form, secrets: Secrets::default() };
+        if let Some(named) = named {
+            template.add_secrets(&named)?;
+        }
+        template.check_variables()?;
+        for several in [false, true] {
+            let text = template.render(&Notification::made_up("test", 0, None, several))?;
+            if form == Form::Json
+                && let Err(error) = serde_json::from_str::<serde::de::IgnoredAny>(&text)
+            {
+                return Err(format!(
+                    "the template makes no JSON ({error}); {{{{ text }}}} writes its own quotes"
+                ));
+            }
+        }
+        Ok(template)
+    }
+
+    /// The variables that it reads; `with_fields` as paths such as `secrets.key`.
+    fn variables(&self, with_fields: bool) -> Result<HashSet<String>, String> {
+        variables_of(&self.source, with_fields)
+    }
+
+    /// Reads the secrets that it names. It gets no others.
+    fn add_secrets(&mut self, named: &BTreeMap<String, Hidden>) -> Result<(), String> {
+        let mut values: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
+        for path in self.variables(true)? {
+            let mut words = path.split('.');
+            let (variable, name) = (words.next().unwrap_or_default(), words.next());
+            let (variable, name, value) = match (variable, name) {
+                (ENV, Some(name)) => (ENV, name, Hidden::of_variable(name)?),
+                (SECRETS, Some(name)) => {
+                    let missing =
+                        || format!("the template names secrets.{name}; set that key, too");
+                    (SECRETS, name, named.get(name).cloned().ok_or_else(missing)?)
+                }
+                (ENV | SECRETS, None) => return Err(format!("write {{{{ {variable}.NAME }}}}")),
+                _ => continue,
+            };
+            self.secrets.add_escaped(value.reveal());
+            values.entry(variable).or_default().insert(name.to_owned(), value.reveal().to_owned());
+        }
+        for (variable, values) in values {
+            self.environment.add_global(variable, Value::from(Serde(values)));
+        }
+        Ok(())
+    }
+
+    fn check_variables(&self) -> Result<(), String> {
+        let unknown = self
+            .variables(false)?
+            .into_iter()
+            .filter(|name| !VARIABLES.contains(&name.as_str()))
+            .filter(|name| !self.environment.globals().any(|(global, _)| global == name));
+        let known = VARIABLES.join(", ");
+        unknown.min().map_or(Ok(()), |name| {
+            Err(format!("the template names {name}, but there is only {known}"))
+        })
+    }
+
+    /// Like [`render`](Self::render), with `***` for each secret that it names.
+    pub(super) fn render_masked(&self, notification: &Notification) -> Result<String, String> {
+        let mut environment = self.environment.clone();
+        let named = self.environment.globals().filter(|(name, _)| [ENV, SECRETS].contains(name));
+        for (variable, values) in named {
+            let names = values.try_iter().into_iter().flatten();
+            let masks: BTreeMap<String, &str> =
+                names.map(|name| (name.to_string(), MASK)).collect();
+            environment.add_global(variable.to_owned(), Value::from(Serde(masks)));
+        }
+        self.render_in(&environment, notification)
+    }
+
+    /// The text for one notification, or what failed in which line of the template.
+    pub(super) fn render(&self, notification: &Notification) -> Result<String, String> {
+        self.render_in(&self.environment, notification)
+    }
+
+    fn render_in(
+        &self,
+        environment: &Environment<'_>,
+        notification: &Notification,
+    ) -> Result<String, String> {
+        let fields = Value::from(Serde(notification));
+        let zone =
+            Value::from_object(TemplateZone(notification.clock.zone.clone().unwrap_or_default()));
+        let (subject, text) = (notification.subject(), notification.text());
+        let outcome = Value::from(Serde(notification.outcome()));
+        let texts =
+            context! { title => notification.title(), subject, text, outcome, __zone => zone };
+        let context = context! { ..texts, ..fields };
+        limits::render(environment, &self.source, self.form.escape(), context)
+            .map_err(|error| self.secrets.masked(&one_line(&error)))
+    }
+}
+
+fn variables_of(source: &str, with_fields: bool) -> Result<HashSet<String>, String> {
+    let environment = Environment::empty();
+    let template = environment.template_from_named_str(NAME, source);
+    Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
+}
+
+/// Whether the template of a web hook would be given a variable of the environment.
+pub(crate) fn reads_environment(source: &str) -> bool {
+    let paths = variables_of(&limits::without_constant_products(source), true).unwrap_or_default();
+    paths.iter().any(|path| path.split('.').next() == Some(ENV))
+}
+
+/// Whether this error of [`Template::render`] may not occur with fewer alerts.
+pub(super) fn is_about_size(error: &str) -> bool {
+    error.ends_with(meter::TOO_MUCH) || error.ends_with(meter::TOO_LONG)
+}
+
+/// The filter that writes a time in milliseconds, by default as `2026-01-31 18:00 CET`.
+fn datetimeformat(
+    state: &State<'_, '_>,
+    time_ms: u64,
+    format: Option<&str>,
+) -> Result<String, Error> {
+    let zone = state
+        .lookup(ZONE)
+        .and_then(|zone| zone.downcast_object::<TemplateZone>())
+        .unwrap_or_default();
+    jiff::fmt::strtime::format(format.unwrap_or("%Y-%m-%d %H:%M %Z"), &zone.0.at(time_ms))
+        .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))
+}
+
+fn one_line(error: &Error) -> String {
+    let at = error.line().map_or(String::new(), |line| format!(" in its line {line}"));
+    let detail = error.detail().map_or_else(|| error.kind().to_string(), str::to_owned);
+    format!("the template cannot be used{at}: {}", detail.replace('\n', " "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Retry, SendError};
+    use super::*;
+
+    fn render(source: &str, form: Form) -> Result<String, String> {
+        let notification = Notification::made_up("chat", 0, None, true);
+        Template::new(source.to_owned(), form, None)?.render(&notification)
+    }
+
+    #[test]
+    fn a_template_knows_why_an_alert_ended() {
+        use crate::notifications::notification::Clock;
+
+        let source = "{{ outcome }} {{ alerts[0].reason }}";
+        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+        assert_eq!(template.render(&gone).unwrap(), "ended gone");
+        let without_reason = Notification::made_up("chat", 0, None, false).cleared(None);
+        let sent = without_reason.for_attempt(Clock::default());
+        assert_eq!(template.render(&sent).unwrap(), "recovered recovered");
+    }
+
+    #[test]
+    fn json_in_a_form_is_encoded() {
+        let encoded = render("payload={{ '9 % +'|tojson }}", Form::UrlEncoded);
+        assert_eq!(encoded.unwrap(), "payload=%229+%25+%2B%22");
+    }
+
+    #[test]
+    fn a_secret_is_masked_and_found_however_it_is_escaped() {
+        let notification = Notification::made_up("chat", 0, None, false);
+        for secret in ["hunter!2024", "Zm9vYmFy+cXV4MTIz==", "a1:b2:c3:d4:e5", "ab<cd/ef"] {
+            for form in [Form::Json, Form::Html, Form::UrlEncoded, Form::Plain] {
+                let named = toml::from_str(&format!("key = {secret:?}")).unwrap();
+                let template =
+                    Template::new("{{ secrets.key }}".into(), form, Some(named)).unwrap();
+                let masked = template.render_masked(&notification).unwrap();
+                assert_eq!(masked.trim_matches('"'), MASK);
+                let sent = template.render(&notification).unwrap();
+                assert!(template.secrets.are_in(&sent), "{sent}");
+            }
+        }
+    }
+
+    #[test]
+    fn values_are_escaped_for_the_form() {
+        let json = r#"{"text": {{ "a \"quoted\" " ~ subject }}, "n": {{ group.count }}}"#;
+        let expected =
+            r#"{"text": "a \"quoted\" CPU on example-host is at 97% (+2 more)", "n": 3}"#;
+        assert_eq!(render(json, Form::Json).unwrap(), expected);
+        let html = "<b>{{ '<' ~ alerts[0].host }}</b>";
+        assert_eq!(render(html, Form::Html).unwrap(), "<b>&lt;example-host</b>");
+        let plain = "{% for alert in alerts %}{{ alert.host }} {{ alert.resource }},{% endfor %}";
+        assert_eq!(render(plain, Form::Plain).unwrap(), "example-host cpu,other-host ,");
+    }
+
+    #[test]
+    fn a_form_escapes_each_value_and_nothing_else() {
+        let form = "to=1&text={{ 'a&b=c +ü' }}&n={{ group.count }}{{ alerts[1].resource }}";
+        assert_eq!(render(form, Form::UrlEncoded).unwrap(), "to=1&text=a%26b%3Dc+%2B%C3%BC&n=3");
+    }
+
+    #[test]
+    fn times_are_written_in_the_zone_of_the_file() {
+        let source =
+            "{{ alerts[0].since_ms | datetimeformat }}, {{ 60000 | datetimeformat('%H:%M') }}";
+        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let mut notification = Notification::made_up("chat", 0, None, false);
+        assert_eq!(template.render(&notification).unwrap(), "1970-01-01 00:00 UTC, 00:01");
+        notification.clock.zone = Some("Asia/Tokyo".to_owned().try_into().unwrap());
+        assert_eq!(template.render(&notification).unwrap(), "1970-01-01 09:00 JST, 09:01");
+    }
+
+    #[test]
+    fn secrets_are_written_by_name_and_known_as_secrets() {
+        let read = |source: &str| {
+            let named = toml::from_str("key = \"s3cret\\n\"").unwrap();
+            let (source, mut secrets) = (Spanned::new(0..0, source.into()), Secrets::default());
+            let template = Template::read_with_secrets(&source, Form::Plain, named, &mut secrets);
+            let notification = Notification::made_up("chat", 0, None, false);
+            template.map(|it| (it.render(&notification).unwrap(), secrets)).map_err(|it| it.reason)
+        };
+        let (text, secrets) =
+            read("{{ secrets.key }} {{ env.CARGO_PKG_NAME }} token: hunter").unwrap();
+        assert_eq!(text, "s3cret resources-observer token: hunter");
+        assert!(["s3cret", "resources-observer", "hunter"].iter().all(|one| secrets.are_in(one)));
+        assert!(!secrets.are_in("invalid token"));
+        for (source, words) in [
+            ("{{ secrets.other }}", "set that key"),
+            ("{{ env.NO_SUCH_VARIABLE }}", "is not set"),
+            ("{{ env }}", "env.NAME"),
+        ] {
+            assert!(read(source).is_err_and(|error| error.contains(words)), "{source}");
+        }
+        assert!(render("{{ env.PATH }}", Form::Plain).is_err(), "an e-mail would show it");
+    }
+
+    #[test]
+    fn a_template_ends_as_soon_as_it_makes_too_much_text() {
+        let many = "{% for a in range(99999) %}{{ text * 1000 }}{% endfor %}";
+        for source in [
+            many,
+            &format!("{{% for a in range(99999) %}}{}{{% endfor %}}", "x".repeat(100_000)),
+            &format!("{{% set all %}}{many}{{% endset %}}"),
+            &format!("{{% macro all() %}}{many}{{% endmacro %}}{{{{ all() | length }}}}"),
+            "{{ [text * 1000] * 99999 }}",
+            "{{ range(99999) | join(text * 1000) | length }}",
+            "{{ ([text * 1000] * 99999) | join | length }}",
+            "{{ (text * 1000) | replace('e', text * 1000) | length }}",
+            "{{ text | indent(width=9999999999) | length }}",
+        ] {
+            for form in [Form::Plain, Form::Json, Form::UrlEncoded] {
+                let error = render(source, form).unwrap_err();
+                assert!(error.contains("more than 1 MiB"), "{error}");
+            }
+        }
+        let usual = "{{ alerts | map(attribute='host') | join('\n') | replace('-', ' ') | indent(width=2) }}";
+        assert_eq!(render(usual, Form::Plain).unwrap(), "example host\n  other host");
+    }
+
+    #[test]
+    fn a_template_ends_before_its_variables_fill_the_memory() {
+        let grown = |first: &str, next: &str| {
+            format!(
+                "{{% set n = namespace(a={first}) %}}{{% for _ in range(40) %}}\
+                 {{% set a = n.a %}}{{% set n.a = {next} %}}{{% endfor %}}"
+            )
+        };
+        let unwritten = |value: &str| format!("{{% set a = {value} %}}");
+        let big = "'x' * 1000000";
+        for source in [
+            grown("text", "a ~ a"),
+            grown("text", "a + a"),
+            grown("text", "a * 2"),
+            grown("text", "'%s%s' | format(a, a)"),
+            grown("text", "[a, a] | join"),
+            grown("text", "[a, a] | string"),
+            grown(big, "{'a': a, 'b': a}"),
+            grown(big, "dict(a=a, b=a)"),
+            grown(&format!("[{big}]"), "a + a"),
+            grown(&format!("({big},)"), "a + a"),
+            grown(&format!("[{big}]"), "a | chain(a) | list"),
+            unwritten("'x' * 99999999 ~ 'x' * 99999999"),
+            unwritten("(1,) * 99999999"),
+            unwritten(&format!("({big}) | map('upper')")),
+            unwritten(&format!("({big}) | batch(1)")),
+            unwritten(&format!("[{big}] * 100")) + "{{ debug() | length }}",
+            unwritten("'%999999999s' | format(1)"),
+            unwritten(&format!("('%(a)s' * 9999) | format({{'a': {big}}})")),
+            unwritten("[1] | batch(999999999, 0)"),
+            unwritten("[1] | slice(999999999)"),
+            unwritten("[1] | tojson(indent=999999999)"),
+            unwritten("text | indent(*[999999999])"),
+            unwritten("range(9999) | map('indent', 999999, true)"),
+            unwritten(&format!("([none] * 9999) | map(attribute='a', default={big})")),
+            format!(
+                "{{% set a %}}{{% for _ in range(99999) %}}{:9999}{{% endfor %}}{{% endset %}}",
+                1
+            ),
+            "{% macro m(a) %}{{ m(a ~ a) }}{% endmacro %}{{ m(text) }}".to_owned(),
+            format!("{{% macro m(a) %}}{{{{ m(a ~ 1) }}}}{{% endmacro %}}{{{{ m({big} * 3) }}}}"),
+            format!("{{% block b %}}{}{{% endblock %}}", grown("text", "a ~ a")),
+        ] {
+            let error = render(&source, Form::Plain).unwrap_err();
+            let retry = SendError::template(&error).retry;
+            assert_eq!(retry, Retry::WithFewerAlerts, "{source:.200}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_template_may_collect_a_thousand_alerts_in_a_variable() {
+        let source = "{% set n = namespace(all='') %}{% for alert in alerts %}\
+            {% set n.all = n.all ~ alert.host ~ ' ' * 200 ~ loop.index ~ '/' ~ alerts | length %}\
+            {% endfor %}{{ n.all }}";
+        let mut notification = Notification::made_up("chat", 0, None, false);
+        notification.alerts = vec![notification.alerts[0].clone(); 1_000];
+        let template = Template::new(source.to_owned(), Form::Plain, None).unwrap();
+        let text = template.render(&notification).unwrap();
+        assert!(text.len() > 200_000 && text.ends_with(" 1000/1000"));
+    }
+
+    #[test]
+    fn the_limits_change_no_text() {
+        for source in [
+            "{{ 7 - 2 * 3 }} {{ -2 * 2 ** 3 * 1.5 }} {{ 'a' ~ 1 ~ none ~ [].x }} {{ '* ' * 2 }} 1 * 2",
+            "{{ [1] + [2] * 2 }} {{ (1, 2) + (3,) }} {{ 'abc'[1:] }} {{ 1 < 2 < 3 }} {{ 1 in [1] }}",
+            "{% macro m(a, b=2) %}<{{ a }}{{ b }}{{ caller() if caller }}>{% endmacro %}\
+             {{ m(1) }}{{ m(*[3], **{'b': 4}) }}{% call m('<', b=6) %}&{% endcall %}",
+            "{% for a in [[1, [2]], 3] recursive %}{{ loop.cycle('a', 'b') }}\
+             {{ '(' ~ loop(a) ~ ')' if a is sequence else a }}{% else %}-{% endfor %}",
+            "{% for a, b in {'x': 1, 'y': 1 + 1} | items if b is ge 1 %}{{ loop.changed(a) }}\
+             {{ loop.nextitem }}{% endfor %}",
+            "{% set a | upper %}<b>{% endset %}{{ a }}{% filter indent(2, first=true) %}a{% endfilter %}",
+            "{% block b %}{{ '%5.1f %% %s' | format(1, '<') }}{% endblock %}{{ self.b() }}\n",
+            "{{ 'a,b' | split(',') | reverse | map('upper') | batch(3, 0) | list | tojson(2) }}",
+        ] {
+            for form in [Form::Plain, Form::Html] {
+                let mut unlimited = Environment::new();
+                unlimited.set_auto_escape_callback(move |_| form.escape());
+                let expected = unlimited.render_str(source, context! {}).unwrap();
+                let (environment, escape) = (limits::environment(), form.escape());
+                let prepared = limits::without_constant_products(source);
+                let text = limits::render(&environment, &prepared, escape, context! {});
+                assert_eq!(text.unwrap(), expected, "{source}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_template_that_cannot_work_is_refused() {
+        for (source, form, words) in [
+            ("a\n{% if %}", Form::Plain, "in its line 2"),
+            ("{{ txet }}", Form::Plain, "names txet, but there is only alerts, group"),
+            ("{\"text\": \"{{ text }}\"}", Form::Json, "no JSON"),
+            ("\n{{ text | no_such }}\n{{ 1 }}", Form::Plain, "line 2: filter no_such"),
+            ("{% set n = namespace() %}{% set n.a = [n] %}{{ n }}", Form::Plain, "in itself"),
+            (
+                "{% set n = namespace() %}{% for _ in range(99999) %}{% set n.a = [n.a] %}{% endfor %}",
+                Form::Plain,
+                "nested too deeply",
+            ),
+            (
+                "{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}",
+                Form::Plain,
+                "runs for too long",
+            ),
+        ] {
+            let error = render(source, form).unwrap_err();
+            assert!(error.contains(words), "{source}: {error}");
+        }
+    }
+}

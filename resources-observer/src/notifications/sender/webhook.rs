@@ -1,0 +1,173 @@
+//! Calls a web hook.
+
+use std::collections::BTreeMap;
+
+use reqwest::Method;
+use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
+use resources_core::service::now_ms;
+use resources_core::service::settings_file::Mistake;
+use ring::hmac;
+use serde::Deserialize;
+use toml::Spanned;
+
+use super::endpoint::{Access, Endpoint, Timeout};
+use super::headers::{Headers, IDEMPOTENCY, SIGNATURE, TRACE};
+use super::template::{Form, Template};
+use super::{SendError, Sent};
+use crate::notifications::message::as_json;
+use crate::notifications::notification::{Notification, hex};
+use crate::notifications::secret::{Hidden, Secrets};
+use crate::notifications::values::HttpUrl;
+
+/// `type = "webhook"`, as it is written in a rules file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct WebhookTable {
+    url: HttpUrl,
+    method: Option<Spanned<HttpMethod>>,
+    #[serde(default)]
+    headers: Headers,
+    template: Option<Spanned<String>>,
+    content_type: Option<Spanned<String>>,
+    /// For the template, by name.
+    #[serde(default)]
+    secrets: BTreeMap<String, Hidden>,
+    secret: Option<Hidden>,
+    timeout: Option<Timeout>,
+    proxy: Option<Spanned<HttpUrl>>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+enum HttpMethod {
+    #[serde(alias = "post")]
+    Post,
+    #[serde(alias = "put")]
+    Put,
+    /// The template is the query, as gateways for SMS want it.
+    #[serde(alias = "get")]
+    Get,
+}
+
+/// A web hook.
+pub(in crate::notifications) struct Webhook {
+    pub(super) endpoint: Endpoint,
+    method: Method,
+    headers: HeaderMap,
+    template: Option<Template>,
+    key: Option<hmac::Key>,
+}
+
+impl Webhook {
+    pub(super) fn new(table: WebhookTable) -> Result<Self, Mistake> {
+        let mut secrets = Secrets::default();
+        let mut headers = table.headers.into_map(&mut secrets);
+        let has_template = table.template.is_some();
+        let method = match table.method.as_ref().map(|method| (method, method.get_ref())) {
+            None | Some((_, HttpMethod::Post)) => Method::POST,
+            Some((_, HttpMethod::Put)) => Method::PUT,
+            Some((_, HttpMethod::Get)) if has_template && table.content_type.is_none() => {
+                Method::GET
+            }
+            Some((given, HttpMethod::Get)) => {
+                let allowed =
+                    "GET has no content_type, and its query is a template: \"text={{ text }}\"";
+                return Err(Mistake::of(given, allowed));
+            }
+        };
+        let form = if method == Method::GET {
+            Form::UrlEncoded
+        } else {
+            let (content_type, form) = content_type_of(table.content_type, has_template)?;
+            headers.insert(CONTENT_TYPE, content_type);
+            form
+        };
+        let read = |source| Template::read_with_secrets(&source, form, table.secrets, &mut secrets);
+        let template = table.template.map(read).transpose()?;
+        let key = table.secret.map(|secret| {
+            secrets.add(secret.reveal());
+            hmac::Key::new(hmac::HMAC_SHA256, secret.reveal().as_bytes())
+        });
+        let access = Access { timeout: table.timeout, proxy: table.proxy };
+        let endpoint = Endpoint::new(table.url.0, access, secrets)?;
+        Ok(Self { endpoint, method, headers, template, key })
+    }
+
+    fn body(&self, notification: &Notification) -> Result<String, String> {
+        self.template.as_ref().map_or_else(|| as_json(notification), |it| it.render(notification))
+    }
+
+    /// The body, without the secrets in it.
+    pub(super) fn shown(&self, notification: &Notification) -> Option<String> {
+        let Some(template) = &self.template else { return as_json(notification).ok() };
+        Some(self.endpoint.secrets.masked(&template.render_masked(notification).ok()?))
+    }
+
+    pub(super) async fn send(&self, notification: &Notification) -> Result<Sent, SendError> {
+        let body = self.body(notification).map_err(SendError::template)?;
+        let mut url = self.endpoint.url.clone();
+        let is_query = self.method == Method::GET;
+        if is_query {
+            let own = url.query().into_iter().chain([body.trim()]);
+            url.set_query(Some(&own.collect::<Vec<_>>().join("&")));
+        }
+        let mut request = self.endpoint.request(self.method.clone(), url);
+        request = request.headers(self.headers.clone()).header(IDEMPOTENCY, &*notification.id);
+        if let Some(trace) = &notification.traceparent {
+            request = request.header(TRACE, &**trace);
+        }
+        if let Some(key) = &self.key {
+            request = request.header(SIGNATURE, sign(key, now_ms() / 1_000, &body));
+        }
+        self.endpoint.call(if is_query { request } else { request.body(body) }).await
+    }
+}
+
+/// `t=<seconds>,v1=<HMAC>`. The time is signed too, so that an old call cannot be repeated later.
+fn sign(key: &hmac::Key, seconds: u64, body: &str) -> String {
+    let tag = hmac::sign(key, format!("{seconds}.{body}").as_bytes());
+    format!("t={seconds},v1={}", hex(tag.as_ref()))
+}
+
+fn content_type_of(
+    given: Option<Spanned<String>>,
+    has_template: bool,
+) -> Result<(HeaderValue, Form), Mistake> {
+    let Some(given) = given else {
+        return Ok((HeaderValue::from_static("application/json"), Form::Json));
+    };
+    if !has_template {
+        return Err(Mistake::of(&given, "content_type goes with a template; without it is JSON"));
+    }
+    let text = given.get_ref().to_ascii_lowercase();
+    let essence = text.split(';').next().unwrap_or_default().trim();
+    let form = if essence.ends_with("/json") || essence.ends_with("+json") {
+        Form::Json
+    } else if essence == "text/html" || essence.ends_with("xml") {
+        Form::Html
+    } else if essence == "application/x-www-form-urlencoded" {
+        Form::UrlEncoded
+    } else {
+        Form::Plain
+    };
+    let is_type =
+        essence.split_once('/').is_some_and(|(kind, of)| !(kind.is_empty() || of.is_empty()));
+    match HeaderValue::try_from(given.get_ref()) {
+        Ok(value) if is_type => Ok((value, form)),
+        _ => Err(Mistake::of(&given, "write a type such as \"text/plain; charset=utf-8\"")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_signature_covers_time_and_body() {
+        // As `printf '5.{}' | openssl dgst -sha256 -hmac key` prints it.
+        let key = hmac::Key::new(hmac::HMAC_SHA256, b"key");
+        let expected = hex(hmac::sign(&key, b"5.{}").as_ref());
+        assert_eq!(sign(&key, 5, "{}"), format!("t=5,v1={expected}"));
+        assert_ne!(sign(&key, 6, "{}"), sign(&key, 5, "{}"));
+    }
+}

@@ -1,0 +1,273 @@
+//! Reads alerts, decides on a thread of its own who is notified, and has the notifications
+//! delivered.
+
+use std::sync::{Arc, LazyLock};
+
+use resources_core::bus::{Bus, Message, PublishError, Source};
+use resources_core::contract::{AlertMessage, Kind, RoutingKey, SignOfLife};
+use resources_core::service::Failure;
+use resources_core::telemetry::begin_trace;
+use resources_rules::Rules;
+use resources_service::hub_kind::ISSUED_CERTIFICATES;
+use resources_store::{Chunk, Disk, Location, Stopped, StreamReader};
+use tokio::sync::{mpsc, watch};
+use tokio::time::sleep_until;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::deliveries::Deliveries;
+use super::delivery::{Network, Outcome};
+use super::dispatcher::{Dispatcher, HubHealth};
+use super::outbox::MAX_PARALLEL;
+use super::sender::FAILED;
+use super::{Channels, Config, InForce, Mode};
+use crate::broker::{Broker, publish_until_accepted};
+use crate::engine_event::EngineEvent;
+use crate::hub_certificates::HubCertificates;
+use crate::now::Now;
+use crate::state_writer::StateWriter;
+
+/// What connects the notifier to the other parts of a whole observer.
+#[derive(Debug)]
+pub(crate) struct Wiring {
+    pub(crate) broker: Broker,
+    /// See [`broker_limit`](resources_store::broker_limit).
+    pub(crate) broker_limit: u64,
+    pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
+    /// Takes since when the engine knows alerts, and the notifier's part of a heartbeat.
+    pub(crate) heartbeats: mpsc::Sender<(u64, SignOfLife)>,
+}
+
+/// Reacts to the alerts of `bus` until `stop` or until the bus is closed. The state is stored
+/// beside the file `state`.
+///
+/// # Errors
+/// When the state cannot be used, or the bus is closed before `stop`.
+pub async fn run(
+    reactions: Channels,
+    mode: Mode,
+    state: &Location,
+    bus: Bus,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let (_, in_force) =
+        watch::channel(InForce { rules: Rules::default(), reactions: Some(reactions) });
+    run_with(in_force, mode, None, state, bus, stop).await
+}
+
+/// Like [`run`].
+pub(crate) async fn run_with(
+    mut in_force: watch::Receiver<InForce>,
+    mode: Mode,
+    wiring: Option<Wiring>,
+    state: &Location,
+    bus: Bus,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    LazyLock::force(&FAILED);
+    let has_engine = wiring.is_some();
+    let mut wiring = wiring.unwrap_or_else(|| Wiring {
+        broker: Broker::new(bus.link(), None),
+        broker_limit: 0,
+        from_engine: mpsc::channel(1).1,
+        heartbeats: mpsc::channel(1).0,
+    });
+    let first = first_config(&mut in_force, &mut wiring);
+    let Some((rules, config)) = stop.run_until_cancelled(first).await else { return Ok(()) };
+    let (report, outcomes) = mpsc::channel(MAX_PARALLEL);
+    let (failures, mut failed) = mpsc::channel(1);
+    let deliveries = Deliveries::new(Network, mode, bus.clone(), report, failures, stop.clone());
+    let location = beside(state);
+    let dispatcher = Dispatcher::open(
+        (rules, Arc::clone(&config)),
+        &location,
+        deliveries,
+        has_engine,
+        Now::read(),
+    )
+    .map_err(|error| error.failure(&error))?;
+    let start = dispatcher.start();
+    let names: Vec<&str> = config.reactions.iter().map(|reaction| &*reaction.name).collect();
+    tracing::info!(
+        reactions = names.join(", "),
+        routes = config.routes.len(),
+        state = %location,
+        "sending alerts to {} notification channels, state in {location}",
+        names.len(),
+    );
+
+    let writer = StateWriter::new("reactions", stop.clone());
+    let ((to_publish, own), (confirmed, confirms)) = (mpsc::channel(1), mpsc::channel(1));
+    let publishing = (mode == Mode::Act).then(|| publish_own(bus.clone(), own, confirmed));
+    let _publishing = publishing.map(tokio::spawn).map(AbortOnDropHandle::new);
+    let worker = Worker {
+        dispatcher,
+        in_force,
+        outcomes,
+        wiring,
+        to_publish,
+        confirms,
+        location,
+        certificates: HubCertificates::new(ISSUED_CERTIFICATES),
+        writer,
+        stop: stop.clone(),
+    };
+    let alerts = StreamReader::new(&bus, Source::Alerts(start));
+    let notifying = alerts.run_worker("reactions", |chunks| worker.run(chunks), stop.clone());
+    tokio::pin!(notifying);
+    let outcome = tokio::select! {
+        outcome = &mut notifying => outcome,
+        Some(failure) = failed.recv() => {
+            stop.cancel();
+            notifying.await.and(Err(failure))
+        }
+    };
+    // The worker waits for them, unless it failed.
+    while failed.recv().await.is_some() {}
+    outcome
+}
+
+/// Waits until there are reactions. The state stays closed until then, as it would lose the outboxes
+/// of all receivers. Signs of life go on, so that the page shows why nobody is notified.
+async fn first_config(
+    in_force: &mut watch::Receiver<InForce>,
+    wiring: &mut Wiring,
+) -> (Rules, Arc<Config>) {
+    loop {
+        if let InForce { rules, reactions: Some(Channels(config)) } =
+            in_force.borrow_and_update().clone()
+        {
+            return (rules, config);
+        }
+        tokio::select! {
+            Ok(()) = in_force.changed() => {}
+            // Alerts are read from the stream later.
+            Some(event) = wiring.from_engine.recv() => {
+                if let EngineEvent::Status { status, .. } = event
+                    && status.is_reading
+                {
+                    let heartbeat = SignOfLife::new(SignOfLife::EVERY_MS, Vec::new());
+                    wiring.heartbeats.try_send((status.known_since_ms, heartbeat)).ok();
+                }
+            }
+            else => std::future::pending().await,
+        }
+    }
+}
+
+/// Publishes the notifier's own alerts, and returns each one when the broker has confirmed it.
+async fn publish_own(
+    bus: Bus,
+    mut alerts: mpsc::Receiver<AlertMessage>,
+    confirmed: mpsc::Sender<AlertMessage>,
+) -> Option<()> {
+    // Most observers never need this link.
+    let publisher = LazyLock::new(|| bus.isolated_publisher());
+    loop {
+        let alert = alerts.recv().await?;
+        let warn = |error: &PublishError| {
+            tracing::warn!(%error, "the dashboard cannot show an alert of {}: {error}", alert.host);
+        };
+        publish_until_accepted(&publisher, &message_of(&alert)?, warn).await?;
+        confirmed.send(alert).await.ok()?;
+    }
+}
+
+pub(super) fn message_of(alert: &AlertMessage) -> Option<Message> {
+    let topic = RoutingKey::new(alert.host.clone(), Kind::Alert).into();
+    Message::json(topic, alert, alert.timestamp_ms, begin_trace()).ok()
+}
+
+/// The database of the reactions, beside that of the alerts.
+pub(super) fn beside(state: &Location) -> Location {
+    match state {
+        Location::Memory => Location::Memory,
+        Location::File(path) => {
+            let mut name = path.as_os_str().to_owned();
+            name.push(".reactions");
+            Location::File(name.into())
+        }
+    }
+}
+
+/// Connects the dispatcher to the channels, the clock and the disk.
+struct Worker {
+    dispatcher: Dispatcher<Network>,
+    in_force: watch::Receiver<InForce>,
+    outcomes: mpsc::Receiver<(u64, Outcome)>,
+    wiring: Wiring,
+    to_publish: mpsc::Sender<AlertMessage>,
+    confirms: mpsc::Receiver<AlertMessage>,
+    location: Location,
+    certificates: HubCertificates,
+    writer: StateWriter,
+    stop: CancellationToken,
+}
+
+impl Worker {
+    async fn run(mut self, chunks: mpsc::Receiver<Chunk>) {
+        // The writer has logged why it stopped.
+        self.notify(chunks).await.ok();
+        self.dispatcher.log_summary();
+    }
+
+    async fn notify(&mut self, mut chunks: mpsc::Receiver<Chunk>) -> Result<(), Stopped> {
+        let (mut outcomes, mut events) = (Vec::new(), Vec::new());
+        loop {
+            let Self { dispatcher, wiring, .. } = self;
+            let (now, capacity) = (Now::read(), dispatcher.capacity());
+            tokio::select! {
+                chunk = chunks.recv() => match chunk {
+                    Some(chunk) => dispatcher.receive(&chunk, Now::read()),
+                    None => break,
+                },
+                1.. = self.outcomes.recv_many(&mut outcomes, MAX_PARALLEL) => {
+                    outcomes.drain(..).for_each(|it| dispatcher.receive_outcome(it, Now::read()));
+                }
+                1.. = wiring.from_engine.recv_many(&mut events, capacity) => {
+                    events.drain(..).for_each(|it| dispatcher.receive_event(it, Now::read()));
+                }
+                Ok(()) = self.in_force.changed() => {
+                    let config = self.in_force.borrow_and_update().clone();
+                    dispatcher.reload(config, Now::read());
+                }
+                Ok(permit) = wiring.heartbeats.reserve(), if dispatcher.has_heartbeat(now) => {
+                    permit.send(dispatcher.take_heartbeat());
+                }
+                Some(alert) = self.confirms.recv() => dispatcher.confirm(&alert),
+                () = sleep_until(dispatcher.next_tick(now)), if !self.stop.is_cancelled() => {}
+            }
+            self.writer.alive(self.dispatcher.displaced());
+            // No new notifications while the service stops.
+            if !self.stop.is_cancelled() {
+                self.tick();
+            }
+            self.store().await?;
+            if let Some(alert) = self.dispatcher.take_unpublished() {
+                // Only one is published at a time. A dry run publishes none.
+                self.to_publish.try_send(alert).ok();
+            }
+            self.dispatcher.log_summary();
+        }
+        // The delivery workers end their attempts, within a few seconds.
+        self.dispatcher.close();
+        while let Some(outcome) = self.outcomes.recv().await {
+            self.dispatcher.receive_outcome(outcome, Now::read());
+        }
+        self.store().await
+    }
+
+    fn tick(&mut self) {
+        let now = Now::read();
+        let health = HubHealth {
+            broker: self.wiring.broker.state(),
+            disk: self.location.file().and_then(|file| Disk::of(file, self.wiring.broker_limit)),
+            certificates: self.certificates.problem(now.ms),
+        };
+        self.dispatcher.tick(health, now);
+    }
+
+    async fn store(&mut self) -> Result<(), Stopped> {
+        self.writer.write(|| self.dispatcher.store(Now::read())).await
+    }
+}

@@ -1,0 +1,93 @@
+//! Sends an example alert through one reaction, for `test-reaction` and for the page's Test.
+
+use std::time::Duration;
+
+use resources_core::bus::{Bus, BusConfig, Publisher};
+use resources_core::editing::Trial;
+use resources_core::service::{Failure, now_ms};
+use tokio::time::timeout;
+
+use super::Channels;
+use super::config::{Reaction, position};
+use super::notification::Notification;
+use super::sender::{SendError, Sender, Sent};
+
+/// The web server waits a second longer for the result of a trial.
+const TRIAL_LIMIT: Duration = Duration::from_secs(11);
+
+/// What was sent, without secrets, and how that went.
+type Attempt = (String, Result<Sent, SendError>);
+
+impl Channels {
+    /// Sends an example alert through one reaction, once and now, and says what was sent and
+    /// answered. A service that opens an incident is sent its end, too.
+    ///
+    /// # Errors
+    /// When there is no such reaction, or the attempt failed for any of its receivers.
+    pub async fn test(&self, name: &str, publisher: &Publisher) -> Result<String, Failure> {
+        let index = position(&self.0.reactions, name).map_err(Failure::settings)?;
+        let target = self.0.reactions[index].sender.target();
+        let (mut lines, mut failures) = (Vec::new(), Vec::new());
+        for (shown, outcome) in self.send_example(index, publisher).await {
+            let sent = format!("  sent: {}", shown.replace('\n', "\n        "));
+            match outcome {
+                Ok(Sent { how, answer, .. }) => {
+                    lines.extend([how, sent]);
+                    lines.extend((!answer.is_empty()).then(|| format!("  response: {answer}")));
+                }
+                Err(error) => failures.extend([format!("{target} failed: {error}"), sent]),
+            }
+        }
+        let has_failed = !failures.is_empty();
+        let text = [failures, lines].concat().join("\n");
+        if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
+    }
+
+    /// The same for the page, which gets no text of an answer, and starts no program.
+    pub(crate) fn trial(self, name: &str) -> Result<Trial, &'static str> {
+        let index = position(&self.0.reactions, name);
+        let index = index.map_err(|_| "there is no notification of this name")?;
+        let success = match self.0.reactions[index].sender {
+            Sender::Exec(_) | Sender::Publish(_) => {
+                return Err("the dashboard cannot run a program or publish a message; use \
+                            `resources observer test-reaction` on the hub");
+            }
+            Sender::Log => "it is in the log",
+            _ => "the server accepted it",
+        };
+        Ok(Box::pin(async move {
+            // Only `publish` would use it.
+            let bus = Bus::open(BusConfig::in_memory("trial"));
+            let publisher = bus.isolated_publisher();
+            let error = match timeout(TRIAL_LIMIT, self.send_example(index, &publisher)).await {
+                Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
+                Err(elapsed) => Some(SendError::temporary("timeout", elapsed)),
+            };
+            error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.short_reason()))
+        }))
+    }
+
+    async fn send_example(&self, index: usize, publisher: &Publisher) -> Vec<Attempt> {
+        let Reaction { name, sender, limits, .. } = &self.0.reactions[index];
+        let page = self.0.page.as_ref();
+        let mut notifications = vec![Notification::made_up(name, now_ms(), page, false)];
+        if limits.per_alert {
+            notifications.push(notifications[0].cleared(page));
+        }
+        let receivers = self.0.receivers.iter().filter(|receiver| receiver.reaction == index);
+        let addresses: Vec<usize> = receivers.map(|receiver| receiver.address).collect();
+        let mut attempts = Vec::new();
+        for address in addresses {
+            for notification in &notifications {
+                let notification = self.0.timed(notification, now_ms()).into_test(page);
+                let outcome = sender.send(&notification, address, publisher).await;
+                let has_failed = outcome.is_err();
+                attempts.push((sender.shown(&notification), outcome));
+                if has_failed {
+                    break;
+                }
+            }
+        }
+        attempts
+    }
+}

@@ -1,0 +1,60 @@
+//! Reactions and routes that can never notify anybody.
+
+use super::config::Config;
+use super::route::Route;
+use super::{Channels, job_tokens};
+
+impl Channels {
+    /// One line for each route that no alert reaches.
+    pub(super) fn unreachable_routes(&self) -> impl Iterator<Item = String> {
+        let Config { reactions, routes, .. } = &*self.0;
+        // The routes of the page stand in front and never stop. The numbers are those of the file.
+        let is_of_page = |route: &&Route| route.to.iter().all(|to| reactions[*to].is_of_page);
+        let routes = &routes[routes.iter().take_while(is_of_page).count()..];
+        let last = routes
+            .iter()
+            .position(|route| route.stop && route.after_ms == 0 && route.filter.takes_everything());
+        let reached = last.map_or(routes.len(), |at| at + 1);
+        (reached + 1..=routes.len()).map(move |number| {
+            format!("[[route]] {number} is never reached, as route {reached} takes every alert and stops; move it up")
+        })
+    }
+
+    /// The same, and one line for each reaction without a route and for each token that jobs share.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let reactions = &self.0.reactions;
+        let is_unused = |(index, _): &(usize, _)| !self.0.is_used(*index);
+        let unused = reactions.iter().enumerate().filter(is_unused).map(|(_, reaction)| {
+            let name = &reaction.name;
+            format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
+        });
+        unused
+            .chain(self.unreachable_routes())
+            .chain(job_tokens::shared(&self.0.job_tokens))
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unused_reaction_and_a_route_behind_a_stop_are_warnings() {
+        let text = "reaction.a.type = 'log'\nreaction.b.type = 'log'\n\
+                    route = [{ to = ['a'], stop = true }, { to = ['a'], where = 'kind=silent' }]";
+        let reactions = Channels::parse("r.toml", text).unwrap();
+        let warnings = reactions.warnings();
+        assert_eq!(warnings.len(), 2);
+        assert!(warnings[0].starts_with("[reaction.b] is never used"));
+        assert!(reactions.explain().contains("[[route]] 2 is never reached"));
+    }
+
+    #[test]
+    fn a_token_that_two_jobs_share_is_a_warning() {
+        let text =
+            "job.a.token = 'same-token'\njob.b.token = 'same-token'\njob.c.token = 'other-token'";
+        let warnings = Channels::parse("r.toml", text).unwrap().warnings();
+        assert!(matches!(&*warnings, [only] if only.starts_with("the jobs a, b share a token")));
+    }
+}
