@@ -1,11 +1,11 @@
-//! What an alert is about.
+//! Decodes what an alert is about: a host, a metric, a service, a check or a part of the hub.
 //!
-//! Messages encode that in `host`, `kind` and `resource`, with two reserved hosts and many uses of the kind
-//! `failed`. This module is the one place that decodes them.
+//! Messages encode the subject in `host`, `kind` and `resource`, with two reserved host names and
+//! many uses of the kind `failed`. Only this module decodes those fields.
 
 use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
 
-/// Whom an alert or a silence belongs to.
+/// The owner of an alert or a silence, as encoded in its `host` field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AlertOwner {
     /// A real host.
@@ -50,28 +50,28 @@ fn reserved(name: &str) -> HostName {
     HostName::new(name).unwrap_or_else(|_| unreachable!("it is a host name"))
 }
 
-/// What an alert is about. The variants up to `CutOff` belong to the alert's host.
+/// What an alert is about. The variants from `Host` to `CutOff` belong to the alert's host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AlertSubject<'a> {
     /// The host as a whole.
     Host,
-    /// A metric or an awaited event, by its resource.
+    /// A metric or an expected event, identified by the alert's `resource`.
     Metric(&'a str),
     /// A systemd unit.
     Service(&'a str),
-    /// Another item of a list, by kind and name. It may still work, as a degraded RAID does.
+    /// Any other list item, by kind and name. The item may still work, as a degraded RAID does.
     Item(&'a str, &'a str),
-    /// A list that is unknown, by its kind.
+    /// A list that is stale or unreadable, by its kind.
     List(&'a str),
-    /// Two machines use the host's name.
+    /// Two hosts use the same name.
     SharedName,
-    /// All checks from the host fail.
+    /// All checks that run on the host fail.
     CutOff,
     /// A check, by its name.
     Check(&'a str),
     /// The certificate of a check.
     Certificate(&'a str),
-    /// The way of all samples to the observer.
+    /// The path of samples from the trackers to the observer: the broker and the analyzers.
     Pipeline,
     /// A notification channel that keeps failing.
     Channel(&'a str),
@@ -81,7 +81,7 @@ pub enum AlertSubject<'a> {
     HubDatabase,
     /// A certificate of the hub.
     HubCertificate,
-    /// The way of pings to the observer.
+    /// The path of job pings from the web server to the observer.
     HubPings,
 }
 
@@ -112,32 +112,33 @@ impl<'a> AlertSubject<'a> {
         }
     }
 
-    /// That of `alert`.
+    /// The subject of `alert`.
     #[must_use]
     pub fn of(alert: &'a Alert) -> Self {
         Self::new(alert.host.as_str(), alert.kind, alert.resource.as_deref())
     }
 
-    /// That of the failures which a silence of one `resource` covers.
+    /// The subject of the `failed` alerts that a silence of `resource` covers.
     #[must_use]
     pub fn of_silence(host: &str, resource: &'a str) -> Self {
         Self::new(host, AlertKind::Failed, Some(resource))
     }
 
-    /// Whether an alert of `kind` about it means that a host or a check is down, or that all may be.
+    /// Whether an alert of `kind` about this subject means that a host or a check is down. A
+    /// pipeline alert counts too, because any host may be down unnoticed.
     #[must_use]
     pub fn is_down(self, kind: AlertKind) -> bool {
         kind.slot() == AlertKind::Silent
             || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)
     }
 
-    /// The check that it belongs to.
+    /// The name of the check, if the subject is a check or its certificate.
     #[must_use]
     pub const fn check(self) -> Option<&'a str> {
         if let Self::Check(name) | Self::Certificate(name) = self { Some(name) } else { None }
     }
 
-    /// Whether it is a part of the hub.
+    /// Whether the subject is a part of the hub.
     #[must_use]
     pub const fn is_of_hub(self) -> bool {
         matches!(
@@ -151,7 +152,7 @@ impl<'a> AlertSubject<'a> {
         )
     }
 
-    /// Whether the alert's host is a real one.
+    /// Whether the alert's `host` is a real host rather than a reserved name.
     #[must_use]
     pub const fn is_of_host(self) -> bool {
         !self.is_of_hub() && self.check().is_none()

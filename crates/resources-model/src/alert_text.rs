@@ -1,4 +1,5 @@
-//! Alerts in words. Notifications, the API, the command line and the dashboard all get them from here.
+//! Describes alerts in English. Notifications, the API, the command line and the dashboard all use
+//! these texts, so an alert reads the same everywhere.
 
 mod names;
 mod title;
@@ -15,23 +16,24 @@ use crate::text::plain_line;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// An alert in words, without its host and its times. The wording may change in any release.
+/// The description of an alert, without its host and its times. The wording may change in any
+/// release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct AlertText {
     /// What is wrong, such as `Disk /var at 93%`.
     pub summary: Box<str>,
-    /// What explains it, such as `ffmpeg 81%`; may be empty.
+    /// The likely cause, such as `ffmpeg 81%`; may be empty.
     pub cause: Box<str>,
 }
 
 impl AlertText {
-    /// The words of a raised `alert`.
+    /// Describes a raised `alert`.
     #[must_use]
     pub fn of(alert: &AlertMessage) -> Self {
         let mut words = Words::of(alert);
-        // A list shows the name of a check in the place of the host.
+        // Alert lists show the check's name in the host column, so the summary omits it.
         match words.subject {
             Subject::Check(name) if name.starts_with(crate::jobs::PREFIX) => {
                 words.name = "job".to_owned();
@@ -47,7 +49,7 @@ impl AlertText {
     }
 }
 
-/// A raised or cleared `alert` as one line. `time` writes a moment.
+/// Describes a raised or cleared `alert` in one line. `time` formats a timestamp.
 pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     let words = Words::of(alert);
     let Words { subject, name, at, causes, .. } = &words;
@@ -67,15 +69,15 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
             format!("{}; the last episode ended at {ended}", title(alert))
         }
         Some(EndReason::Improved) => format!("{}{note}", title(alert)),
-        // The cause comes before the time, as a phone shows only the beginning.
+        // The cause comes before the time, because a phone shows only the beginning.
         None if is_check => format!("{reminder}{}{note} (since {since})", words.problem("")),
         None if causes.is_empty() => format!("{reminder}{}{note}", words.raised(&since)),
-        // After a list of processes, a colon would tie the note to the last one.
+        // After a list of processes, a colon would tie the note to the last process.
         None => {
             format!("{reminder}{}, {causes}{}", words.raised(&since), note.replacen(':', ";", 1))
         }
         Some(EndReason::Recovered) if is_check => format!("{} after {lasted}", words.recovered()),
-        // The value may still be beyond its threshold, and the note says why that does no harm.
+        // The value may still be beyond its threshold. The note says why that is harmless.
         Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
             format!("{host}{name}{at} is harmless since {ended}, after {lasted}{note}")
         }
@@ -91,17 +93,17 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
         .recurrence
         .filter(|it| it.episodes > 1)
         .map(|it| format!(" ({} times since {})", it.episodes, time(it.first_ms)));
-    // The name of a process or a directory must not forge a line.
+    // The name of a process or a directory must not be able to forge a second line.
     plain_line(&(line + &episodes.unwrap_or_default()))
 }
 
 struct Words<'a> {
     alert: &'a AlertMessage,
     subject: Subject<'a>,
-    /// The host or check, as people call it.
+    /// The display name of the host or check.
     owner: &'a str,
     name: String,
-    /// ` at 97%`, or nothing.
+    /// The value as a suffix, such as ` at 97%`; empty if the alert has no value.
     at: String,
     causes: String,
 }
@@ -127,7 +129,7 @@ impl<'a> Words<'a> {
         if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
     }
 
-    /// What is wrong with an item, a list, a check or a database, as the words after its name.
+    /// The predicate that follows the name of an item, list, check or database, such as `is down`.
     fn trouble(&self) -> &str {
         match (self.alert.item.as_ref().and_then(|item| item.problem.as_deref()), self.subject) {
             (Some(problem), _) => problem,
@@ -139,7 +141,7 @@ impl<'a> Words<'a> {
         }
     }
 
-    /// What is wrong, with the value `at` where that matters.
+    /// Describes the problem. `at` is the value suffix, used by the kinds that have a value.
     fn problem(&self, at: &str) -> String {
         let Self { alert, subject, name, .. } = self;
         match alert.kind {
@@ -174,7 +176,7 @@ impl<'a> Words<'a> {
             AlertKind::Stopped => "the tracker was stopped".to_owned(),
             AlertKind::Restarted => "restarted".to_owned(),
             AlertKind::Clock => "the clock is wrong".to_owned(),
-            // The note says what failed; samples may well arrive at the broker.
+            // The note names the part that failed. Samples may still be reaching the broker.
             AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
                 "no host can be watched".to_owned()
             }
@@ -205,7 +207,7 @@ impl<'a> Words<'a> {
     fn recovered(&self) -> String {
         let Self { alert, subject, owner: host, name, at, .. } = self;
         match alert.kind {
-            // The value may have stayed, and become the usual one.
+            // The value may be unchanged, and have become the usual one.
             AlertKind::Unusual => format!("{host}: {name}{at} is no longer unusual"),
             AlertKind::Level => {
                 format!("{host}: {name} is back to normal{at}")
@@ -240,13 +242,13 @@ impl<'a> Words<'a> {
     }
 }
 
-/// Whether it is about an item that works, and needs attention.
+/// Whether `alert` is about an item that still works but needs attention.
 fn is_warning(alert: &Alert) -> bool {
     alert.level == Some(Level::Medium)
         && matches!(Subject::of(alert), Subject::Service(_) | Subject::Item(..))
 }
 
-/// Why an alert ended that is not known to have recovered.
+/// Explains the end of an alert that is not known to have recovered.
 fn why_ended(reason: EndReason, alert: &AlertMessage, name: &str) -> String {
     match reason {
         EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
@@ -280,7 +282,7 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
         true => size(process.memory_bytes),
         false => whole_percentage(process.cpu_percentage),
     };
-    // A process explains nothing if it uses a small part of even one core's share of the usage.
+    // A process that uses less than a fifth of the host's CPU usage does not explain it.
     let least = alert
         .percentage
         .or(details.value.filter(|_| alert.resource.as_deref() == Some("cpu")))
@@ -292,7 +294,7 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
     causes
 }
 
-/// `40 s`, `12 min`, `3 h 5 min`, `2 days`.
+/// Formats a duration: `40 s`, `12 min`, `3 h 5 min`, `2 days`.
 #[must_use]
 pub fn duration(ms: u64) -> String {
     match (ms / MINUTE_MS / 60, ms / MINUTE_MS % 60) {

@@ -1,38 +1,38 @@
-//! Which alerts are active, by the messages of their stream.
+//! Tracks which alerts are active, from the messages in the alert stream.
 //!
-//! The stream may deliver a message twice or late. An observer that lost its state raises again what
-//! it had raised, under a new id, and never clears the old one. [`ActiveAlerts`] knows what a message
-//! means all the same. It does no I/O and reads no clock.
+//! The stream may deliver a message twice or late. An observer that has lost its state raises its
+//! alerts again under new ids, and never clears the old ones. [`ActiveAlerts`] interprets each
+//! message correctly in all these cases. It does no I/O and reads no clock.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
 
-/// Most active alerts that are held; there is no room for further ones.
+/// The maximum number of active alerts. Further alerts are not stored.
 pub const MAX_ACTIVE: usize = 200_000;
 
-/// Most ids of ended alerts that are held, some 6 MB; beyond that the oldest is dropped. After a
-/// power cut an observer publishes again what the broker had not yet written to its disk: 40,000
-/// ends, when a large fleet has just come back.
+/// The maximum number of ended alerts whose ids are remembered, about 6 MB. Beyond it the oldest id
+/// is evicted. After a power cut the observer republishes the messages that the broker had not yet
+/// written to disk. These can be 40,000 ends, if a large fleet has just come back online.
 pub const MAX_ENDED: usize = 65_536;
 
-/// What identifies an alert.
+/// The fields that identify an alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AlertKey<'a> {
-    /// Its id.
+    /// The alert's id.
     pub id: &'a str,
-    /// The host it is about.
+    /// The host that the alert is about.
     pub host: &'a HostName,
-    /// The resource it is about; `None` for the host as a whole.
+    /// The resource that the alert is about; `None` for the host as a whole.
     pub resource: Option<&'a str>,
-    /// What kind of condition it is.
+    /// The kind of condition.
     pub kind: AlertKind,
 }
 
-/// What [`ActiveAlerts`] holds of each alert.
+/// A value that [`ActiveAlerts`] stores for each alert.
 pub trait ActiveAlert {
-    /// What identifies the alert. It must not change while [`ActiveAlerts`] holds the alert.
+    /// The alert's identity. It must not change while the alert is in [`ActiveAlerts`].
     fn key(&self) -> AlertKey<'_>;
 }
 
@@ -49,40 +49,40 @@ impl ActiveAlert for AlertMessage {
     }
 }
 
-/// The alerts that are raised and not cleared, each with what its user knows of it.
+/// The alerts that are raised and not yet cleared. `T` is the caller's record of one alert.
 #[derive(Debug)]
 pub struct ActiveAlerts<T> {
     active: HashMap<Box<str>, T>,
     /// The ids of the active alerts of each host that has any.
     of_host: HashMap<HostName, Vec<Box<str>>>,
     ended: HashSet<Arc<str>>,
-    /// The same, oldest first.
+    /// The ids in `ended`, oldest first.
     ended_in_order: VecDeque<Arc<str>>,
 }
 
-/// What a message means that raises an alert.
+/// The meaning of a message that raises an alert.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Raised<T> {
     /// The alert is new, and may be [inserted](ActiveAlerts::insert).
     New {
-        /// The alert that has ended by it: of two that exclude each other ([`AlertKind::slot`])
-        /// only the newer one is active.
+        /// The older alert that this one has ended. Of two alerts that exclude each other
+        /// ([`AlertKind::slot`]), only the newer one is active.
         superseded: Option<T>,
     },
-    /// It is active: the message repeats it, or came twice.
+    /// The alert is already active: the message is a reminder or a duplicate.
     Active,
-    /// It has ended: the message came late.
+    /// The alert has already ended: the message arrived late.
     Ended,
 }
 
-/// What a message means that clears an alert.
+/// The meaning of a message that clears an alert.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Cleared<T> {
     /// The alert was active until now.
     Active(T),
-    /// No message raised it, or there was no room for it.
+    /// The alert is unknown: no message raised it, or the table was full at the time.
     Unknown,
-    /// It had ended before: the message came twice, or a newer alert superseded it.
+    /// The alert had already ended: the message is a duplicate, or a newer alert superseded it.
     Ended,
 }
 
@@ -98,7 +98,7 @@ impl<T> Default for ActiveAlerts<T> {
 }
 
 impl<T: ActiveAlert> ActiveAlerts<T> {
-    /// Finds out what `alert`, a message that raises one, means; ends the alert that it supersedes.
+    /// Interprets a message that raises `alert`, and ends the alert that it supersedes.
     pub fn raise(&mut self, alert: &Alert) -> Raised<T> {
         if self.ended.contains(&*alert.id) {
             return Raised::Ended;
@@ -136,7 +136,8 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         Some(ended)
     }
 
-    /// Holds an active alert, in place of what was held of it. `false` when there is no room.
+    /// Stores an active alert, replacing any record with the same id. Returns `false` if the table
+    /// is full.
     pub fn insert(&mut self, alert: T) -> bool {
         let AlertKey { id, host, .. } = alert.key();
         if !self.active.contains_key(id) {
@@ -149,7 +150,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         true
     }
 
-    /// Holds the id of an alert that has ended.
+    /// Remembers that the alert `id` has ended.
     pub fn insert_ended(&mut self, id: &str) {
         let id = Arc::<str>::from(id);
         if self.ended.insert(Arc::clone(&id)) {
@@ -168,8 +169,8 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         self.ended.contains(id)
     }
 
-    /// Takes the active alerts of `host` out without ending them, to [insert](Self::insert) them under
-    /// its new name.
+    /// Removes the active alerts of `host` without ending them, so that the caller can
+    /// [insert](Self::insert) them under the host's new name.
     pub fn take_of_host(&mut self, host: &HostName) -> Vec<T> {
         let ids = self.of_host.remove(host).unwrap_or_default();
         ids.iter().filter_map(|id| self.active.remove(id)).collect()
@@ -181,7 +182,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         self.active.get(id)
     }
 
-    /// The active alert `id`, to change what is known of it.
+    /// The active alert `id`, for modification.
     pub fn get_mut(&mut self, id: &str) -> Option<&mut T> {
         self.active.get_mut(id)
     }
@@ -218,7 +219,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         self.active.is_empty()
     }
 
-    /// Whether there is no room for another alert.
+    /// Whether the table has reached [`MAX_ACTIVE`].
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.active.len() >= MAX_ACTIVE

@@ -1,21 +1,21 @@
-//! The moments at which a local time of day recurs: for repeating silences and awaited events.
-//! No I/O, no clock.
+//! Computes when a local time of day recurs, for repeating silences and expected events. This
+//! module does no I/O and reads no clock.
 //!
-//! The caller supplies the [`TimeZone`], so programs that need none, such as the tracker, do not
-//! carry the database of time zones.
+//! The caller supplies the [`TimeZone`], so programs that need no time zones, such as the tracker,
+//! do not contain the time zone database.
 
 use serde::{Deserialize, Serialize};
 
 use crate::clock::MAX_TIME_MS;
 
-/// A day without a change of the clocks, in milliseconds.
+/// The length of a day without a daylight saving change, in milliseconds.
 pub const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
 const DAY: i64 = DAY_MS.cast_signed();
 
 /// The rules of a time zone.
 pub trait TimeZone: Sized {
-    /// The zone with a name of the IANA database, such as `Europe/Berlin`.
+    /// Looks up a zone by its IANA name, such as `Europe/Berlin`.
     fn named(name: &str) -> Option<Self>;
 
     /// How far local time is ahead of UTC at `time_ms`, in seconds.
@@ -44,12 +44,12 @@ pub enum Weekday {
 pub enum Days {
     /// Days of the week, Monday first.
     OfWeek([bool; 7]),
-    /// A day of each month, 1–31. In a month that is too short it is the last day.
+    /// A day of each month, 1–31. In a shorter month the last day is used.
     OfMonth(u8),
 }
 
 impl Days {
-    /// The fewest days from one of these days to the next; `None` when there is no such day.
+    /// The smallest number of days between two occurrences; `None` if no day is selected.
     #[must_use]
     pub fn shortest_period(self) -> Option<u64> {
         match self {
@@ -72,18 +72,18 @@ impl Days {
     }
 }
 
-/// The moments from `from_ms` on at which the clocks of `zone` show `time_of_day_ms` on one of
-/// `days`, in order, one for each day.
+/// The times from `from_ms` on at which the clocks of `zone` show `time_of_day_ms` on one of
+/// `days`. They come in order, one for each day.
 ///
-/// A time that the clocks skip comes as much later as they jump: 02:30 becomes 03:30. A time that
-/// they show twice counts the first time.
+/// A time that a daylight saving change skips is moved by the length of the jump: 02:30 becomes
+/// 03:30. A time that occurs twice counts only the first time.
 pub fn times(
     zone: impl TimeZone,
     days: Days,
     time_of_day_ms: u64,
     from_ms: u64,
 ) -> impl Iterator<Item = u64> {
-    // A skipped time late in the day before can fall after midnight.
+    // Start a day early: a skipped time late on that day can be moved past midnight.
     let first_day = local_ms(&zone, from_ms).div_euclid(DAY) - 1;
     let last_day = days.shortest_period().map_or(i64::MIN, |_| signed(MAX_TIME_MS) / DAY);
     (first_day..last_day)
@@ -112,7 +112,8 @@ fn local_ms(zone: &impl TimeZone, time_ms: u64) -> i64 {
     signed(time_ms) + i64::from(zone.offset_s(time_ms)) * 1_000
 }
 
-/// When the clocks show `local`; `None` before 1970. They change at most once in two days.
+/// Converts a `local` time to UTC; `None` before 1970. Assumes that the zone's offset changes at
+/// most once in two days.
 fn moment(zone: &impl TimeZone, local: i64) -> Option<u64> {
     let by_offset_at = |time_ms: i64| {
         let offset_s = zone.offset_s(time_ms.max(0).cast_unsigned());

@@ -1,7 +1,8 @@
-//! The list of checks that a place sends, and how places agree on a check. No I/O, no clock.
+//! Describes the list of check results that a location sends, and how the votes of several
+//! locations become a verdict. This module does no I/O and reads no clock.
 //!
-//! A place is a host that runs a checker. The observer's alerts and the web server's uptime both come
-//! from [`agree`], so they cannot contradict each other.
+//! A location is a host that runs a checker. The observer's alerts and the web server's uptime both
+//! come from [`agree`], so they cannot contradict each other.
 
 use std::num::NonZeroU16;
 
@@ -10,53 +11,54 @@ use serde::{Deserialize, Serialize};
 use crate::contract::{CheckRule, Column, Item, ItemState, List};
 use crate::glob::Glob;
 
-/// Where the checker leaves its list, unless checker and tracker are given another folder.
+/// The default directory in which the checker leaves its list for the tracker.
 pub const DEFAULT_FOLDER: &str = "/run/resources-checker";
 
-/// The file in the checker's folder from which the tracker reads the list.
+/// The name of the list's file in that directory.
 pub const FILE: &str = "check.json";
 
-/// The fact of an item with its scheme, host and port, such as `https://shop.example.com`.
+/// The name of the fact with a check's scheme, host and port, such as `https://shop.example.com`.
 pub const TARGET: &str = "target";
 
-/// The fact of an item with the check's display name.
+/// The name of the fact with a check's display name.
 pub const DISPLAY_NAME: &str = "display_name";
 
-/// The fact of an item with the check's group.
+/// The name of the fact with a check's group.
 pub const GROUP: &str = "group";
 
-/// The fact of an item that has failed too few times for an alert, such as `2 of 3`.
+/// The name of the fact that counts failures while they are too few for an alert, such as `2 of 3`.
 pub const FAILURES: &str = "failures";
 
-/// The fact of an item with the days left at which its certificate needs attention.
+/// The name of the fact that says how many days before expiry a check's certificate needs renewal.
 pub const RENEW_DAYS: &str = "renew_days";
 
-/// The text of a check whose connection was refused. That is an answer of the target, too.
+/// The text of a check whose connection was refused. A refusal counts as a response of the target.
 pub const REFUSED: &str = "refused";
 
-/// The fact of an item whose short outages raise no alert: the milliseconds from which they do.
+/// The name of the fact with a check's hold time in milliseconds. Shorter outages raise no alert.
 pub const HOLD_MS: &str = "hold_ms";
 
-/// The text of an unknown check whose location has lost its own link or routes, as its kernel reports.
+/// The text of an unknown check whose location has lost its own link or routes, as its kernel
+/// reports.
 pub const DISCONNECTED: &str = "this host has no network connection";
 
-/// A certificate needs attention when less than this percentage of its lifetime is left. Renewal is usual
-/// with a third left.
+/// A certificate needs renewal when less than this percentage of its lifetime is left. Certificates
+/// are usually renewed when a third is left.
 pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;
 
-/// What is left of a certificate.
+/// The remaining lifetime of a certificate.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Expiry {
-    /// The percentage of its lifetime; negative once it has expired.
+    /// The remaining percentage of the lifetime; negative after expiry.
     pub percent_left: f64,
-    /// The same in days.
+    /// The remaining days; negative after expiry.
     pub days_left: Option<f64>,
-    /// The check's own threshold, which replaces the percentage.
+    /// The check's own threshold in days. If set, it replaces the threshold in percent.
     pub renew_days: Option<f64>,
 }
 
 impl Expiry {
-    /// Of the certificate of an `item` of `list`.
+    /// The expiry of the certificate that `item` of `list` reports, if it reports one.
     #[must_use]
     pub fn of(list: &List, item: &Item) -> Option<Self> {
         let days = item.facts.get(RENEW_DAYS).and_then(|days| days.parse::<NonZeroU16>().ok());
@@ -67,7 +69,7 @@ impl Expiry {
         })
     }
 
-    /// What is left, as a multiple of its threshold. Below 1 the certificate needs attention.
+    /// The remaining lifetime divided by its threshold. Below 1 the certificate needs renewal.
     #[must_use]
     pub fn margin(&self, least_percent: f64) -> f64 {
         match self.days_left.zip(self.renew_days) {
@@ -77,21 +79,21 @@ impl Expiry {
     }
 }
 
-/// A number of a check, and a column of its list.
+/// A metric of a check. Each is one column of the list of checks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Number {
-    /// The whole attempt without the lookup; for ping the mean round trip.
+    /// The duration of the attempt without the DNS lookup; for ping, the mean round-trip time.
     Duration,
-    /// Looking up the name.
+    /// The duration of the DNS lookup.
     Lookup,
-    /// Connecting. Absent when no connection was made.
+    /// The time to connect. Absent if no connection was made.
     Connect,
-    /// The handshake of TLS.
+    /// The duration of the TLS handshake.
     Tls,
-    /// From the request to the beginning of the answer. Absent when there was no answer.
+    /// The time from the request to the start of the response. Absent if there was no response.
     Answer,
-    /// Reading the body.
+    /// The time to read the body.
     Transfer,
     /// The share of its lifetime that the certificate has left; negative once it has expired.
     CertificateLeft,
@@ -102,7 +104,7 @@ pub enum Number {
 }
 
 impl Number {
-    /// In the order of the columns.
+    /// All metrics, in column order.
     pub const ALL: [Self; 9] = [
         Self::Duration,
         Self::Lookup,
@@ -141,14 +143,14 @@ impl Number {
         }
     }
 
-    /// Its value for an `item` of `list`.
+    /// The value of this metric for `item` of `list`.
     #[must_use]
     pub fn of(self, list: &List, item: &Item) -> Option<f64> {
         list.value(item, self.name())
     }
 }
 
-/// The list of checks, without items.
+/// An empty list of checks, with its title and columns.
 #[must_use]
 pub fn outline(every_ms: u64) -> List {
     let mut list = List::new(List::CHECKS, every_ms);
@@ -174,24 +176,24 @@ pub fn is_disconnected(item: &Item) -> bool {
     item.state == Some(ItemState::Unknown) && item.text.as_deref() == Some(DISCONNECTED)
 }
 
-/// What the checks of one place say about the place itself.
+/// What the check results of one location say about that location's connectivity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Reach {
     /// A check passes, or fewer than two have a result.
     Works,
-    /// All fail, but the targets may be the cause: they are on one host, or one of them answered.
+    /// All checks fail, but the targets may be the cause: they are on one host, or one responded.
     AllFail,
-    /// All fail, on several hosts, and none of those answered. The targets may still share a fate: only
-    /// another location that reaches them shows that this one is cut off.
+    /// All checks fail, on several hosts, and none of these responded. The targets may still have a
+    /// common cause: only another location that reaches them proves that this one is cut off.
     CutOff,
     /// A check says that the location is [`DISCONNECTED`].
     Disconnected,
 }
 
 impl Reach {
-    /// The reach of the place that sent `list`. Checks that cannot be made do not count.
+    /// The connectivity of the location that sent `list`. Checks that could not run are ignored.
     #[must_use]
     pub fn of(list: &List) -> Self {
         if list.items.iter().any(is_disconnected) {
@@ -213,25 +215,25 @@ impl Reach {
     }
 }
 
-/// What one place says about one check.
+/// What one location reports about one check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub enum Vote {
-    /// The check passes there.
+    /// The check passes at this location.
     Up,
-    /// The check fails there.
+    /// The check fails at this location.
     Down,
     /// The location has no connectivity.
     CutOff,
-    /// The place is silent, or cannot make the check.
+    /// The location is offline, or cannot run the check.
     Unknown,
 }
 
 impl Vote {
-    /// The vote in an `item` of a place that is heard.
+    /// The vote that `item` represents, from a location that is online.
     #[must_use]
     pub const fn of(item: &Item, reach: Reach) -> Self {
         match (item.state, reach) {
@@ -243,25 +245,26 @@ impl Vote {
     }
 }
 
-/// What the places agree on.
+/// The state of a check that its locations agree on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub enum Verdict {
-    /// A place reaches the target, and too few say otherwise.
+    /// At least one location reaches the target, and too few report a failure.
     Up,
-    /// Enough places agree that it fails.
+    /// Enough locations report a failure.
     Down,
-    /// No place reaches the target, and too few are heard to call it down.
+    /// No location reaches the target, but too few report a failure to call it down.
     Unknown,
 }
 
-/// Joins the votes on one check. It is down from `needed` failures, by default from more than half.
+/// Combines the votes on one check. The check is down if at least `needed` locations report a
+/// failure; by default, more than half of the locations that vote up or down.
 ///
-/// [`Vote::CutOff`] counts as a failure unless another location reaches the target: missing responses
-/// alone say nothing about the location.
+/// [`Vote::CutOff`] counts as a failure unless another location reaches the target: missing
+/// responses alone say nothing about the location.
 #[must_use]
 pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) -> Verdict {
     let (mut up, mut down, mut cut_off) = (0, 0, 0);
@@ -284,19 +287,20 @@ pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) 
     }
 }
 
-/// How many places must agree on each check, and for how long.
+/// The observer's rules for checks: how many locations must agree on a failure, and for how long.
 #[derive(Debug, Clone, Default)]
 pub struct Quorums(Vec<(Glob, CheckRule)>);
 
 impl Quorums {
-    /// Reads the observer's `rules`. A rule whose pattern cannot be read matches nothing.
+    /// Compiles the patterns of `rules`. A rule with an invalid pattern matches nothing.
     #[must_use]
     pub fn new(rules: &[CheckRule]) -> Self {
         let read = |rule: &CheckRule| Some((Glob::new(&rule.checks).ok()?, rule.clone()));
         Self(rules.iter().filter_map(read).collect())
     }
 
-    /// The `needed` of [`agree`] for `check`. The last rule that matches counts.
+    /// How many locations must report a failure of `check`: the argument `needed` of [`agree`]. The
+    /// last matching rule wins.
     #[must_use]
     pub fn needed(&self, check: &str) -> Option<NonZeroU16> {
         self.matching(check).find(|rule| !rule.only_hold)?.places

@@ -1,7 +1,10 @@
-//! The messages that services exchange, their routing keys and their validation.
+//! Defines the messages that services exchange, with their routing keys and their validation.
 //!
-//! Nothing here does I/O or reads a clock. `docs/reference/messages.md` describes the same for people;
-//! `tests/golden` freezes the bytes.
+//! Nothing here does I/O or reads a clock. `docs/reference/messages.md` is the reference for users,
+//! and the files in `resources-core/tests/golden` fix the exact bytes.
+//!
+//! Released types such as [`Alert`] can gain no fields, because programs construct them with struct
+//! literals. Newer fields are in wrappers such as [`AlertMessage`], which read the same bytes.
 
 mod acknowledgement;
 mod alert;
@@ -74,7 +77,8 @@ pub use silence::Silence;
 pub use silence_message::{Repeat, SilenceMessage};
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};
 
-/// Gives a checked text the ways to read and show it, besides its `new`.
+/// Implements `as_str`, `FromStr` and `Display` for a string newtype whose `new` validates the
+/// text.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! checked_text {
@@ -104,8 +108,8 @@ macro_rules! checked_text {
 }
 pub(crate) use checked_text;
 
-/// Largest message body any part accepts, in bytes (256 KiB).
+/// The largest message body that any service accepts, in bytes (256 KiB).
 pub const MAX_BODY_BYTES: usize = 256 * 1024;
 
-/// Largest integer a message may hold: 2^53 − 1, so that every JSON reader holds it exactly.
+/// The largest integer in a message: 2^53 − 1, which every JSON reader represents exactly.
 pub const MAX_INTEGER: u64 = (1 << 53) - 1;

@@ -1,7 +1,7 @@
-//! A hash that may be stored.
+//! Provides a hash that is stable enough to be stored.
 
-/// The FNV-1a hash of 64 bits (<http://www.isthe.com/chongo/tech/comp/fnv/>): the same on every
-/// machine and in every version, so that it may be stored. Not safe against chosen input.
+/// The 64-bit FNV-1a hash (<http://www.isthe.com/chongo/tech/comp/fnv/>). It is the same on every
+/// platform and in every version, so it may be stored. It does not resist deliberate collisions.
 #[must_use]
 pub fn fingerprint<'a>(bytes: impl IntoIterator<Item = &'a u8>) -> u64 {
     const BASIS: u64 = 0xcbf2_9ce4_8422_2325;

@@ -1,13 +1,14 @@
-//! Patterns of names with `*`, `?`, `[0-3]` and `{a,b}`. No I/O.
+//! Matches names against glob patterns with `*`, `?`, `[0-3]` and `{a,b}`.
 
 use std::fmt;
 
 use globset::GlobBuilder;
 use regex_lite::{Regex, RegexBuilder};
 
-/// A pattern of names.
+/// A glob pattern for names.
 ///
-/// globset reads it, but does not match it: that engine would take 1 MiB of every tracker's memory.
+/// globset parses the pattern, but `regex-lite` matches it: globset's regex engine would add 1 MiB
+/// to every tracker's memory.
 #[derive(Debug, Clone)]
 pub struct Glob {
     text: Box<str>,
@@ -18,12 +19,12 @@ pub struct Glob {
 enum Matcher {
     /// The text has no wildcard.
     Literal,
-    /// The only wildcard is a `*` at this offset. Most patterns are such, and need no expression.
+    /// The only wildcard is a `*` at this offset. This covers most patterns, without a regex.
     Star(usize),
     Expression(Regex),
 }
 
-/// Why a text is no pattern.
+/// Why a text is not a valid pattern.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(transparent)]
 pub struct GlobError(globset::Error);
@@ -32,7 +33,7 @@ impl Glob {
     /// Reads a pattern whose `*` matches any text.
     ///
     /// # Errors
-    /// Names the pattern and its mistake.
+    /// Names the pattern and its error.
     pub fn new(text: &str) -> Result<Self, GlobError> {
         let glob = globset::Glob::new(text).map_err(GlobError)?;
         let mut special = text.match_indices(is_special);
@@ -44,18 +45,18 @@ impl Glob {
         Ok(Self { text: text.into(), matcher })
     }
 
-    /// Reads a pattern whose `*` and `?` stop at a slash: `/mnt/*` matches `/mnt/a`, and `/mnt/**` also
-    /// `/mnt/a/b`.
+    /// Reads a pattern whose `*` and `?` stop at a slash: `/mnt/*` matches `/mnt/a`, and `/mnt/**`
+    /// also `/mnt/a/b`.
     ///
     /// # Errors
-    /// Names the pattern and its mistake.
+    /// Names the pattern and its error.
     pub fn of_paths(text: &str) -> Result<Self, GlobError> {
         let glob = GlobBuilder::new(text).literal_separator(true).build().map_err(GlobError)?;
         let matcher = if text.contains(is_special) { Matcher::of(&glob) } else { Matcher::Literal };
         Ok(Self { text: text.into(), matcher })
     }
 
-    /// Whether it matches the whole of `name`.
+    /// Whether the pattern matches the whole of `name`.
     #[must_use]
     pub fn matches(&self, name: &str) -> bool {
         match &self.matcher {
@@ -65,14 +66,14 @@ impl Glob {
                 rest.is_some_and(|rest| rest.ends_with(&self.text[at + 1..]))
             }
             Matcher::Expression(expression) if name.is_ascii() => expression.is_match(name),
-            // The expression of a glob is one of bytes.
+            // globset's regex matches bytes, so present each byte as one character.
             Matcher::Expression(expression) => {
                 expression.is_match(&name.bytes().map(char::from).collect::<String>())
             }
         }
     }
 
-    /// Whether it has no wildcard, and so matches only its own text.
+    /// Whether the pattern has no wildcard, and so matches only its own text.
     #[must_use]
     pub const fn is_literal(&self) -> bool {
         matches!(self.matcher, Matcher::Literal)

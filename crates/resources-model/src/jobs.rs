@@ -1,8 +1,9 @@
-//! Jobs, which report their runs to a URL: what the web server and the observer tell each other.
+//! Defines the messages about jobs that the web server and the observer exchange. A job is a cron
+//! job or a backup that reports its runs to a ping URL.
 //!
-//! The web server publishes each ping as an event, and between them that it could have received one. The
-//! observer decides from those messages alone, and reports each job. Wherever checks are named, a job is the
-//! check `job:NAME`.
+//! The web server publishes each ping as an event. Between pings it publishes heartbeats, which say
+//! that it was able to receive pings. The observer decides from these messages alone, and reports
+//! the status of each job. Wherever checks are named, a job is the check `job:NAME`.
 
 use std::fmt;
 
@@ -11,22 +12,22 @@ use serde::{Deserialize, Serialize};
 use crate::checks::Verdict;
 use crate::contract::{DisplayName, MAX_TIME_MS, Report};
 
-/// What the name of a job's check has before that of the job. No location's check has a colon.
+/// The prefix that turns a job's name into a check name. Other check names contain no colon.
 pub const PREFIX: &str = "job:";
 
 /// The routing key of [`PingMessage`].
 pub const PING_KEY: &str = "resources.checks.ping";
 
-/// How often a web server with jobs says that it receives pings.
+/// How often a web server with jobs publishes a heartbeat.
 pub const HEARTBEAT_MS: u64 = 5_000;
 
-/// How much of the end of a ping's body is kept.
+/// How many bytes from the end of a ping's body are kept.
 pub const MAX_OUTPUT_BYTES: usize = 10_000;
 
-/// Longest id of a run.
+/// The maximum length of a run id, in bytes.
 pub const MAX_RUN_ID: usize = 64;
 
-/// The lengths of a token. Uptime Kuma's shortest have ten characters.
+/// The valid lengths of a token. Uptime Kuma's shortest tokens have ten characters.
 pub const TOKEN_LENGTH: std::ops::RangeInclusive<usize> = 10..=64;
 
 /// The SHA-256 digest of a token.
@@ -35,9 +36,9 @@ pub type TokenDigest = [u8; 32];
 /// A ping, or a heartbeat of the web server. Times are by that server's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PingMessage {
-    /// When it was received. No two pings of a job have the same time.
+    /// When the ping was received. No two pings of a job have the same time.
     pub at_ms: u64,
-    /// Every ping from then until `at_ms` was published before this message.
+    /// Every ping between this time and `at_ms` was published before this message.
     pub receiving_since_ms: u64,
     /// Absent in a heartbeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -45,7 +46,8 @@ pub struct PingMessage {
 }
 
 impl PingMessage {
-    /// Whether its times and sizes are within the limits. Any program may publish an event.
+    /// Whether the times and sizes are within their limits. Any program may publish an event, so
+    /// readers must check.
     #[must_use]
     pub fn is_valid(&self) -> bool {
         let fits = |ping: &Ping| {
@@ -63,20 +65,20 @@ impl PingMessage {
 pub struct Ping {
     /// The name of the job.
     pub job: Box<str>,
-    /// What it says.
+    /// What the ping reports.
     pub signal: Signal,
     /// Pairs a start with its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_id: Option<Box<str>>,
-    /// How long the run took, if the job says so itself.
+    /// How long the run took, if the job reports that itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duration_ms: Option<u64>,
-    /// The end of its body.
+    /// The end of the request's body.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Output>,
 }
 
-/// What a ping says.
+/// What a ping reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Signal {
@@ -86,11 +88,11 @@ pub enum Signal {
     Success,
     /// A run has failed, perhaps with this exit status.
     Failure(Option<u8>),
-    /// Nothing but its output.
+    /// The ping only carries output.
     Log,
 }
 
-/// Lines that a job wrote. They may hold secrets, so `Debug` shows only their size.
+/// Lines that a job wrote. They may contain secrets, so `Debug` shows only their size.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "JobOutput"))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema), schemars(rename = "JobOutput"))]
@@ -105,15 +107,15 @@ impl fmt::Debug for Output {
 /// A report of the observer about jobs, on [`Report::KEY`].
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct JobsMessage {
-    /// Empty, for readers that know only reports.
+    /// An empty report, so that readers which know only [`Report`] accept the message.
     #[serde(flatten)]
     pub report: Report,
-    /// What is new.
+    /// The update about jobs.
     pub jobs: JobNews,
 }
 
 impl JobsMessage {
-    /// The report of `jobs`.
+    /// The message that carries `jobs`.
     #[must_use]
     pub fn new(jobs: JobNews, timestamp_ms: u64) -> Self {
         let (hosts, rules, notifications) = (Vec::new(), Vec::new(), Vec::new());
@@ -128,13 +130,13 @@ impl JobsMessage {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobNews {
-    /// The names of all jobs. Any other one was removed.
+    /// The names of all jobs. A job that is not listed was removed.
     Names(Vec<Box<str>>),
-    /// One job.
+    /// An update of one job.
     Job {
-        /// How it is now.
+        /// The job's current status.
         status: Box<JobStatus>,
-        /// Its runs that are new or have changed.
+        /// The runs that are new or have changed.
         runs: Vec<JobRun>,
     },
 }
@@ -142,38 +144,38 @@ pub enum JobNews {
 /// The settings and the state of one job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JobStatus {
-    /// Its name in the rules.
+    /// The job's name in the rules.
     pub name: Box<str>,
-    /// What people call it.
+    /// The name that people see.
     pub display_name: Option<DisplayName>,
-    /// The heading under which it is listed.
+    /// The heading under which the job is listed.
     pub group: Option<DisplayName>,
-    /// Absent while the observer cannot read the token.
+    /// The digest of the job's token; absent while the observer cannot read the token.
     pub token: Option<TokenDigest>,
-    /// Whether other methods than POST are refused.
+    /// Whether pings must use the method POST.
     pub post_only: bool,
-    /// Its schedule and grace time in words.
+    /// A description of the schedule and the grace time.
     pub schedule: Box<str>,
-    /// Whether its runs are only recorded.
+    /// Whether the job is paused: its runs are recorded, but raise no alerts.
     pub is_paused: bool,
-    /// Up while its last run has succeeded and the next is not overdue.
+    /// Up while the last run succeeded and the next one is not overdue.
     pub verdict: Verdict,
-    /// Since when it has that verdict.
+    /// Since when the job has had that verdict.
     pub since_ms: u64,
-    /// Why it is not up.
+    /// Why the job is not up.
     pub cause: Option<Box<str>>,
-    /// When its next run is expected; absent while it is down or paused.
+    /// When the next run is expected; absent while the job is down or paused.
     pub next_ms: Option<u64>,
-    /// When it is down unless a ping arrives; absent likewise.
+    /// When the job goes down unless a ping arrives; absent while it is down or paused.
     pub due_ms: Option<u64>,
-    /// When the run began that is under way.
+    /// When the current run began, if one is in progress.
     pub running_since_ms: Option<u64>,
-    /// The time of its last ping.
+    /// The time of the last ping.
     pub pinged_ms: Option<u64>,
 }
 
 impl JobStatus {
-    /// Until when the verdict holds without a further report.
+    /// Until when the verdict is valid without a further report.
     #[must_use]
     pub fn valid_until_ms(&self) -> Option<u64> {
         self.due_ms.map(|due_ms| due_ms.saturating_add(6 * HEARTBEAT_MS))
@@ -185,47 +187,47 @@ impl JobStatus {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct JobRun {
-    /// The time of its first ping, or when it was expected. It identifies the run.
+    /// The time of the run's first ping, or when the run was expected. It identifies the run.
     pub at_ms: u64,
-    /// What became of it.
+    /// The result of the run.
     pub outcome: RunOutcome,
-    /// From its start to its end.
+    /// The time from the run's start to its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duration_ms: Option<u64>,
     /// The exit status of a failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit_status: Option<u8>,
-    /// The end of its output. Only operators get it.
+    /// The end of the run's output. Only operators receive it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Output>,
 }
 
 impl JobRun {
-    /// A run of which nothing else is known.
+    /// A run with only a time and an outcome.
     #[must_use]
     pub const fn new(at_ms: u64, outcome: RunOutcome) -> Self {
         Self { at_ms, outcome, duration_ms: None, exit_status: None, output: None }
     }
 }
 
-/// What became of a run.
+/// The result of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RunOutcome {
-    /// It has started, and has time left.
+    /// The run has started, and still has time to finish.
     Running,
-    /// It reported a success.
+    /// The run reported a success.
     Success,
-    /// It reported a failure.
+    /// The run reported a failure.
     Failure,
-    /// It started, and did not report its end in time.
+    /// The run started, but did not report its end in time.
     Unfinished,
-    /// It was expected, and sent no ping.
+    /// The run was expected, but sent no ping.
     Missed,
-    /// It was due while the hub could not receive pings.
+    /// The run was due while the hub could not receive pings.
     Unknown,
-    /// This is no run, only output.
+    /// The entry is not a run, only output.
     Log,
 }

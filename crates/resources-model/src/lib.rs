@@ -1,4 +1,5 @@
-//! Messages, metrics, units and text. No I/O; only `clock` reads the time.
+//! Defines the data model of Resources: messages, metrics, units, and the texts that describe them.
+//! The crate does no I/O, and only `clock` reads the time.
 //!
 //! Internal to Resources: this interface may change in any release.
 

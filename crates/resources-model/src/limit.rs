@@ -1,25 +1,28 @@
-//! Limits of metrics: their units, and when a value exceeds them. The observer judges samples by
-//! them, and the web server replays them over history. No I/O.
+//! Defines the thresholds of metrics: their units, and when a value exceeds them. The observer
+//! evaluates samples with these functions, and the web server uses them to replay a threshold over
+//! history.
 
 mod units;
 
 pub use units::{Conversion, Unit, read_amount};
 
-/// How far below `raise` an alert is cleared when there is no `clear`, as a share of the limit…
+/// The default distance of `clear` below `raise`, as a share of `raise`.
 const CLEAR_SHARE: f64 = 0.05;
-/// … and in points for CPU, memory, swap and disks; at most half of the limit.
+/// The default distance for CPU, memory, swap and disks, in percentage points. It is capped at half
+/// of `raise`.
 const CLEAR_POINTS: f64 = 5.0;
 
-/// The value that raises an alert, and the one that counts from then on.
+/// A threshold with hysteresis: one value raises the alert, and another clears it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Bound {
-    /// Counts until the limit is exceeded.
+    /// The value that applies while the threshold is not exceeded.
     pub raise: f64,
-    /// Counts while it is exceeded.
+    /// The value that applies while the threshold is exceeded.
     pub clear: f64,
 }
 
-/// The `clear` of an upper limit that names none. `has_level` is true for CPU, memory, swap and disks.
+/// The default `clear` of an upper threshold. `has_level` is true for CPU, memory, swap and disks.
+/// The result is at least halfway between the `lower` threshold's `clear` and `raise`.
 #[must_use]
 pub fn default_clear(raise: f64, has_level: bool, lower: Option<Bound>) -> f64 {
     let clear = match has_level {
@@ -29,7 +32,8 @@ pub fn default_clear(raise: f64, has_level: bool, lower: Option<Bound>) -> f64 {
     clear.max(lower.map_or(f64::MIN, |lower| lower.clear).midpoint(raise))
 }
 
-/// Whether `value` is at or above `upper`, or below `lower`. It stays so until the value that clears.
+/// Whether `value` is at or above `upper`, or below `lower`. If the threshold `was_exceeded`, the
+/// `clear` values apply instead of the `raise` values.
 #[must_use]
 pub fn is_exceeded(
     upper: Option<Bound>,

@@ -1,5 +1,5 @@
-//! A sample as named numbers: the one walk that levels, history, rules, `/metrics` and the page use.
-//! No I/O.
+//! Presents a sample as named numbers with units. Levels, history, rules, `/metrics` and the
+//! dashboard all get their metrics from [`Sample::each_metric`], so they agree on names and values.
 //!
 //! ```
 //! # use resources_model::contract::Measure;

@@ -1,10 +1,12 @@
-//! Writes a value with its unit. [`read_amount`](crate::limit::read_amount) reads one.
+//! Formats a value with its unit. [`read_amount`](crate::limit::read_amount) parses one.
 //!
-//! The dashboard repeats both, and passes the same cases: `static/src/lib/cases/quantities.json`.
+//! The dashboard implements both again, and passes the same test cases:
+//! `static/src/lib/cases/quantities.json`.
 
 use crate::text::number;
 
-/// `93%`, `1,234 jobs`, `6.2 GiB`, `12.4 MB/s`. Sizes are in powers of 1024, traffic in powers of 1000.
+/// Formats a value such as `93%`, `1,234 jobs`, `6.2 GiB` or `12.4 MB/s`. Sizes use powers of 1024,
+/// and traffic powers of 1000.
 #[must_use]
 pub fn amount(value: f64, unit: &str) -> String {
     match unit {
@@ -17,19 +19,19 @@ pub fn amount(value: f64, unit: &str) -> String {
     }
 }
 
-/// A size in bytes.
+/// Formats a size in bytes, such as `6.2 GiB`.
 #[must_use]
 pub fn size(bytes: u64) -> String {
     amount(bytes as f64, "B")
 }
 
-/// A volume of traffic, in the powers of 1000 by which providers count it.
+/// Formats a volume of traffic in powers of 1000, as providers count it.
 #[must_use]
 pub fn decimal_size(bytes: f64) -> String {
     scaled(bytes, [1000.0, 999.5], &["B", "kB", "MB", "GB", "TB"])
 }
 
-/// `39%`, `0.4%`.
+/// Formats a percentage without decimals, unless it is below 10: `39%`, `0.4%`.
 #[must_use]
 pub fn whole_percentage(value: f64) -> String {
     rounded(value, 0) + "%"
@@ -43,7 +45,7 @@ fn scaled(mut value: f64, [base, next_from]: [f64; 2], units: &[&str]) -> String
     format!("{} {}", if power == 0 { rounded(value, 0) } else { three_digits(value) }, units[power])
 }
 
-/// At least one decimal below 100, none above.
+/// Formats a value with at least one decimal below 100, and none from 100 on.
 fn three_digits(value: f64) -> String {
     match rounded(value, 1) {
         _ if value >= 99.95 => rounded(value, 0),
@@ -52,7 +54,7 @@ fn three_digits(value: f64) -> String {
     }
 }
 
-/// A half rounds up, as in JavaScript. Rust would round it to the even digit.
+/// Rounds halves up, as JavaScript does. Rust would round them to the even digit.
 fn rounded(value: f64, decimals: usize) -> String {
     let is_exact = value.fract() != 0.0 && (value * 64.0).fract() == 0.0;
     number(if is_exact { value.next_up() } else { value }, decimals)

@@ -1,4 +1,4 @@
-//! Sample messages.
+//! Provides example messages for tests.
 
 #[cfg(feature = "zones")]
 pub mod silences;
@@ -8,7 +8,7 @@ use crate::contract::{
     Process, System, Temperature, Usage,
 };
 
-/// A measure of `host` with every figure set, of the size a real host sends.
+/// A measure of `host` with every metric set, about as large as a real host's.
 #[must_use]
 pub fn full_measure(host: &str, sequence: u64) -> Measure {
     Measure {

@@ -1,4 +1,5 @@
-//! Texts as people type, save and read them: in variables, lists, files and messages. No I/O.
+//! Parses and formats the texts that people type and read: environment variables, comma-separated
+//! lists, files and error messages. This module does no I/O.
 
 mod show;
 mod values;
@@ -13,13 +14,13 @@ pub use values::{
 /// The mark that some editors write before the text of a file.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// Why bytes are no text in UTF-8.
+/// Why bytes are not valid UTF-8 text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum EncodingError {
-    /// As Windows PowerShell and some editors save texts.
+    /// The bytes are UTF-16, which Windows PowerShell and some editors write.
     #[error("it is UTF-16; save it as UTF-8")]
     Utf16,
-    /// Mostly an umlaut of an older encoding, such as Latin-1.
+    /// The bytes have an invalid sequence, usually an accented letter in Latin-1.
     #[error("line {line} has a character that is not UTF-8; save it as UTF-8")]
     Other {
         /// The line of the first such character, from 1.
@@ -30,7 +31,7 @@ pub enum EncodingError {
 /// The text in `bytes`, without a byte-order mark.
 ///
 /// # Errors
-/// When they are in another encoding than UTF-8; says how to save them.
+/// If the bytes are not UTF-8. The error says how to save the file.
 pub fn decode(bytes: Vec<u8>) -> Result<String, EncodingError> {
     if is_utf16(&bytes) {
         return Err(EncodingError::Utf16);
@@ -45,27 +46,27 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, EncodingError> {
     })
 }
 
-/// `bytes` without the byte-order mark of UTF-8, for files that may have other bytes, too.
+/// Removes a UTF-8 byte-order mark from `bytes`, which need not be valid UTF-8.
 #[must_use]
 pub fn without_mark(bytes: &[u8]) -> &[u8] {
     bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
 }
 
-/// Whether `bytes` look like UTF-16: with its byte-order mark, or with the zero bytes that it has
-/// around ASCII.
+/// Whether `bytes` look like UTF-16: they begin with its byte-order mark, or with an ASCII
+/// character and its zero byte.
 #[must_use]
 pub const fn is_utf16(bytes: &[u8]) -> bool {
     matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, _, ..] | [_, 0, ..])
 }
 
-/// The line of a byte in `text`, from 1.
+/// The number of the line that contains the offset `byte`, counted from 1.
 #[must_use]
 pub fn line_at(text: &[u8], byte: usize) -> usize {
     text.iter().take(byte).filter(|byte| **byte == b'\n').count() + 1
 }
 
-/// `text` without what env files, shells and editors leave around a value: white space, a
-/// byte-order mark, and a pair of quotes.
+/// Removes the white space, byte-order mark and quotes that env files, shells and editors leave
+/// around a value.
 #[must_use]
 pub fn clean(text: &str) -> &str {
     let text = text.trim_matches(|c: char| c.is_whitespace() || c == BYTE_ORDER_MARK);
@@ -76,8 +77,8 @@ pub fn clean(text: &str) -> &str {
     unquoted.map_or(text, clean)
 }
 
-/// The elements of a list with commas between them, each [`clean`]; empty ones are left out. A comma
-/// in braces belongs to a pattern: `{a,b}`.
+/// Splits a comma-separated list, applies [`clean`] to each element, and skips empty ones. A comma
+/// inside braces is part of a pattern, as in `{a,b}`.
 #[must_use]
 pub fn list(text: &str) -> Vec<&str> {
     let mut depth = 0_usize;
@@ -92,7 +93,7 @@ pub fn list(text: &str) -> Vec<&str> {
     elements.map(clean).filter(|element| !element.is_empty()).collect()
 }
 
-/// A word that people write where a setting takes a file.
+/// A keyword that people write instead of a path, in a setting that takes a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Word {
     /// Such as `off` or `none`.
@@ -104,7 +105,7 @@ pub enum Word {
 }
 
 impl Word {
-    /// The word that `text` is, in upper or lower case. `./off` is a file.
+    /// Recognizes a keyword, ignoring case. `./off` is a path, not a keyword.
     #[must_use]
     pub fn of(text: &str) -> Option<Self> {
         match text.to_ascii_lowercase().as_str() {
@@ -116,7 +117,7 @@ impl Word {
     }
 }
 
-/// What serde calls the types of Rust, and what people call them.
+/// serde's names for Rust types, and their replacements for users.
 const TYPES: [(&str, &str); 10] = [
     ("f64", "a number"),
     ("u64", "a whole number of at least 0"),
@@ -130,8 +131,8 @@ const TYPES: [(&str, &str); 10] = [
     ("an array of length 3", "a list of 3"),
 ];
 
-/// A message of serde without the types of Rust that it names. `table` is what the format calls names
-/// with values, such as "an object".
+/// Replaces the Rust types in a serde error `message` with plain words. `table` is the format's
+/// term for a map, such as "an object".
 #[must_use]
 pub fn without_types(message: &str, table: &str) -> String {
     let Some((found, expected)) = message.rsplit_once(", expected ") else {
@@ -166,7 +167,7 @@ mod tests {
             ("\"'web'\"", "web"),
             ("", ""),
             ("\"\"", ""),
-            // Not around the whole value.
+            // Quotes that do not enclose the whole value are kept.
             ("\"", "\""),
             ("\"a\" \"b\"", "\"a\" \"b\""),
             ("note=\"a b\"", "note=\"a b\""),

@@ -1,4 +1,4 @@
-//! Times as people write and read them.
+//! Parses the dates and times that people type, and formats times for spreadsheets.
 
 use jiff::Timestamp;
 use jiff::civil::{Date, ISOWeekDate, Weekday};
@@ -7,9 +7,9 @@ use jiff::tz::Offset;
 const MINUTE_MS: i64 = 60_000;
 const HOUR_MS: i64 = 60 * MINUTE_MS;
 
-/// Reads a date or a time in a form of ISO 8601, such as `2026-01-31`, which is the begin of that day,
-/// `2026-01-31T18:00:00Z`, `2026-W05-6 18:00` or `20260131T1800+0100`; in UTC unless it has an offset.
-/// Returns milliseconds since the Unix epoch.
+/// Parses an ISO 8601 date or time, such as `2026-01-31T18:00:00Z`, `2026-W05-6 18:00` or
+/// `20260131T1800+0100`. A date alone means the start of that day, and a time without an offset is
+/// in UTC. Returns milliseconds since the Unix epoch.
 #[must_use]
 pub fn parse_time(text: &str) -> Option<u64> {
     let text = text.trim().to_ascii_uppercase().replace('\u{2212}', "-");
@@ -27,7 +27,7 @@ pub fn is_date(text: &str) -> bool {
     date(&text.trim().to_ascii_uppercase()).is_some()
 }
 
-/// A calendar date, a week date or an ordinal date, with all its hyphens or with none.
+/// Parses a calendar date, a week date or an ordinal date, with all its hyphens or with none.
 fn date(text: &str) -> Option<Date> {
     let text = text.strip_prefix("+00").unwrap_or(text);
     let shape: String = text.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
@@ -51,7 +51,7 @@ fn date(text: &str) -> Option<Date> {
     }
 }
 
-/// A time of day with its offset, as the time since midnight in UTC.
+/// Parses a time of day with its offset, and returns the time since midnight in UTC.
 fn time_in_utc_ms(text: &str) -> Option<i64> {
     let end = text.find(|c: char| !c.is_ascii_digit() && !":.,".contains(c));
     let (time, zone) = text.split_at(end.unwrap_or(text.len()));
@@ -60,7 +60,7 @@ fn time_in_utc_ms(text: &str) -> Option<i64> {
 }
 
 fn offset_ms(zone: &str) -> Option<i64> {
-    // The name of a zone adds nothing to an offset. Alone it is refused.
+    // A zone name after an offset is ignored. A zone name without an offset is an error.
     let zone = match zone.strip_suffix(']').and_then(|zone| zone.split_once('[')) {
         Some((offset, _)) if !offset.trim().is_empty() => offset,
         _ => zone,
@@ -71,15 +71,15 @@ fn offset_ms(zone: &str) -> Option<i64> {
     }
     let (sign, size) = match name.strip_prefix('-') {
         Some(size) => (-1, size),
-        // In an address, a plus that is not escaped arrives as a space.
+        // In a URL, an unescaped plus arrives as a space.
         None => (1, name.strip_prefix('+').unwrap_or(name)),
     };
     let size_ms = clock_ms(size).filter(|size_ms| *size_ms < 24 * HOUR_MS)?;
     (!size.contains(['.', ','])).then_some(sign * size_ms)
 }
 
-/// Hours, minutes and seconds of two digits each, with or without colons. The last ones may be left
-/// out, and the last one that is there may have a fraction.
+/// Parses hours, minutes and seconds of two digits each, with or without colons. Trailing parts may
+/// be omitted, and the last part may have a fraction.
 fn clock_ms(text: &str) -> Option<i64> {
     let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
     let shape: String = whole.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
@@ -100,7 +100,7 @@ fn clock_ms(text: &str) -> Option<i64> {
     Some(time_ms + last_unit_ms * fraction.parse::<i64>().ok()? / scale)
 }
 
-/// A time as spreadsheets read it, in UTC: `2026-01-31 18:00:00`.
+/// Formats a Unix time as spreadsheets read it, in UTC: `2026-01-31 18:00:00`.
 pub fn in_table(seconds: u64) -> String {
     let time = i64::try_from(seconds).ok().and_then(|seconds| Timestamp::from_second(seconds).ok());
     time.map(|time| time.strftime("%Y-%m-%d %H:%M:%S").to_string()).unwrap_or_default()

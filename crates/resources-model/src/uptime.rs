@@ -1,8 +1,8 @@
-//! Uptime by period, for the API and the status page.
+//! Defines the periods over which the API and the status page report uptime.
 
 use serde::{Deserialize, Serialize};
 
-/// A time that ends now.
+/// A period that ends now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -22,26 +22,26 @@ pub enum Period {
 }
 
 impl Period {
-    /// The shortest first.
+    /// All periods, shortest first.
     pub const ALL: [Self; 4] = [Self::Day, Self::Week, Self::Month, Self::Year];
 
-    /// Its word in the API.
+    /// The period's name in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         ["24h", "7d", "30d", "365d"][self as usize]
     }
 
-    /// How long it is.
+    /// The length of the period.
     pub const fn length_ms(self) -> u64 {
         [1, 7, 30, 365][self as usize] * 24 * 3_600_000
     }
 
-    /// Into how many bars it is divided.
+    /// The number of bars into which the period is divided.
     pub const fn bars(self) -> u64 {
         [48, 42, 30, 73][self as usize]
     }
 
-    /// When it begins.
+    /// When the period begins, if it ends at `now_ms`.
     pub const fn start_ms(self, now_ms: u64) -> u64 {
         now_ms.saturating_sub(self.length_ms())
     }
@@ -58,26 +58,27 @@ pub struct PeriodUptime {
     pub from_ms: u64,
     /// The length of each bar.
     pub step_ms: u64,
-    /// The whole period.
+    /// The times of the whole period.
     pub total: Times,
-    /// Its parts, the oldest first.
+    /// The times of each bar, oldest first.
     pub bars: Vec<Times>,
 }
 
-/// How a time divides.
+/// How much of a time span was up, down, unknown or in maintenance.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Times {
-    /// Up, outside maintenance.
+    /// Time up, outside maintenance.
     pub up_ms: u64,
-    /// Down, outside maintenance.
+    /// Time down, outside maintenance.
     pub down_ms: u64,
-    /// Nobody knows, also before the first result.
+    /// Time without a known state, including the time before the first result.
     pub unknown_ms: u64,
-    /// In maintenance.
+    /// Time in maintenance.
     pub maintenance_ms: u64,
-    /// Up of up and down, rounded down to three decimals; absent when both are zero.
+    /// `up_ms` as a percentage of `up_ms` plus `down_ms`, rounded down to three decimals; absent if
+    /// both are zero.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percent: Option<f64>,
 }

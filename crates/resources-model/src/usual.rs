@@ -1,8 +1,9 @@
-//! The range in which a metric usually is. The observer raises alerts by it, and the dashboard draws it.
-//! No I/O, no clock.
+//! Computes the usual range of a metric. The observer raises alerts when a metric leaves it, and
+//! the dashboard draws it. This module does no I/O and reads no clock.
 //!
-//! The range is the envelope of the last four weeks, plus a margin. So whatever has happened once is usual,
-//! at any time of day: on real servers, rhythms by the hour are too loose to alert on.
+//! The range is the envelope of the last four weeks, plus a margin. Whatever has happened once is
+//! therefore usual at any time of day. On real servers, hourly patterns are too irregular to alert
+//! on.
 
 use std::ops::{Range, RangeInclusive};
 
@@ -10,11 +11,11 @@ use crate::metric::MetricName;
 
 /// An hour in milliseconds. Hours are counted from the Unix epoch.
 pub const HOUR_MS: u64 = 3_600_000;
-/// The latest hours are left out, or a slow drift would widen its own range.
+/// The latest hours are excluded, because a slow drift would otherwise widen its own range.
 const LAG_HOURS: u64 = 6;
-/// With the hours that are left out, two days.
+/// The minimum age of the first value. Together with [`LAG_HOURS`] it is two days.
 const LEAST_SPAN_HOURS: u64 = 42;
-/// A script may send only one value a day.
+/// The minimum number of hours with a value. It is low because a script may send one value a day.
 const LEAST_HOURS: usize = 14;
 /// How many hours back [`band`] looks at most.
 pub const HOURS_BACK: u64 = 28 * 24 + 1;
@@ -25,14 +26,15 @@ pub const fn learned_hours(hour: u64) -> Range<u64> {
     hour.saturating_sub(HOURS_BACK)..hour.saturating_sub(LAG_HOURS)
 }
 
-/// Whether values in so many of those `hours` suffice, when the first is `span` hours before their end.
+/// Whether there is enough data for a range: `hours` of the [`learned_hours`] have a value, and the
+/// first of them is `span` hours before their end.
 #[must_use]
 pub const fn is_learned(hours: usize, span: u64) -> bool {
     hours >= LEAST_HOURS && span >= LEAST_SPAN_HOURS
 }
 
-/// The usual range of the hourly average of the metric `name` in `hour`; `None` until it is known for two
-/// days. `mean_of` gives its mean in an earlier hour.
+/// The usual range of the hourly average of the metric `name` in `hour`; `None` until the metric
+/// has been known for two days. `mean_of` returns the metric's mean in an earlier hour.
 pub fn band(
     name: &str,
     hour: u64,
@@ -66,7 +68,7 @@ impl Timescale {
         }
     }
 
-    /// The usual range of the metric `name`, whose average was within `seen`.
+    /// The usual range of the metric `name`, whose moving average has stayed within `seen`.
     #[must_use]
     pub fn band(self, name: &str, seen: RangeInclusive<f64>) -> RangeInclusive<f64> {
         let (low, high) = seen.into_inner();
@@ -74,7 +76,8 @@ impl Timescale {
             Self::Minutes => (0.05, 0.2),
             Self::Hour => (0.3, 0.01),
         };
-        // Only a metric with a natural scale has a least margin. Others may have any unit and sign.
+        // Only a metric with a natural scale has a minimum margin. Others may have any unit and
+        // sign.
         let (scale, least, most) =
             match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
                 Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),

@@ -1,4 +1,4 @@
-//! The time zones of settings files and of repeating silences.
+//! Implements the time zones of settings files and repeating silences, with jiff's database.
 
 use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, Zoned};
@@ -10,7 +10,7 @@ use crate::calendar;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "String")]
 pub struct Zone {
-    /// As it was written.
+    /// The name or the offset as it was written.
     pub name: Box<str>,
     zone: TimeZone,
 }
@@ -32,7 +32,7 @@ impl TryFrom<String> for Zone {
     }
 }
 
-/// `+02:00`, `+0200`, `+02`, or one of them behind `UTC` or `GMT`.
+/// Parses `+02:00`, `+0200` or `+02`, optionally after `UTC` or `GMT`.
 fn offset(name: &str) -> Option<TimeZone> {
     let name = name.to_ascii_uppercase();
     let name = ["UTC", "GMT"].iter().find_map(|base| name.strip_prefix(base)).unwrap_or(&name);
@@ -61,18 +61,19 @@ impl calendar::TimeZone for Zone {
 }
 
 impl Zone {
-    /// The moment of a local time.
+    /// Converts a local date and time in this zone to a timestamp.
     pub fn moment(&self, local: jiff::civil::DateTime) -> Option<Timestamp> {
         self.zone.to_timestamp(local).ok()
     }
 
-    /// Date and time of day at a moment.
+    /// The local date and time at `time_ms`.
     pub fn at(&self, time_ms: u64) -> Zoned {
         timestamp(time_ms).to_zoned(self.zone.clone())
     }
 }
 
-/// Shows as RFC 3339 in UTC. The last day of the year 9999 is cut off.
+/// Converts `time_ms` to a timestamp, which displays as RFC 3339 in UTC. Times on the last day of
+/// the year 9999 are clamped to jiff's maximum.
 pub fn timestamp(time_ms: u64) -> Timestamp {
     let exact = i64::try_from(time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     exact.unwrap_or(Timestamp::MAX)

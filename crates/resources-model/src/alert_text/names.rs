@@ -1,4 +1,4 @@
-//! What alerts call their subjects.
+//! Names the subject of an alert for people, such as `disk /var` or `the hub's certificate`.
 
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertMessage, List};
@@ -9,7 +9,7 @@ use crate::metric::MetricName;
 pub fn owner_name(alert: &AlertMessage) -> &str {
     let subject = Subject::of(alert);
     match &alert.display_name {
-        // An alert about a shared name is about the real one.
+        // An alert about a shared host name must show that name, not the display name.
         Some(name) if subject != Subject::SharedName => name.as_str(),
         _ => subject.check().map_or(alert.host.as_str(), |name| {
             name.strip_prefix(crate::jobs::PREFIX).unwrap_or(name)
@@ -17,7 +17,7 @@ pub fn owner_name(alert: &AlertMessage) -> &str {
     }
 }
 
-/// `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
+/// The name of the alert's subject: `CPU`, `disk /var`, `nginx.service`, `memory of container db`.
 pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
     match Subject::of(alert) {
         Subject::Host | Subject::Pipeline | Subject::SharedName => "the host".to_owned(),
@@ -46,7 +46,7 @@ pub fn item_name(kind: &str, name: &str) -> String {
 fn metric_name(resource: &str, sensor: Option<&str>) -> String {
     let name = MetricName::of_resource(resource);
     if let Some((item, column)) = name.item.zip(name.column) {
-        // The value says that it is a usage, as it does for a disk.
+        // The word "used" is left out, as for a disk: the value shows that it is a usage.
         return match column.strip_suffix("_used").unwrap_or(column) {
             "used" | "value" => item_name(name.kind, item),
             column => format!("{} of {}", spelled(column), item_name(name.kind, item)),
@@ -64,7 +64,7 @@ fn metric_name(resource: &str, sensor: Option<&str>) -> String {
     }
 }
 
-/// `OOM kills` for `oom_kills`.
+/// Spells an identifier for people: `oom_kills` becomes `OOM kills`.
 fn spelled(name: &str) -> String {
     const ACRONYMS: [&str; 8] = ["cpu", "crc", "gpu", "oom", "raid", "smart", "tls", "ups"];
     let spell =
@@ -72,7 +72,7 @@ fn spelled(name: &str) -> String {
     name.split('_').map(spell).collect::<Vec<_>>().join(" ")
 }
 
-/// `text` as the start of a line. A name that a user chose keeps its case.
+/// Capitalizes the first letter of `text`, unless it begins with a name that a user chose.
 pub(super) fn capitalized(mut text: String, alert: &AlertMessage) -> String {
     let own = alert.resource.as_deref().and_then(|it| it.split_once(':'));
     let own = own.filter(|(kind, _)| matches!(*kind, "service" | "check" | "figure" | "event"));

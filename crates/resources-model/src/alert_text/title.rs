@@ -1,4 +1,4 @@
-//! The title of an alert: the thing and its trouble, short enough for a lock screen.
+//! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
 use super::{Words, duration};
@@ -6,7 +6,7 @@ use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertKind, AlertMessage, EndReason};
 use crate::text::plain_line;
 
-/// Such as `nightly-backup failed on web1`.
+/// The title of `alert`, such as `nightly-backup failed on web1`.
 #[must_use]
 pub fn title(alert: &AlertMessage) -> String {
     let (words, progress) = (Words::short(alert), alert.progress());
@@ -33,7 +33,7 @@ pub fn title(alert: &AlertMessage) -> String {
     plain_line(&capitalized(title, alert))
 }
 
-/// The title of the problem of `alert` when it recurs, such as `web1 keeps going offline`.
+/// The title of `alert` as a recurring problem, such as `web1 keeps going offline`.
 #[must_use]
 pub fn recurring_title(alert: &AlertMessage) -> String {
     let words = Words::short(alert);
@@ -49,7 +49,7 @@ impl<'a> Words<'a> {
         words
     }
 
-    /// `disk /var on web1`, `web1` or `shop`.
+    /// The subject with its host, such as `disk /var on web1`, `web1` or `shop`.
     fn thing(&self) -> String {
         let host = self.owner;
         match self.subject {

@@ -1,34 +1,34 @@
-//! A person acknowledges an alert.
+//! Defines the message with which a person acknowledges an alert.
 
 use serde::{Deserialize, Serialize};
 
 use super::range::{self, text, time, written};
 use super::{HostName, Kind, Rejection, decode};
 
-/// A person has seen an alert and takes care of it, published to `<host>.acknowledgement`: no
-/// reminders follow for this episode.
+/// States that a person is handling an alert, which stops its reminders. It is published to
+/// `<host>.acknowledgement`.
 ///
-/// Of several for one episode the one with the latest [`timestamp_ms`](Self::timestamp_ms) counts.
+/// If an alert has several, the one with the latest [`timestamp_ms`](Self::timestamp_ms) wins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Acknowledgement {
-    /// The episode: the `id` of its alerts.
+    /// The `id` of the alert.
     pub id: Box<str>,
-    /// The host the episode is about.
+    /// The host that the alert is about.
     pub host: HostName,
-    /// Who acknowledges it.
+    /// The name of the person.
     pub by: Box<str>,
-    /// Their note.
+    /// The person's note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
-    /// When they did: milliseconds since the Unix epoch, UTC.
+    /// The time of the acknowledgement, in milliseconds since the Unix epoch.
     pub timestamp_ms: u64,
 }
 
 impl Acknowledgement {
-    /// Most characters of [`by`](Self::by), at least one of which is no space.
+    /// The maximum length of [`by`](Self::by), which must not be blank.
     pub const MAX_BY_CHARACTERS: usize = range::MAX_BY_CHARACTERS;
 
-    /// Most characters of [`note`](Self::note).
+    /// The maximum length of [`note`](Self::note).
     pub const MAX_NOTE_CHARACTERS: usize = 500;
 
     /// Reads and checks a message received on routing key `key`.

@@ -1,4 +1,4 @@
-//! An alert: a condition that began or ended.
+//! Defines the released fields of an alert, the message that says that a problem began or ended.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,68 +6,70 @@ use super::figure::validate_unit;
 use super::range::{PERCENTAGE, integer, percentage, snap_to_bounds, text, time};
 use super::{HostName, Kind, Level, Process, Rejection, decode};
 
-/// A condition of one resource of one host that began or ended, published to `<host>.alert`.
+/// States that a condition of a host or of one of its resources began or ended. It is published to
+/// `<host>.alert`.
 ///
-/// Reminders aside, raised and cleared strictly alternate for one host, resource and kind. Some
-/// kinds exclude each other: see [`AlertKind::slot`]. An observer that runs with an older copy of
-/// its state may raise an alert a second time, with another `id`: then the first episode has ended.
+/// Apart from reminders, `raised` and `cleared` strictly alternate for one host, resource and kind.
+/// Some kinds exclude each other: see [`AlertKind::slot`]. An observer that runs with an older copy
+/// of its state may raise an alert a second time, with another `id`. The first alert has then
+/// ended.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Alert {
-    /// Identifies the episode: the same for its raised and its cleared message.
+    /// Identifies the alert: the messages that raise and clear it have the same id.
     pub id: Box<str>,
-    /// The host it is about.
+    /// The host that the alert is about.
     pub host: HostName,
-    /// The resource it is about, named as in an analysis; absent when it is the whole host.
+    /// The resource that the alert is about, named as in an analysis; absent for the whole host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// Whether it began or ended.
+    /// Whether the condition began or ended.
     pub state: AlertState,
-    /// What kind of condition it is.
+    /// The kind of condition.
     pub kind: AlertKind,
-    /// Level at that moment, where the condition has one.
+    /// The level at the time of the message, if the condition has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
-    /// Usage at that moment, 0–100, where the condition has one.
+    /// The usage at the time of the message, 0–100, if the condition has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percentage: Option<f64>,
-    /// Figures that explain it, and its cause.
+    /// Metrics that explain the alert, and its likely cause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
     /// Number of this reminder, from 1; absent in the message that raises the alert.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<u64>,
-    /// When the condition began: milliseconds since the Unix epoch, UTC.
+    /// When the condition began, in milliseconds since the Unix epoch.
     pub since_ms: u64,
-    /// When this message was made: milliseconds since the Unix epoch, UTC.
+    /// When this message was created, in milliseconds since the Unix epoch.
     pub timestamp_ms: u64,
 }
 
-/// What explains an alert, as far as it is known.
+/// Metrics that explain an alert, as far as they are known.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct AlertDetails {
-    /// The figure at that moment, where it is not the usage of a resource.
+    /// The metric's value at the time of the alert, unless the alert has a `percentage` instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<f64>,
     /// The unit of `value` and `usual`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
-    /// The sensor that is hottest.
+    /// The label of the hottest sensor.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sensor: Option<Box<str>>,
-    /// The lowest and the highest value that is usual in this hour of the week.
+    /// The lower and the upper bound of the metric's usual range.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub usual: Option<[f64; 2]>,
-    /// The processes that use most of the resource, the first one most.
+    /// The processes that use most of the resource, in descending order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub processes: Vec<Process>,
     /// How fast the used space of a disk grows; negative when it shrinks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub growth_bytes_per_hour: Option<f64>,
-    /// In how long the disk is full at that pace.
+    /// The time until the disk is full at that rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub full_in_ms: Option<u64>,
 }
@@ -86,9 +88,9 @@ impl AlertDetails {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AlertState {
-    /// It began.
+    /// The condition began.
     Raised,
-    /// It ended.
+    /// The condition ended.
     Cleared,
 }
 
@@ -98,34 +100,35 @@ pub enum AlertState {
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum AlertKind {
-    /// A resource reached a level, or another figure its limit.
+    /// A resource reached a level, or another metric crossed its threshold.
     Level,
-    /// The host sends nothing.
+    /// The host is offline: it sends no samples.
     Silent,
-    /// A resource keeps changing its level: one alert instead of many, until it is calm.
+    /// A resource keeps changing its level. One alert stands for all changes until it is stable.
     Flapping,
     /// The host's tracker was asked to stop, and its last measure says so.
     Stopped,
-    /// The host restarted, or its tracker did without a last measure that says it stops.
+    /// The host restarted, or its tracker restarted without announcing that it would stop.
     Restarted,
-    /// The host's clock is off.
+    /// The host's clock is wrong.
     Clock,
-    /// No analysis arrives from any host, because the broker or the analyzers are away. Its host is
-    /// [`Alert::PIPELINE`].
+    /// No analysis arrives from any host, because the broker or the analyzers are down. The alert's
+    /// host is [`Alert::PIPELINE`].
     Pipeline,
-    /// A disk will be full soon at its present pace.
+    /// A disk will be full soon at its current rate of growth.
     Filling,
-    /// A figure is far from what it was in the same hour of the last weeks.
+    /// A metric is far outside its usual range of the last four weeks.
     Unusual,
-    /// An event that must come regularly did not.
+    /// An event that is expected regularly did not arrive.
     Missing,
-    /// A service failed.
+    /// A service, another list item, a check or a part of the hub failed.
     Failed,
 }
 
 impl AlertKind {
-    /// Kinds with the same slot exclude each other: a resource has an alert of `level` or
-    /// `flapping`, a host one of `silent` or `stopped`, never both.
+    /// The kind that represents this kind's slot. Kinds with the same slot exclude each other: a
+    /// resource never has both `level` and `flapping`, and a host never both `silent` and
+    /// `stopped`.
     #[must_use]
     pub const fn slot(self) -> Self {
         match self {
@@ -137,19 +140,21 @@ impl AlertKind {
 }
 
 impl Alert {
-    /// The host name of alerts about the way from trackers to the observer. No machine has it.
+    /// The reserved `host` of alerts about the hub, including the path from trackers to the
+    /// observer.
     pub const PIPELINE: &str = "resources.pipeline";
 
-    /// The host name of alerts about checks, which belong to no single place. No machine has it.
+    /// The reserved `host` of alerts about checks, which belong to no single location.
     pub const CHECKS: &str = "resources.checks";
 
-    /// Whether `host` is one of these two names, and so no machine.
+    /// Whether `host` is [`PIPELINE`](Self::PIPELINE) or [`CHECKS`](Self::CHECKS), and so no real
+    /// host.
     #[must_use]
     pub fn is_reserved_host(host: &str) -> bool {
         host == Self::PIPELINE || host == Self::CHECKS
     }
 
-    /// Whether an observer may have made this id: 16 hexadecimal digits.
+    /// Whether `id` has the form of the observer's alert ids: 16 hexadecimal digits.
     #[must_use]
     pub fn is_id_of_observer(id: &str) -> bool {
         id.len() == 16 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))

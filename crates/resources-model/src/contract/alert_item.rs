@@ -1,4 +1,4 @@
-//! How a collector describes the container, service or device that an alert is about.
+//! Carries a collector's description of the container, service or device that an alert is about.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,32 +6,32 @@ use super::decode::is_false;
 use super::{Item, List};
 use crate::text::plain_line;
 
-/// The collector's words for an item and its problem.
+/// A collector's description of an item and its problem.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct AlertItem {
-    /// Its name with its kind, such as `Drive Example A1`.
+    /// The item's kind and name, such as `Drive Example A1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Box<str>>,
     /// What is wrong, such as `is on battery`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<Box<str>>,
-    /// A command that shows more, to be run on the host by a person.
+    /// A command that a person can run on the host to see more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub investigate: Option<Box<str>>,
-    /// Whether it has disappeared from its host, which an operator may dismiss.
+    /// Whether the item has disappeared from its host. An operator may dismiss such an alert.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub missing: bool,
 }
 
 impl AlertItem {
-    /// The longest `item_title`, a space, and the longest name.
+    /// The maximum length of a text: the longest `item_title`, a space, and the longest item name.
     const MAX_TEXT: usize = 65 + Item::MAX_TEXT;
 
-    /// The description of an `item` of `list`, unless the collector gives none.
+    /// The description of `item` of `list`; `None` if the collector gives none.
     #[must_use]
     pub fn of(list: &List, item: &Item) -> Option<Box<Self>> {
         let described = Self {
@@ -49,7 +49,7 @@ impl AlertItem {
         Self { title: Some(title.into()), ..Self::default() }.sanitized()
     }
 
-    /// The same with plain lines, and without texts that are blank or too long.
+    /// Turns each text into one plain line, and drops texts that are blank or too long.
     pub(super) fn sanitized(mut self) -> Self {
         for text in [&mut self.title, &mut self.problem, &mut self.investigate] {
             let fits =

@@ -1,4 +1,4 @@
-//! An alert as it is published: with the reason of its end, and a note.
+//! Defines the complete alert message: the released [`Alert`] and the fields that were added later.
 
 use std::ops::{Deref, DerefMut};
 
@@ -18,34 +18,36 @@ pub struct AlertMessage {
     /// The condition that began or ended.
     #[serde(flatten)]
     pub alert: Alert,
-    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). The update that makes an
-    /// alert dormant has one only if its episode ended without a recovery.
+    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). An update that
+    /// makes an alert dormant has a reason only if the episode ended without a recovery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
-    /// When the problem of a recovered alert ended, by the clock of `since_ms`. Read it with
+    /// When the problem of a recovered alert ended, by the same clock as `since_ms`. Read it with
     /// [`end_ms`](Self::end_ms).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_ms: Option<u64>,
-    /// The cause in words, where no metric explains the alert.
+    /// The cause as text, for alerts that no metric explains.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
-    /// The display name of its host; for an alert about a check or a certificate, that of the check.
+    /// The display name of the host, or of the check if the alert is about a check or its
+    /// certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<DisplayName>,
-    /// The labels of its host, if that has any.
+    /// The host's labels, if it has any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Box<Labels>>,
-    /// The collector's description of the item that it is about.
+    /// The collector's description of the item that the alert is about.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item: Option<Box<AlertItem>>,
-    /// That item's last output. It may hold secrets.
+    /// The item's last log lines. They may contain secrets.
     #[serde(default, skip_serializing_if = "LogLines::is_empty")]
     pub log_lines: LogLines,
-    /// How it has changed or recurred. Read it with [`progress`](Self::progress).
+    /// How the alert has changed or recurred. Read it with [`progress`](Self::progress).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<Box<AlertProgress>>,
-    /// Whether it only updates an open alert, and notifies nobody. Such a message travels in a
-    /// [`ReportMessage`](super::ReportMessage), so subscribers of `#.alert` never act on it.
+    /// Whether this message only updates an open alert and notifies nobody. An update travels
+    /// inside a [`ReportMessage`](super::ReportMessage), so subscribers of `#.alert` never act on
+    /// it.
     #[serde(default, skip_serializing_if = "is_false")]
     pub is_update: bool,
 }
@@ -57,9 +59,9 @@ pub struct AlertMessage {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum EndReason {
-    /// The problem was seen to be over.
+    /// The problem was observed to be over.
     Recovered,
-    /// The problem goes on under another alert of the same host.
+    /// The problem continues under another alert of the same host.
     Replaced,
     /// A person removed the host.
     HostRemoved,
@@ -71,19 +73,19 @@ pub enum EndReason {
     Gone,
     /// The item no longer fails, but it is not healthy: a warning remains.
     Improved,
-    /// A reason of a newer publisher.
+    /// A reason that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
 
 impl EndReason {
-    /// Whether the end is good news. No other end is worded or coloured as one.
+    /// Whether the problem is known to be over. Only this end is worded and coloured as good news.
     #[must_use]
     pub const fn is_recovery(self) -> bool {
         matches!(self, Self::Recovered)
     }
 
-    /// Whether the end may resolve an incident: the failure is over, or it is the act of a person.
+    /// Whether this end may resolve an incident: the failure is over, or a person ended the alert.
     #[must_use]
     pub const fn resolves_incident(self) -> bool {
         matches!(self, Self::Recovered | Self::Improved | Self::HostRemoved | Self::RuleRemoved)
@@ -91,41 +93,43 @@ impl EndReason {
 }
 
 impl AlertMessage {
-    /// Longest [`note`](Self::note), in characters.
+    /// The maximum length of [`note`](Self::note), in characters.
     pub const MAX_NOTE: usize = 500;
 
-    /// The `resource` of the `failed` alert of a host whose name two machines use.
+    /// The `resource` of the `failed` alert that is raised when two hosts use the same name.
     pub const SHARED_NAME: &str = "host-name";
 
-    /// How the `resource` of the `failed` alert about a list begins that is stale or cannot be read. The
-    /// kind of the list follows.
+    /// The `resource` prefix of the `failed` alert about a stale or unreadable list. The list's
+    /// kind follows.
     pub const UNKNOWN_LIST: &str = "list:";
 
-    /// How the `resource` of the `failed` alert of [`Alert::PIPELINE`] begins that is raised for a
-    /// reaction whose notifications keep failing. The name of the reaction follows.
+    /// The `resource` prefix of the `failed` alert of [`Alert::PIPELINE`] about a notification
+    /// channel that keeps failing. The channel's name follows.
     pub const FAILING_REACTION: &str = "notification:";
 
     /// The `resource` of the `failed` alert of [`Alert::PIPELINE`] that is raised while the
-    /// observer's own disk is nearly full. The note says how much is free.
+    /// observer's disk is nearly full. The note says how much space is free.
     pub const HUB_DISK: &str = "hub-disk";
 
-    /// The same while a file with the observer's state is damaged, or cannot be written. The note names the file.
+    /// The `resource` of the hub's alert while a file with the observer's state is damaged or
+    /// cannot be written. The note names the file.
     pub const HUB_DATABASE: &str = "hub-database";
 
-    /// The same while a certificate of the hub is about to expire, or has expired. The note says when.
+    /// The `resource` of the hub's alert while one of its certificates is about to expire or has
+    /// expired. The note says when.
     pub const HUB_CERTIFICATE: &str = "hub-certificate";
 
-    /// The same while there are jobs, and no web server receives their pings.
+    /// The `resource` of the hub's alert while jobs exist but no web server receives their pings.
     pub const HUB_PINGS: &str = "hub-pings";
 
-    /// How the `resource` of the `failed` alert of [`Alert::CHECKS`] begins that is raised for a check
-    /// that is down. The name of the check follows.
+    /// The `resource` prefix of the `failed` alert of [`Alert::CHECKS`] about a check that is down.
+    /// The check's name follows.
     pub const CHECK: &str = "check:";
 
-    /// The same for a check whose certificate ends soon.
+    /// The `resource` prefix of the alert about a check whose certificate expires soon.
     pub const CERTIFICATE: &str = "certificate:";
 
-    /// The `resource` of the `failed` alert of a place whose checks all fail.
+    /// The `resource` of the `failed` alert about a location whose checks all fail.
     pub const CUT_OFF: &str = "cut-off";
 
     /// The message that clears `alert` for `reason`.
@@ -135,27 +139,27 @@ impl AlertMessage {
         Self { reason: Some(reason), ..alert.into() }
     }
 
-    /// Why the alert ended; `None` while it is raised. A publisher that names no reason reports a
-    /// recovery.
+    /// Why the alert ended; `None` while it is raised. A cleared alert without a reason counts as
+    /// recovered.
     #[must_use]
     pub fn end_reason(&self) -> Option<EndReason> {
         (self.state == AlertState::Cleared).then(|| self.reason.unwrap_or(EndReason::Recovered))
     }
 
-    /// How it has changed or recurred; the default if it has done neither.
+    /// How the alert has changed or recurred; the default if it has done neither.
     #[must_use]
     pub fn progress(&self) -> AlertProgress {
         self.progress.as_deref().copied().unwrap_or_default()
     }
 
-    /// When its latest episode began.
+    /// When the alert's latest episode began.
     #[must_use]
     pub fn episode_ms(&self) -> u64 {
         self.progress().recurrence.map_or(self.since_ms, |recurrence| recurrence.latest_ms)
     }
 
-    /// When its latest episode ended, for a message that says so. The message comes later by the clear
-    /// hold, and by the age of a backlog.
+    /// When the latest episode ended, if this message reports an end. The message itself is created
+    /// later: after the hold time for clearing, and after any backlog of samples.
     #[must_use]
     pub fn end_ms(&self) -> u64 {
         let of_episode = self.progress().recurrence.and_then(|recurrence| recurrence.ended_ms);
@@ -184,7 +188,8 @@ impl AlertMessage {
             progress: Option<AlertProgress>,
         }
         let alert = Alert::decode(key, body)?;
-        // Other publishers may use these names for fields of their own, which must not cost the alert.
+        // Other publishers may use these names for their own fields. That must not reject the
+        // alert.
         let Ok(OtherFields {
             reason,
             ended_ms,

@@ -1,11 +1,11 @@
-//! What has happened to an alert since it was raised.
+//! Describes what has happened to an alert since it was raised: changes, episodes and deliveries.
 
 use serde::{Deserialize, Serialize};
 
 use super::decode::is_false;
 use super::{AlertState, MAX_TIME_MS};
 
-/// The course of an alert that has changed or recurred. Times are milliseconds since the Unix epoch.
+/// How an alert has changed or recurred. Times are milliseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -13,16 +13,18 @@ use super::{AlertState, MAX_TIME_MS};
 pub struct AlertProgress {
     /// Orders the messages of one alert: a later message has a higher revision.
     pub revision: u64,
-    /// The last revision that notified because the problem had become worse or lasted longer.
+    /// The last revision that caused a notification because the problem had become worse or had
+    /// lasted longer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub worse_revision: Option<u64>,
-    /// How long the current episode had lasted when it notified for that reason.
+    /// How long the current episode had lasted, if its duration caused that notification.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasted_ms: Option<u64>,
     /// Present once the problem keeps returning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recurrence: Option<Recurrence>,
-    /// Whether it ended because its host or job was paused. The `reason` is then `rule_removed`.
+    /// Whether the alert ended because its host or job was paused. The `reason` is then
+    /// `rule_removed`.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub paused: bool,
@@ -65,7 +67,8 @@ impl AlertProgress {
     }
 }
 
-/// One message of an alert that a notification channel has accepted or finally refused.
+/// The outcome of sending one alert message to one notification channel: accepted, or finally
+/// failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -79,21 +82,21 @@ pub struct AlertDelivery {
     pub at_ms: u64,
     /// The message's `repeat`; 0 for the first message and for the end.
     pub repeat: u64,
-    /// The `after` of the route by which the message was escalated.
+    /// If the message was escalated, the `after` of the route that escalated it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unacknowledged_ms: Option<u64>,
-    /// Whether the message was the end of the alert.
+    /// Whether the message cleared the alert.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub cleared: bool,
-    /// Whether it could not be delivered.
+    /// Whether the message could not be delivered.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub failed: bool,
 }
 
 impl AlertDelivery {
-    /// The delivery of `alert`.
+    /// The delivery of `alert` to `channel`, which ended at `at_ms`.
     #[must_use]
     pub fn new(alert: &super::Alert, channel: &str, at_ms: u64, failed: bool) -> Self {
         let (repeat, cleared) = (alert.repeat.unwrap_or(0), alert.state == AlertState::Cleared);

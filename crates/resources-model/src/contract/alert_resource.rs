@@ -1,25 +1,26 @@
-//! The resources that the observer's alerts can have.
+//! Lists the values that the `resource` of the observer's alerts can have.
 
 use super::AlertKind::{Failed, Filling, Flapping, Level, Missing, Unusual};
 use super::{AlertKind, AlertMessage};
 
 const OF_METRIC: &[AlertKind] = &[Level, Flapping, Unusual];
 
-/// One form of the `resource` of an alert. Filters and silences are checked against [`Self::ALL`].
+/// One form of an alert's `resource`. Filters and silences are validated against [`Self::ALL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AlertResource {
     /// The whole resource, such as `cpu`, or the part before a name, such as `disk:`.
     pub prefix: &'static str,
-    /// Stands for the name in messages to users, such as `/MOUNT`; empty when no name follows.
+    /// The placeholder for the name in messages to users, such as `/MOUNT`; empty if no name
+    /// follows.
     pub placeholder: &'static str,
-    /// The kinds of its alerts.
+    /// The kinds of alert that this resource can have.
     pub kinds: &'static [AlertKind],
-    /// Where it occurs.
+    /// The messages in which this resource occurs.
     pub scope: ResourceScope,
 }
 
-/// Where a resource occurs.
+/// The messages in which a resource occurs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ResourceScope {
@@ -34,8 +35,8 @@ pub enum ResourceScope {
 }
 
 impl AlertResource {
-    /// Every form with a name of its own. Any other metric, and any item of a list, is a resource too:
-    /// see [`Self::kinds_of_metric_or_item`].
+    /// Every built-in form. Any other metric and any list item can be a resource too: see
+    /// [`Self::kinds_of_metric_or_item`].
     pub const ALL: &[Self] = {
         use ResourceScope::{Analysis, Checks, Host, Pipeline};
         &[

@@ -1,4 +1,4 @@
-//! An analysis: a sample with the level of each resource.
+//! Decodes and validates an [`Analysis`], which is a sample with the level of each resource.
 
 use std::fmt::Display;
 
@@ -20,7 +20,7 @@ impl Analysis {
         decode::message(Kind::Analysis, key, body, |analysis: &Self| &analysis.host)?.checked()
     }
 
-    /// `measure` with its `levels`.
+    /// Combines `measure` with its `levels`.
     pub(super) fn of(measure: Measure, levels: Levels) -> Self {
         Self {
             cpu_result: levels.cpu_result,
@@ -53,7 +53,7 @@ impl Analysis {
         }
     }
 
-    /// The same without rounding errors, if it follows the contract.
+    /// Corrects rounding errors, and then validates the analysis.
     pub(super) fn checked(self) -> Result<Self, Rejection> {
         let mut analysis = self;
         let has_usage = !analysis.cpu_percentage.is_nan()
@@ -73,12 +73,12 @@ impl Analysis {
         Ok(analysis)
     }
 
-    /// Reads and checks a message as [`decode`](Self::decode) does, and also one of another client
-    /// that has little more than `cpu_result`. The host is then taken from the routing key, the
-    /// time from `received_ms`, and `level` from `cpu_result`. A missing `cpu_percentage` stays
-    /// unknown: here it is NaN.
+    /// Like [`decode`](Self::decode), but also accepts a minimal message from another client that
+    /// has little more than `cpu_result`. The host is then taken from the routing key, the time
+    /// from `received_ms`, and `level` from `cpu_result`. A missing `cpu_percentage` stays unknown,
+    /// which is NaN here.
     ///
-    /// Returns the body, too, with everything it lacked but that percentage.
+    /// Also returns the body, completed with the missing host, time and level.
     ///
     /// # Errors
     /// Says why the message does not follow the contract.
@@ -88,7 +88,8 @@ impl Analysis {
         received_ms: u64,
     ) -> Result<(Self, Bytes), Rejection> {
         match Self::decode(key, body) {
-            // Analyzers send complete analyses; only those of other senders are read twice.
+            // Analyzers send complete analyses. Only the messages of other senders are parsed
+            // twice.
             Err(Rejection::Malformed(_)) => {}
             outcome => return outcome.map(|analysis| (analysis, body.clone())),
         }
@@ -108,7 +109,7 @@ impl Analysis {
         let analysis = if outline.cpu_percentage.is_some() {
             Self::decode(key, &body)?
         } else {
-            // Only for the parser: JSON has no number that says "unknown".
+            // The placeholder only satisfies the parser, because JSON has no NaN.
             let placeholder = json!({ "cpu_percentage": 0 });
             let analysis = Self::decode(key, &joined(&placeholder, &body)?)?;
             Self { cpu_percentage: f64::NAN, ..analysis }
@@ -129,7 +130,7 @@ impl Analysis {
     }
 }
 
-/// What an analysis may leave out, and what it may not.
+/// The fields of a minimal analysis. Only `cpu_result` is required.
 #[derive(Deserialize)]
 struct Outline {
     #[serde(default, deserialize_with = "not_null")]
@@ -143,7 +144,7 @@ struct Outline {
     cpu_result: Level,
 }
 
-/// The longest name is that of a disk.
+/// Validates a resource name. The limit allows for `disk:` and the longest mount point.
 fn resource_name(name: &str, field: impl Display) -> Result<(), Rejection> {
     text(name, 4200, "at most 4200 bytes", field)
 }

@@ -1,7 +1,8 @@
-//! All samples of a message on `<host>.analysis`.
+//! Decodes all samples of a message on `<host>.analysis`.
 //!
-//! An analyzer gives levels only to the newest sample, and states its thresholds. The levels of the
-//! earlier samples are worked out here, where they are parsed anyway.
+//! An analyzer computes levels only for the newest sample, and includes the thresholds that it
+//! used. The levels of the earlier samples are computed here, where those samples are parsed
+//! anyway.
 
 use std::ops::Range;
 
@@ -24,9 +25,9 @@ pub struct AnalysisMessage {
     pub earlier: Vec<AnalysedSample>,
     /// The sample at the top level.
     pub newest: AnalysedSample,
-    /// The earlier samples that are wrong. A reader must count or log them.
+    /// The earlier samples that are invalid. A reader must count or log them.
     pub skipped: Option<Skipped>,
-    /// Where the body has the field `earlier`.
+    /// The byte range of the field `earlier` in the body.
     span: Option<Range<usize>>,
 }
 
@@ -34,13 +35,13 @@ pub struct AnalysisMessage {
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct AnalysedSample {
-    /// Its fields. `interval_ms` is the longest time between two messages of its host.
+    /// The sample's fields. `interval_ms` is the longest time between two messages of its host.
     pub analysis: Analysis,
     /// The time between two samples of its host, in milliseconds; at most `interval_ms`.
     pub sample_interval_ms: Option<u64>,
-    /// What its tracker cannot read.
+    /// The sources that the tracker could not read.
     pub coverage: Coverage,
-    /// Its lists, as [`List::all_of_body`] gives them.
+    /// The sample's lists, as [`List::all_of_body`] returns them.
     pub lists: Vec<List>,
 }
 
@@ -48,21 +49,23 @@ impl AnalysisMessage {
     /// Reads and checks a message received on routing key `key`.
     ///
     /// # Errors
-    /// Those of [`Analysis::decode`]. A wrong earlier sample is none; see [`skipped`](Self::skipped).
+    /// As for [`Analysis::decode`]. An invalid earlier sample is no error; see
+    /// [`skipped`](Self::skipped).
     pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
         let host = host_of(key, Kind::Analysis, body)?;
         let Some(WithFields(analysis, fields)) = readable::<WithFields<'_, Analysis>>(body) else {
-            // Only to find the reason.
+            // Parse again with the slower decoder, which explains the error.
             return Analysis::decode(key, body).map(|analysis| Self::completed(analysis, body));
         };
         same_host(&analysis.host, &host)?;
         Ok(Self::new(analysis.checked()?, &fields, body))
     }
 
-    /// The same for what [`Analysis::decode_received`] accepts, and with the body that it returns.
+    /// Like [`decode`](Self::decode), but accepts the same minimal messages as
+    /// [`Analysis::decode_received`], and also returns the completed body.
     ///
     /// # Errors
-    /// Those of that function.
+    /// As for [`Analysis::decode_received`].
     pub fn decode_received(
         key: &str,
         body: &Bytes,
@@ -76,7 +79,7 @@ impl AnalysisMessage {
         Ok((Self::completed(analysis, &body), body))
     }
 
-    /// `newest`, with the rest of the `body` that it was read from.
+    /// Builds the message from the already decoded `newest` sample and the other fields of `body`.
     fn completed(newest: Analysis, body: &[u8]) -> Self {
         let fields = readable::<WithFields<'_, serde::de::IgnoredAny>>(body);
         Self::new(newest, &fields.map(|WithFields(_, fields)| fields).unwrap_or_default(), body)
@@ -92,18 +95,18 @@ impl AnalysisMessage {
         Self { earlier: samples, newest: AnalysedSample::new(newest, fields), skipped, span }
     }
 
-    /// All its samples; the newest is the last.
+    /// All samples, oldest first.
     pub fn samples(&self) -> impl DoubleEndedIterator<Item = &AnalysedSample> {
         self.earlier.iter().chain([&self.newest])
     }
 
-    /// The same, owned.
+    /// Consumes the message and yields all samples, oldest first.
     pub fn into_samples(self) -> impl DoubleEndedIterator<Item = AnalysedSample> {
         self.earlier.into_iter().chain([self.newest])
     }
 
-    /// The `body` that it was read from, without `earlier`. Nothing is parsed, and a body without
-    /// that field is not copied.
+    /// Returns `body`, from which this message was decoded, without the field `earlier`. Nothing is
+    /// parsed, and a body without that field is not copied.
     #[must_use]
     pub fn newest_body(&self, body: &Bytes) -> Bytes {
         let around = |span: &Range<usize>| Some([body.get(..span.start)?, body.get(span.end..)?]);
@@ -125,13 +128,13 @@ impl AnalysedSample {
 }
 
 impl From<Analysis> for AnalysedSample {
-    /// A sample that has no other fields.
+    /// A sample without coverage and lists.
     fn from(analysis: Analysis) -> Self {
         Self::new(analysis, &Fields::default())
     }
 }
 
-/// The levels that the analyzer of `newest` would give to `measure`.
+/// The levels that the analyzer which produced `newest` would give to `measure`.
 fn levels_of(measure: &Measure, newest: &Analysis) -> Levels {
     let mut resources = Vec::with_capacity(3 + measure.disks.len());
     let mut add = |name: Box<str>, exact: f64, default| {
@@ -155,16 +158,16 @@ fn levels_of(measure: &Measure, newest: &Analysis) -> Levels {
     Levels { cpu_result, level, resources, thresholds }
 }
 
-/// The level of the resource `name` at the percentage `exact`. `newest` probably lists it `at` the
-/// same place.
+/// The level of the resource `name` at the percentage `exact`. `at` is the likely index of the
+/// resource in `newest`, which is tried first.
 fn level_of(name: &str, exact: f64, default: Thresholds, newest: &Analysis, at: usize) -> Level {
     let mut stated = newest.thresholds.get(at).into_iter().chain(&newest.thresholds);
     let stated = stated.find(|pair| *pair.resource == *name);
     if let Some(Ok(thresholds)) = stated.map(|pair| Thresholds::new(pair.medium, pair.high)) {
         return thresholds.level(exact);
     }
-    // An older analyzer states none. The level is then the default one, unless the level that it
-    // gave to the newest sample shows otherwise.
+    // An older analyzer sends no thresholds. Use the default thresholds, unless the level that the
+    // analyzer gave to the newest sample contradicts them.
     let level = default.level(exact);
     let mut known = newest.resources.get(at).into_iter().chain(&newest.resources);
     match known.find(|known| *known.name == *name) {

@@ -1,4 +1,5 @@
-//! The limits of a sample: which sources its tracker cannot read, and whose load it has.
+//! Describes the gaps in a sample: which sources the tracker cannot read, and whether the load
+//! average belongs to another host. The measure message, which carries them, is defined here too.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,23 +17,23 @@ pub struct MeasureMessage {
     /// The time between samples in milliseconds, when `interval_ms` promises messages less often.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sample_interval_ms: Option<u64>,
-    /// Its limits.
+    /// The gaps in the sample.
     #[serde(skip_serializing_if = "Coverage::is_complete")]
     pub coverage: Coverage,
-    /// The lists that are due.
+    /// The lists that are due with this sample.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lists: Vec<List>,
 }
 
 impl MeasureMessage {
-    /// `measure` with its limits.
+    /// A message with `measure` and its `coverage`, and no lists.
     #[must_use]
     pub const fn new(measure: Measure, coverage: Coverage) -> Self {
         Self { measure, sample_interval_ms: None, coverage, lists: Vec::new() }
     }
 }
 
-/// The field `coverage` of a measure and its analysis. A sample without it has no known limit.
+/// The field `coverage` of a measure and its analysis. A sample without it has no known gaps.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -40,32 +41,33 @@ pub struct Coverage {
     /// The sources that the tracker cannot read now.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unreadable: Vec<Unreadable>,
-    /// Whether the load may be that of the machine around this container. It then says nothing about
-    /// the cores of the container.
+    /// Whether the tracker runs in a container and may see the load average of the outer host. The
+    /// load then says nothing about the container's cores.
     #[serde(deserialize_with = "or_false", skip_serializing_if = "is_false")]
     pub shared_load: bool,
 }
 
 impl Coverage {
-    /// Most sources that a sample lists; further ones are dropped.
+    /// The maximum number of unreadable sources in a sample. Further ones are dropped.
     pub const MOST_UNREADABLE: usize = 16;
 
-    /// Keeps the first sources, as many as a sample lists.
+    /// A coverage with the first [`MOST_UNREADABLE`](Self::MOST_UNREADABLE) sources of
+    /// `unreadable`.
     #[must_use]
     pub fn new(unreadable: impl IntoIterator<Item = Unreadable>, shared_load: bool) -> Self {
         let unreadable = unreadable.into_iter().take(Self::MOST_UNREADABLE).collect();
         Self { unreadable, shared_load }
     }
 
-    /// Reads it from the body of a measure or an analysis. One that is malformed counts as absent, as
-    /// released readers accept such a sample.
+    /// Reads the coverage from the body of a measure or an analysis. A malformed coverage counts as
+    /// absent, because released readers accept such a sample.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Self {
         #[derive(Deserialize)]
         struct Body {
             coverage: Coverage,
         }
-        // Most samples have none, and are not parsed a second time.
+        // Most samples have no coverage, and are not parsed a second time.
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"coverage\""));
         let Some(Ok(Body { coverage })) = text.map(serde_json::from_str) else {
             return Self::default();
@@ -78,21 +80,21 @@ impl Coverage {
         Self::new(self.unreadable.into_iter().map(shortened), self.shared_load)
     }
 
-    /// Whether the sample has no limit.
+    /// Whether the sample has no gaps.
     #[must_use]
     pub const fn is_complete(&self) -> bool {
         self.unreadable.is_empty() && !self.shared_load
     }
 }
 
-/// A source that a tracker cannot read. Readers word the remedy themselves, so that no host can
-/// advise an operator in the name of the hub.
+/// A source that a tracker cannot read. The message has only a code, and readers supply the text of
+/// the remedy, so a host cannot give an operator advice in the name of the hub.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unreadable {
     /// The source and the cause.
     pub code: UnreadableCode,
-    /// The mount point of a disk, or the folder of a sensor.
+    /// The mount point of a disk, or the directory of a sensor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Box<str>>,
 }
@@ -104,19 +106,19 @@ pub struct Unreadable {
 pub enum UnreadableCode {
     /// systemd runs, but D-Bus does not.
     DbusAbsent,
-    /// D-Bus refuses the user of the tracker.
+    /// D-Bus denies access to the tracker's user.
     DbusRefused,
-    /// D-Bus or systemd does not answer.
+    /// D-Bus or systemd does not respond.
     DbusFailed,
-    /// The tracker may not enter a folder above a mount point.
+    /// The tracker has no permission to enter a directory above a mount point.
     DiskDenied,
     /// A file system reports an error.
     DiskFailed,
-    /// A file system does not answer.
+    /// A file system does not respond.
     DiskHangs,
     /// No disk is mounted below `--host-root`.
     HostRootEmpty,
-    /// A sensor does not answer.
+    /// A sensor does not respond.
     SensorHangs,
     /// `/proc/stat` has no counters.
     CpuMissing,
@@ -124,9 +126,9 @@ pub enum UnreadableCode {
     MemoryMissing,
     /// `/proc` hides the processes of other users.
     ProcessesHidden,
-    /// The machine has the files of lxcfs, and the tracker does not see them.
+    /// The host uses lxcfs, but the tracker cannot see its files.
     LxcfsHidden,
-    /// A code of a newer tracker.
+    /// A code that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
@@ -138,7 +140,7 @@ impl From<UnreadableCode> for Unreadable {
 }
 
 impl Unreadable {
-    /// Longest [`name`](Self::name), in characters; a longer one is cut.
+    /// The maximum length of [`name`](Self::name), in characters. A longer name is truncated.
     pub const MAX_NAME: usize = 100;
 
     /// The source `name`, which cannot be read for the cause `code`.
@@ -148,18 +150,18 @@ impl Unreadable {
         Self { code, name: name.map(cut) }
     }
 
-    /// What the samples lack, and why.
+    /// Describes what the samples lack, and why.
     #[must_use]
     pub fn problem(&self) -> String {
         let (subject, rest, _) = self.code.words();
         match &self.name {
-            // In quotes and escaped, as the host chose the name.
+            // Quote and escape the name, because the host chose it.
             Some(name) => format!("{subject} {name:?} {rest}"),
             None => format!("{subject} {rest}"),
         }
     }
 
-    /// What to do about it on that host.
+    /// Describes how to fix the problem on that host.
     #[must_use]
     pub const fn remedy(&self) -> &'static str {
         self.code.words().2
@@ -167,7 +169,7 @@ impl Unreadable {
 }
 
 impl UnreadableCode {
-    /// The subject of the problem, the rest of that sentence, and the remedy.
+    /// The subject of the sentence about the problem, the rest of that sentence, and the remedy.
     const fn words(self) -> (&'static str, &'static str, &'static str) {
         match self {
             Self::DbusAbsent => (

@@ -1,4 +1,5 @@
-//! What every message goes through when it is read: its size, its routing key, its JSON.
+//! Implements the steps of decoding that all messages share: checking the size and the routing key,
+//! and parsing the JSON with errors that name the field.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
@@ -7,7 +8,7 @@ use serde_path_to_error::Segment;
 use super::{HostName, Kind, MAX_BODY_BYTES, Rejection, RoutingKey};
 use crate::text::{is_utf16, without_mark, without_types};
 
-/// Reads a message of `kind`, whose body names the host of its routing key.
+/// Decodes a message of `kind`, and checks that its body names the same host as its routing key.
 pub(super) fn message<T: DeserializeOwned>(
     kind: Kind,
     key: &str,
@@ -42,11 +43,12 @@ pub(super) fn same_host(body: &HostName, key: &HostName) -> Result<(), Rejection
     }
 }
 
-/// Longest reason, in characters: it goes into a header and a log line.
+/// The maximum length of a rejection's reason, in characters. It goes into a header and a log line.
 const MAX_REASON: usize = 200;
 
-/// Reads a JSON object in UTF-8. An array is rejected, since serde would take its elements for the
-/// fields in their order; so is other text, since unknown fields are passed on unread.
+/// Parses a JSON object in UTF-8. An array is rejected, because serde would assign its elements to
+/// the fields in order. Invalid UTF-8 is rejected even in unknown fields, because those are passed
+/// on unparsed.
 ///
 /// # Errors
 /// Names the field that cannot be read, and what is allowed.
@@ -58,7 +60,8 @@ pub fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Rejection> {
     })
 }
 
-/// The same without a reason, which takes time to find: not every body that cannot be read is rejected.
+/// Like [`object`], but skips the slow search for the reason. It is for callers that have a
+/// fallback.
 pub(super) fn readable<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Option<T> {
     text_of_object(body).ok().and_then(|text| serde_json::from_str(text).ok())
 }
@@ -77,8 +80,8 @@ fn text_of_object(body: &[u8]) -> Result<&str, Rejection> {
     Err(Rejection::Malformed(reason.to_owned()))
 }
 
-/// The field that keeps `text` from being a `T`, such as `disks[0].used_bytes`; empty when it is none in
-/// particular.
+/// The path of the field that prevents parsing `text` as a `T`, such as `disks[0].used_bytes`. It
+/// is empty if no single field is at fault.
 fn field_of<T: DeserializeOwned>(text: &str) -> String {
     let mut json = serde_json::Deserializer::from_str(text);
     let mut field = String::new();
@@ -94,12 +97,12 @@ fn field_of<T: DeserializeOwned>(text: &str) -> String {
     field
 }
 
-/// Turns a JSON error into the reason.
+/// Converts a JSON error into a rejection.
 pub(super) fn malformed(error: &serde_json::Error) -> Rejection {
     shortened(error.to_string())
 }
 
-/// The reason, shortened, as it may quote the input.
+/// A rejection with `reason`, truncated because it may quote the input.
 fn shortened(mut reason: String) -> Rejection {
     if let Some((end, _)) = reason.char_indices().nth(MAX_REASON) {
         reason.truncate(end);
@@ -108,7 +111,7 @@ fn shortened(mut reason: String) -> Rejection {
     Rejection::Malformed(reason)
 }
 
-/// Reads a value that may be missing, but is not `null` when it is there.
+/// Deserializes a field that may be missing, but must not be `null`.
 pub(super) fn not_null<'de, D, T>(value: D) -> Result<Option<T>, D::Error>
 where
     D: Deserializer<'de>,
@@ -117,7 +120,8 @@ where
     T::deserialize(value).map(Some)
 }
 
-/// Reads a value, or its default if it has another form: publishers may use the name for a field of their own.
+/// Deserializes a field, or returns its default if it has another type. Other publishers may use
+/// the same name for a field of their own.
 pub(super) fn or_default<'de, D, T>(value: D) -> Result<T, D::Error>
 where
     D: Deserializer<'de>,
@@ -126,7 +130,7 @@ where
     serde_json::Value::deserialize(value).map(|value| T::deserialize(value).unwrap_or_default())
 }
 
-/// Reads a flag; `null` is false.
+/// Deserializes a flag, and treats `null` as false.
 pub(super) fn or_false<'de, D: Deserializer<'de>>(value: D) -> Result<bool, D::Error> {
     Option::deserialize(value).map(Option::unwrap_or_default)
 }

@@ -1,4 +1,4 @@
-//! The name under which people see a host, a check or a group of checks.
+//! Defines the display name, under which people see a host, a check or a group of checks.
 
 use std::sync::Arc;
 
@@ -24,7 +24,8 @@ impl DisplayName {
     /// Checks `text`, and trims the white space around it.
     ///
     /// # Errors
-    /// When it is blank, too long, or has a character that could forge a line or reverse other text.
+    /// If the name is blank or too long, or has a character that could forge a line or reverse the
+    /// direction of other text.
     pub fn new(text: &str) -> Result<Self, DisplayNameError> {
         let (text, most) = (text.trim(), Self::MAX_CHARACTERS);
         let is_forbidden = |it: &char| {

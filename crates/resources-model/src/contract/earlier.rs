@@ -1,7 +1,9 @@
-//! The field `earlier`: the samples before the newest one, so that one message carries several.
+//! Writes and reads the field `earlier`, with which one message carries the samples before its
+//! newest one.
 //!
-//! A broker pays for each message, hardly for its bytes. Each entry is a whole measure, so a sender
-//! only joins bytes that it has, and an analyzer passes them on unread.
+//! A broker's cost depends on the number of messages, and hardly on their size. Each entry is a
+//! complete measure, so a sender only concatenates bytes that it already has, and an analyzer
+//! passes them on unparsed.
 
 use std::ops::Range;
 
@@ -13,17 +15,17 @@ use super::fields::{Field, Fields, WithFields};
 use super::join::joined;
 use super::{HostName, Measure, Rejection};
 
-/// Writes the field `earlier` of a measure, and has its limits.
+/// The limits of the field `earlier` of a measure, and the function that writes it.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Earlier;
 
 impl Earlier {
-    /// Most earlier samples in one message.
+    /// The maximum number of earlier samples in one message.
     pub const MOST: usize = 255;
 
-    /// The samples of one message together should not be larger, in bytes. The levels and
-    /// thresholds of the analysis then always fit.
+    /// The recommended maximum size of all samples in one message, in bytes. Within it, the levels
+    /// and thresholds of the analysis always fit.
     pub const MOST_BYTES: usize = 64 * 1024;
 
     /// Whether a message may have this many samples, the newest included, of this total size.
@@ -32,7 +34,7 @@ impl Earlier {
         samples <= Self::MOST + 1 && bytes <= Self::MOST_BYTES
     }
 
-    /// The body of one measure with all `samples`: the bodies of single measures, oldest first.
+    /// Joins the bodies of single measures, oldest first, into the body of one message.
     #[must_use]
     pub fn join(samples: &[impl AsRef<[u8]>]) -> Vec<u8> {
         const NAME: &[u8] = br#","earlier":"#;
@@ -54,17 +56,17 @@ impl Earlier {
     }
 }
 
-/// The earlier samples of a message that are wrong. The other samples of that message count.
+/// The invalid earlier samples of a message. The message's other samples are still used.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Skipped {
-    /// How many; 1 when the whole field is wrong.
+    /// The number of invalid samples; 1 if the whole field is invalid.
     pub count: usize,
-    /// What is wrong with the first one.
+    /// Why the first of them is invalid.
     pub reason: Rejection,
 }
 
-/// Calls `each` with every valid sample of `field`, in a message of `host`.
+/// Calls `each` with every valid sample in `field`, the field `earlier` of a message from `host`.
 pub(super) fn read(
     field: Field<'_>,
     host: &HostName,
@@ -102,7 +104,7 @@ pub(super) fn read(
     skipped
 }
 
-/// The sample at the start of `entries`, if it parses, and where its JSON ends.
+/// Parses the first of `entries`. Returns the sample, if it is one, and the length of its JSON.
 fn first_entry(entries: &str) -> Option<(Option<WithFields<'_, Measure>>, usize)> {
     let mut samples = Deserializer::from_str(entries).into_iter();
     if let Ok(sample) = samples.next()? {
@@ -130,7 +132,7 @@ fn take(
     Ok(())
 }
 
-/// Takes an entry that only lacks its host, or finds out what else is wrong with it.
+/// Accepts an entry that only lacks its host, or else finds out why the entry is invalid.
 #[cold]
 fn take_incomplete(
     entry: &str,
@@ -152,7 +154,7 @@ fn take_incomplete(
     take(sample, host, each)
 }
 
-/// The same reason, which names the entry.
+/// Prefixes `reason` with the path of the entry, `earlier[i]`.
 fn of_entry(reason: Rejection, i: usize) -> Rejection {
     match reason {
         Rejection::OutOfRange { field, value, allowed } => {
@@ -163,12 +165,13 @@ fn of_entry(reason: Rejection, i: usize) -> Rejection {
     }
 }
 
-/// The bytes of `field` in `body`, with its name and one comma. `field` was read from `body`.
+/// The byte range of `field` in `body`, including its name and one comma. `field` must have been
+/// parsed from `body`.
 pub(super) fn span(field: Field<'_>, body: &[u8]) -> Option<Range<usize>> {
     let Field::Once(json) = field else { return None };
     let value = json.as_ptr().addr().checked_sub(body.as_ptr().addr())?;
     let end = value + json.len();
-    // Its name has no comma and no brace.
+    // Search back over the field's name, which contains no comma and no brace.
     let start = body[..value].iter().rposition(|byte| b",{".contains(byte))?;
     if body[start] == b',' {
         return Some(start..end);

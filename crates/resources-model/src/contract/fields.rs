@@ -1,4 +1,4 @@
-//! Reads a sample and the fields that the released types lack, in one pass over its bytes.
+//! Parses a sample and the extra fields that the released types lack, in one pass over the bytes.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -9,10 +9,10 @@ use serde::de::{DeserializeSeed, IntoDeserializer as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-/// A measure or an analysis `T`, and the other fields of its object.
+/// A measure or an analysis `T`, and the extra fields of the same JSON object.
 pub(super) struct WithFields<'a, T>(pub(super) T, pub(super) Fields<'a>);
 
-/// Kept as text, so that a wrong one does not cost its sample.
+/// The extra fields. They stay raw JSON, so that an invalid one does not reject the sample.
 #[derive(Default)]
 pub(super) struct Fields<'a> {
     pub(super) coverage: Field<'a>,
@@ -21,18 +21,18 @@ pub(super) struct Fields<'a> {
     pub(super) sample_interval_ms: Field<'a>,
 }
 
-/// One field of an object. `null` counts as absent.
+/// The raw JSON of one extra field. `null` counts as absent.
 #[derive(Clone, Copy, Default)]
 pub(super) enum Field<'a> {
     #[default]
     Absent,
     Once(&'a str),
-    /// Repeated, or in an object that cannot be read.
+    /// The field occurs twice, or its object cannot be parsed.
     Wrong,
 }
 
 impl<'a> Field<'a> {
-    /// Its value, unless it is absent or wrong.
+    /// Parses the field; `None` if it is absent or invalid.
     pub(super) fn value<T: Deserialize<'a>>(self) -> Option<T> {
         let Self::Once(json) = self else { return None };
         serde_json::from_str(json).ok()
@@ -61,13 +61,13 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
     }
 }
 
-/// An object without the fields that go to `fields`.
+/// A view of a JSON object that diverts the extra fields into `fields`, and yields all others.
 struct Rest<'f, 'de, A> {
     object: A,
     fields: &'f mut Fields<'de>,
 }
 
-/// Borrowed, unless it has an escape.
+/// A field name. It is borrowed unless it contains an escape sequence.
 #[derive(Deserialize)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
 

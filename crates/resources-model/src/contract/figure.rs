@@ -1,4 +1,4 @@
-//! What a host reports beside its resources: figures of scripts, and services that failed.
+//! Defines two parts of a sample beside its resources: custom metrics, and failed services.
 
 use std::fmt::Display;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::range::{check, text, time_of_host};
 use super::{MAX_INTEGER, Rejection};
 
-/// A figure that a script of the user measures.
+/// A custom metric: a number that a user's script measures.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -16,19 +16,19 @@ pub struct Figure {
     pub name: Box<str>,
     /// Within ±2^53.
     pub value: f64,
-    /// Shown behind the value, such as `ms`; at most 16 characters.
+    /// The unit that is shown after the value, such as `ms`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
 }
 
 impl Figure {
-    /// Most figures in one measure, and of one host on the page.
+    /// The maximum number of custom metrics in one measure, and of one host on the dashboard.
     pub const MOST: usize = 64;
 
-    /// What a name may be, for errors.
+    /// Describes the valid names, for error messages.
     pub const NAMES: &str = "a name of 1–64 letters, digits, '_', '-' and '.'";
 
-    /// Whether a figure can have this name.
+    /// Whether `name` is a valid name for a custom metric.
     #[must_use]
     pub fn is_name(name: &str) -> bool {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"_-.".contains(&byte);
@@ -61,7 +61,7 @@ pub(super) fn validate_unit(unit: &str, field: impl Display) -> Result<(), Rejec
     check(is_unit, field, "this text", "a unit of at most 16 characters, in one line")
 }
 
-/// A unit of systemd in the state `failed`.
+/// A systemd unit in the state `failed`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -74,17 +74,18 @@ pub struct FailedService {
 }
 
 impl FailedService {
-    /// Most that a tracker lists, and that raise alerts of one host.
+    /// The maximum number of failed services that a tracker lists, and that raise alerts for one
+    /// host.
     pub const MOST: usize = 32;
 
-    /// The order in which a tracker lists them. Instances of a template come last: they fail by the
-    /// dozen, and must leave room for others.
+    /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
+    /// by the dozen and must not crowd out other services.
     #[must_use]
     pub fn order(name: &str) -> (bool, &str) {
         (name.contains('@'), name)
     }
 
-    /// Whether `name` may be missing from `list` only because that is full.
+    /// Whether `name` may be missing from `list` only because the list is full.
     #[must_use]
     pub fn is_beyond(list: &[Self], name: &str) -> bool {
         list.get(Self::MOST - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))

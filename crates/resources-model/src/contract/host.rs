@@ -1,4 +1,4 @@
-//! The name of a monitored host.
+//! Defines the validated name of a monitored host.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,13 +7,14 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use super::checked_text;
 
-/// Longest host name, in bytes; leaves room for the kind in a routing key of 255 bytes.
+/// The maximum length of a host name, in bytes. It leaves space for the kind in a routing key of
+/// 255 bytes.
 pub const MAX_HOST_BYTES: usize = 200;
 
-/// A checked host name: 1–200 bytes of ASCII letters, digits, `-`, `_` and `.`, no empty label.
+/// A validated host name: 1–200 bytes of ASCII letters, digits, `-`, `_` and `.`, no empty label.
 ///
-/// The only way to hold a host's name, so each one may go into a routing key, a page
-/// or a log line without checking again. Cloning is cheap.
+/// Host names exist only in this type, so each can go into a routing key, the dashboard or a log
+/// line without further validation. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(type = "string"))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -67,7 +68,7 @@ impl AsRef<str> for HostName {
     }
 }
 
-/// Lets a map keyed by `HostName` be asked with a `&str`.
+/// Allows lookups by `&str` in a map whose key is `HostName`.
 impl std::borrow::Borrow<str> for HostName {
     fn borrow(&self) -> &str {
         &self.0

@@ -1,4 +1,4 @@
-//! Labels of a host: names and values by which an operator filters and groups hosts.
+//! Defines a host's labels: the names and values by which an operator filters and groups hosts.
 
 use std::collections::BTreeMap;
 
@@ -6,18 +6,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::text::clean;
 
-/// Most labels of one host.
+/// The maximum number of labels of one host.
 const MAX_LABELS: usize = 16;
 
-/// Longest name of a label, in bytes.
 const MAX_NAME_BYTES: usize = 63;
 
-/// Longest value of a label, in characters.
 const MAX_VALUE_CHARACTERS: usize = 128;
 
-/// The labels of a host, such as `role=web`, by name. There are at most 16. A name is 1–63 ASCII
-/// letters, digits, `-`, `_`, `.` and `/`; a value has at most 128 characters, none of which is a
-/// control character or turns the direction of text. A tag is a label whose value is empty.
+/// The labels of a host, such as `role=web`, sorted by name. There are at most 16. A name is 1–63
+/// ASCII letters, digits, `-`, `_`, `.` and `/`. A value has at most 128 characters, and no control
+/// characters or text direction marks. A tag is a label whose value is empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "BTreeMap<Box<str>, Box<str>>")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
@@ -25,7 +23,7 @@ const MAX_VALUE_CHARACTERS: usize = 128;
 #[cfg_attr(feature = "typescript", ts(type = "{ [name: string]: string }"))]
 pub struct Labels(BTreeMap<Box<str>, Box<str>>);
 
-/// Why something cannot be a label.
+/// Why a label is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct LabelError(String);
@@ -35,8 +33,9 @@ fn invalid<T>(reason: String) -> Result<T, LabelError> {
 }
 
 impl Labels {
-    /// Reads labels written `name=value` and tags written `name`, each name once. Blanks and quotes
-    /// around a label, its name or its value do no harm; an empty label is left out.
+    /// Parses labels written as `name=value` and tags written as `name`. Each name may occur once.
+    /// White space and quotes around a label, its name or its value are ignored, and so are empty
+    /// labels.
     ///
     /// # Errors
     /// Says which label cannot be used, and what is allowed.
@@ -45,7 +44,7 @@ impl Labels {
         for label in labels.into_iter().map(clean).filter(|label| !label.is_empty()) {
             let (name, text) = label.split_once('=').unwrap_or((label, ""));
             let (name, value) = (name.trim(), clean(text));
-            // Quotes say that it is one value.
+            // A quoted value is always one value.
             if value == text.trim()
                 && let Some(second) = second_label(value)
             {
@@ -61,25 +60,25 @@ impl Labels {
         read.try_into()
     }
 
-    /// One label as people write it: `role=web`, or `prod` for a tag.
+    /// Formats one label as people write it: `role=web`, or `prod` for a tag.
     #[must_use]
     pub fn written((name, value): (&str, &str)) -> String {
         if value.is_empty() { name.to_owned() } else { format!("{name}={value}") }
     }
 
-    /// Whether there is none.
+    /// Whether there are no labels.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The value of one of them.
+    /// The value of the label `name`.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&str> {
         self.0.get(name).map(|value| &**value)
     }
 
-    /// Names and values, by name.
+    /// The names and values, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.iter().map(|(name, value)| (&**name, &**value))
     }
@@ -103,8 +102,9 @@ impl TryFrom<BTreeMap<Box<str>, Box<str>>> for Labels {
     }
 }
 
-/// The label behind the first word of `value`: people separate labels with blanks or semicolons, too.
-/// When not all the other words are labels, or the first has a `=` as well, the whole is a text.
+/// Detects a second label inside `value`, because people also separate labels with spaces or
+/// semicolons. The value counts as plain text if its first word contains `=`, or if any later word
+/// is not a label.
 fn second_label(value: &str) -> Option<&str> {
     let is_label = |word: &str| {
         word.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -146,8 +146,8 @@ fn check_value(name: &str, value: &str) -> Result<(), LabelError> {
     }
 }
 
-/// Whether a character can be shown. Control characters cannot, nor those that end a line or turn
-/// the direction of text, by which one value could look like another.
+/// Whether a character is safe to display. Control characters, line separators and text direction
+/// marks are not, because they could make one value look like another.
 fn is_shown(character: char) -> bool {
     !character.is_control()
         && !matches!(character, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')

@@ -1,4 +1,4 @@
-//! Levels of usage, and the thresholds between them.
+//! Defines the levels LOW, MEDIUM and HIGH, and the thresholds between them.
 
 use std::fmt;
 
@@ -38,7 +38,7 @@ pub struct Thresholds {
     high: f64,
 }
 
-/// Thresholds as they are written.
+/// Thresholds as written in a settings file, before validation.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "thresholds such as { medium = 25, high = 75 }")]
 struct Pair {
@@ -83,11 +83,11 @@ pub struct ThresholdsError {
 }
 
 impl Thresholds {
-    /// Those of a CPU unless set: MEDIUM from 25 %, HIGH from 75 %.
+    /// The default for the CPU: MEDIUM from 25 %, HIGH from 75 %.
     pub const CPU: Self = Self { medium: 25.0, high: 75.0 };
 
-    /// Those of memory, swap and disks unless set: MEDIUM from 80 %, HIGH from 90 %. A healthy host
-    /// fills them further than it uses its CPU.
+    /// The default for memory, swap and disks: MEDIUM from 80 %, HIGH from 90 %. A healthy host
+    /// uses more of these than of its CPU.
     pub const CAPACITY: Self = Self { medium: 80.0, high: 90.0 };
 
     /// Checks the order of the two percentages.

@@ -1,4 +1,5 @@
-//! Lists that describe themselves: things of one kind on a host, with their states and numbers.
+//! Defines self-describing lists: the things of one kind on a host, such as its containers, with
+//! their states and metrics.
 
 mod item;
 
@@ -16,7 +17,8 @@ use super::figure::validate_unit;
 use super::range::check;
 use super::{Figure, Rejection};
 
-/// Things of one kind on a host, such as its containers. An entry of the field `lists` of a measure.
+/// Things of one kind on a host, such as its containers. An entry of the field `lists` of a
+/// measure.
 ///
 /// A sample without a list of some kind says nothing about that kind.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -24,83 +26,85 @@ use super::{Figure, Rejection};
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct List {
-    /// The first part of the names of its metrics, such as `container`: 1–64 ASCII letters, digits, `_`,
-    /// `-` and `.`.
+    /// The first part of the list's metric names, such as `container`: 1–64 ASCII letters, digits,
+    /// `_`, `-` and `.`.
     pub kind: Box<str>,
-    /// Its heading, such as `Containers`; at most 64 characters. Without one the kind is shown.
+    /// The heading, such as `Containers`; at most 64 characters. Without one the kind is shown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Box<str>>,
     /// The longest time until the next list of this kind, in milliseconds.
     pub every_ms: u64,
-    /// The numbers that its items have; at most 16.
+    /// The metrics that each item has; at most 16.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub columns: Vec<Column>,
-    /// At most 256, or 1,000 checks. An item that a whole list lacks is gone.
+    /// At most 256 items, or 1,000 checks. An item is gone if a list without `error` and `omitted`
+    /// lacks it.
     #[serde(default)]
     pub items: Vec<Item>,
-    /// Why it cannot be read, in the words of its host. Its items are then unknown.
+    /// The host's explanation of why the list cannot be read. The items are then unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<Box<str>>,
-    /// How many items were left out for lack of room. They are unknown, not gone.
+    /// How many items were omitted because of a size limit. They are unknown, not gone.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub omitted: u32,
-    /// Whether no further list of this kind will follow, as its source was removed.
+    /// Whether this is the last list of its kind, because its source was removed.
     #[serde(default, deserialize_with = "or_false", skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub ended: bool,
-    /// What a person can do to see more, such as to start the inspector; at most 512 characters.
+    /// What a person can do to see more, such as starting the inspector; at most 512 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hint: Option<Box<str>>,
-    /// The name of the fact by which its items belong together, such as `project`.
+    /// The name of the fact by which the items are grouped, such as `project`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_by: Option<Box<str>>,
-    /// What alerts call one of its items, such as `Drive`; at most 64 characters. By default the kind.
+    /// What alerts call an item, such as `Drive`; at most 64 characters. The default is the kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item_title: Option<Box<str>>,
 }
 
-/// One number of the items of a list.
+/// A metric that each item of a list has.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Column {
-    /// The last part of the names of its metrics; written as a kind is, and not `state`.
+    /// The last part of the metric's name. The rules for a list's kind apply, and `state` is
+    /// reserved.
     pub name: Box<str>,
     /// Such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
-    /// The resource of the host that the items share, `cpu` or `memory`, if this is their use of it. The
-    /// page stacks such values, and an alert about the resource names the item that uses most.
+    /// `cpu` or `memory`, if the column is each item's share of that resource of the host. The
+    /// dashboard stacks such values, and an alert about the resource names the item that uses most.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part_of: Option<Box<str>>,
 }
 
 impl List {
-    /// Most lists in one measure, and of one host.
+    /// The maximum number of lists in one measure, and of one host.
     pub const MOST: usize = 48;
 
-    /// Most items in one list.
+    /// The maximum number of items in one list.
     pub const MOST_ITEMS: usize = 256;
 
     /// The kind of the list of [checks](crate::checks).
     pub const CHECKS: &str = "check";
 
-    /// Most items in that list.
+    /// The maximum number of items in the list of checks.
     pub const MOST_CHECKS: usize = 1_000;
 
-    /// Most columns of one list.
+    /// The maximum number of columns in one list.
     pub const MOST_COLUMNS: usize = 16;
 
-    /// The longest period: 31 days.
+    /// The maximum of [`every_ms`](Self::every_ms): 31 days.
     pub const LONGEST_PERIOD_MS: u64 = 31 * 24 * 3_600_000;
 
-    /// The kind that stands for received lists whose own kind cannot be used.
+    /// The kind that replaces the missing or invalid kind of a received list.
     pub const INVALID: &str = "invalid";
 
-    /// Kinds that no list may have, as other metrics and alerts have names that begin so.
+    /// Kinds that no list may have, because built-in metrics and alerts use these prefixes.
     pub const RESERVED_KINDS: &[&str] = &[
         "busy",
         "core",
@@ -140,47 +144,48 @@ impl List {
         }
     }
 
-    /// The same description without items, as they cannot be read for `reason`.
+    /// Removes the items, and sets `reason` as the error that explains why they cannot be read.
     #[must_use]
     pub fn with_error(self, reason: &str) -> Self {
         Self { items: Vec::new(), omitted: 0, error: Some(line(reason, MAX_ERROR)), ..self }
     }
 
-    /// The same with a hint, which is cut to its limit and made one line.
+    /// Sets the hint, as one line that is truncated to the maximum length.
     #[must_use]
     pub fn with_hint(self, hint: &str) -> Self {
         Self { hint: Some(line(hint, MAX_ERROR)), ..self }
     }
 
-    /// Most items that it may have.
+    /// The maximum number of items in a list of this kind.
     #[must_use]
     pub fn room(&self) -> usize {
         if &*self.kind == Self::CHECKS { Self::MOST_CHECKS } else { Self::MOST_ITEMS }
     }
 
-    /// The value of its `item` in the column `name`.
+    /// The value of `item` in the column `name`.
     #[must_use]
     pub fn value(&self, item: &Item, name: &str) -> Option<f64> {
         *item.values.get(self.columns.iter().position(|column| &*column.name == name)?)?
     }
 
-    /// Whether an item that it lacks is gone.
+    /// Whether the list is complete, so that an item which it lacks is gone.
     #[must_use]
     pub const fn is_whole(&self) -> bool {
         self.error.is_none() && self.omitted == 0
     }
 
-    /// The age from which it is unknown: three periods.
+    /// The age at which the list counts as unknown: three periods.
     #[must_use]
     pub const fn stale_after_ms(&self) -> u64 {
         self.every_ms.saturating_mul(3)
     }
 
-    /// Reads the lists of the newest sample in a measure or an analysis. Each of them is valid: a wrong list
-    /// becomes one with an `error`, so it never costs its sample and never looks healthy.
+    /// Reads the lists of the newest sample in the body of a measure or an analysis. An invalid
+    /// list is replaced by a valid one with an `error`, so it never rejects its sample and never
+    /// looks healthy.
     #[must_use]
     pub fn all_of_body(body: &[u8]) -> Vec<Self> {
-        // Most samples have none, and are not parsed a second time.
+        // Most samples have no lists, and are not parsed a second time.
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"lists\""));
         Self::all_of_field(match text.map(serde_json::from_str) {
             Some(Ok(WithFields(IgnoredAny, fields))) => fields.lists,
@@ -221,7 +226,7 @@ impl List {
         let read = object::<Self>(json.as_bytes()).and_then(|mut list| {
             list.keep_items(list.room());
             list.validate()?;
-            // Nothing is known of the items of a list with an error.
+            // The items of a list with an error are unknown, whatever the host sent.
             list.items.retain(|_| list.error.is_none());
             Ok(list)
         });
@@ -281,7 +286,8 @@ impl List {
         })
     }
 
-    /// Leaves out all items but `count`, and counts them in `omitted`. The worst ones stay.
+    /// Keeps the `count` items with the worst states, and adds the number of the others to
+    /// `omitted`.
     pub fn keep_items(&mut self, count: usize) {
         let Some(excess @ 1..) = self.items.len().checked_sub(count) else { return };
         let mut rest = std::mem::take(&mut self.items);
@@ -293,7 +299,8 @@ impl List {
         self.omitted = self.omitted.saturating_add(excess.try_into().unwrap_or(u32::MAX));
     }
 
-    /// Halves the list with the most items, for a message that is too large. Returns whether any had one.
+    /// Halves the list with the most items, to shrink a message that is too large. Returns `false`
+    /// if all lists are empty.
     pub fn shorten_longest(lists: &mut [Self]) -> bool {
         let longest = lists.iter_mut().max_by_key(|list| list.items.len());
         let Some(list) = longest.filter(|list| !list.items.is_empty()) else { return false };
@@ -303,7 +310,7 @@ impl List {
 }
 
 impl Column {
-    /// Stands for the column in the name of an item's state, as in `container:db:state`.
+    /// The column name under which an item's state is a metric, as in `container:db:state`.
     pub const STATE: &str = "state";
 
     /// The column `name`; `unit` may be empty.
@@ -313,13 +320,13 @@ impl Column {
     }
 }
 
-/// Longest error, in characters.
+/// The maximum length of a list's error and hint, in characters.
 const MAX_ERROR: usize = 512;
 
-/// The period of a list whose own cannot be read.
+/// The `every_ms` of the list that replaces an invalid one.
 const INVALID_PERIOD_MS: u64 = 60_000;
 
-/// At most `most` characters of `text`, in one line.
+/// Truncates `text` to `most` characters, and replaces control characters with spaces.
 fn line(text: &str, most: usize) -> Box<str> {
     let characters = text.chars().take(most).map(|c| if c.is_control() { ' ' } else { c });
     characters.collect::<String>().into()

@@ -1,4 +1,4 @@
-//! The last log lines of something that failed.
+//! Carries the last log lines of a failed service or container.
 
 use std::fmt;
 
@@ -8,15 +8,15 @@ use crate::text::plain_line;
 
 /// At most 10 lines of 200 characters, oldest first, without control characters.
 ///
-/// They may hold secrets, so `Debug` shows only their number.
+/// The lines may contain secrets, so `Debug` shows only their number.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "Vec<String>")]
 pub struct LogLines(Box<[Box<str>]>);
 
 impl LogLines {
-    /// Most lines.
+    /// The maximum number of lines.
     pub const MOST: usize = 10;
-    /// Longest line, in characters.
+    /// The maximum length of a line, in characters.
     pub const MAX_LINE: usize = 200;
 
     /// The last lines of `text` that are not blank.

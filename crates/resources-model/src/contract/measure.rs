@@ -1,10 +1,10 @@
-//! A measure: a sample as a tracker publishes it.
+//! Builds, repairs and decodes a [`Measure`], which is a sample as a tracker publishes it.
 
 use super::range::{integer, not_negative, percentage};
 use super::{HostName, Labels, Measure, NoLevels, ReceivedMeasure, Rejection};
 
 impl Measure {
-    /// The smallest measure: a host, a time and its CPU figure.
+    /// The smallest measure: a host, a time and the CPU usage.
     #[must_use]
     pub fn new(host: HostName, timestamp_ms: u64, cpu_percentage: f64) -> Self {
         Self {
@@ -35,17 +35,17 @@ impl Measure {
         }
     }
 
-    /// Whether it has the usage of the CPU, or else of memory or a disk. A measure without any is
-    /// rejected, unless it has `figures`.
+    /// Whether the measure has the usage of the CPU, of memory or of a disk. A measure without any
+    /// usage is rejected, unless it has custom metrics.
     #[must_use]
     pub fn has_usage(&self) -> bool {
         !self.cpu_percentage.is_nan() || self.memory.is_some() || !self.disks.is_empty()
     }
 
-    /// Removes the figures and the entries of lists that break the contract, as each would cost the
-    /// whole measure. Returns why, for each.
+    /// Removes each value and each entry that is out of range, because one of them would cause the
+    /// whole measure to be rejected. Returns the reason for each removal.
     pub fn remove_invalid(&mut self) -> Vec<Rejection> {
-        // Without `..`, so that a new figure cannot be forgotten here.
+        // The pattern has no `..`, so that a new field cannot be forgotten here.
         let Self {
             levels: NoLevels,
             host: _,

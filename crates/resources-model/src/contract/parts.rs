@@ -1,4 +1,4 @@
-//! The parts of a sample: CPU, memory, disks, networks, sensors, processes, the system.
+//! Defines the parts of a sample: CPU, memory, disks, networks, sensors, processes and the system.
 
 use std::fmt::Display;
 
@@ -13,13 +13,13 @@ use super::range::{at_most, celsius, integer, not_negative, percentage, text};
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct CpuModes {
-    /// It ran programs.
+    /// Time spent running programs.
     pub user: f64,
-    /// It ran the kernel, interrupts included.
+    /// Time spent in the kernel, including interrupts.
     pub system: f64,
-    /// It was idle, and a program waited for a disk. This is not CPU in use.
+    /// Idle time while a program waited for a disk. It does not count as CPU usage.
     pub iowait: f64,
-    /// It waited while the machine below this virtual one ran others.
+    /// Time that the hypervisor gave to other virtual machines.
     pub steal: f64,
 }
 
@@ -42,7 +42,7 @@ impl CpuModes {
     }
 }
 
-/// `used` as a percentage of `total`, 0–100; 0 of nothing is 0.
+/// `used` as a percentage of `total`, 0–100; 0 if the total is 0.
 fn share(used: u64, total: u64) -> f64 {
     if total == 0 {
         return 0.0;
@@ -52,19 +52,19 @@ fn share(used: u64, total: u64) -> f64 {
     (ratio * 100.0).min(100.0)
 }
 
-/// How much of something countable in bytes is in use.
+/// The size of a resource such as swap, and how much of it is in use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Usage {
-    /// All there is, in bytes.
+    /// The total size, in bytes.
     pub total_bytes: u64,
     /// What is in use, in bytes; at most the total.
     pub used_bytes: u64,
 }
 
 impl Usage {
-    /// Used as a percentage of the total, 0–100; 0 of nothing is 0.
+    /// The used bytes as a percentage of the total, 0–100; 0 if the total is 0.
     #[must_use]
     pub fn percentage(&self) -> f64 {
         share(self.used_bytes, self.total_bytes)
@@ -81,21 +81,20 @@ impl Usage {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Memory {
-    /// All there is, in bytes.
+    /// The total size, in bytes.
     pub total_bytes: u64,
-    /// The total less what is available to programs, in bytes; at most the total.
+    /// The total minus the memory that is available to programs, in bytes.
     pub used_bytes: u64,
-    /// Copies of what is on disks, in bytes; at most the total. The system drops them when programs
-    /// need the room.
+    /// The file cache, in bytes; at most the total. The kernel frees it when programs need memory.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cached_bytes: Option<u64>,
-    /// Holds nothing, in bytes; at most the total.
+    /// Completely unused memory, in bytes; at most the total.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_bytes: Option<u64>,
 }
 
 impl Memory {
-    /// Used as a percentage of the total, 0–100; 0 of nothing is 0.
+    /// The used bytes as a percentage of the total, 0–100; 0 if the total is 0.
     #[must_use]
     pub fn percentage(&self) -> f64 {
         self.usage().percentage()
@@ -125,19 +124,19 @@ impl Memory {
     }
 }
 
-/// How many files and folders a file system has room for, whatever their size.
+/// The inodes of a file system, which limit its number of files and directories.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Inodes {
-    /// All there are.
+    /// The total number of inodes.
     pub total: u64,
     /// In use; at most the total.
     pub used: u64,
 }
 
 impl Inodes {
-    /// Used as a percentage of the total, 0–100; 0 of nothing is 0.
+    /// The used inodes as a percentage of the total, 0–100; 0 if the total is 0.
     #[must_use]
     pub fn percentage(&self) -> f64 {
         share(self.used, self.total)
@@ -166,8 +165,8 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// How full it is, 0–100: by size or by inodes, whichever is more. Without a free inode it
-    /// takes no new file.
+    /// How full the file system is, 0–100: by size or by inodes, whichever is higher. Without a
+    /// free inode no file can be created.
     #[must_use]
     pub fn percentage(&self) -> f64 {
         let inodes = self.inodes.map_or(0.0, |inodes| inodes.percentage());
@@ -187,7 +186,7 @@ impl Disk {
     }
 }
 
-/// What one physical or virtual disk did, with all its partitions.
+/// The I/O activity of one physical or virtual disk, including all its partitions.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -202,7 +201,7 @@ pub struct BlockDevice {
     pub read_bytes_per_second: f64,
     /// Written since the last sample, in bytes a second.
     pub written_bytes_per_second: f64,
-    /// Part of the time in which it was reading or writing, 0–100.
+    /// The share of time in which the device was reading or writing, 0–100.
     pub busy_percentage: f64,
 }
 
@@ -240,8 +239,8 @@ pub struct Network {
     pub received_bytes_per_second: f64,
     /// Transmitted since the last sample, in bytes a second.
     pub transmitted_bytes_per_second: f64,
-    /// Whether other interfaces of the host count the same traffic: those below a bridge, bond,
-    /// VLAN or tunnel. Totals leave it out.
+    /// Whether other interfaces of the host count the same traffic, as those below a bridge, bond,
+    /// VLAN or tunnel do. Totals exclude this interface.
     #[serde(default, deserialize_with = "or_false", skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub duplicate: bool,
@@ -265,7 +264,7 @@ impl Network {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Temperature {
-    /// What the sensor calls itself.
+    /// The sensor's label.
     pub label: Box<str>,
     /// Its reading, in degrees Celsius.
     pub celsius: f64,
@@ -286,10 +285,10 @@ pub struct Process {
     pub pid: u64,
     /// Name of the program.
     pub name: Box<str>,
-    /// CPU it uses, as a percentage of all cores, 0–100.
+    /// CPU usage as a percentage of all cores, 0–100.
     #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub cpu_percentage: f64,
-    /// Memory resident, in bytes.
+    /// Resident memory, in bytes.
     pub memory_bytes: u64,
 }
 
@@ -301,7 +300,7 @@ impl Process {
     }
 }
 
-/// What hardly ever changes about a host.
+/// Facts about a host that rarely change.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]

@@ -1,25 +1,23 @@
-//! Range checks of the figures and texts in messages. Each error names the field.
+//! Validates the numbers and texts in messages against their ranges. Each error names the field.
 
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 
 use super::{MAX_INTEGER, MAX_TIME_MS, Rejection, Thresholds};
 
-/// How far past a bound a figure still counts as the bound. Senders that add up figures in single
-/// precision are off by this much.
+/// How far a value may exceed a bound and still count as that bound. Senders that add values in
+/// single precision are off by this much.
 const ROUNDING_ERROR: f64 = 0.001;
 
-/// Most characters in the name of a person.
+/// The maximum length of a person's name.
 pub(super) const MAX_BY_CHARACTERS: usize = 64;
 
-/// The bounds of a percentage.
 pub(super) const PERCENTAGE: RangeInclusive<f64> = 0.0..=100.0;
 
-/// The bounds of a figure that cannot be negative.
 pub(super) const NOT_NEGATIVE: RangeInclusive<f64> = 0.0..=f64::INFINITY;
 
-/// Sets each figure that a rounding error took past a bound to that bound. Returns whether there
-/// was one.
+/// Clamps each value that exceeds `bounds` only by a rounding error. Returns whether any value
+/// changed.
 pub(super) fn snap_to_bounds<'a>(
     figures: impl IntoIterator<Item = &'a mut f64>,
     bounds: RangeInclusive<f64>,
@@ -35,7 +33,7 @@ pub(super) fn snap_to_bounds<'a>(
     has_changed
 }
 
-/// The error about `field` unless its value is allowed.
+/// Returns an error about `field` unless `is_allowed`. `allowed` describes the valid values.
 pub(super) fn check(
     is_allowed: bool,
     field: impl Display,
@@ -45,7 +43,7 @@ pub(super) fn check(
     if is_allowed { Ok(()) } else { out_of_range(&field, &value, allowed) }
 }
 
-/// Apart from [`check`], so that a check of a good value is only a comparison.
+/// This is separate from [`check`], so that checking a valid value is only a comparison.
 #[cold]
 fn out_of_range(
     field: &dyn Display,
@@ -99,9 +97,9 @@ pub(super) fn time(value: u64, field: impl Display) -> Result<(), Rejection> {
     out_of_range(&field, &value, allowed)
 }
 
-/// A time by the clock of a host. A board without a clock of its own begins at 1970 when it boots,
-/// and after twelve days its times look like seconds. Its uptime at that time, which is within
-/// `uptime_seconds`, tells them apart.
+/// Validates a time from a host's clock. A board without a real-time clock boots in 1970, so after
+/// twelve days its times in milliseconds look like seconds. Such a time is accepted if it matches
+/// the host's uptime at that moment, which lies within `uptime_seconds`.
 pub(super) fn time_of_host(
     value: u64,
     uptime_seconds: Option<RangeInclusive<u64>>,
@@ -132,7 +130,8 @@ pub(super) fn text(
     check(bytes <= max_bytes, field, format_args!("a text of {bytes} bytes"), allowed)
 }
 
-/// Text that a person wrote, with line ends and tabs but without other control characters.
+/// Validates a text that a person wrote. Line breaks and tabs are its only allowed control
+/// characters.
 pub(super) fn written(
     value: &str,
     max_characters: usize,
@@ -146,7 +145,7 @@ pub(super) fn written(
     check(is_shown, field, "a text with control characters", "a text that can be shown")
 }
 
-/// The name of the person who acknowledges or silences.
+/// Validates the field `by`: the name of the person who acknowledges or silences an alert.
 pub(super) fn by(value: &str) -> Result<(), Rejection> {
     const ALLOWED: &str = "a name of 1–64 characters without control characters";
     let characters = value.chars().count();

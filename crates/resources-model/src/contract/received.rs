@@ -1,4 +1,4 @@
-//! A measure as it arrives, and the analysis that is made from its bytes.
+//! Decodes a received measure, and builds the body of its analysis from the same bytes.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -12,11 +12,11 @@ use super::decode::{host_of, malformed, not_null, object, readable, same_host};
 use super::join::joined;
 use super::{HostName, Kind, Levels, List, MAX_BODY_BYTES, Measure, Rejection};
 
-/// A measure with the body it came in, from which its analysis is made.
+/// A decoded measure together with its body, from which the analysis is built.
 #[derive(Debug)]
 pub struct ReceivedMeasure<'a> {
     measure: Measure,
-    /// Names host and time, holds no level and no figure past its bound.
+    /// The normalized body: it has a host and a time, no levels, and no rounding errors.
     body: Cow<'a, [u8]>,
 }
 
@@ -29,16 +29,17 @@ impl<'a> ReceivedMeasure<'a> {
         let host = host_of(key, Kind::Measure, body)?;
         let (mut measure, mut body) = match readable::<Measure>(body) {
             Some(measure) => (measure, Cow::Borrowed(body)),
-            // Trackers send complete measures; only those of other senders are read twice.
+            // Trackers send complete measures. Only the messages of other senders are parsed twice.
             None => {
                 let completed = completed(body, &host, received_ms)?;
-                // A reason speaks of the body as it came.
+                // Prefer the error about the original body, whose line and column the sender can
+                // find.
                 let reason = |reason| object::<Measure>(body).err().unwrap_or(reason);
                 (object(&completed).map_err(reason)?, Cow::Owned(completed))
             }
         };
         if !measure.has_usage() && measure.figures.is_empty() {
-            // The error names the field that is missing.
+            // This fails with an error that names the missing field.
             outline(&body)?;
         }
         same_host(&measure.host, &host)?;
@@ -60,19 +61,20 @@ impl<'a> ReceivedMeasure<'a> {
         self.measure
     }
 
-    /// Whether it may have earlier samples. Readers need the thresholds for their levels.
+    /// Whether the body may have earlier samples. Readers then need the thresholds to compute their
+    /// levels.
     #[must_use]
     pub fn has_earlier(&self) -> bool {
         std::str::from_utf8(&self.body).is_ok_and(|text| text.contains("\"earlier\""))
     }
 
-    /// The body of its analysis: the levels, then the bytes of the measure, so that fields of a
-    /// newer tracker reach a newer reader through an older analyzer.
+    /// Builds the body of the analysis: the levels, followed by the bytes of the measure. This way
+    /// the fields of a newer tracker reach a newer reader through an older analyzer.
     ///
-    /// When the levels take the body over the limit, its lists are shortened.
+    /// If the levels make the body too large, its lists are shortened.
     ///
     /// # Errors
-    /// [`Rejection::TooLarge`] when that does not suffice.
+    /// [`Rejection::TooLarge`] if the body is still too large.
     pub fn analysis(&self, levels: &Levels) -> Result<Vec<u8>, Rejection> {
         let analysis = joined(levels, &self.body)?;
         if analysis.len() > MAX_BODY_BYTES { with_shorter_lists(&analysis) } else { Ok(analysis) }
@@ -96,7 +98,7 @@ fn with_shorter_lists(body: &[u8]) -> Result<Vec<u8>, Rejection> {
     Err(too_large())
 }
 
-/// What a measure may leave out, and what it may not.
+/// The fields of a minimal measure. Only `cpu_percentage` is required.
 #[derive(Deserialize)]
 struct Outline {
     #[serde(default, deserialize_with = "not_null")]
@@ -107,7 +109,7 @@ struct Outline {
     _cpu_percentage: f64,
 }
 
-/// Reads what every measure but that of a script needs.
+/// Parses the fields that every measure needs, unless it has only custom metrics.
 fn outline(body: &[u8]) -> Result<Outline, Rejection> {
     object(body).map_err(|rejection| match rejection {
         Rejection::Malformed(reason) if reason.starts_with("missing field") => {
@@ -117,7 +119,7 @@ fn outline(body: &[u8]) -> Result<Outline, Rejection> {
     })
 }
 
-/// The same for the measure of a script.
+/// The fields of a minimal measure from a script. Only `figures` is required.
 #[derive(Deserialize)]
 struct OutlineOfScript {
     #[serde(default, deserialize_with = "not_null")]
@@ -128,7 +130,7 @@ struct OutlineOfScript {
     _figures: IgnoredAny,
 }
 
-/// The body with the host and the time that it lacks, and without levels.
+/// Adds a missing host and time to `body`, and removes any levels.
 fn completed(body: &[u8], host: &HostName, received_ms: u64) -> Result<Vec<u8>, Rejection> {
     let (given_host, given_ms) = match object(body) {
         Ok(OutlineOfScript { host, timestamp_ms, .. }) => (host, timestamp_ms),
@@ -150,14 +152,14 @@ fn completed(body: &[u8], host: &HostName, received_ms: u64) -> Result<Vec<u8>, 
     joined(&missing, body)
 }
 
-/// The body with the figures of `measure`. Fields that this version does not know stay.
+/// Overwrites the values in `body` with those of `measure`. Unknown fields are preserved.
 fn corrected(body: &[u8], measure: &Measure) -> Result<Vec<u8>, Rejection> {
     let mut fields: Value = object(body)?;
     replace(&mut fields, serde_json::to_value(measure).map_err(|error| malformed(&error))?);
     encoded(&fields)
 }
 
-/// Replaces each figure and text of `old` that is also in `new`.
+/// Replaces each value in `old` that also exists in `new`.
 fn replace(old: &mut Value, new: Value) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {

@@ -1,13 +1,13 @@
-//! Why a message is rejected.
+//! Defines the reasons for which a received message is rejected.
 
 use super::{HostName, Kind, MAX_BODY_BYTES};
 
-/// Why a received message is rejected: it does not follow the contract, or its handler failed for
-/// good. The text goes into a header of the rejected message and into the log, so it names the
-/// field and what is allowed.
+/// Why a received message is rejected: it does not follow the contract, or its handler failed
+/// permanently. The text goes into a header of the rejected message and into the log, so it names
+/// the field and what is allowed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
-    /// The body is larger than any message of ours.
+    /// The body is larger than [`MAX_BODY_BYTES`].
     #[error("the body has {bytes} bytes, more than the {MAX_BODY_BYTES} allowed")]
     TooLarge {
         /// Size of the body.
@@ -35,7 +35,7 @@ pub enum Rejection {
         /// Host in the routing key.
         key: HostName,
     },
-    /// A figure is outside its range.
+    /// A value is outside its range.
     #[error("{field}: {value} is not {allowed}")]
     OutOfRange {
         /// Path of the field, such as `disks[0].used_bytes`.
@@ -45,13 +45,13 @@ pub enum Rejection {
         /// What is allowed.
         allowed: &'static str,
     },
-    /// Its handler failed, and will not succeed in another attempt.
+    /// The message's handler failed, and would fail again.
     #[error("{0}")]
     Unhandled(String),
 }
 
 impl Rejection {
-    /// The kind of the reason in a word or two, by which rejected messages are counted.
+    /// A short name for the kind of reason, by which rejected messages are counted.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
         match self {

@@ -1,19 +1,20 @@
-//! A host is removed, or has another name now.
+//! Defines the message that announces the removal or the renaming of a host.
 
 use serde::{Deserialize, Serialize};
 
 use super::range::{check, time};
 use super::{HostName, Kind, Rejection, decode};
 
-/// A host was removed or renamed, published to `<host>.removal`: every reader forgets it.
+/// States that a host was removed or renamed, so that every reader forgets it. It is published to
+/// `<host>.removal`.
 ///
-/// Samples taken until [`timestamp_ms`](Self::timestamp_ms) no longer count, also when they arrive
-/// later. A newer one means that the host was added again.
+/// Samples that were taken up to [`timestamp_ms`](Self::timestamp_ms) are ignored, even if they
+/// arrive later. A newer sample means that the host was added again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removal {
     /// The host that was removed.
     pub host: HostName,
-    /// Its new name, under which its history goes on; absent when it was not renamed.
+    /// The host's new name, under which its history continues; absent if it was not renamed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub successor: Option<HostName>,
     /// When it was removed: milliseconds since the Unix epoch, UTC.
@@ -43,8 +44,9 @@ impl Removal {
         time(self.timestamp_ms, "timestamp_ms")
     }
 
-    /// Up to when samples no longer count, for a reader that has this message at `now_ms`: a sender
-    /// whose clock is ahead must not keep the host from being added again.
+    /// The time up to which samples are ignored, for a reader that receives this message at
+    /// `now_ms`. It is never in the future, so a sender whose clock is ahead cannot prevent adding
+    /// the host again.
     #[must_use]
     pub fn until_ms(&self, now_ms: u64) -> u64 {
         self.timestamp_ms.min(now_ms)

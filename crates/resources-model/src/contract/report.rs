@@ -1,4 +1,4 @@
-//! What the observer reports of itself, for the page.
+//! Defines the report in which the observer publishes the rules of hosts, for the dashboard.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,46 +8,48 @@ use super::{Alert, HostName, Level, Rejection, parse_object};
 /// The rules that the observer applies to some hosts, published to [`Report::KEY`].
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Report {
-    /// Hosts that have these rules; may be none.
+    /// The hosts that have these rules; may be empty.
     pub hosts: Vec<HostName>,
-    /// When their alerts are raised.
+    /// The rules that raise alerts for these hosts.
     pub rules: Vec<RuleText>,
-    /// Which reactions are notified of each kind of alert.
+    /// Which notification channels receive each kind of alert.
     pub notifications: Vec<RuleText>,
-    /// The observer does not know alerts whose last message is older, and will never clear them.
+    /// The observer has forgotten alerts whose last message is older than this, and will never
+    /// clear them.
     pub known_since_ms: u64,
     /// When this message was made.
     pub timestamp_ms: u64,
 }
 
-/// One line of `resources observer check`.
+/// The description of one rule: a line in the output of `resources observer check`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct RuleText {
-    /// What it is about, such as `cpu`.
+    /// What the rule is about, such as `cpu`.
     pub name: Box<str>,
-    /// The rule in words.
+    /// The description of the rule.
     pub text: Box<str>,
-    /// Its limit, if the rule is about a figure.
+    /// The threshold, if the rule is about a metric.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<RuleLimit>,
 }
 
-/// Where a rule raises an alert, to be drawn in a chart. A rule that is off has only its resource.
+/// The threshold of a rule, to be drawn in a chart. A disabled rule has only its `resource`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct RuleLimit {
-    /// As in an alert, such as `cpu` or `disk:/var`; `disk` is each disk without a rule of its own.
+    /// The resource as in an alert, such as `cpu` or `disk:/var`. `disk` stands for each disk
+    /// without a rule of its own.
     pub resource: Box<str>,
-    /// Raised from this value on.
+    /// The alert is raised at or above this value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<f64>,
-    /// Raised from this level of the analyzer on.
+    /// The alert is raised at or above this level of the analyzer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_level: Option<Level>,
-    /// Raised below this value.
+    /// The alert is raised below this value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub below: Option<f64>,
 }
@@ -59,14 +61,14 @@ impl RuleText {
     /// The name of a line whose text is the host's display name.
     pub const DISPLAY_NAME: &str = "display_name";
 
-    /// The line about `name`.
+    /// A line without a threshold.
     pub fn new(name: impl Into<Box<str>>, text: impl Into<Box<str>>) -> Self {
         Self { name: name.into(), text: text.into(), limit: None }
     }
 }
 
 impl Report {
-    /// Its routing key. The stream of alerts stores it.
+    /// The routing key of reports. The alert stream stores them.
     pub const KEY: &str = "resources.observer.report";
 
     /// Reads and checks a message received on [`KEY`](Self::KEY).
@@ -83,8 +85,8 @@ impl Report {
         Ok(report)
     }
 
-    /// Whether the observer has forgotten the alert `id`, whose last message is of `message_ms`.
-    /// Alerts of other programs are theirs to clear.
+    /// Whether the observer has forgotten the alert `id`, whose last message has the time
+    /// `message_ms`. This is false for alerts of other programs, which must clear their own.
     #[must_use]
     pub fn has_forgotten(&self, id: &str, message_ms: u64) -> bool {
         message_ms < self.known_since_ms && Alert::is_id_of_observer(id)

@@ -1,4 +1,4 @@
-//! What an analyzer adds to a measure: the level of each resource.
+//! Defines the fields that an analyzer adds to a measure: the level of each resource.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -14,13 +14,14 @@ pub struct Levels {
     pub level: Level,
     /// Each resource with its level: `cpu`, `memory`, `swap`, `disk:<mount point>`.
     pub resources: Vec<ResourceLevel>,
-    /// The thresholds by which they have their levels, for a measure with `system` or `earlier`.
+    /// The thresholds that produced these levels. Only sent for a measure with `system` or
+    /// `earlier`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub thresholds: Vec<ResourceThresholds>,
 }
 
 impl Levels {
-    /// The names of its fields, which no measure has.
+    /// The names of these fields. A measure must not contain them.
     pub const FIELDS: [&str; 4] = ["cpu_result", "level", "resources", "thresholds"];
 }
 
@@ -34,7 +35,7 @@ pub struct ResourceLevel {
     /// Its usage, 0–100.
     #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub percentage: f64,
-    /// Its level by the thresholds that hold for this host.
+    /// Its level according to this host's thresholds.
     pub level: Level,
 }
 
@@ -54,10 +55,10 @@ impl ResourceLevel {
 pub struct ResourceThresholds {
     /// Name of the resource, as in [`ResourceLevel::name`].
     pub resource: Box<str>,
-    /// Percentage from which it is MEDIUM; at most `high`.
+    /// The percentage from which the resource is MEDIUM; at most `high`.
     #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub medium: f64,
-    /// Percentage from which it is HIGH.
+    /// The percentage from which the resource is HIGH.
     #[cfg_attr(feature = "json-schema", schemars(range(min = 0, max = 100)))]
     pub high: f64,
 }
@@ -70,7 +71,8 @@ impl ResourceThresholds {
     }
 }
 
-/// Stands for the levels in a measure, which only an analyzer adds: a body with one does not parse.
+/// A placeholder for the levels in a measure. Only an analyzer adds levels, so deserializing this
+/// type always fails.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct NoLevels;
 

@@ -1,29 +1,29 @@
-//! Routing keys: the host a message is about, and its kind.
+//! Defines routing keys, which name the host that a message is about and the kind of message.
 
 use std::fmt;
 use std::str::FromStr;
 
 use super::{HostName, checked_text};
 
-/// What a message is: the last word of its routing key.
+/// The kind of a message: the last word of its routing key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Kind {
     /// One reading of one host, from a tracker.
     Measure,
-    /// The same reading, classified, from an analyzer.
+    /// A measure with its levels, from an analyzer.
     Analysis,
-    /// A change worth a reaction, from the observer.
+    /// A problem began or ended; from the observer.
     Alert,
-    /// A person takes care of an alert; from a web server or an own program.
+    /// A person is handling an alert; from a web server or a user's program.
     Acknowledgement,
-    /// A time without notifications about a host, likewise.
+    /// A period without notifications about a host; from a web server or a user's program.
     Silence,
     /// A host was removed or renamed, from `resources host`.
     Removal,
 }
 
 impl Kind {
-    /// Every kind there is.
+    /// All kinds.
     pub const ALL: [Self; 6] = [
         Self::Measure,
         Self::Analysis,
@@ -33,8 +33,8 @@ impl Kind {
         Self::Removal,
     ];
 
-    /// The kind of the messages that are published to `key`; `None` for keys of other modules.
-    /// Does not check the host.
+    /// The kind of the messages that are published to `key`; `None` if its last word is no known
+    /// kind. The host is not validated.
     #[must_use]
     pub fn of_key(key: &str) -> Option<Self> {
         let (_, last_word) = key.rsplit_once('.')?;
@@ -54,7 +54,8 @@ impl Kind {
         }
     }
 
-    /// The binding pattern that takes all messages of this kind, from any host, dotted or not.
+    /// The binding pattern that matches all messages of this kind, even from hosts with dots in
+    /// their names.
     #[must_use]
     pub const fn pattern(self) -> &'static str {
         match self {
@@ -74,7 +75,8 @@ impl fmt::Display for Kind {
     }
 }
 
-/// `<host>.<kind>`: the last word is the kind, all before it the host, which may have dots.
+/// A key of the form `<host>.<kind>`. The last word is the kind, and the rest is the host, which
+/// may contain dots.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct RoutingKey {
     /// The host the message is about.
@@ -119,12 +121,12 @@ impl fmt::Display for RoutingKey {
     }
 }
 
-/// Any key a message may be published to, ours or a module's own: 1–255 bytes, no white space
-/// or control characters, none of the pattern characters `*` and `#`, no empty word.
+/// Any key that a message may be published to, including the keys of custom events. It has 1–255
+/// bytes, no white space or control characters, no wildcard (`*` or `#`), and no empty word.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Topic(Box<str>);
 
-/// Why a text cannot be published to.
+/// Why a text is not a valid [`Topic`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not a routing key: {reason}")]
 pub struct TopicError {
@@ -133,7 +135,7 @@ pub struct TopicError {
 }
 
 impl Topic {
-    /// Checks `text` and keeps it.
+    /// Validates `text`.
     ///
     /// # Errors
     /// Says which rule the text breaks.
@@ -151,14 +153,14 @@ impl Topic {
         }
     }
 
-    /// The last word: for our own keys the kind of the message.
+    /// The last word. In a `<host>.<kind>` key it is the kind.
     #[must_use]
     pub fn last_word(&self) -> &str {
         last_word(&self.0)
     }
 }
 
-/// The last word of a routing key: for our own keys the kind of the message.
+/// The last word of a routing key. In a `<host>.<kind>` key it is the kind.
 #[doc(hidden)]
 pub fn last_word(key: &str) -> &str {
     key.rsplit('.').next().unwrap_or(key)

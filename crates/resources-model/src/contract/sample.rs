@@ -1,4 +1,5 @@
-//! A sample: one reading of one host, as its measure and its analysis carry it.
+//! Declares [`Measure`] and [`Analysis`], the two messages that carry a sample. A sample is one
+//! reading of one host.
 
 use std::iter::once;
 
@@ -13,10 +14,11 @@ use super::{
     NoLevels, Process, Rejection, ResourceLevel, ResourceThresholds, System, Temperature, Usage,
 };
 
-/// Declares a message that carries a sample, which is one reading of one host: first the fields of
-/// the message, then those of every sample.
+/// Declares a message that carries a sample. The struct gets the given fields, followed by the
+/// fields that every sample has.
 ///
-/// A new field of a sample is written here, in `Measure::new` and `Analysis::of`, its range in `validate`.
+/// To add a field to samples, declare it here, set it in `Measure::new` and `Analysis::of`, and
+/// check its range in `validate`.
 macro_rules! sample {
     ($(#[$attribute:meta])* pub struct $name:ident { $($own:tt)* }) => {
         $(#[$attribute])*
@@ -25,33 +27,33 @@ macro_rules! sample {
         #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
         pub struct $name {
             $($own)*
-            /// The host read.
+            /// The host that was sampled.
             pub host: HostName,
-            /// Identifies one run of the tracker; a new one at each start. At most 64 bytes.
+            /// Identifies one run of the tracker, and changes at each start. At most 64 bytes.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub run: Option<Box<str>>,
-            /// Number of the sample in its run: from 0, one more each sample.
+            /// The number of the sample within its run, counted from 0.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub sequence: Option<u64>,
             /// When the host was read, by its own clock: milliseconds since the Unix epoch, UTC.
             pub timestamp_ms: u64,
-            /// Longest time between two messages that the tracker promises, in milliseconds. That is
-            /// the time between samples, unless `sample_interval_ms` gives a shorter one.
+            /// The longest time between two messages that the tracker promises, in milliseconds. It
+            /// is also the time between samples, unless `sample_interval_ms` is shorter.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub interval_ms: Option<u64>,
-            /// Samples that the tracker dropped, because its buffer was full, since the last sample
-            /// with such a number. The sum over a host's samples is all it lost.
+            /// How many samples the tracker dropped because its buffer was full, since it last sent
+            /// this field. The sum over all samples of a host is the total loss.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub dropped: Option<u64>,
             /// Whether this is the last sample of its run, because the tracker was asked to stop.
             #[serde(default, deserialize_with = "or_false", skip_serializing_if = "is_false")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub stopping: bool,
-            /// CPU in use over the last interval, all cores together, 0–100. NaN when it is
-            /// unknown: the message then lacks it.
+            /// CPU usage over the last interval, all cores together, 0–100. If it is unknown, the
+            /// message omits it, and it is NaN in Rust.
             #[serde(default = "unknown", skip_serializing_if = "is_unknown")]
             pub cpu_percentage: f64,
-            /// The same for each core, 0–100.
+            /// CPU usage of each core, 0–100.
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub cores_percentage: Vec<f64>,
@@ -86,7 +88,7 @@ macro_rules! sample {
             /// Time since the host started, in seconds.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub uptime_seconds: Option<u64>,
-            /// The few processes that use most CPU, the busiest first, then others that use most
+            /// The top processes by CPU usage, busiest first, followed by the top processes by
             /// memory.
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
@@ -95,23 +97,23 @@ macro_rules! sample {
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub failed_services: Vec<FailedService>,
-            /// Figures of the user's own scripts.
+            /// Custom metrics from the user's scripts.
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub figures: Vec<Figure>,
-            /// What hardly ever changes; sent at each connect and once a minute.
+            /// Facts that rarely change. They are sent after each connect and once a minute.
             #[serde(skip_serializing_if = "Option::is_none")]
             pub system: Option<System>,
-            /// All labels of the host, in each sample that has `system`; when such a sample has
-            /// none, the host has none.
+            /// All labels of the host. They are sent in each sample that has `system`. If such a
+            /// sample has no labels, the host has none.
             #[serde(default, skip_serializing_if = "Labels::is_empty")]
             #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
             pub labels: Labels,
         }
 
         impl $name {
-            /// Whether it has `figures` and no usage. A script sends such a sample beside those of
-            /// the host's tracker, and it replaces none of them.
+            /// Whether the sample has custom metrics and no usage. A script sends such a sample in
+            /// addition to the tracker's samples, and it replaces none of them.
             #[must_use]
             pub const fn has_only_figures(&self) -> bool {
                 !self.figures.is_empty()
@@ -120,8 +122,8 @@ macro_rules! sample {
                     && self.disks.is_empty()
             }
 
-            /// Sets each figure that a rounding error took past a bound to that bound. Returns
-            /// whether there was one.
+            /// Clamps each value that exceeds its bounds only by a rounding error. Returns whether
+            /// any value changed.
             pub(super) fn snap_to_bounds(&mut self) -> bool {
                 let cores = once(&mut self.cpu_percentage).chain(&mut self.cores_percentage);
                 let modes = self.cpu_modes_percentage.iter_mut();
@@ -196,9 +198,9 @@ macro_rules! sample {
 sample! {
     /// A sample as a tracker publishes it to `<host>.measure`.
     ///
-    /// Only `cpu_percentage` must be in a received body, and not even that if the body has host,
-    /// time and other usage, or `figures`. What is absent there is `None` or empty here, except that the host is
-    /// taken from the routing key and the time from the receipt.
+    /// A received body needs only `cpu_percentage`. Even that may be missing if the body has
+    /// `figures`, or has a host, a time and other usage. Absent fields are `None` or empty here,
+    /// except that the host is taken from the routing key and the time from the moment of receipt.
     pub struct Measure {
         /// A measure has no levels.
         #[serde(rename = "cpu_result", alias = "level", alias = "resources", alias = "thresholds")]
@@ -212,7 +214,7 @@ sample! {
 sample! {
     /// A sample with its levels, as an analyzer publishes it to `<host>.analysis`.
     ///
-    /// It has every field of the measure, so that a reader needs `#.analysis` only.
+    /// It has every field of the measure, so a reader only needs to subscribe to `#.analysis`.
     pub struct Analysis {
         /// Level of the CPU.
         pub cpu_result: Level,
@@ -222,14 +224,15 @@ sample! {
         #[serde(default)]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub resources: Vec<ResourceLevel>,
-        /// The thresholds by which they have their levels; with `system` or `earlier` only.
+        /// The thresholds that produced these levels. Only sent together with `system` or
+        /// `earlier`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
         pub thresholds: Vec<ResourceThresholds>,
     }
 }
 
-/// A percentage that is missing.
+/// The value of a missing percentage.
 const fn unknown() -> f64 {
     f64::NAN
 }

@@ -1,4 +1,5 @@
-//! The observer's sign of life, with the state of its notification targets.
+//! Defines the complete report message. Beside a [`Report`] it can carry the observer's heartbeat,
+//! an alert update, an applied removal, or an analyzer's configuration errors.
 
 use std::num::NonZeroU16;
 
@@ -7,41 +8,42 @@ use serde::{Deserialize, Serialize};
 use super::range::time;
 use super::{AlertDelivery, AlertMessage, AlertState, Rejection, Removal, Report, parse_object};
 
-/// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the sign of life.
+/// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ReportMessage {
-    /// The rules of some hosts. A sign of life has no hosts.
+    /// The rules of some hosts. A report that carries a heartbeat has no hosts.
     #[serde(flatten)]
     pub report: Report,
-    /// Present in the reports that the observer publishes regularly.
+    /// The heartbeat, in the reports that the observer publishes regularly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sign_of_life: Option<SignOfLife>,
-    /// Present in the reports of an analyzer, which have nothing else. Empty after a correction.
+    /// The errors in an analyzer's settings files; empty once they are fixed. A report with this
+    /// field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub analyzer_mistakes: Option<Vec<FileMistake>>,
     /// The current state of an open alert. A report with this field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_update: Option<Box<AlertMessage>>,
-    /// A removal that the observer has applied. The open alerts of a renamed host are those of its
-    /// successor from now on. A report with this field has nothing else.
+    /// A removal that the observer has applied. From now on, the open alerts of a renamed host
+    /// belong to its successor. A report with this field has nothing else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removal: Option<Removal>,
 }
 
-/// The observer judges samples and sends notifications.
+/// The observer's heartbeat. It shows that samples are being evaluated and notifications sent.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SignOfLife {
-    /// The longest time until the next one.
+    /// The longest time until the next heartbeat.
     pub every_ms: u64,
-    /// One entry for each reaction.
+    /// The status of each notification channel.
     #[serde(default)]
     pub targets: Vec<TargetStatus>,
-    /// The settings files of the observer's process that cannot be used as they are now.
+    /// The current errors in the settings files of the observer's process.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<FileMistake>,
-    /// How many places must agree on checks; the last rule that matches counts.
+    /// How many locations must agree on a check's failure. The last matching rule wins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
     /// The deliveries that ended since the previous heartbeat.
@@ -49,19 +51,19 @@ pub struct SignOfLife {
     pub deliveries: Vec<AlertDelivery>,
 }
 
-/// How many places must agree that some checks are down.
+/// A rule that says how many locations must agree that a check is down, and for how long.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CheckRule {
-    /// A pattern of their names.
+    /// A pattern of check names.
     pub checks: Box<str>,
-    /// Absent for most of the places that are heard.
+    /// The number of locations; absent for a majority of the locations that report.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places: Option<NonZeroU16>,
-    /// How long they must be down before an alert; absent if the rule leaves that to earlier ones.
+    /// How long a check must be down before its alert is raised; absent if earlier rules decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold_ms: Option<u64>,
-    /// Whether the rule leaves `places` to earlier ones.
+    /// Whether the rule sets only the hold time, so that earlier rules decide `places`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_hold: bool,
 }
@@ -74,26 +76,26 @@ impl CheckRule {
     }
 }
 
-/// A mistake in a settings file, which a service works without.
+/// An error in a settings file. The service keeps running despite it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct FileMistake {
-    /// What the file holds: `rules` or `thresholds`.
+    /// Which settings the file contains: `rules` or `thresholds`.
     pub settings: Box<str>,
     /// The file, the line and what is wrong there, without secrets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Box<str>>,
-    /// What is in force meanwhile, as a sentence without a full stop.
+    /// Which settings are active until the error is fixed, as a sentence without a full stop.
     pub effect: Box<str>,
 }
 
 impl FileMistake {
-    /// Most characters of a cause, which may quote a value of any length.
+    /// The maximum length of a cause in characters, because it may quote a value of any length.
     const MAX_CAUSE: usize = 1_000;
 
-    /// A mistake in the file of `settings`.
+    /// An error in the file with `settings`.
     #[must_use]
     pub fn new(settings: &str, cause: &str, effect: &str) -> Self {
         let cause = Some(cause.chars().take(Self::MAX_CAUSE).collect());
@@ -101,15 +103,15 @@ impl FileMistake {
     }
 }
 
-/// How the notifications of one reaction fare. Times are milliseconds since the Unix epoch, UTC.
+/// The delivery status of one notification channel. Times are milliseconds since the Unix epoch.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct TargetStatus {
-    /// The name of the reaction in the rules file.
+    /// The channel's name in the rules file.
     pub name: Box<str>,
-    /// Its type, such as `ntfy`.
+    /// The channel's type, such as `ntfy`.
     pub kind: Box<str>,
     /// When a notification was last delivered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -120,13 +122,14 @@ pub struct TargetStatus {
     /// The cause of that failure, without secrets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_failure: Option<Box<str>>,
-    /// Since when it keeps failing; absent while it works, and after a passing failure.
+    /// Since when the channel has kept failing; absent while it works, and after a transient
+    /// failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failing_since_ms: Option<u64>,
 }
 
 impl ReportMessage {
-    /// `report` with a sign of life, or without.
+    /// A message with `report` and, optionally, a heartbeat.
     #[must_use]
     pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
         Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None, removal: None }
@@ -186,7 +189,7 @@ impl ReportMessage {
     }
 }
 
-/// An update passes the checks of any alert, and can never clear one.
+/// Decodes an alert update. It is validated like any alert, and can never clear one.
 fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> {
     let key = format!("{}.alert", update["host"].as_str().unwrap_or_default());
     let mut update = AlertMessage::decode(&key, update.to_string().as_bytes())?;
@@ -195,10 +198,10 @@ fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> 
 }
 
 impl SignOfLife {
-    /// The longest period: a longer `every_ms` counts as this one.
+    /// The maximum period. A longer `every_ms` is treated as this value.
     pub const EVERY_MS: u64 = 15_000;
 
-    /// The sign of an observer that publishes one every `every_ms`.
+    /// The heartbeat of an observer that publishes one every `every_ms`.
     #[must_use]
     pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
         Self {
@@ -210,7 +213,7 @@ impl SignOfLife {
         }
     }
 
-    /// How long after this sign alerting counts as off, when no other follows.
+    /// How long this heartbeat is valid. If no other follows in that time, alerting counts as down.
     #[must_use]
     pub fn valid_for_ms(&self) -> u64 {
         3 * self.every_ms.min(Self::EVERY_MS)
@@ -218,7 +221,7 @@ impl SignOfLife {
 }
 
 impl TargetStatus {
-    /// A reaction that has not sent anything yet.
+    /// The status of a channel that has not sent anything yet.
     pub fn new(name: impl Into<Box<str>>, kind: impl Into<Box<str>>) -> Self {
         Self { name: name.into(), kind: kind.into(), ..Self::default() }
     }

@@ -1,35 +1,35 @@
-//! A time without notifications about a host.
+//! Defines the released fields of a silence, a period without notifications.
 
 use serde::{Deserialize, Serialize};
 
 use super::range::{self, check, text, time, written};
 use super::{AlertKind, HostName, Kind, Rejection, decode};
 
-/// A time without notifications about a host, or about one resource or one kind of alert of it,
-/// published to `<host>.silence`. Alerts are still raised and cleared.
+/// A period without notifications about a host, or about one of its resources or kinds of alert. It
+/// is published to `<host>.silence`. Alerts are still raised and cleared.
 ///
-/// A silence is ended by the same message with an earlier [`until_ms`](Self::until_ms): of
-/// several with one `id` the one that ends first counts, whatever their order.
+/// To end a silence, publish it again with an earlier [`until_ms`](Self::until_ms). Among messages
+/// with the same `id` the earliest end wins, in whatever order they arrive.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Silence {
     /// Identifies the silence.
     pub id: Box<str>,
-    /// The host it is about.
+    /// The silenced host.
     pub host: HostName,
-    /// The resource it is about, named as in an analysis; absent for all resources and the host
-    /// as a whole.
+    /// The silenced resource, named as in an analysis; absent for all resources and the host as a
+    /// whole.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// The kind of alert it is about; absent for every kind.
+    /// The silenced kind of alert; absent for every kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
-    /// When it begins: milliseconds since the Unix epoch, UTC.
+    /// When the silence begins, in milliseconds since the Unix epoch.
     pub from_ms: u64,
-    /// When it is over: milliseconds since the Unix epoch, UTC.
+    /// When the silence ends, in milliseconds since the Unix epoch.
     pub until_ms: u64,
-    /// Who asked for it.
+    /// The name of the person who created it.
     pub by: Box<str>,
-    /// Why.
+    /// The reason that the person gave.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
     /// When this message was made: milliseconds since the Unix epoch, UTC.
@@ -37,13 +37,13 @@ pub struct Silence {
 }
 
 impl Silence {
-    /// Longest time from begin to end, in milliseconds: 30 days.
+    /// The maximum length of a silence, in milliseconds: 30 days.
     pub const MAX_LENGTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 
-    /// Most characters of [`by`](Self::by), at least one of which is no space.
+    /// The maximum length of [`by`](Self::by), which must not be blank.
     pub const MAX_BY_CHARACTERS: usize = super::Acknowledgement::MAX_BY_CHARACTERS;
 
-    /// Most characters of [`reason`](Self::reason).
+    /// The maximum length of [`reason`](Self::reason).
     pub const MAX_REASON_CHARACTERS: usize = 500;
 
     /// Reads and checks a message received on routing key `key`.
@@ -79,13 +79,14 @@ impl Silence {
         time(self.timestamp_ms, "timestamp_ms")
     }
 
-    /// Whether it holds at `now_ms`.
+    /// Whether the silence is active at `now_ms`.
     #[must_use]
     pub const fn runs_at(&self, now_ms: u64) -> bool {
         self.from_ms <= now_ms && now_ms < self.until_ms
     }
 
-    /// Whether it is about alerts of `kind` for `resource` of `host`, whatever the time.
+    /// Whether the silence applies to alerts of `kind` about `resource` of `host`, regardless of
+    /// time.
     #[must_use]
     pub fn covers(&self, host: &HostName, resource: Option<&str>, kind: AlertKind) -> bool {
         self.host == *host

@@ -1,4 +1,4 @@
-//! A silence as it is published: it may repeat, and may be maintenance.
+//! Defines the complete silence message, which adds repetition and maintenance to [`Silence`].
 
 use std::ops::{Deref, Range};
 
@@ -12,23 +12,25 @@ use crate::calendar::{self, DAY_MS, Days, TimeZone, Weekday};
 
 /// The whole message on `<host>.silence`. [`Silence`] reads the same bytes as the first occurrence.
 ///
-/// Messages with one `id` are [merged](Self::merge), so an end holds whatever their order.
+/// Messages with the same `id` are [merged](Self::merge), so an end takes effect in whatever order
+/// they arrive.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SilenceMessage {
-    /// The first occurrence. All others are as long.
+    /// The first occurrence. All other occurrences have the same length.
     #[serde(flatten)]
     pub silence: Silence,
-    /// When it occurs again.
+    /// When the silence repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Repeat>,
-    /// Whether its time is left out of uptime.
+    /// Whether the silence is maintenance, whose time does not count against uptime.
     #[serde(default, skip_serializing_if = "is_false")]
     pub maintenance: bool,
     /// The text that a public status page shows about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
-    /// In the copy for a renamed host: its former name, which the observer uses until it has read the rename.
+    /// If the silence was copied for a renamed host, the host's former name. The observer uses that
+    /// name until it has received the rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_host: Option<HostName>,
 }
@@ -42,7 +44,7 @@ pub struct Repeat {
     /// Days of the week.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<Weekday>>,
-    /// A day of each month, 1–31. In a month that is too short it is the last day.
+    /// A day of each month, 1–31. In a shorter month the last day is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub day_of_month: Option<u8>,
     /// The time zone of the days and of the time of day, such as `Europe/Berlin` or `UTC`.
@@ -112,7 +114,7 @@ impl SilenceMessage {
             repeat: Repeat,
         }
         let mut message = Self::from(Silence::decode(key, body)?);
-        // Other publishers may use these names for fields of their own, of another type.
+        // Other publishers may use these names for their own fields, with other types.
         let OtherFields { repeat, maintenance, notice, former_host } =
             parse_object(body).unwrap_or_default();
         if repeat.is_object() {
@@ -160,8 +162,8 @@ impl SilenceMessage {
             .filter(move |occurrence| occurrence.end > after_ms)
     }
 
-    /// Moves the first occurrence to the first day of the series, so that a reader that knows only
-    /// [`Silence`] holds nothing back on another day.
+    /// Moves the first occurrence to the first day of the series. Otherwise a reader that knows
+    /// only [`Silence`] would suppress notifications on a day outside the series.
     pub fn move_to_first_day<Z: TimeZone>(&mut self) {
         let (from_ms, length_ms) = (self.from_ms, self.length_ms());
         let Some(repeat) = &mut self.repeat else { return };
@@ -170,7 +172,7 @@ impl SilenceMessage {
         };
         let asked_ms = calendar::time_of_day_ms(&zone, from_ms);
         let time_ms = repeat.time_of_day_ms.unwrap_or(asked_ms);
-        // `from_ms` may be the second time that the clocks show this time.
+        // On a daylight saving change, `from_ms` may be the second occurrence of this local time.
         let is_asked = |at_ms| time_ms == asked_ms && calendar::is_same_day(&zone, at_ms, from_ms);
         let mut times =
             calendar::times(other, repeat.on(), time_ms, from_ms.saturating_sub(DAY_MS));
@@ -178,20 +180,20 @@ impl SilenceMessage {
             return;
         };
         let first_ms = first_ms.max(from_ms);
-        // The clocks may skip the time on that day.
+        // If a daylight saving change skips the time on that day, store the intended time.
         repeat.time_of_day_ms =
             (calendar::time_of_day_ms(&zone, first_ms) != time_ms).then_some(time_ms);
         (self.silence.from_ms, self.silence.until_ms) = (first_ms, first_ms + length_ms);
     }
 
-    /// The time from which it never holds again; `None` for a series without an end.
+    /// When the last occurrence ends at the latest; `None` for a series without an end.
     #[must_use]
     pub fn end_ms(&self) -> Option<u64> {
         self.repeat.as_ref().map_or(Some(self.until_ms), |repeat| repeat.until_ms)
     }
 
-    /// Ends it at `at_ms`, unless it ends earlier. Earlier occurrences stay as they were; a silence
-    /// that has not begun is cancelled.
+    /// Ends the silence at `at_ms`, unless it ends earlier. Past occurrences are unchanged, and a
+    /// silence that has not begun is cancelled.
     pub fn end_at(&mut self, at_ms: u64) {
         self.silence.until_ms = self.until_ms.min(at_ms.max(self.from_ms));
         if let Some(repeat) = &mut self.repeat {
@@ -199,12 +201,13 @@ impl SilenceMessage {
         }
     }
 
-    /// Takes the earlier end from another message with the same `id`. Returns whether that changed
-    /// anything.
+    /// Merges another message with the same `id`, so that the earlier end wins. Returns whether
+    /// anything changed.
     pub fn merge(&mut self, other: &Self) -> bool {
         let before = self.clone();
         if other.until_ms > self.until_ms {
-            // This one is the end, perhaps from a publisher that knows only `Silence`.
+            // `self` is the message that ends the silence. Its publisher may know only `Silence`,
+            // so take the newer fields from `other`.
             self.repeat = self.repeat.take().or_else(|| other.repeat.clone());
             self.notice = self.notice.take().or_else(|| other.notice.clone());
             self.maintenance |= other.maintenance;

@@ -1,9 +1,9 @@
-//! Trace contexts: they tie a sample to its analysis, alerts and notifications.
+//! Defines the trace context, which links a sample to its analysis, alerts and notifications.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// Name of the message header that carries it.
+/// The name of the message header that carries the trace context.
 pub const TRACE_HEADER: &str = "traceparent";
 
 /// A W3C trace context, version 00: the trace a message belongs to and the step that sent it.
@@ -14,7 +14,7 @@ pub struct TraceParent {
     trace_id: u128,
     span_id: u64,
     flags: u8,
-    /// The step before this one, or 0 when it was made in another process: it is not sent.
+    /// The span id of the previous step. It is not sent, so it is 0 in a context that was received.
     parent_id: u64,
 }
 
@@ -25,12 +25,12 @@ impl TraceParent {
     /// Begins a new trace, not sampled.
     #[must_use]
     pub fn begin() -> Self {
-        // All zero is invalid in both ids.
+        // Zero is invalid for both ids.
         let (trace_id, span_id) = (fastrand::u128(1..), fastrand::u64(1..));
         Self { trace_id, span_id, flags: 0, parent_id: 0 }
     }
 
-    /// Begins a new trace that every part is to record.
+    /// Begins a new trace that every service should record.
     #[must_use]
     pub fn begin_sampled() -> Self {
         Self { flags: SAMPLED, ..Self::begin() }
@@ -42,20 +42,20 @@ impl TraceParent {
         Self { span_id: fastrand::u64(1..), parent_id: self.span_id, ..*self }
     }
 
-    /// Another step that follows from what this one does.
+    /// A sibling of this step: a new step with the same parent.
     #[must_use]
     #[doc(hidden)]
     pub fn beside(&self) -> Self {
         Self { span_id: fastrand::u64(1..), ..*self }
     }
 
-    /// Identifies the trace, the same for all that follows from one sample.
+    /// The id of the trace, which all messages that result from one sample share.
     #[must_use]
     pub const fn trace_id(&self) -> u128 {
         self.trace_id
     }
 
-    /// The same as 32 hexadecimal digits, as logs and tools write it.
+    /// The trace id as 32 hexadecimal digits, as logs and tools write it.
     #[must_use]
     pub const fn trace_id_text(&self) -> TraceIdText {
         TraceIdText(self.trace_id)
@@ -67,7 +67,8 @@ impl TraceParent {
         self.span_id
     }
 
-    /// The step before it, when that was made in this process.
+    /// The span id of the previous step; `None` for a first step and for a context that was
+    /// received.
     #[must_use]
     pub const fn parent_id(&self) -> Option<u64> {
         if self.parent_id == 0 { None } else { Some(self.parent_id) }
@@ -80,7 +81,7 @@ impl TraceParent {
     }
 }
 
-/// Two are the same step when their texts are the same.
+/// Two contexts are equal if their text forms are equal, so `parent_id` is ignored.
 impl PartialEq for TraceParent {
     fn eq(&self, other: &Self) -> bool {
         let text = |step: &Self| (step.trace_id, step.span_id, step.flags);

@@ -1,18 +1,18 @@
-//! The units of limits, and their conversion into those of metrics.
+//! Parses the units of thresholds, and converts them to the units of metrics.
 
 use crate::text::{parse_duration, parse_size, parse_traffic};
 
 const SECOND_NS: f64 = 1e9;
 
-/// The unit of a limit, as it is written.
+/// The unit of a threshold.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Unit {
-    /// Such as `GiB`.
+    /// The unit as written, such as `GiB`.
     pub text: Box<str>,
     scale: Option<Scale>,
 }
 
-/// What a unit measures, and its size in the smallest unit of that.
+/// The quantity that a unit measures, and the unit's size in that quantity's smallest unit.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct Scale(Quantity, f64);
 
@@ -25,7 +25,8 @@ enum Quantity {
 }
 
 impl Scale {
-    /// Only spellings with one meaning: the `m` of a script may be metres, and its `K` kelvins.
+    /// The scale of a metric's unit. Only unambiguous spellings count: in a custom metric `m` may
+    /// mean metres, and `K` kelvins.
     fn of_metric(unit: &str) -> Option<Self> {
         let time = |seconds: f64| Some(Self(Quantity::Time, seconds * SECOND_NS));
         match unit {
@@ -46,7 +47,8 @@ impl Scale {
         }
     }
 
-    /// Also the short spellings that other keys of the rules file take.
+    /// The scale of a threshold's unit, which may also be a short spelling that other keys of the
+    /// rules file accept.
     fn of_limit(unit: &str) -> Option<Self> {
         let unit = match unit {
             "m" => "min",
@@ -78,7 +80,7 @@ impl Unit {
         Self { text: text.into(), scale: Scale::of_limit(text) }
     }
 
-    /// The way from this unit to that of a `metric`; `None` when they do not fit.
+    /// The conversion from this unit to the unit `metric`; `None` if they are incompatible.
     pub fn to_metric(&self, metric: &str) -> Option<Conversion> {
         if *self.text == *metric {
             return Some(Conversion::NONE);
@@ -86,7 +88,8 @@ impl Unit {
         Conversion::between(self.scale?, Scale::of_metric(metric)?)
     }
 
-    /// The same for the unit of another limit.
+    /// The conversion from this unit to the unit of another threshold; `None` if they are
+    /// incompatible.
     pub fn to_limit(&self, other: &Self) -> Option<Conversion> {
         if self == other {
             return Some(Conversion::NONE);
@@ -95,12 +98,12 @@ impl Unit {
     }
 }
 
-/// A fraction, so that 100 ms are exactly 0.1 s.
+/// A conversion between units. It is stored as a fraction, so that 100 ms become exactly 0.1 s.
 #[derive(Debug, Clone, Copy)]
 pub struct Conversion(f64, f64);
 
 impl Conversion {
-    /// Changes no value.
+    /// The identity conversion.
     pub const NONE: Self = Self(1.0, 1.0);
 
     fn between(from: Scale, to: Scale) -> Option<Self> {
@@ -114,11 +117,12 @@ impl Conversion {
     }
 }
 
-/// Reads a limit such as `2GiB`, `-5 °C`, `3000rpm` or `1h 30m`. `None` when it is no finite number.
+/// Parses a threshold such as `2GiB`, `-5 °C`, `3000rpm` or `1h 30m` into its value and unit.
+/// Returns `None` unless the value is a finite number.
 pub fn read_amount(text: &str) -> Option<(f64, Option<Unit>)> {
     let text = text.trim();
     let numeric = text.find(|c: char| !c.is_ascii_digit() && !"+-.eE".contains(c));
-    // The `e` may begin the unit.
+    // A trailing `e` is the first letter of the unit, not an exponent.
     let number = text[..numeric.unwrap_or(text.len())].trim_end_matches(['e', 'E']);
     let value = number.parse().ok().filter(|value: &f64| value.is_finite())?;
     let unit = text[number.len()..].trim_start();

@@ -1,5 +1,5 @@
-//! The metrics in the fields of a sample. **A new field needs one entry in [`Family::ALL`]**; a new kind
-//! of thing needs none, as it is a list.
+//! Lists the built-in metrics, and how each is read from the fields of a sample. **A new field
+//! needs one entry in [`Family::ALL`].** Lists need no entry, because they describe themselves.
 
 use std::sync::LazyLock;
 
@@ -10,17 +10,17 @@ use crate::contract::{BlockDevice, Disk, Inodes, Memory, Network, Process, Usage
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Family {
-    /// The first part of its names.
+    /// The first part of the metric names, such as `disk`.
     pub kind: &'static str,
     /// What the second part is, such as `mount_point`; `None` for a metric of the whole host.
     pub item: Option<&'static str>,
-    /// The third part.
+    /// The third part of the metric names, such as `received`.
     pub column: Option<&'static str>,
-    /// Empty for a plain number.
+    /// The unit; empty for a plain number.
     pub unit: &'static str,
-    /// What it measures, in a few words.
+    /// A short description.
     pub help: &'static str,
-    /// Whether history stores it. Most others follow from one that is stored.
+    /// Whether history stores the family. Most other families can be derived from a stored one.
     pub has_history: bool,
     pub(super) read: Read,
 }
@@ -39,7 +39,7 @@ type Each<'f, 'a> = &'f mut dyn FnMut(Reading<'a>);
 pub(super) struct Reading<'a> {
     pub(super) item: Option<&'a str>,
     pub(super) value: f64,
-    /// In place of the family's.
+    /// A unit that overrides the family's unit.
     pub(super) unit: Option<&'a str>,
     pub(super) is_duplicate: bool,
 }
@@ -55,10 +55,10 @@ impl<'a> Reading<'a> {
 }
 
 impl Family {
-    /// The families that an analyzer gives a level: `cpu`, `memory`, `swap` and `disk`.
+    /// The families to which an analyzer gives a level: `cpu`, `memory`, `swap` and `disk`.
     pub const WITH_LEVEL: &[Self] = Self::ALL.split_at(4).0;
 
-    /// Every family. Those of which a host may have hundreds come last.
+    /// Every family. The families of which a host may have hundreds of metrics come last.
     pub const ALL: &[Self] = &[
         Self::one("cpu", "%", "CPU usage of all cores", |sample| {
             usage(sample, "cpu", Some(sample.cpu_percentage))
@@ -341,11 +341,12 @@ impl Family {
         Self { has_history: true, ..self }
     }
 
-    /// The family of the metric that is written `name`, and its item. `None` for a metric of a list.
+    /// The family and the item of the metric `name`; `None` for a metric of a list.
     #[must_use]
     pub fn of(name: &str) -> Option<(&'static Self, Option<&str>)> {
         let (kind, rest) = name.split_once(':').map_or((name, None), |(a, b)| (a, Some(b)));
-        // Backwards, as `network:eth0:received` is not the interface `eth0:received`.
+        // Search backwards, so that `network:eth0:received` is not read as the interface
+        // `eth0:received`.
         let mut families = Self::ALL.iter().rev().filter(|family| family.kind == kind);
         families.find_map(|family| match (family.item, family.column, rest) {
             (None, _, None) | (Some(_), None, Some(_)) => Some((family, rest)),
@@ -356,7 +357,7 @@ impl Family {
         })
     }
 
-    /// Its names as the manual writes them, such as `disk:<mount_point>`.
+    /// The form of the family's names as the manual writes it, such as `disk:<mount_point>`.
     #[must_use]
     pub fn example(&self) -> String {
         let item = self.item.map(|item| format!(":<{item}>")).unwrap_or_default();
@@ -365,13 +366,14 @@ impl Family {
     }
 }
 
-/// The percentage by which an analyzer gave `resource` its level, or else the `measured` one.
+/// The percentage from which an analyzer derived the level of `resource`, or else the `measured`
+/// one.
 fn usage(sample: &Sample<'_>, resource: &str, measured: Option<f64>) -> Option<f64> {
     let listed = sample.resources.iter().find(|one| &*one.name == resource);
     listed.map(|one| one.percentage).or(measured)
 }
 
-/// The usage of something of size 0 is unknown, not 0 %.
+/// The sample's memory, unless its size is 0. The usage is then unknown, not 0 %.
 fn sized_memory<'a>(sample: &Sample<'a>) -> Option<&'a Memory> {
     sample.memory.filter(|memory| memory.total_bytes > 0)
 }
@@ -406,7 +408,7 @@ fn inodes<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(Inodes) -> f64)
 }
 
 fn cores<'a>(sample: &Sample<'a>, each: Each<'_, 'a>) {
-    /// The most that Linux can be built for.
+    /// The largest number of cores that Linux supports.
     const MOST: usize = 8192;
     static NUMBERS: LazyLock<Vec<Box<str>>> =
         LazyLock::new(|| (0..MOST).map(|core| core.to_string().into()).collect());
@@ -430,9 +432,9 @@ fn networks<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&Network) -> 
     }
 }
 
-/// Processes of one name count together, as a pid is no lasting name.
+/// Sums the processes that have the same name, because a pid does not survive a restart.
 fn processes<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&Process) -> f64) {
-    /// More than a tracker lists; keeps the search for equal names short.
+    /// This is more than a tracker lists, and bounds the quadratic search for equal names.
     const MOST: usize = 64;
     let all = &sample.processes[..sample.processes.len().min(MOST)];
     for (at, process) in all.iter().enumerate() {

@@ -1,19 +1,19 @@
-//! The names of metrics, and patterns of them.
+//! Defines the names of metrics, and the patterns that match them.
 
 use std::fmt;
 
 use crate::glob::{Glob, GlobError};
 
-/// The name of a metric in its parts, so that a walk builds no text. It is written `cpu`, `disk:/var` or
-/// `container:db:memory`.
+/// The name of a metric, such as `cpu`, `disk:/var` or `container:db:memory`. It is stored in
+/// parts, so that iterating over a sample allocates no strings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MetricName<'a> {
     /// The first part.
     pub kind: &'a str,
-    /// The thing that is measured, where a host may have several. It may contain colons.
+    /// The measured thing, if a host may have several. It may contain colons.
     pub item: Option<&'a str>,
-    /// Which number of the item it is, where an item has several.
+    /// Which of the item's metrics this is, if an item has several.
     pub column: Option<&'a str>,
 }
 
@@ -24,7 +24,7 @@ impl<'a> MetricName<'a> {
         Self { kind, item, column }
     }
 
-    /// Whether it is written `text`.
+    /// Whether the name, written out, equals `text`.
     #[must_use]
     pub fn is(&self, text: &str) -> bool {
         let mut parts = self.item.into_iter().chain(self.column);
@@ -48,9 +48,9 @@ impl fmt::Display for MetricName<'_> {
 pub struct MetricPattern {
     text: Box<str>,
     kind: Glob,
-    /// All after the first colon, for names without a column.
+    /// The pattern after the first colon, for names without a column.
     item: Option<Glob>,
-    /// The same, split at its last colon.
+    /// The pattern after the first colon, split at its last colon, for names with a column.
     item_and_column: Option<(Glob, Glob)>,
 }
 
@@ -58,7 +58,7 @@ impl MetricPattern {
     /// Reads a pattern.
     ///
     /// # Errors
-    /// Names the part that is no pattern.
+    /// Names the part that is not a valid pattern.
     pub fn new(text: &str) -> Result<Self, GlobError> {
         let (kind, rest) = text.split_once(':').map_or((text, None), |(a, b)| (a, Some(b)));
         // The last colon may be inside the braces of an item.
@@ -71,7 +71,8 @@ impl MetricPattern {
         })
     }
 
-    /// Whether it matches `name`. A name with brackets or braces is also matched by its own text.
+    /// Whether the pattern matches `name`. A name with brackets or braces is also matched by its
+    /// own text.
     #[must_use]
     pub fn matches(&self, name: MetricName<'_>) -> bool {
         let matches_rest = || match (name.item, name.column) {
@@ -83,7 +84,7 @@ impl MetricPattern {
         self.matches_kind(name.kind) && (matches_rest() || name.is(&self.text))
     }
 
-    /// Whether it can match names of this kind.
+    /// Whether the pattern can match names of this kind.
     #[must_use]
     pub fn matches_kind(&self, kind: &str) -> bool {
         self.kind.matches(kind)

@@ -1,14 +1,15 @@
-//! The names of metrics as the `resource` of alerts.
+//! Converts between the name of a metric and the `resource` of its alerts.
 
 use super::families::Family;
 use super::name::MetricName;
 use crate::contract::{AlertKind, AlertResource, Figure, List};
 
-/// The one metric whose alerts have another name: they are older than its name.
+/// The only metric whose alerts have a different `resource`, because they were released before it.
 const IOWAIT: (&str, &str) = ("cpu_iowait", "iowait");
 
 impl<'a> MetricName<'a> {
-    /// The metric that alerts with this `resource` are about. It may also be written as the metric is.
+    /// The metric that alerts with this `resource` are about. The metric's own name is accepted
+    /// too.
     #[must_use]
     pub fn of_resource(resource: &'a str) -> Self {
         let Some((kind, rest)) = resource.split_once(':') else {
@@ -21,19 +22,19 @@ impl<'a> MetricName<'a> {
         }
     }
 
-    /// The `resource` of its alerts.
+    /// The `resource` of this metric's alerts.
     #[must_use]
     pub fn resource(&self) -> String {
         if self.is(IOWAIT.0) { IOWAIT.1.to_owned() } else { self.to_string() }
     }
 
-    /// Whether its alerts have this `resource`.
+    /// Whether this metric's alerts have `resource`.
     #[must_use]
     pub fn has_resource(&self, resource: &str) -> bool {
         if self.is(IOWAIT.0) { resource == IOWAIT.1 } else { self.is(resource) }
     }
 
-    /// Its family; `None` for a metric of a list.
+    /// The metric's family; `None` for a metric of a list.
     #[must_use]
     pub fn family(&self) -> Option<&'static Family> {
         Family::ALL.iter().find(|family| {
@@ -52,7 +53,7 @@ impl<'a> MetricName<'a> {
 }
 
 impl AlertResource {
-    /// The resources beside [`Self::ALL`], for messages to users.
+    /// Describes the resources that are not in [`Self::ALL`], for messages to users.
     pub const OTHERS: &str = "a metric such as cpu_steal or container:db:memory, or an item of a \
                               list such as container:db";
 

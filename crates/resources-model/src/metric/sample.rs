@@ -1,4 +1,4 @@
-//! What a walk reads of a measure or an analysis.
+//! Provides one view of a measure or an analysis, from which its metrics are read.
 
 use crate::contract::{
     Analysis, BlockDevice, CpuModes, Disk, FailedService, Figure, List, Measure, Memory, Network,
@@ -30,14 +30,14 @@ pub struct Sample<'a> {
 }
 
 impl<'a> Sample<'a> {
-    /// The same with the lists of its message; see [`List::all_of_body`].
+    /// Adds the lists of the sample's message; see [`List::all_of_body`].
     #[must_use]
     pub const fn with_lists(self, lists: &'a [List]) -> Self {
         Self { lists, ..self }
     }
 
-    /// The same for a host that is known to have this many cores; 0 if its load is not that of its cores.
-    /// Without this call, the cores are those that the sample names.
+    /// Sets the number of cores by which the load is divided. Use 0 if the load does not belong to
+    /// the host's cores. By default the number comes from the sample.
     #[must_use]
     pub const fn with_cores(self, cores: u16) -> Self {
         Self { cores, ..self }

@@ -89,7 +89,7 @@ fn no_list_can_take_the_names_of_other_metrics_and_alerts() {
     let scope = crate::contract::ResourceScope::Checks;
     let alerts = AlertResource::ALL.iter().filter(|form| form.scope != scope);
     let alerts = alerts.filter_map(|form| form.prefix.strip_suffix(':'));
-    // The list of services continues the released alerts about them.
+    // The list `service` is the exception: its items raise the released `service:` alerts.
     for kind in families.map(|family| family.kind).chain(alerts).filter(|kind| *kind != "service") {
         assert!(List::validate_kind(kind).is_err(), "{kind}");
     }

@@ -1,4 +1,4 @@
-//! The walk over all metrics of a sample.
+//! Iterates over all metrics of a sample.
 
 use super::families::{Family, Read, Reading};
 use super::name::MetricName;
@@ -9,15 +9,17 @@ use crate::contract::{Column, Item, ItemState, List};
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub struct Metric<'a> {
-    /// Its name in history, rules, the API and on the page.
+    /// The name in history, rules, the API and the dashboard.
     pub name: MetricName<'a>,
-    /// Never NaN: an unknown value is no metric.
+    /// The value. It is never NaN, because unknown values are skipped.
     pub value: f64,
     /// Such as `%`, `B` or `B/s`; empty for a plain number.
     pub unit: &'a str,
-    /// Its description; `None` for one of a list, and for a resource that another analyzer invented.
+    /// The built-in family; `None` for a metric of a list, and for a resource from a third-party
+    /// analyzer.
     pub family: Option<&'static Family>,
-    /// Whether another metric of its family counts the same, as a bridge counts the traffic of its ports.
+    /// Whether another metric of the family counts the same thing, as a bridge counts the traffic
+    /// of its ports.
     pub is_duplicate: bool,
 }
 
@@ -26,7 +28,7 @@ impl<'a> Metric<'a> {
         Self { name, value, unit, family: None, is_duplicate: false }
     }
 
-    /// Whether history stores it.
+    /// Whether history stores this metric.
     #[must_use]
     pub fn has_history(&self) -> bool {
         self.family.is_none_or(|family| family.has_history)
@@ -34,7 +36,8 @@ impl<'a> Metric<'a> {
 }
 
 impl<'a> Sample<'a> {
-    /// Calls `each` with every metric: those of [`Family::ALL`] in that order, then those of the lists.
+    /// Calls `each` with every metric: those of [`Family::ALL`] in that order, then those of the
+    /// lists.
     pub fn each_metric(&self, mut each: impl FnMut(Metric<'a>)) {
         for family in Family::ALL {
             self.each_of(family, &mut each);
@@ -55,7 +58,8 @@ impl<'a> Sample<'a> {
         }
     }
 
-    /// Calls `each` with the metrics of one family. For readers that need few, and must be quick.
+    /// Calls `each` with the metrics of one family. This is faster for readers that need only a
+    /// few.
     pub fn each_of(&self, family: &'static Family, mut each: impl FnMut(Metric<'a>)) {
         let mut found = |Reading { item, value, unit, is_duplicate }| {
             if !value.is_nan() {
@@ -72,7 +76,8 @@ impl<'a> Sample<'a> {
 }
 
 impl List {
-    /// Calls `each` with the metrics of one of its items: the state as an availability, then the values.
+    /// Calls `each` with the metrics of one of its items: the state as an availability, then the
+    /// values.
     pub fn each_metric_of<'a>(&'a self, item: &'a Item, mut each: impl FnMut(Metric<'a>)) {
         let name = |column| MetricName::new(&self.kind, Some(&item.name), Some(column));
         if let Some(availability) = item.state.and_then(ItemState::availability) {

@@ -1,4 +1,4 @@
-//! Sample silences.
+//! Provides example silences for tests.
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::contract::SilenceMessage;
 use crate::zone::Zone;
 
-/// A time in RFC 3339, in milliseconds.
+/// Converts an RFC 3339 time to milliseconds since the Unix epoch.
 pub fn ms(time: &str) -> u64 {
     time.parse::<Timestamp>()
         .expect("a valid sample")
@@ -15,7 +15,7 @@ pub fn ms(time: &str) -> u64 {
         .expect("a valid sample")
 }
 
-/// The message of a maintenance of `web`.
+/// The body of a maintenance silence for the host `web`.
 pub fn body(from: &str, length_ms: u64, repeat: &Value) -> Vec<u8> {
     let from_ms = ms(from);
     let body = json!({
@@ -25,7 +25,7 @@ pub fn body(from: &str, length_ms: u64, repeat: &Value) -> Vec<u8> {
     body.to_string().into()
 }
 
-/// Maintenance of `web`, for an hour each time.
+/// A repeating maintenance of the host `web` that lasts one hour each time.
 pub fn series(from: &str, repeat: &Value) -> SilenceMessage {
     SilenceMessage::decode::<Zone>("web.silence", &body(from, 3_600_000, repeat))
         .expect("a valid sample")

@@ -1,8 +1,8 @@
-//! Numbers and foreign texts, as they are shown to people.
+//! Formats numbers and untrusted texts for display.
 
 use std::borrow::Cow;
 
-/// `value` with at most `decimals` decimals and without zeros at its end. A value below 10 keeps
+/// Formats `value` with at most `decimals` decimals and no trailing zeros. A value below 10 keeps
 /// three significant digits instead, so that 0.004 does not read as 0.
 #[must_use]
 pub fn number(value: f64, decimals: usize) -> String {
@@ -36,7 +36,7 @@ pub const fn is_direction_mark(character: char) -> bool {
     )
 }
 
-/// `text` without the characters that change its direction. Its lines stay.
+/// Removes the text direction marks from `text`. Line breaks are kept.
 #[must_use]
 pub fn without_direction_marks(text: &str) -> Cow<'_, str> {
     if text.contains(is_direction_mark) {
@@ -46,8 +46,8 @@ pub fn without_direction_marks(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// `text` with each character that changes its direction written as `\u202e`. JSON keeps its
-/// meaning, and the reader of a log sees what was sent.
+/// Replaces each text direction mark with an escape such as `\u202e`. JSON keeps its meaning, and
+/// the reader of a log sees what was sent.
 #[must_use]
 pub fn escape_direction_marks(text: &str) -> Cow<'_, str> {
     if !text.contains(is_direction_mark) {
@@ -64,8 +64,8 @@ pub fn escape_direction_marks(text: &str) -> Cow<'_, str> {
     escaped.into()
 }
 
-/// `text` as one harmless line: control characters and line ends become spaces, and the characters
-/// that change its direction are left out.
+/// Makes `text` one harmless line: control characters and line breaks become spaces, and text
+/// direction marks are removed.
 #[must_use]
 pub fn plain_line(text: &str) -> String {
     let is_blank = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');

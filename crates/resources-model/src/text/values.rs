@@ -1,4 +1,5 @@
-//! Values of settings, in the spellings that people know from other programs.
+//! Parses durations, sizes, percentages, switches and addresses in settings. It accepts the
+//! spellings that people know from other programs.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -8,7 +9,7 @@ use super::Word;
 /// Reads a duration such as `500ms`, `1m 30s`, `2 Hours` or `PT5M`; a bare number counts seconds.
 ///
 /// # Errors
-/// Says how to write one.
+/// Shows examples of valid durations.
 pub fn parse_duration(text: &str) -> Result<Duration, String> {
     let seconds = text.trim().parse::<f64>().ok();
     if let Some(seconds) = seconds.filter(|seconds| seconds.is_finite() && *seconds >= 0.0) {
@@ -25,7 +26,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     })
 }
 
-/// A duration of ISO 8601 with our units: `1D 30m` for `P1DT30M`.
+/// Rewrites an ISO 8601 duration for humantime: `P1DT30M` becomes `1D 30m`.
 fn from_iso(text: &str) -> Option<String> {
     let rest = text.strip_prefix('P').filter(|rest| rest.ends_with(char::is_alphabetic))?;
     let (days, time) = rest.split_once('T').unwrap_or((rest, ""));
@@ -36,7 +37,7 @@ fn from_iso(text: &str) -> Option<String> {
 /// bytes. `M` is `MiB`, and `MB` a million bytes.
 ///
 /// # Errors
-/// Says how to write one.
+/// Shows examples of valid sizes.
 pub fn parse_size(text: &str) -> Result<u64, String> {
     let bytes = with_unit(text).and_then(|(number, unit)| {
         let unit = unit.to_ascii_lowercase();
@@ -55,8 +56,8 @@ pub fn parse_size(text: &str) -> Result<u64, String> {
 /// Reads traffic such as `100MB/s`, `100MiB/s` or `800Mbit/s`, in bytes per second.
 ///
 /// # Errors
-/// Says how to write it. Without a unit, or with `Mb/s`, nobody knows whether bits or
-/// bytes are meant.
+/// Shows examples of valid rates. A bare number and `Mb/s` are errors, because they could mean bits
+/// or bytes.
 pub fn parse_traffic(text: &str) -> Result<f64, String> {
     let bytes = with_unit(text).and_then(|(number, unit)| {
         let lower = unit.to_ascii_lowercase();
@@ -89,10 +90,10 @@ fn factor(prefix: &str) -> Option<f64> {
     Some(f64::powi(base, power))
 }
 
-/// Reads a percentage from 0 to 100, with or without its sign.
+/// Reads a percentage from 0 to 100, with or without `%`.
 ///
 /// # Errors
-/// Says how to write one.
+/// Shows an example of a valid percentage.
 pub fn parse_percentage(text: &str) -> Result<f64, String> {
     let number =
         with_unit(text).filter(|(number, unit)| *number <= 100.0 && ["", "%"].contains(unit));
@@ -100,7 +101,7 @@ pub fn parse_percentage(text: &str) -> Result<f64, String> {
     number.map(|(number, _)| number).ok_or_else(|| refusal(text, "percentage", examples))
 }
 
-/// A finite number of at least 0, and the unit behind it.
+/// Splits `text` into a finite number of at least 0 and the unit after it.
 fn with_unit(text: &str) -> Option<(f64, &str)> {
     let text = text.trim();
     let number = text.trim_end_matches(|c: char| c.is_ascii_alphabetic() || "/%".contains(c));
@@ -111,10 +112,10 @@ fn with_unit(text: &str) -> Option<(f64, &str)> {
 /// Reads `true` or `false`, or a word for them such as `on` or `No`.
 ///
 /// # Errors
-/// Names the words.
+/// If `text` is no such word.
 pub fn parse_switch(text: &str) -> Result<bool, String> {
     match (text.to_ascii_lowercase().as_str(), Word::of(text)) {
-        // It could be either.
+        // A switch's default could be either value.
         ("default", _) => None,
         ("y" | "t", _) | (_, Some(Word::On)) => Some(true),
         ("n" | "f", _) | (_, Some(Word::Off)) => Some(false),
@@ -123,11 +124,11 @@ pub fn parse_switch(text: &str) -> Result<bool, String> {
     .ok_or_else(|| "write true or false".to_owned())
 }
 
-/// Reads where to listen: an IP address and a port. `localhost:8888` and `8888` are for this machine
-/// only, `:8888` and `*:8888` for all its IPv4 addresses.
+/// Reads a listen address: an IP address and a port. `localhost:8888` and `8888` mean the loopback
+/// address, and `:8888` and `*:8888` mean all IPv4 addresses.
 ///
 /// # Errors
-/// Says how to write it, with `usual_port`.
+/// Shows examples of valid addresses, with `usual_port`.
 pub fn parse_listen_address(text: &str, usual_port: u16) -> Result<SocketAddr, String> {
     let (host, port) = text.rsplit_once(':').unwrap_or(("localhost", text));
     let address = match host.to_ascii_lowercase().as_str() {
@@ -142,7 +143,8 @@ pub fn parse_listen_address(text: &str, usual_port: u16) -> Result<SocketAddr, S
     })
 }
 
-/// Why `text` is no `thing`. A comma is not guessed: `1,500` is 1.5 or 1500.
+/// The error message for a `text` that is not a valid `thing`. A comma in a number gets its own
+/// message, because `1,500` could be 1.5 or 1500.
 fn refusal(text: &str, thing: &str, examples: &str) -> String {
     let is_in_number = |three: &[u8]| matches!(three, [b'0'..=b'9', b',', b'0'..=b'9']);
     if text.as_bytes().windows(3).any(is_in_number) {

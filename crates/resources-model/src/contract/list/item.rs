@@ -1,4 +1,4 @@
-//! One thing in a list: its state, its numbers, and what explains a failure.
+//! Defines one item of a list: its state, its metrics, and the details that explain a failure.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::contract::figure::validate_unit;
 use crate::contract::range::{check, time};
 use crate::contract::{LogLines, MAX_INTEGER, Rejection};
 
-/// One thing in a list.
+/// One thing in a list, such as a container or a drive.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -18,69 +18,72 @@ use crate::contract::{LogLines, MAX_INTEGER, Rejection};
 pub struct Item {
     /// Unique in its list: 1–256 characters in one line.
     pub name: Box<str>,
-    /// Absent for a thing that only has numbers.
+    /// Absent for an item that only has metrics.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<ItemState>,
-    /// The state in words, such as `exited with 137`; at most 256 characters in one line.
+    /// A description of the state, such as `exited with 137`; at most 256 characters in one line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<Box<str>>,
-    /// Since when it has its state, by the host's clock.
+    /// When the item entered its state, by the host's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
-    /// When the reading behind its state began, by the host's clock, if that was before its sample.
+    /// When the reading that produced the state began, by the host's clock, if that was before the
+    /// sample.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_ms: Option<u64>,
-    /// One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
+    /// One value for each column, within ±2^53. A value that is `null` or missing at the end is
+    /// unknown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub values: Vec<Option<f64>>,
-    /// The unit of its values in columns without one.
+    /// The unit of the item's values in columns that have no unit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
-    /// Texts that describe it, such as its image; at most 8.
+    /// Named texts that describe the item, such as its image; at most 8.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub facts: BTreeMap<Box<str>, Box<str>>,
-    /// What is wrong, as the words after its name in an alert's title, such as `is on battery`.
+    /// What is wrong, as the words that follow the item's name in an alert's title, such as
+    /// `is on battery`.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Option::is_none")]
     pub problem: Option<Box<str>>,
-    /// How severe its state is, from 0. An open alert notifies again when this reaches a new high.
+    /// How severe the state is, from 0. An open alert notifies again when this reaches a new high.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub severity: u32,
-    /// A command that shows more about its problem. It is only ever displayed.
+    /// A command that shows more about the problem. It is only displayed, never run.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Option::is_none")]
     pub investigate: Option<Box<str>>,
-    /// Whether it has disappeared from its host, which an operator may dismiss as intended.
+    /// Whether the item has disappeared from its host. An operator may dismiss that as intended.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub missing: bool,
-    /// Its last output before a failure, if the host has opted in.
+    /// The item's last log lines before a failure, if the host has opted in.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "LogLines::is_empty")]
     #[cfg_attr(feature = "typescript", ts(skip))]
     #[cfg_attr(feature = "json-schema", schemars(skip))]
     pub log_lines: LogLines,
 }
 
-/// How an item is. The worst is the greatest.
+/// The health of an item. States are ordered from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase", from = "Box<str>")]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename_all = "lowercase"))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub enum ItemState {
-    /// It works.
+    /// The item works.
     Ok,
-    /// Nobody knows. Also every word that this version does not know.
+    /// The state is not known. A state that only a newer version knows is read as this one.
     Unknown,
-    /// It works, and needs attention.
+    /// The item works, but needs attention.
     Warning,
-    /// It does not work.
+    /// The item does not work.
     Failed,
 }
 
 impl ItemState {
-    /// The word in messages.
+    /// The name of the state in messages.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -110,13 +113,14 @@ impl From<Box<str>> for ItemState {
 }
 
 impl Item {
-    /// Longest name, text and fact, in characters.
+    /// The maximum length of a name, a text and a fact, in characters.
     pub const MAX_TEXT: usize = 256;
 
-    /// Most facts of one item.
+    /// The maximum number of facts of one item.
     pub const MOST_FACTS: usize = 8;
 
-    /// An item with only a name. Names, texts and facts are cut to their limits and made one line.
+    /// An item with only a name. This function and the `with_` methods turn each text into one
+    /// line, and truncate it to the maximum length.
     #[must_use]
     pub fn new(name: &str) -> Self {
         Self {
@@ -136,39 +140,40 @@ impl Item {
         }
     }
 
-    /// The same in `state`.
+    /// Sets the state.
     #[must_use]
     pub fn with_state(self, state: ItemState) -> Self {
         Self { state: Some(state), ..self }
     }
 
-    /// The same with its state in words.
+    /// Sets the description of the state.
     #[must_use]
     pub fn with_text(self, text: &str) -> Self {
         Self { text: Some(line(text, Self::MAX_TEXT)), ..self }
     }
 
-    /// The same with one more value, for the next column. `None` and NaN are unknown.
+    /// Appends the value for the next column. `None` and NaN mean unknown.
     #[must_use]
     pub fn with_value(mut self, value: impl Into<Option<f64>>) -> Self {
         self.values.push(value.into().filter(|value| value.is_finite()));
         self
     }
 
-    /// The same with one more fact.
+    /// Adds a fact.
     #[must_use]
     pub fn with_fact(mut self, name: &str, text: &str) -> Self {
         self.facts.insert(name.into(), line(text, Self::MAX_TEXT));
         self
     }
 
-    /// The same with its problem in words, and how severe that is.
+    /// Sets the description of the problem, and its severity.
     #[must_use]
     pub fn with_problem(self, problem: &str, severity: u32) -> Self {
         Self { problem: Some(line(problem, Self::MAX_TEXT)), severity, ..self }
     }
 
-    /// The same with a command that shows more. A command that is too long is left out, not cut.
+    /// Sets the command that shows more. A command that is too long is omitted rather than
+    /// truncated.
     #[must_use]
     pub fn with_investigation(self, command: &str) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! The occurrences of silences in real time zones.
+//! Tests the occurrences of repeating silences in real time zones.
 
 use jiff::Timestamp;
 use jiff::civil::Time;
