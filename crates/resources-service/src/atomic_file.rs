@@ -1,16 +1,17 @@
-//! Replaces files in one step, so that no reader sees half of one. A file has one writer at a time.
+//! Replaces files atomically, so that no reader sees a partly written file. Each file must have
+//! only one writer at a time.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::Path;
 
-/// Begins the name of a file that is being written.
+/// The name prefix of the temporary file that is being written.
 pub(crate) const NEXT: &str = ".next-";
 
-/// Replaces `path`, and waits until the disk has it. Without a `mode`, the umask decides who may read it.
+/// Replaces `path`, and syncs it to disk. Without a `mode`, the umask decides the permissions.
 ///
 /// # Errors
-/// When the directory cannot be written; the file is then as before.
+/// If the directory cannot be written. The file is then unchanged.
 pub fn write(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
     stage(path, bytes, mode, |file, next| file.sync_all().and_then(|()| rename(next, path)))
 }
@@ -23,10 +24,10 @@ pub fn write_volatile(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Resul
     stage(path, bytes, mode, |_, next| fs::rename(next, path))
 }
 
-/// Renames a file and syncs its new directory: otherwise a power cut could undo the rename.
+/// Renames a file and syncs its new directory, because a power cut could otherwise undo the rename.
 ///
 /// # Errors
-/// When it cannot be renamed.
+/// If the file cannot be renamed.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
     // Not every system can sync a directory.
@@ -34,7 +35,7 @@ pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Creates a file that must not exist, not as a link either.
+/// Creates a file. Fails if the name exists, even as a symbolic link.
 #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has modes"))]
 pub(crate) fn create(path: &Path, mode: Option<u32>) -> io::Result<File> {
     let mut options = File::options();
@@ -57,7 +58,7 @@ fn stage(
 ) -> io::Result<()> {
     let next = path
         .with_file_name(format!("{NEXT}{}.tmp", path.file_name().unwrap_or_default().display()));
-    // A crash may have left it.
+    // A crash may have left the temporary file behind.
     fs::remove_file(&next).ok();
     let mut file = create(&next, mode)?;
     file.write_all(bytes).and_then(|()| commit(file, &next)).inspect_err(|_| {

@@ -1,13 +1,16 @@
-//! Settings that people change on the page.
+//! Lets the dashboard change the settings of a service.
 //!
-//! Each `Part` has a folder that the web server shares with the service that applies it. The web
-//! server leaves a `Request` there, and that service writes the page's file and answers. So a refused
-//! change never reaches a file, and the web server reads no stored secret.
+//! Each [`Part`] of the settings has two files: the operator's file, which is never written here,
+//! and the dashboard's file. The latter is in a directory that the web server shares with the
+//! service that applies the part. The web server leaves a [`Request`] there. The service validates
+//! it, writes the dashboard's file and responds. So an invalid change never reaches a file, and the
+//! web server never reads a stored secret.
 //!
-//! - `exchange` carries requests, answers and the published `State`.
-//! - `draft` applies edits to the page's table, and `secrets` keeps what is hidden in it.
-//! - `joined` reads that table together with the operator's file.
-//! - `editor` is the task in the service, and `log` its record of changes.
+//! - `editor` is the task in the service. Begin reading there.
+//! - [`exchange`] carries requests, responses and the published [`State`].
+//! - `draft` applies edits to the dashboard's table, and `secrets` hides and restores its secrets.
+//! - `joined` parses that table together with the operator's file.
+//! - `log` records the changes, detects conflicts and undoes changes.
 
 mod draft;
 mod editable;
@@ -39,7 +42,7 @@ pub use messages::{
 };
 pub use secrets::fill_in_hints;
 
-/// The flag that names the folder of all parts.
+/// The flag that names the settings directory, which has one subdirectory for each part.
 #[derive(Debug, Clone, Default, Args)]
 pub struct SettingsDir {
     /// The directory for settings that are changed in the dashboard.
@@ -51,18 +54,18 @@ pub struct SettingsDir {
 }
 
 impl SettingsDir {
-    /// The folder of the part called `name`.
+    /// The directory of the part called `name`.
     #[must_use]
     pub fn of(&self, name: &str) -> Option<PathBuf> {
         Some(self.settings_dir.as_ref()?.join(name))
     }
 }
 
-/// Follows the operator's file `source` as [`Source::follow`] does, joined with the page's settings in
-/// `folder`, and applies the page's changes. Needs a runtime.
+/// Watches the operator's file `source` as [`Source::follow`] does, joins it with the dashboard's
+/// settings in `folder`, and applies changes from the dashboard. Needs a Tokio runtime.
 ///
 /// # Errors
-/// As [`Source::follow`]. A mistake in the page's file is listed, and stops nothing.
+/// As for [`Source::follow`]. An error in the dashboard's file is reported, but stops nothing.
 pub fn follow<F: Editable>(
     format: F,
     source: Option<Source>,
@@ -75,10 +78,10 @@ pub fn follow<F: Editable>(
     }
 }
 
-/// Reads once what [`follow`] puts in force.
+/// Reads the settings once, as [`follow`] would activate them.
 ///
 /// # Errors
-/// When one of the two files cannot be read, or has a mistake.
+/// If one of the two files cannot be read or is invalid.
 pub fn read<F: Editable>(
     format: &F,
     source: Option<&Source>,

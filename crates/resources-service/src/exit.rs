@@ -1,4 +1,5 @@
-//! How a program ends: its last line on standard error, and its exit code.
+//! Parses a program's command line, and reports how the program ends: with one line on standard
+//! error and an exit code.
 
 use std::error::Error;
 use std::io::{self, Write as _};
@@ -12,13 +13,13 @@ use super::with_clean_variables;
 use crate::journal::{is_journal, with_priority};
 use crate::secrets::{Secrets, check_options, given_values, without_values_in_help};
 
-/// Why a program ended although it was not asked to.
+/// Why a program ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
     /// A setting cannot be used; the program did not start. Exit code 2.
     #[error("{0}")]
     Settings(String),
-    /// Something went wrong while it ran. Exit code 1.
+    /// Something went wrong while the program ran. Exit code 1.
     #[error("{0}")]
     Failed(String),
 }
@@ -34,8 +35,9 @@ impl Failure {
         Self::Failed(reason.to_string())
     }
 
-    /// A file of the settings cannot be used because of `error`. systemd does not start a service
-    /// again after exit code 2, so a trouble that may pass, such as a full disk, is no wrong setting.
+    /// The failure for a configured file that cannot be used because of `error`. A transient error,
+    /// such as a full disk, counts as a runtime failure, because systemd does not restart a service
+    /// after exit code 2.
     pub fn caused_by(error: &(dyn Error + 'static), reason: impl ToString) -> Self {
         let mut causes = std::iter::successors(Some(error), |error| (*error).source());
         if causes.any(|cause| cause.downcast_ref().is_some_and(may_pass)) {
@@ -46,7 +48,7 @@ impl Failure {
     }
 }
 
-/// Whether the system may accept the same request later. An error about a path needs a person.
+/// Whether the same operation may succeed later. An error about the path needs a person to fix it.
 fn may_pass(error: &io::Error) -> bool {
     use io::ErrorKind as Kind;
 
@@ -63,8 +65,8 @@ fn may_pass(error: &io::Error) -> bool {
     error.raw_os_error().is_some() && !is_about_the_path
 }
 
-/// Reads the command line and the environment. On `--help` and `--version` prints and exits
-/// with 0; on an error prints one line that names it and exits with 2.
+/// Parses the command line and the environment. For `--help` and `--version`, prints the text and
+/// exits with 0. For an error, prints one line and exits with 2.
 #[must_use]
 pub fn parse<T: Parser>() -> T {
     let whole = || without_values_in_help(T::command());
@@ -77,14 +79,15 @@ pub fn parse<T: Parser>() -> T {
         Ok(Ok(parsed)) => return parsed,
         Ok(Err(mistake)) => mistake,
         Err(error) => {
-            // The bare name of the program shows its help, too.
+            // Running the program without arguments shows its help too.
             let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
             if is_help || !error.use_stderr() {
-                // The same help with every variable: `command` lacks those that are empty.
+                // Build the help from the complete command: `command` lacks the environment
+                // variables that were empty or corrected.
                 let help = whole().try_get_matches().err();
                 help.filter(|help| help.kind() == error.kind()).unwrap_or(error).exit();
             }
-            // Before its lines are joined, as a secret may have several.
+            // Hide secrets before joining the lines, because a secret may span several.
             let values = given_values();
             let quoted = error.get(ContextKind::InvalidArg).map(ToString::to_string);
             let values = values.iter().chain(&quoted).map(String::as_str);
@@ -95,11 +98,11 @@ pub fn parse<T: Parser>() -> T {
     std::process::exit(2);
 }
 
-/// Begins of the lines that a parser error has besides its message and useful tips. The last tip leads
-/// astray: nobody means a misspelt flag as a value.
+/// The prefixes of the lines to drop from a clap error. The last is a misleading tip: nobody means
+/// a misspelt flag as a value.
 const LEFT_OUT: [&str; 3] = ["Usage:", "For more information", "tip: to pass '--"];
 
-/// The message of a parser error in one line: its first paragraph and its tips, without usage.
+/// Condenses a clap error into one line: its message and its tips, without the usage.
 fn one_line(text: &str) -> String {
     let is_wanted =
         |line: &&str| !line.is_empty() && !LEFT_OUT.iter().any(|begin| line.starts_with(begin));
@@ -108,7 +111,7 @@ fn one_line(text: &str) -> String {
     format!("{} (see --help)", in_plain_words(message.trim_start_matches("error: ")))
 }
 
-/// Why Rust cannot read a whole number, and what people do about it.
+/// Rust's errors for parsing an integer, and their replacements for users.
 const NUMBER_ERRORS: [(&str, &str); 4] = [
     ("invalid digit found in string", "write a whole number, in digits only"),
     ("cannot parse integer from empty string", "write a whole number"),
@@ -116,7 +119,7 @@ const NUMBER_ERRORS: [(&str, &str); 4] = [
     ("number too small to fit in target type", "the number is too small"),
 ];
 
-/// `message` without Rust's words for numbers and their ranges.
+/// Rewords Rust's messages about integers and their ranges.
 fn in_plain_words(message: &str) -> String {
     let range = message.rsplit_once(" is not in ").and_then(|(start, range)| {
         let (least, most) = range.split_once("..")?;
@@ -129,8 +132,8 @@ fn in_plain_words(message: &str) -> String {
     range.unwrap_or_else(|| NUMBER_ERRORS.into_iter().fold(message.to_owned(), plain))
 }
 
-/// Turns the outcome of a program into its exit code, after one line on standard error:
-/// 0 when it was asked to end, 2 for a setting, 1 for anything else.
+/// Converts a program's outcome into its exit code: 0 if it was asked to end, 2 for an invalid
+/// setting, and 1 for any other failure. A failure is also printed as one line on standard error.
 pub fn report(program: &str, outcome: Result<(), Failure>) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

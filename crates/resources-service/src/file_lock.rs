@@ -1,18 +1,18 @@
-//! Files that one process at a time may use.
+//! Locks a file, so that only one process at a time uses a file or directory.
 
 use std::fs::{File, TryLockError};
 use std::path::Path;
 
-/// Keeps other processes from a file or folder for as long as it exists.
+/// An exclusive advisory lock, which is held until this value is dropped.
 #[derive(Debug)]
 pub struct FileLock(File);
 
 impl FileLock {
-    /// Locks the file at `path`, which is created if necessary. It must be one that is never
-    /// replaced.
+    /// Locks the file at `path`, and creates it if necessary. The file must never be replaced,
+    /// because the lock would stay on the old one.
     ///
     /// # Errors
-    /// When another process has locked it, or the system refuses.
+    /// If another process holds the lock, or the file cannot be opened or locked.
     pub fn take(path: &Path) -> Result<Self, TryLockError> {
         let file = File::options().create(true).truncate(false).write(true).open(path);
         let file = file.map_err(TryLockError::Error)?;
@@ -22,7 +22,8 @@ impl FileLock {
 }
 
 impl Drop for FileLock {
-    /// Closing the file is not enough: a child process that is just being started has it open, too.
+    /// Unlocks explicitly. Closing the file is not enough, because a child process that is starting
+    /// has inherited it.
     fn drop(&mut self) {
         if let Err(error) = self.0.unlock() {
             tracing::debug!(%error, "cannot unlock a file: {error}");
@@ -40,7 +41,7 @@ mod tests {
         let path = folder.path().join("lock");
         let lock = FileLock::take(&path).unwrap();
         assert!(matches!(FileLock::take(&path), Err(TryLockError::WouldBlock)));
-        // As a child process has it.
+        // A child process would inherit the file in the same way.
         let inherited = lock.0.try_clone().unwrap();
         drop(lock);
         FileLock::take(&path).unwrap();

@@ -1,4 +1,4 @@
-//! Events when files change.
+//! Watches files for changes, without polling.
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
@@ -9,13 +9,13 @@ use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-/// Files are read when they have not changed for this long: an editor saves in several steps.
+/// A file counts as settled when it has not changed for this long. Editors save in several steps.
 const SETTLED_AFTER: Duration = Duration::from_millis(300);
 
-/// The same while a program that wrote to one of them still has it open. Half a file may be valid.
+/// The longer wait while a writer still has the file open, because half a file may be valid.
 const SETTLED_WHILE_OPEN_AFTER: Duration = Duration::from_secs(60);
 
-/// Most symbolic links on the way to a file, as in Linux.
+/// The maximum number of symbolic links in a path, as in Linux.
 const MAX_LINKS: usize = 40;
 
 /// Reports changes of files until it is dropped.
@@ -25,13 +25,13 @@ pub struct FileWatch {
 }
 
 impl FileWatch {
-    /// Calls `changed` on a thread of its own after each change of one of `paths`. For a folder,
+    /// Calls `changed` on a separate thread after each change of one of `paths`. For a directory,
     /// changes of the files in it count.
     ///
     /// # Errors
-    /// When the system cannot watch them.
+    /// If the system cannot watch the paths.
     pub fn new(paths: &[&Path], changed: impl Fn() + Send + 'static) -> std::io::Result<Self> {
-        // Reading is no change. An error may hide one.
+        // Reading a file is not a change. An error counts as one, because it may hide a change.
         let mut watch = Self::with_events(move |event| {
             if !event.is_some_and(|event| event.kind.is_access()) {
                 changed();
@@ -41,7 +41,7 @@ impl FileWatch {
         Ok(watch)
     }
 
-    /// `receive` gets `None` in place of events that may be lost.
+    /// `receive` gets `None` when events may have been lost.
     fn with_events(receive: impl Fn(Option<Event>) + Send + 'static) -> std::io::Result<Self> {
         let watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
             receive(event.ok().filter(|event| !event.need_rescan()));
@@ -54,26 +54,28 @@ impl FileWatch {
     }
 }
 
-/// Waits for changes of files that people edit. It also notices a file that appears, one that is
-/// replaced by another, and a symbolic link on the way that leads elsewhere.
+/// Waits for changes of files that people edit. It also notices when a file appears or is replaced,
+/// and when a symbolic link in its path gets another target.
 #[derive(Debug, Default)]
 pub struct FileChanges {
-    /// Marked as changed at each change. Holds the files that were written to and are still open.
+    /// The files that were written to and are still open. Every change marks the channel as
+    /// changed.
     unfinished: watch::Sender<BTreeSet<PathBuf>>,
     seen: Option<watch::Receiver<BTreeSet<PathBuf>>>,
     watch: Option<FileWatch>,
 }
 
 impl FileChanges {
-    /// Watches `files` in place of those before. Call this before each reading of them, as a name may
-    /// lead to another file by then.
+    /// Watches `files` instead of the previous ones. Call this each time before reading them,
+    /// because a path may resolve to another file by then.
     ///
     /// # Errors
-    /// When a part of the way to a file cannot be watched. The other parts are.
+    /// If a component of a path cannot be watched. The other components still are.
     pub fn watch(&mut self, files: &[PathBuf]) -> std::io::Result<()> {
         let names: BTreeSet<PathBuf> = files.iter().flat_map(|file| way_to(file)).collect();
         let folders = names.iter().filter_map(|name| name.parent());
-        // The file too: its folder has no events when it is mounted alone, as into a container.
+        // Watch the file too: its directory gets no events if the file is bind-mounted alone, as
+        // into a container.
         let existing = names.iter().map(PathBuf::as_path).filter(|name| name.is_file());
         let watched: BTreeSet<PathBuf> = folders.chain(existing).map(Path::to_owned).collect();
         let relevant: BTreeSet<PathBuf> = names.union(&watched).cloned().collect();
@@ -87,12 +89,12 @@ impl FileChanges {
         failures.into_iter().next().map_or(Ok(()), Err)
     }
 
-    /// Returns when a file has changed, and its writer seems to be done. Loses no change when it is
-    /// cancelled.
+    /// Waits until a file has changed and its writer seems to be done. This is cancel safe: no
+    /// change is lost.
     pub async fn settled(&mut self) {
         let Some(seen) = &mut self.seen else { return std::future::pending().await };
         let mut changes = seen.clone();
-        // Neither wait fails, as `self` holds a sender.
+        // Neither wait can fail, because `self` holds a sender.
         changes.changed().await.ok();
         loop {
             let is_open = !changes.borrow_and_update().is_empty();
@@ -115,7 +117,7 @@ impl FileChanges {
     }
 }
 
-/// Notes in `unfinished` which files are being written. Returns whether `event` is a change.
+/// Updates `unfinished`, the files that are being written. Returns whether `event` is a change.
 fn note(
     event: Option<Event>,
     relevant: &BTreeSet<PathBuf>,
@@ -125,7 +127,7 @@ fn note(
     let mut is_change = false;
     for path in paths.into_iter().filter(|path| relevant.contains(path)) {
         match kind {
-            // Other systems do not report that a file is closed.
+            // Only Linux reports when a file is closed.
             EventKind::Modify(ModifyKind::Data(_)) if cfg!(target_os = "linux") => {
                 unfinished.insert(path);
             }
@@ -140,8 +142,8 @@ fn note(
     is_change
 }
 
-/// The names that decide which file `file` is: each symbolic link on the way, and then the file, or
-/// else the first name that does not exist.
+/// The paths that determine what `file` resolves to: each symbolic link along the way, and then the
+/// file itself or the first component that does not exist.
 fn way_to(file: &Path) -> Vec<PathBuf> {
     let mut rest = std::path::absolute(file).unwrap_or_else(|_| file.to_owned());
     let (mut way, mut reached) = (Vec::new(), PathBuf::new());

@@ -1,4 +1,5 @@
-//! Secrets in settings files: written there, or taken from a variable or a file.
+//! Reads a secret in a settings file. It may be written inline, or come from an environment
+//! variable or another file.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -8,16 +9,16 @@ use serde::Deserialize;
 
 use super::read_text;
 
-/// Longest secret, in bytes.
+/// The maximum length of a secret.
 const MAX_BYTES: usize = 16 * 1024;
 
-/// A value that is sent and never shown.
+/// A secret, such as a token. `Debug` never shows it.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "Origin")]
 pub struct Hidden(Box<str>);
 
 impl Hidden {
-    /// The value, for sending it.
+    /// The secret itself, for sending it.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
@@ -30,7 +31,7 @@ impl fmt::Debug for Hidden {
     }
 }
 
-/// Where a value comes from, as it is written in a settings file.
+/// The source of a secret, as it is written in a settings file.
 #[derive(Deserialize)]
 #[serde(
     untagged,
@@ -48,7 +49,7 @@ impl TryFrom<Origin> for Hidden {
 
     fn try_from(origin: Origin) -> Result<Self, String> {
         let (value, source) = match origin {
-            // A text in three quotes has a line end before the last ones.
+            // A triple-quoted string usually has a line break before its closing quotes.
             Origin::Text(text) => (text.trim_matches(['\r', '\n']).into(), "the text".to_owned()),
             Origin::Env { env } => {
                 let source = variable(&env);
@@ -58,7 +59,8 @@ impl TryFrom<Origin> for Hidden {
                 (clean(&value).to_owned(), source)
             }
             Origin::File { file } => {
-                // A relative path may be the secret itself, written in the wrong place.
+                // Don't show a relative path: it may be the secret itself, written under the wrong
+                // key.
                 let source = if file.is_absolute() {
                     format!("file {}", file.display())
                 } else {
@@ -77,17 +79,17 @@ impl TryFrom<Origin> for Hidden {
 }
 
 impl Hidden {
-    /// The value of a variable of the environment.
+    /// Reads a secret from the environment variable `name`.
     ///
     /// # Errors
-    /// When it is not set, empty or too long.
+    /// If the variable is not set, empty or too long.
     pub fn of_variable(name: &str) -> Result<Self, String> {
         Origin::Env { env: name.to_owned() }.try_into()
     }
 }
 
-/// A variable of the environment, for errors. Only what looks like its name is shown, such as
-/// `CHAT_URL`: people write the secret itself there, too.
+/// Describes an environment variable for an error. `name` is shown only if it looks like a variable
+/// name, such as `CHAT_URL`, because people also write the secret itself there.
 fn variable(name: &str) -> String {
     let is_shown = name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
         || name.contains('_')

@@ -1,25 +1,27 @@
-//! How the hub on this host was installed. Remedies differ by that.
+//! Detects how the hub on this host was installed, because commands and remedies depend on that.
 
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-/// All certificates that the hub's CA has issued, without their keys. Every service may read it.
+/// The file with all certificates that the hub's CA has issued, without their keys. Every service
+/// may read it.
 pub const ISSUED_CERTIFICATES: &str = "/etc/resources/tls/issued.pem";
 
-/// The hub renews its certificates 30 days before they expire. With less than this left, it has failed to.
+/// The hub renews its certificates 30 days before they expire. If less than this time is left,
+/// renewal has failed.
 pub const RENEWAL_OVERDUE: std::time::Duration = std::time::Duration::from_secs(14 * 24 * 3_600);
 
-/// Only the package has it.
+/// A file that only the package installs.
 const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";
 
-/// Only the image `all-in-one` has it.
+/// A file that only the all-in-one image has.
 const ALL_IN_ONE: &str = "/usr/lib/resources/all-in-one";
 
-/// Set in the containers of Compose that need to know.
+/// Compose sets this environment variable in the containers that need to detect it.
 const COMPOSE_VARIABLE: &str = "RESOURCES_HUB_IN_COMPOSE";
 
-/// A kind of hub.
+/// The way in which a hub is installed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Place {
@@ -32,7 +34,7 @@ pub enum Place {
 }
 
 impl Place {
-    /// `None` on a host that is no hub.
+    /// Detects how this host's hub is installed; `None` if the host is not a hub.
     #[must_use]
     pub fn find() -> Option<Self> {
         if std::env::var_os(COMPOSE_VARIABLE).is_some() {
@@ -44,7 +46,7 @@ impl Place {
         }
     }
 
-    /// Its name in a sentence.
+    /// A name for use in a sentence.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -54,8 +56,9 @@ impl Place {
         }
     }
 
-    /// The command that opens the hub to the network under `address`, and takes the flags of `resources
-    /// setup`. One container has environment variables instead.
+    /// The command that opens the hub to the network at `address`. It takes the flags of
+    /// `resources setup`. The all-in-one image has no such command, and uses environment variables
+    /// instead.
     #[must_use]
     pub fn setup_command(self, address: &str) -> Option<String> {
         match self {

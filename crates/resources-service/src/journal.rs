@@ -1,20 +1,20 @@
-//! Standard error as the journal of systemd, which adds the time to each line and takes its priority
-//! from a prefix.
+//! Adapts output to systemd's journal, which timestamps each line itself and takes the line's
+//! priority from a prefix.
 
 use std::sync::LazyLock;
 
 use tracing::Level;
 
-/// Whether standard error leads to the journal.
+/// Whether standard error is connected to the journal.
 pub fn is_journal() -> bool {
     static IS_JOURNAL: LazyLock<bool> = LazyLock::new(|| {
-        // A child process inherits the variable, also when its standard error is a pipe.
+        // A child process inherits the variable even if its standard error is a pipe.
         std::env::var("JOURNAL_STREAM").is_ok_and(|stream| Some(stream) == standard_error())
     });
     *IS_JOURNAL
 }
 
-/// Device and inode of standard error, as `JOURNAL_STREAM` has them.
+/// The device and inode of standard error, in the format of `JOURNAL_STREAM`.
 #[cfg(unix)]
 fn standard_error() -> Option<String> {
     use std::os::fd::AsFd as _;
@@ -29,7 +29,8 @@ const fn standard_error() -> Option<String> {
     None
 }
 
-/// `text` with the priority of `level` before each line, as the journal stores each by itself.
+/// Prefixes each line of `text` with the priority of `level`, because the journal stores lines
+/// separately.
 pub(crate) fn with_priority(level: Level, text: &str) -> String {
     let prefix = match level {
         Level::ERROR => "<3>",

@@ -1,4 +1,5 @@
-//! What every service needs around its work: settings, logs, health, the stop signal, exit codes.
+//! Provides what every program of Resources needs around its own work: settings, logs, health, the
+//! stop signal and exit codes.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -58,8 +59,8 @@ pub use variables::with_clean_variables;
 /// after which container engines kill it.
 pub const GRACE: std::time::Duration = std::time::Duration::from_secs(8);
 
-/// The parser of a setting that names a file to write. It refuses words such as `off` and `none`,
-/// which would become the name of a file.
+/// The clap parser for a setting that names a file to write. It rejects keywords such as `off` and
+/// `none`, which would otherwise become file names.
 #[must_use]
 pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(|path: PathBuf| match path.to_str().and_then(Word::of) {
@@ -73,7 +74,7 @@ pub fn file_parser() -> impl TypedValueParser<Value = PathBuf> {
     })
 }
 
-/// Locks a mutex. Poison is ignored, so no critical section may panic half-way.
+/// Locks a mutex and ignores poisoning, so a critical section must not panic half-way.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

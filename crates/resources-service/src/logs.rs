@@ -1,4 +1,4 @@
-//! Logs: to standard error, as text for people or JSON for machines.
+//! Sets up logging to standard error, as text or as JSON, and parses the log filter.
 
 use std::io::{self, IsTerminal as _, Write};
 use std::str::FromStr as _;
@@ -42,10 +42,10 @@ impl LogArgs {
     /// Starts logging to standard error, for the whole process.
     ///
     /// # Errors
-    /// When the filter does not parse or logging was started before.
+    /// If the filter is invalid, or logging has already been started.
     pub fn init(&self) -> Result<(), Failure> {
         let filter = parse_filter(&self.log)?;
-        // The code that uses these libraries logs their errors, once.
+        // Silence these libraries unless the filter names them. Our code logs their errors, once.
         let quiet = ["lapin", "amq_protocol", "async_rs", "async_nats", "rustls"]
             .into_iter()
             .filter(|target| !self.log.contains(target))
@@ -63,7 +63,7 @@ impl LogArgs {
     }
 }
 
-/// The time of a line. The journal adds its own.
+/// Writes the timestamp of a line, unless the journal adds its own.
 struct Clock {
     is_shown: bool,
 }
@@ -74,7 +74,7 @@ impl FormatTime for Clock {
     }
 }
 
-/// Makes the writer of each line.
+/// Creates the writer for each log line.
 struct StandardError;
 
 impl fmt::MakeWriter<'_> for StandardError {
@@ -89,8 +89,8 @@ impl fmt::MakeWriter<'_> for StandardError {
     }
 }
 
-/// Writes lines of the log without the characters that change the direction of text; for the journal
-/// with the priority of a level. Each write is a whole line.
+/// A writer that escapes text direction marks. If it has a level, it also adds the journal's
+/// priority prefix. Each write must be a whole line.
 struct Escaping<W>(W, Option<Level>);
 
 impl<W: Write> Write for Escaping<W> {
@@ -109,8 +109,8 @@ impl<W: Write> Write for Escaping<W> {
     }
 }
 
-/// Reads a filter. The library takes any word for the name of a target, so that a misspelt level
-/// would switch all logs off.
+/// Parses a log filter. `Targets` alone would take any unknown word for a module name, so a
+/// misspelt level would turn all logs off.
 fn parse_filter(text: &str) -> Result<Targets, Failure> {
     let unusable = |reason: &dyn std::fmt::Display| {
         Failure::settings(format!(
@@ -146,7 +146,7 @@ fn parse_filter(text: &str) -> Result<Targets, Failure> {
         .map_err(|error| unusable(&error))
 }
 
-/// Targets that filters may name, each with the module that logs for it.
+/// Pairs of a module path that filters may name, and the module that actually logs for it.
 const ALIASES: [(&str, &str); 7] = [
     ("resources_core::service", "resources_service"),
     ("resources_core::editing", "resources_service::editing"),
@@ -157,7 +157,7 @@ const ALIASES: [(&str, &str); 7] = [
     ("resources_web::status_page", "resources_status"),
 ];
 
-/// Extends each target to the internal crates that work for it. A more exact target wins.
+/// Extends each target of `filter` to the modules in [`ALIASES`]. A more specific target wins.
 fn with_internal_crates(filter: Targets) -> Targets {
     let mut named: Vec<_> = filter.iter().collect();
     named.sort_by_key(|(target, _)| target.len());

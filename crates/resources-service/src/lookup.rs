@@ -1,17 +1,18 @@
-//! Looks up names as the host's other programs do, also in a static program.
+//! Resolves host names in the same way as the host's other programs, even in a static binary.
 //!
-//! musl reads only `/etc/hosts` and DNS, and takes the first reply of any name server. It knows none of the
-//! sources in `nsswitch.conf`, such as mDNS. The host's `getent` does, so it gets the names that musl
-//! cannot find.
+//! musl reads only `/etc/hosts` and DNS, and takes the first reply of any name server. It ignores
+//! the sources in `nsswitch.conf`, such as mDNS. The host's `getent` supports them, so it is asked
+//! for the names that musl cannot resolve.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _};
 use std::process::{Command, Stdio};
 
-/// The addresses of `name` with this `port`, in the order that the system prefers. It blocks.
+/// Resolves `name` to addresses with `port`, in the order that the system prefers. This call
+/// blocks.
 ///
 /// # Errors
-/// That of the C library, if nobody knows the name.
+/// The C library's error, if no source knows the name.
 pub fn addresses(name: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
     let library = || (name, port).to_socket_addrs().map(Iterator::collect);
     if !cfg!(target_env = "musl") {
@@ -28,7 +29,7 @@ fn either<T>(
     library: impl FnOnce() -> io::Result<T>,
     host: impl FnOnce() -> Option<T>,
 ) -> io::Result<T> {
-    // Name servers often leave a question about mDNS unanswered, which takes seconds.
+    // Ask `getent` first: name servers often ignore a query for an mDNS name, which takes seconds.
     if name.trim_end_matches('.').to_ascii_lowercase().ends_with(".local") {
         return host().map_or_else(library, Ok);
     }
@@ -41,7 +42,7 @@ fn getent(name: &str) -> Option<String> {
     String::from_utf8(command.output().ok()?.stdout).ok()
 }
 
-/// `getent` lists each address once for each type of socket.
+/// Parses the output of `getent ahosts`, which lists each address once for each socket type.
 fn in_listing(listing: &str) -> Vec<IpAddr> {
     let streams = listing.lines().filter_map(|line| line.split_once(" STREAM"));
     streams.filter_map(|(address, _)| address.trim().parse().ok()).collect()

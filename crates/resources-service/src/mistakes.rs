@@ -1,6 +1,8 @@
-//! The mistakes in the settings files of this process, for its health file and its signs of life.
+//! Collects the current errors in this process's settings files, for its health file and its
+//! heartbeats.
 //!
-//! They are no problems of its parts: a service that works with its old settings is healthy.
+//! These errors do not make a service unhealthy, because it keeps working with its previous
+//! settings.
 
 use std::sync::LazyLock;
 
@@ -9,13 +11,13 @@ use tokio::sync::watch;
 
 static MISTAKES: LazyLock<watch::Sender<Vec<FileMistake>>> = LazyLock::new(watch::Sender::default);
 
-/// The mistakes in the files that this process reloads, and their changes.
+/// Subscribes to the current errors in the settings files that this process reloads.
 #[must_use]
 pub fn mistakes() -> watch::Receiver<Vec<FileMistake>> {
     MISTAKES.subscribe()
 }
 
-/// Lists the mistake of one file until it is dropped.
+/// Holds the current error of one file, if any, and keeps it in the process's list until dropped.
 #[derive(Debug, Default)]
 pub(crate) struct Listed(Option<FileMistake>);
 
@@ -24,7 +26,7 @@ impl Listed {
         self.0.as_ref()
     }
 
-    /// Returns whether `mistake` is another one than before.
+    /// Replaces the file's error. Returns whether it changed.
     pub(crate) fn set(&mut self, mistake: Option<FileMistake>) -> bool {
         if self.0 == mistake {
             return false;

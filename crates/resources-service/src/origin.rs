@@ -1,4 +1,4 @@
-//! Names and origins, compared as browsers compare them.
+//! Parses host names and web origins, and compares them as browsers do.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -10,7 +10,7 @@ use url::{Host, Url};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HostRule(Host);
 
-/// Scheme, host and port of a page.
+/// A web origin: the scheme, host and port of a web page.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OriginRule {
     scheme: String,
@@ -22,7 +22,7 @@ impl HostRule {
     /// Reads a name or address such as `dashboard.example.com`, `192.0.2.7` or `[2001:db8::7]`.
     ///
     /// # Errors
-    /// When it is none; says how to write one.
+    /// If the text is no host name or address. The error shows an example.
     pub fn parse(text: &str) -> Result<Self, String> {
         Host::parse(clean(text)).map(Self).map_err(|_| {
             "write a host name or address without scheme and port, such as dashboard.example.com"
@@ -30,18 +30,18 @@ impl HostRule {
         })
     }
 
-    /// Whether it names this machine.
+    /// Whether it is a loopback name or address.
     pub fn is_loopback(&self) -> bool {
         is_loopback(&self.0.to_string())
     }
 
-    /// Whether `host` is a spelling of it.
+    /// Whether `host` is the same name or address, in any spelling.
     pub fn allows(&self, host: &str) -> bool {
         Host::parse(host).is_ok_and(|host| host == self.0)
     }
 }
 
-/// As in a URL.
+/// Formats the host as in a URL.
 impl fmt::Display for HostRule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
@@ -52,7 +52,7 @@ impl OriginRule {
     /// Reads an origin such as `https://dashboard.example.com` or `http://192.0.2.7:3000`.
     ///
     /// # Errors
-    /// When it is none; says how to write one.
+    /// If the text is no origin. The error shows an example.
     pub fn parse(text: &str) -> Result<Self, String> {
         Self::read(clean(text)).ok_or_else(|| {
             "write scheme, host and port without a path, such as https://dashboard.example.com"
@@ -77,14 +77,14 @@ impl OriginRule {
         })
     }
 
-    /// Whether a page of this origin came from the server at `authority`. Unless the server is known
-    /// to be reached over HTTPS, the scheme does not count: a proxy may speak TLS for it.
+    /// Whether this is the origin of the server at `authority`. The scheme is ignored unless the
+    /// server is known to be reached over HTTPS, because a reverse proxy may terminate TLS for it.
     pub fn is_of(&self, authority: &str, is_https: bool) -> bool {
         let scheme = if is_https { "https" } else { self.scheme.as_str() };
         Self::read(&format!("{scheme}://{authority}")).is_some_and(|own| own == *self)
     }
 
-    /// Whether `authority` has the name of this origin, whatever its port.
+    /// Whether `authority` has the same host as this origin, on any port.
     pub fn has_name_of(&self, authority: &str) -> bool {
         Self::read(&format!("http://{authority}")).is_some_and(|own| own.host == self.host)
     }

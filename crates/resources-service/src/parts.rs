@@ -1,11 +1,11 @@
-//! Health of the parts of this process, for its health file.
+//! Tracks the health of the parts of this process, such as its broker link, for the health file.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use crate::lock;
 
-/// A part that has not reported for this long hangs.
+/// A part that has not reported for this long counts as stuck.
 const HANGS_AFTER: Duration = Duration::from_secs(30);
 
 /// All parts of this process.
@@ -13,8 +13,8 @@ static PARTS: Mutex<Vec<Arc<Mutex<Report>>>> = Mutex::new(Vec::new());
 
 /// Reports the health of one part of this process, until it is dropped.
 ///
-/// A part reports every few seconds, by either method: after 30 s without a report it counts as
-/// hanging.
+/// A part must call [`alive`](Self::alive) or [`show`](Self::show) every few seconds. After 30 s
+/// without either, it counts as stuck.
 #[derive(Debug)]
 pub struct PartHealth(Arc<Mutex<Report>>);
 
@@ -34,12 +34,12 @@ impl PartHealth {
         Self(report)
     }
 
-    /// Reports that the part works, and leaves its problem as it is.
+    /// Reports that the part is making progress. Its problem, if any, is unchanged.
     pub fn alive(&self) {
         lock(&self.0).at = Instant::now();
     }
 
-    /// Reports the part's problem in words, or `None` when it has none.
+    /// Reports a description of the part's problem, or `None` if it has none.
     pub fn show(&self, problem: Option<String>) {
         let mut report = lock(&self.0);
         report.problem = problem;

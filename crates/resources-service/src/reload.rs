@@ -1,8 +1,8 @@
-//! A settings file that is read again when it changes, and on SIGHUP.
+//! Reloads a settings file when it changes, and on SIGHUP.
 //!
-//! A file with a mistake changes nothing: the settings before it stay in force, and
-//! [`mistakes`](super::mistakes) lists it. A copy of the last good file makes that last through a
-//! restart.
+//! An invalid file changes nothing: the previous settings stay active, and
+//! [`mistakes`](super::mistakes) lists the error. A copy of the last good file keeps those settings
+//! available after a restart.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -17,32 +17,32 @@ use super::mistakes::Listed;
 use super::stop::Hangups;
 use super::{Failure, FileChanges, read_text};
 
-/// How often a file is read that has a mistake or cannot be watched. The cause of a mistake may be
-/// elsewhere, such as a program that is not installed yet.
+/// How often an invalid or unwatchable file is read again. The cause of an error may be outside the
+/// file, such as a program that is not installed yet.
 const RETRY_AFTER: Duration = Duration::from_secs(30);
 
-/// How long the event of a change may take to arrive.
+/// How long a file system event may take to arrive.
 const EVENT_DELAY: Duration = Duration::from_millis(50);
 
 /// One kind of settings file.
 pub trait Format: Send + 'static {
-    /// What the file holds.
+    /// The parsed content of the file.
     type Settings: Send + Sync + 'static;
 
     /// What people call these settings, such as `rules`.
     const NAME: &'static str;
 
-    /// What an error calls the file, before its path.
+    /// What an error message calls the file, before its path.
     const FILE: &'static str;
 
-    /// Whether relative paths of [`named_files`](Self::named_files) begin at the file's folder, and not
-    /// at the working directory.
+    /// Whether relative paths in [`named_files`](Self::named_files) are resolved against the file's
+    /// directory rather than the working directory.
     const PATHS_BEGIN_AT_FILE: bool = false;
 
-    /// Reads the `text` of the file `path`.
+    /// Parses `text`, the content of the file `path`.
     ///
     /// # Errors
-    /// Names the file and the line, and no secret.
+    /// Names the file and the line, and contains no secret.
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure>;
 
     /// The other files that [`parse`](Self::parse) reads for `text`.
@@ -50,22 +50,22 @@ pub trait Format: Send + 'static {
         Vec::new()
     }
 
-    /// The part of a good `text` that works without the files that it names, and what that means for
-    /// people.
+    /// Parses only the part of a valid `text` that works without the files that it names. Also
+    /// returns a sentence that tells users what is active.
     fn parse_part(&self, _path: &str, _text: &str) -> Option<(Self::Settings, &'static str)> {
         None
     }
 }
 
-/// Where settings come from.
+/// A settings file, and how to treat it when it is missing or invalid.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Source {
-    /// The file.
+    /// The path of the file.
     pub path: PathBuf,
-    /// Whether it may be missing at the start, which counts as an empty file.
+    /// Whether the file may be missing at startup, which counts as an empty file.
     pub is_optional: bool,
-    /// Where the last good text is stored.
+    /// The path at which the last good text is stored.
     pub copy: Option<PathBuf>,
 }
 
@@ -75,7 +75,7 @@ impl Source {
         Self { path: path.into(), is_optional: false, copy: None }
     }
 
-    /// Whether the file does not exist, and need not.
+    /// Whether the file is optional and does not exist.
     #[must_use]
     pub fn is_absent(&self) -> bool {
         let error = self.path.symlink_metadata().err();
@@ -85,16 +85,16 @@ impl Source {
     /// Reads the file once.
     ///
     /// # Errors
-    /// When it cannot be read, or has a mistake.
+    /// If the file cannot be read or is invalid.
     pub fn read<F: Format>(&self, format: &F) -> Result<F::Settings, Failure> {
         format.parse(&self.name(), &self.text::<F>()?)
     }
 
-    /// Reads the file now, and again after each change, for as long as the result has a receiver.
-    /// Needs a runtime.
+    /// Reads the file now, and again after each change, for as long as a receiver exists. Needs a
+    /// Tokio runtime.
     ///
     /// # Errors
-    /// When a file that must exist cannot be used, and there is no copy of an earlier one.
+    /// If a required file cannot be used, and there is no copy of an earlier good one.
     pub fn follow<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
         let hangups = Hangups::new().map_err(Failure::failed)?;
         // A pipe, as from `<(command)`, can be read only once.
@@ -130,7 +130,8 @@ impl Source {
         })
     }
 
-    /// The first line of the copy. A copy of another file must not stand in for this one.
+    /// The first line of the copy. It names the original, so that a copy of another file is not
+    /// used.
     fn heading(&self) -> String {
         format!("# The last good text of {:?}\n", self.path)
     }
@@ -145,7 +146,7 @@ impl Source {
         if self.read_copy().as_deref() != Some(text)
             && let Err(error) = replace_privately(copy, &(self.heading() + text))
         {
-            // An older copy would bring back settings that were replaced.
+            // Remove the older copy, which would bring back settings that were replaced.
             std::fs::remove_file(copy).ok();
             tracing::warn!(
                 "cannot write {}: {error}; if {} has an error at the next start, the current \
@@ -157,17 +158,18 @@ impl Source {
     }
 }
 
-/// Replaces `path` in one step by a file that only its owner can read: settings hold secrets.
+/// Replaces `path` atomically with a file that only its owner can read, because settings contain
+/// secrets.
 fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
     path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
     crate::atomic_file::write(path, text.as_bytes(), Some(0o600))
 }
 
-/// A file without a mistake.
+/// A file that was loaded without an error.
 struct Good<T> {
     settings: T,
     text: String,
-    /// Of the text and of the files that it names.
+    /// The hash of the text and of the files that it names.
     fingerprint: u64,
 }
 
@@ -175,14 +177,15 @@ struct Follower<F> {
     source: Source,
     format: F,
     changes: FileChanges,
-    /// The files that the last text names.
+    /// The files that the most recently read text names.
     named: Vec<PathBuf>,
     watch_error: Option<io::Error>,
-    /// The fingerprint of the settings in force; `None` while these stand in for a file.
+    /// The fingerprint of the active settings; `None` while they come from the copy or the
+    /// defaults.
     in_force: Option<u64>,
-    /// Whether the settings in force come from more than comments.
+    /// Whether the file of the active settings had more than comments and blank lines.
     has_content: bool,
-    /// What is in force while the file has a mistake, in words.
+    /// A sentence that says which settings are active while the file has an error.
     effect: String,
     mistake: Listed,
 }
@@ -190,7 +193,7 @@ struct Follower<F> {
 impl<F: Format> Follower<F> {
     fn start(&mut self) -> Result<F::Settings, Failure> {
         let copy = self.source.read_copy();
-        // A file that is gone must not turn the settings into the defaults at a restart.
+        // A deleted file must not reset the settings to their defaults at a restart.
         self.has_content = copy.as_deref().is_some_and(has_content);
         let failure = match self.load() {
             Ok(good) => return Ok(self.accept(good)),
@@ -255,7 +258,7 @@ impl<F: Format> Follower<F> {
         }
     }
 
-    /// Watches first and reads then, so that no change is missed.
+    /// Watches before reading, so that no change is missed.
     fn load(&mut self) -> Result<Good<F::Settings>, Failure> {
         self.watch();
         if self.has_content && self.source.is_absent() {
@@ -275,7 +278,7 @@ impl<F: Format> Follower<F> {
             self.watch();
         }
         let mut bytes = text.clone().into_bytes();
-        // Reading a pipe or a device twice would not give the same.
+        // Skip pipes and devices: reading them twice would not give the same bytes.
         for file in self.named.iter().filter(|file| file.is_file()) {
             bytes.push(0);
             bytes.extend(std::fs::read(file).unwrap_or_default());

@@ -1,7 +1,8 @@
-//! Recognises a failure that lasts, although its message differs at each attempt.
+//! Recognises a persistent failure whose message differs at each attempt, so that it is logged
+//! once.
 
-/// `message` without the words that have digits, such as times, ports and ids. The code of a status or an
-/// error stays. Messages with the same key are logged once.
+/// The key that identifies a failure: `message` without the words that contain digits, such as
+/// times, ports and ids. A number after "status" or "error" is kept.
 #[must_use]
 pub fn failure_key(message: &str) -> String {
     let mut previous = "";

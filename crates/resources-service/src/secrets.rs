@@ -1,8 +1,9 @@
 //! Keeps a secret out of errors and logs when somebody typed it into the wrong setting.
 //!
-//! A value that is certainly misplaced is refused before the program starts. Every other error may
-//! quote a value, so the last line of a program is searched for what looks like a secret in its
-//! settings. Looks alone never refuse a value: names and paths have hashes, too.
+//! A value that is certainly misplaced is rejected before the program starts. Any other error may
+//! quote a value, so a program's final error line is searched for the parts of its settings that
+//! look like secrets. A value is never rejected only for its looks, because names and paths contain
+//! hashes too.
 
 use std::path::Path;
 
@@ -11,32 +12,32 @@ use clap::{Arg, ArgMatches, Command};
 
 const MASK: &str = "***";
 
-/// Shortest piece of a secret that is hidden where an error quotes it alone.
+/// The shortest piece of a secret that is hidden when an error quotes it alone.
 const SHORTEST_PIECE: usize = 4;
 
 const SHORTEST_PASSWORD: usize = 8;
 
-/// Shortest run of letters and digits that counts as a token.
+/// The shortest run of letters and digits that counts as a token.
 const SHORTEST_TOKEN: usize = 20;
 
 const BROKER_SCHEMES: [&str; 4] = ["amqp", "amqps", "nats", "tls"];
 
-/// Kinds of values that may be a URL with a login.
+/// The value names of flags that may take a URL with credentials.
 const TAKES_URL: [&str; 2] = ["URL", "COMMAND"];
 
-/// The secrets in some values.
+/// The secrets that were found in some setting values, to be hidden in messages.
 #[derive(Default)]
 #[expect(missing_debug_implementations, reason = "it would show them")]
 pub struct Secrets(Vec<String>);
 
 impl Secrets {
-    /// The logins, private keys and tokens in `values`.
+    /// Finds the credentials, private keys and tokens in `values`.
     pub fn certain<'a>(values: impl IntoIterator<Item = &'a str>) -> Self {
         Self(values.into_iter().flat_map(secrets_in).map(str::to_owned).collect())
     }
 
-    /// Also the values that look like a password. Names can look so too, so this is only for errors
-    /// about a value that cannot be used.
+    /// Like [`certain`](Self::certain), but also finds values that look like a password. Names can
+    /// look like one too, so use this only for errors about an invalid value.
     pub fn likely<'a>(values: impl IntoIterator<Item = &'a str> + Clone) -> Self {
         let mut secrets = Self::certain(values.clone());
         let passwords = values.into_iter().map(str::trim).filter(|value| is_like_password(value));
@@ -44,17 +45,18 @@ impl Secrets {
         secrets
     }
 
-    /// `text` without the secrets, and without their pieces: errors escape values and split lists.
+    /// Masks the secrets in `text`. Their escaped forms and their pieces are masked too, because
+    /// errors escape values and split lists.
     pub fn hide(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for secret in &self.0 {
             let escaped = format!("{secret:?}");
-            // A short login alone would be found inside of other words.
+            // Match short credentials only before an `@`, or they would match inside other words.
             let end = if secret.len() < SHORTEST_PASSWORD { "@" } else { "" };
             for form in [secret, &escaped[1..escaped.len() - 1]] {
                 text = text.replace(&format!("{form}{end}"), &format!("{MASK}{end}"));
             }
-            // The name of a user is an ordinary word.
+            // Don't mask the user name by itself: it is an ordinary word.
             let password = secret.split_once(':').map_or(&**secret, |(_, password)| password);
             let pieces: Vec<&str> =
                 words(password).filter(|piece| piece.len() >= SHORTEST_PIECE).collect();
@@ -85,13 +87,13 @@ fn secrets_in(value: &str) -> Vec<&str> {
     if value.contains("PRIVATE KEY") {
         return vec![value];
     }
-    // The body of a message, or a path with a hash in it.
+    // A JSON body or a path is no secret, even if it contains a hash.
     if value.starts_with(['{', '[']) || (is_like_path(value) && value.starts_with(['/', '.'])) {
         return Vec::new();
     }
     let mut secrets: Vec<&str> = login(value).into_iter().collect();
     if let Some((_, address)) = value.split_once("://") {
-        // The path and the query of a web hook are its password.
+        // The path and the query of a webhook URL are its password.
         let host_on = address.rsplit('@').next().unwrap_or(address);
         let rest = host_on.split_once(['/', '?', '#']).map(|(_, rest)| rest);
         secrets.extend(rest.filter(|rest| rest.contains('=') || words(rest).any(is_like_password)));
@@ -101,7 +103,7 @@ fn secrets_in(value: &str) -> Vec<&str> {
     secrets
 }
 
-/// The login of a URL, also of one that lacks its scheme. An e-mail address has none.
+/// The credentials in a URL, even in one that lacks its scheme. An email address has none.
 fn login(value: &str) -> Option<&str> {
     let (before, host) = value.rsplit_once('@')?;
     let login = match before.split_once("://") {
@@ -118,7 +120,7 @@ fn login(value: &str) -> Option<&str> {
 fn is_like_token(word: &str) -> bool {
     let has = |kind: fn(&u8) -> bool| word.as_bytes().iter().any(kind);
     let is_mixed = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
-    // Names have separators between short words; so has a UUID, which has only hexadecimal digits.
+    // A name consists of short words with separators. A UUID does too, but has only hex digits.
     let is_random = words(word).any(|run| run.len() >= SHORTEST_TOKEN)
         || (word.len() >= 32
             && (is_mixed || word.chars().all(|c| c == '-' || c.is_ascii_hexdigit())));
@@ -135,7 +137,7 @@ fn is_like_password(value: &str) -> bool {
         && !is_like_path(value)
 }
 
-/// Whether `value` begins as a path or ends with an extension.
+/// Whether `value` begins like a path or ends with a file extension.
 fn is_like_path(value: &str) -> bool {
     let is_extension = |(_, end): (&str, &str)| {
         (2..=12).contains(&end.len()) && end.bytes().all(|byte| byte.is_ascii_lowercase())
@@ -145,8 +147,9 @@ fn is_like_path(value: &str) -> bool {
     !value.contains("://") && (begins_so || value.rsplit_once('.').is_some_and(is_extension))
 }
 
-/// The values on the command line and in the variables of this process, except for the broker's URL:
-/// its password is in the right place, and is often an ordinary word such as `guest`.
+/// The values on this process's command line and in its `RESOURCES_` environment variables. The
+/// broker's URL is excluded: its password is not misplaced, and is often an ordinary word such as
+/// `guest`.
 pub(crate) fn given_values() -> Vec<String> {
     let mut values = Vec::new();
     let mut flag = String::new();
@@ -171,15 +174,15 @@ pub(crate) fn given_values() -> Vec<String> {
     values
 }
 
-/// `command` with a help that names variables without their values.
+/// Makes the help of `command` show environment variables without their values.
 pub(crate) fn without_values_in_help(command: Command) -> Command {
     command
         .mut_args(|argument| argument.hide_env_values(true))
         .mut_subcommands(without_values_in_help)
 }
 
-/// Checks that no option has a secret that belongs elsewhere. It would become the name of a file, or
-/// be logged.
+/// Checks that no option contains a secret that belongs in another one. Such a secret would become
+/// a file name, or be logged.
 ///
 /// # Errors
 /// Names the option, never its value.
@@ -211,7 +214,7 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
     });
     let (scheme, address) = url.unwrap_or_default();
     let is_broker = BROKER_SCHEMES.contains(&scheme);
-    // The password of a broker may have a slash that nobody escaped.
+    // A broker's password may contain an unescaped slash.
     let authority = if is_broker { address } else { address.split('/').next().unwrap_or(address) };
     let has_login = authority.contains('@');
     if !["FILE", "PATH", "DIR", "FOLDER"].iter().any(|path| kind.contains(path)) {
@@ -221,7 +224,7 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
              (RESOURCES_BROKER_URL), and a notification URL in the rules file",
         );
     }
-    // Without the right to look, the program says that.
+    // If permissions prevent the check, accept a path-like value. The program reports the error.
     if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
         return None;
     }
@@ -233,10 +236,10 @@ fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
         );
     }
-    // These files are only read, so the program could not use the value anyway. Others are created.
+    // These files are only read, so a missing one is an error anyway. Other files are created.
     let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
     let is_secret = value.contains("PRIVATE KEY-----")
-        // People take it for the place of a user's token.
+        // People mistake `--users` for the flag that takes a user's token.
         || name == "users" && !value.contains(['/', '\\', '.']) && is_like_token(value)
         || holds_secret
             && (!is_like_path(value) || login(value).is_some() && !value.starts_with('/'));

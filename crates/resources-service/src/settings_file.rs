@@ -1,4 +1,4 @@
-//! Settings in TOML, which are read as typed tables. Each error names file and line.
+//! Parses TOML settings files into typed tables, with errors that name the file and the line.
 
 use std::collections::BTreeMap;
 
@@ -19,23 +19,23 @@ pub struct SettingsFileError {
     reason: String,
 }
 
-/// What is wrong in the text of a settings file.
+/// An error in the text of a settings file, before its position is converted to a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mistake {
-    /// The byte of the text where it is, if that is known.
+    /// The byte offset of the error in the text, if it is known.
     pub at: Option<usize>,
     /// What is wrong, and what to write instead.
     pub reason: String,
 }
 
 impl Mistake {
-    /// What is wrong at a byte of the text.
+    /// An error at the offset `byte`.
     #[must_use]
     pub fn at(byte: usize, reason: impl ToString) -> Self {
         Self { at: Some(byte), reason: reason.to_string() }
     }
 
-    /// What is wrong with a value.
+    /// An error at the position of `value`.
     #[must_use]
     pub fn of<T>(value: &Spanned<T>, reason: impl ToString) -> Self {
         Self::at(value.span().start, reason)
@@ -44,17 +44,18 @@ impl Mistake {
 
 impl From<toml::de::Error> for Mistake {
     fn from(error: toml::de::Error) -> Self {
-        // An error is one line; the parser's message may have several.
+        // Our errors are one line, but the parser's message may have several.
         let reason = error.message().lines().collect::<Vec<_>>().join("; ");
         let reason = text::without_types(&reason, TABLE);
         Self { at: error.span().map(|span| span.start), reason }
     }
 }
 
-/// What names with values are in TOML.
+/// How error messages describe a TOML table.
 pub const TABLE: &str = "a table such as { NAME = VALUE }";
 
-/// Reads `text`, which is in the file `path`: `read` parses and checks it.
+/// Calls `read` to parse and validate `text`, the content of the file `path`. Adds the line and a
+/// hint to its error, and hides secrets in it.
 ///
 /// # Errors
 /// Names the file, the line and what `read` found wrong there.
@@ -66,7 +67,7 @@ pub fn parse<T>(
     read(text).map_err(|Mistake { at, mut reason }| {
         let line = text::line_at(text.as_bytes(), at.unwrap_or(0));
         let written = text.lines().nth(line - 1).unwrap_or_default();
-        // The quoted texts of the line: one may be a secret under the wrong key.
+        // Any quoted string on the line may be a secret under the wrong key.
         reason = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2)).hide(&reason);
         if let Some(header) = right_header(written, &reason) {
             reason = format!("{reason}; write {header}");
@@ -77,8 +78,8 @@ pub fn parse<T>(
     })
 }
 
-/// A quote or a space in `line` as text programs and web pages write it. In quotes and comments there
-/// may be any.
+/// Finds a typographic quote or a no-break space in `line`, as word processors and web pages insert
+/// them. Those inside strings and comments are ignored.
 fn typographic_sign(line: &str) -> Option<char> {
     let mut open = None;
     line.chars().find(|c| match open {
@@ -87,7 +88,7 @@ fn typographic_sign(line: &str) -> Option<char> {
             false
         }
         None => "“”„‘’‚«»\u{a0}".contains(*c),
-        // A comment ends with the line.
+        // A comment runs to the end of the line.
         Some('#') => false,
         Some(quote) => {
             open = Some(quote).filter(|quote| quote != c);
@@ -96,7 +97,8 @@ fn typographic_sign(line: &str) -> Option<char> {
     })
 }
 
-/// What stands in brackets, as it has to be written: a mistake there is reported for what follows.
+/// If `line` is a table header with a common error, suggests the correct header. The parser's own
+/// `reason` only describes the consequence.
 fn right_header(line: &str, reason: &str) -> Option<String> {
     let name = line.trim().strip_prefix('[')?.split(']').next()?;
     if reason.ends_with("expected a list") && !name.starts_with('[') {
@@ -105,7 +107,7 @@ fn right_header(line: &str, reason: &str) -> Option<String> {
     if !reason.starts_with("unknown field") {
         return None;
     }
-    // The tables whose keys are names with dots, innermost first.
+    // Names in these tables may contain dots, which need quotes. The innermost table comes first.
     ["event", "figure", "host"].into_iter().find_map(|thing| {
         let table = if thing == "host" { "host.".to_owned() } else { format!("{thing}s.") };
         let (before, dotted) = name.split_at(name.find(&table)? + table.len());
@@ -114,7 +116,7 @@ fn right_header(line: &str, reason: &str) -> Option<String> {
     })
 }
 
-/// Patterns of host names in a settings file: `"db-*"`, or a list of such.
+/// Patterns of host names in a settings file: one such as `"db-*"`, or a list.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(try_from = "OneOrMany")]
 pub struct HostPatterns(pub Vec<Glob>);
@@ -150,8 +152,8 @@ impl TryFrom<OneOrMany> for HostPatterns {
     }
 }
 
-/// Reads a pattern of host names. One that no name can match is an error: people write several names, or
-/// a regular expression.
+/// Parses a pattern of host names. A pattern that can match no host name is an error, because it is
+/// usually a list of names or a regular expression.
 fn glob(pattern: &str) -> Result<Glob, String> {
     let mut depth = 0_usize;
     let foreign = pattern.chars().find(|c| match c {
@@ -177,7 +179,7 @@ fn glob(pattern: &str) -> Result<Glob, String> {
     }
 }
 
-/// Whether `text` is a mount point as disks have it for a name, such as `/var` or `C:\`.
+/// Whether `text` has the form of a mount point that names a disk, such as `/var` or `C:\`.
 #[must_use]
 pub fn is_mount_point(text: &str) -> bool {
     let is_absolute = text.starts_with('/') || text.get(1..3) == Some(":\\");
@@ -185,7 +187,7 @@ pub fn is_mount_point(text: &str) -> bool {
     is_absolute && !has_end && !text.contains('*')
 }
 
-/// A mount point, as it is the name of a disk.
+/// A validated mount point.
 #[derive(Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(try_from = "String")]
 struct MountPoint(Box<str>);
@@ -204,10 +206,10 @@ impl TryFrom<String> for MountPoint {
     }
 }
 
-/// Reads a table with something for single disks, by mount point.
+/// Deserializes a table whose keys are mount points.
 ///
 /// # Errors
-/// When a name is no mount point.
+/// If a key is not a mount point.
 pub fn by_mount_point<'de, D, T>(table: D) -> Result<BTreeMap<Box<str>, T>, D::Error>
 where
     D: Deserializer<'de>,

@@ -1,4 +1,4 @@
-//! The signal to stop, and a limit for what must still be finished.
+//! Handles the stop and hangup signals, and limits the time for finishing work at shutdown.
 
 use std::future::Future;
 use std::io::IsTerminal as _;
@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 /// signal ends the process at once, with exit code 130.
 ///
 /// # Errors
-/// When the system refuses the signal handlers.
+/// If the signal handlers cannot be installed.
 pub fn stop_on_signal() -> std::io::Result<CancellationToken> {
     let stop = CancellationToken::new();
     let mut signals = Signals::new()?;
@@ -69,11 +69,11 @@ impl Signals {
     }
 }
 
-/// Keeps SIGHUP, the signal to reload, from ending the process. A terminal that is closed sends the
-/// same signal, and then `stop` is cancelled.
+/// Keeps SIGHUP, the signal to reload, from ending the process. Closing the process's terminal
+/// sends the same signal, and in that case `stop` is cancelled.
 ///
 /// # Errors
-/// When the system refuses the signal handler.
+/// If the signal handler cannot be installed.
 pub fn survive_hangup_signal(stop: CancellationToken) -> std::io::Result<()> {
     let has_terminal = || std::io::stdout().is_terminal() || std::io::stderr().is_terminal();
     let (mut hangups, had_terminal) = (Hangups::new()?, has_terminal());
@@ -106,8 +106,8 @@ impl Hangups {
     }
 }
 
-/// Waits for `work`, but no longer than `grace`: then logs a warning that names `what` and drops
-/// the work. Returns whether it ended in time.
+/// Waits for `work` for at most `grace`. After that, drops the work and logs a warning that names
+/// `what`. Returns whether the work finished in time.
 pub async fn within(grace: Duration, what: &str, work: impl Future<Output = ()>) -> bool {
     let in_time = tokio::time::timeout(grace, work).await.is_ok();
     if !in_time {

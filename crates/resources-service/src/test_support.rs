@@ -1,4 +1,5 @@
-//! Waiting, skipping and generated files in tests. Feature `test-support`; never part of a service.
+//! Helps tests to wait for conditions, to skip themselves, and to check generated files. It needs
+//! the feature `test-support`, and is never part of a service.
 
 pub mod generated;
 mod programs;
@@ -8,13 +9,13 @@ use std::time::{Duration, Instant};
 
 pub use programs::installed;
 
-/// Longest wait for a condition: far above the usual time, as test machines are slow.
+/// The timeout for a condition. It is far above the usual time, because test hosts are slow.
 pub const EVENTUALLY: Duration = Duration::from_secs(120);
 
 /// Reports that the current test cannot run here. `make test` lists it with the `reason`.
 pub fn skip(reason: &str) {
     let line = format!("NOT TESTED: {}: {reason}\n", std::thread::current().name().unwrap_or("?"));
-    // The test harness hides what `eprintln!` of a passed test prints.
+    // Write directly: the test harness hides the `eprintln!` output of a test that passes.
     std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("an open stderr");
 }
 

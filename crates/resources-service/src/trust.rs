@@ -1,4 +1,5 @@
-//! Which servers are trusted: brokers, notification channels, identity providers and the targets of checks.
+//! Verifies the TLS certificates of servers: brokers, notification channels, identity providers and
+//! the targets of checks.
 
 use std::sync::Arc;
 
@@ -20,11 +21,11 @@ use x509_cert::der::Decode as _;
 use x509_cert::der::oid::db::rfc4519::COMMON_NAME;
 use x509_cert::ext::pkix::SubjectAltName;
 
-/// Trusts the certificates of the system, or those of `SSL_CERT_FILE` and `SSL_CERT_DIR`: what they
-/// signed, and they themselves.
+/// A verifier that accepts a set of trusted certificates, and every certificate that they signed.
+/// By default the set is the system's, or that of `SSL_CERT_FILE` and `SSL_CERT_DIR`.
 ///
-/// The usual verifier refuses a server whose certificate is marked as that of an authority, which
-/// `openssl req -x509` does to every self-signed one.
+/// The standard verifier rejects a server certificate that is marked as a CA, and
+/// `openssl req -x509` marks every self-signed certificate in that way.
 #[derive(Debug)]
 pub struct Trust {
     certificates: Vec<CertificateDer<'static>>,
@@ -39,11 +40,11 @@ impl Trust {
         Self::new(rustls_native_certs::load_native_certs().certs)
     }
 
-    /// Trusts `certificates` in place of those of the system.
+    /// Trusts `certificates` instead of the system's.
     #[must_use]
     pub fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
-        // A certificate that cannot be read is one less to trust.
+        // A certificate that cannot be parsed is skipped.
         roots.add_parsable_certificates(certificates.iter().cloned());
         let algorithms = ring::default_provider().signature_verification_algorithms;
         Self { certificates, roots, algorithms }
@@ -55,13 +56,13 @@ impl Trust {
         &self.certificates
     }
 
-    /// For a client without a certificate of its own.
+    /// The TLS configuration for a client without a client certificate.
     #[must_use]
     pub fn into_client_config(self) -> ClientConfig {
         self.into_builder().with_no_client_auth()
     }
 
-    /// For a client that may have one.
+    /// A TLS configuration builder, to which a client certificate can be added.
     #[must_use]
     pub fn into_builder(self) -> ConfigBuilder<ClientConfig, WantsClientCert> {
         ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
@@ -72,7 +73,8 @@ impl Trust {
     }
 }
 
-/// Checks what is left to check of a certificate that is trusted itself: its time and its name.
+/// Verifies a certificate that is itself trusted. Only its validity period and its name remain to
+/// be checked.
 fn verify_trusted(
     der: &CertificateDer<'_>,
     name: &ServerName<'_>,
@@ -86,7 +88,7 @@ fn verify_trusted(
     if now.as_secs() > fields.validity.not_after.to_unix_duration().as_secs() {
         return Err(CertificateError::Expired.into());
     }
-    // Without further flags `openssl req` only writes a common name.
+    // By default `openssl req` writes only a common name, and no subject alternative name.
     let mut attributes = fields.subject.0.iter().flat_map(|names| names.0.iter());
     let has_common_name = attributes.any(|attribute| {
         attribute.oid == COMMON_NAME
@@ -146,7 +148,7 @@ mod tests {
 
     use super::*;
 
-    /// As `openssl req -x509 -subj /CN=mail.example.com` makes it.
+    /// A certificate like that of `openssl req -x509 -subj /CN=mail.example.com`.
     fn self_signed(names: &[&str], until_year: i32) -> CertificateDer<'static> {
         let names: Vec<String> = names.iter().map(ToString::to_string).collect();
         let mut params = CertificateParams::new(names).unwrap();

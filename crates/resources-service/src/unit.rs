@@ -1,4 +1,5 @@
-//! The settings of one of our services, as systemd has them.
+//! Reads the settings of one of our services from systemd, so that commands such as `--check` and
+//! `resources doctor` see what the service sees.
 
 mod access;
 mod syntax;
@@ -13,20 +14,21 @@ use resources_model::text::clean;
 
 use super::Failure;
 
-/// What systemd is asked for. It does not show `LoadCredential=`, which is read from the files.
+/// The properties to request from systemd. It does not show `LoadCredential=`, so that is read from
+/// the unit's files.
 const PROPERTIES: &str = "LoadState,MainPID,FragmentPath,DropInPaths,Environment,EnvironmentFiles,\
                           UnsetEnvironment,ExecStart";
 
-/// Set in a process that [`Unit::adopt`] started.
+/// The environment variable that marks a process which [`Unit::adopt`] started.
 const ADOPTED: &str = "RESOURCES_SETTINGS_OF";
 
 /// The `PATH` of a service.
 const SYSTEMD_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// A service of systemd, with the settings that it starts with.
+/// A systemd service, with the settings that it starts with.
 #[derive(Clone, Default)]
 pub struct Unit {
-    /// With `.service`.
+    /// The unit's name, including `.service`.
     name: String,
     program: PathBuf,
     process: Option<u32>,
@@ -36,7 +38,7 @@ pub struct Unit {
     credentials: BTreeMap<String, PathBuf>,
 }
 
-/// Without the variables, which hold secrets.
+/// Omits the environment variables, which contain secrets.
 impl fmt::Debug for Unit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Unit").field("name", &self.name).finish_non_exhaustive()
@@ -44,11 +46,11 @@ impl fmt::Debug for Unit {
 }
 
 impl Unit {
-    /// Asks systemd for `service`, such as `resources-web`. `None` without systemd or without that
-    /// unit.
+    /// Asks systemd about `service`, such as `resources-web`. Returns `None` if systemd or the unit
+    /// does not exist.
     ///
     /// # Errors
-    /// When systemd does not answer, or a file of the unit cannot be read, as without root.
+    /// If systemd does not respond, or a file of the unit cannot be read, as happens without root.
     pub fn read(service: &str) -> Result<Option<Self>, Failure> {
         if !Path::new("/run/systemd/system").is_dir() {
             return Ok(None);
@@ -68,7 +70,8 @@ impl Unit {
         Self::from_properties(&name, &String::from_utf8_lossy(&output.stdout))
     }
 
-    /// The unit `name` from the output of `systemctl show`, and from the files that it names.
+    /// Builds the unit `name` from `shown`, the output of `systemctl show`, and the files that it
+    /// names.
     ///
     /// # Errors
     /// When one of these files cannot be read.
@@ -104,7 +107,7 @@ impl Unit {
         }
         let line = syntax::command_line(one("ExecStart"), &unit.variables);
         let service = name.trim_end_matches(".service");
-        // Another program, such as `nice`, may start ours.
+        // A wrapper such as `nice` may start our program.
         let program = line.iter().find(|word| word.ends_with(service));
         unit.program = program.map_or(service, String::as_str).into();
         unit.variables.extend(syntax::flags_as_variables(&line));
@@ -122,7 +125,7 @@ impl Unit {
         &self.name
     }
 
-    /// The program that it starts.
+    /// The program that the unit starts.
     #[must_use]
     pub fn program(&self) -> &Path {
         &self.program
@@ -134,17 +137,18 @@ impl Unit {
         &self.files
     }
 
-    /// The value of a variable, or of its flag in `ExecStart=`. An empty one counts as not set.
+    /// The value of an environment variable, or of the equivalent flag in `ExecStart=`. An empty
+    /// value counts as not set.
     #[must_use]
     pub fn variable(&self, name: &str) -> Option<&str> {
         self.variables.get(name).map(|value| clean(value)).filter(|value| !value.is_empty())
     }
 
-    /// The file that a variable names. For a credential that is the file which systemd copies: the
-    /// copy exists only while the service runs.
+    /// The file that an environment variable names. For a systemd credential this is the original
+    /// file, because the copy exists only while the service runs.
     #[must_use]
     pub fn path(&self, variable: &str) -> Option<PathBuf> {
-        // A service starts in the root folder.
+        // A service's working directory is `/`.
         let path = Path::new("/").join(self.variable(variable)?);
         Some(self.credential_source(&path).map_or_else(|| path.clone(), Path::to_owned))
     }
@@ -154,8 +158,8 @@ impl Unit {
         self.credentials.get(name.to_str()?).map(PathBuf::as_path)
     }
 
-    /// The same unit with the settings of its process, which differ after an edit without a restart.
-    /// `None` when it does not run, or without the right to look.
+    /// The unit with the settings of its running process, which differ after an edit without a
+    /// restart. Returns `None` if the service is not running, or its process cannot be inspected.
     #[must_use]
     pub fn running(&self) -> Option<Self> {
         let read = |part: &str| {
@@ -173,7 +177,7 @@ impl Unit {
     #[must_use]
     pub fn changed_since_start(&self) -> Vec<String> {
         let Some(running) = self.running() else { return Vec::new() };
-        // The process also has variables of systemd's own.
+        // Only our variables count as removed, because systemd adds variables of its own.
         let removed = running.variables.keys().filter(|name| {
             name.starts_with("RESOURCES_") && !self.variables.contains_key(name.as_str())
         });
@@ -181,10 +185,11 @@ impl Unit {
         names.filter(|name| self.variable(name) != running.variable(name)).cloned().collect()
     }
 
-    /// Checks that the running service can read `file`, as root always can.
+    /// Checks that the running service can read `file`. The caller is usually root, which always
+    /// can.
     ///
     /// # Errors
-    /// When it lacks a right, or its sandbox hides the file.
+    /// If the service lacks a permission, or its sandbox hides the file.
     pub fn check_readable(&self, file: &Path) -> Result<(), Failure> {
         let is_copied = self.credentials.values().any(|source| source == file);
         if !is_copied && self.process.is_some_and(|process| access::is_closed_to(process, file)) {
@@ -198,14 +203,15 @@ impl Unit {
         Ok(())
     }
 
-    /// Replaces this process by the same command with the settings of `service`, for a check of them.
-    /// Returns the unit in that new process, and `None` on a machine without it.
+    /// Executes the current command again with the environment of `service`, in order to check the
+    /// service's settings. In the new process this returns the unit. On a host without the unit it
+    /// returns `None`.
     ///
-    /// `has_own_file`: the caller named a file to check. Then the caller's variables stay, and those
-    /// of the service only add its secrets.
+    /// Set `has_own_file` if the user named a file to check. The user's environment is then kept,
+    /// and the service's variables are only added to it, to supply secrets.
     ///
     /// # Errors
-    /// When the settings of the service are needed and cannot be read, as without root.
+    /// If the service's settings are needed and cannot be read, as happens without root.
     pub fn adopt(service: &str, has_own_file: bool) -> Result<Option<Self>, Failure> {
         let unit = match Self::read(service) {
             Err(_) if has_own_file => None,
@@ -223,7 +229,7 @@ impl Unit {
             };
             command.envs(unit.environment().filter(|(name, _)| is_added(name)));
         } else {
-            // A flag and a variable for the broker's URL exclude each other.
+            // The flag and the environment variable for the broker's URL exclude each other.
             let is_url =
                 |word: std::ffi::OsString| word.to_string_lossy().starts_with("--broker-url");
             let has_url = std::env::args_os().any(is_url);
@@ -238,7 +244,8 @@ impl Unit {
         Err(Failure::failed(format_args!("cannot run with the settings of {}: {error}", unit.name)))
     }
 
-    /// The variables for a process outside the service, which has no copies of credentials.
+    /// The environment for a process outside the service. Paths of credentials are replaced with
+    /// their originals.
     fn environment(&self) -> impl Iterator<Item = (&str, &std::ffi::OsStr)> {
         self.variables.iter().map(|(name, value)| {
             let source = self.credential_source(Path::new(value));
@@ -270,7 +277,7 @@ fn read_file(path: &Path) -> Result<Option<String>, Failure> {
     }
 }
 
-/// The files of an `EnvironmentFile=`, whose name may have wildcards, in systemd's order.
+/// Expands the wildcards in the path of an `EnvironmentFile=`, in systemd's order.
 fn matching(pattern: &Path) -> Vec<PathBuf> {
     let name = pattern.file_name().unwrap_or_default().to_string_lossy();
     let glob = name.contains(['*', '?', '[']).then(|| Glob::new(&name).ok()).flatten();
@@ -285,7 +292,7 @@ fn matching(pattern: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Reads `text` as each kind of text of systemd. For fuzzing only; may change at any time.
+/// Runs every parser of systemd's syntax on `text`. For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub fn fuzz_unit_syntax(text: &str) {
     let variables = syntax::environment_file(text).into_iter().collect();

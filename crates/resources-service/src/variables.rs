@@ -1,22 +1,22 @@
-//! The environment, as env files and shells leave it: a variable without a value counts as not set, and
-//! white space, quotes and a byte-order mark around a value do no harm.
+//! Cleans up environment variables before clap reads them. An empty variable counts as not set, and
+//! the white space, quotes and byte-order mark that env files leave around a value are ignored.
 
 use std::ffi::{OsStr, OsString};
 
 use clap::{Arg, Command};
 use resources_model::text::{clean, list, parse_switch};
 
-/// Corrects what the variables of `command` hold. `line` is the command line, which begins with the
-/// name of the program. Returns both, to be parsed.
+/// Cleans up the environment variables of `command`. `line` is the command line, beginning with the
+/// program's name. Returns the adjusted command and command line, ready for parsing.
 ///
-/// clap reads variables itself, as they are. So those that are empty or need a correction are taken
-/// from `command`, and `line` has their right values as flags.
+/// clap reads environment variables itself, unchanged. So a variable that is empty or needs
+/// cleaning is removed from `command`, and its clean value is added to `line` as a flag.
 #[must_use]
 pub fn with_clean_variables(command: Command, line: Vec<OsString>) -> (Command, Vec<OsString>) {
     corrected(in_any_case(command), line, &|name| std::env::var_os(name))
 }
 
-/// Lets each choice of words, such as `--role admin`, be written in upper or lower case.
+/// Makes each flag with a fixed set of values, such as `--role admin`, ignore case.
 fn in_any_case(command: Command) -> Command {
     let command = command.mut_args(|argument| {
         let takes_value = argument.get_action().takes_values();
@@ -47,7 +47,7 @@ fn corrected(
         }
         argument.env(None::<&str>)
     });
-    // The flags of each command stand behind its own name.
+    // A subcommand's flags must follow its name, so split the line there and recurse.
     let is_command = |word: &OsString| command.find_subcommand(word).is_some();
     let before = line.iter().skip(1).take_while(|word| **word != "help").position(is_command);
     let mut inner_line = before.map(|before| line.split_off(before + 1));
@@ -66,7 +66,7 @@ fn corrected(
     (command, line)
 }
 
-/// Whether the command line has a value for `argument`, which counts before that of its variable.
+/// Whether the command line sets `argument`, which takes precedence over the environment variable.
 fn is_given(argument: &Arg, line: &[OsString]) -> bool {
     let names = argument.get_long_and_visible_aliases().unwrap_or_default();
     let words = line.iter().filter_map(|word| word.to_str()).take_while(|word| *word != "--");
@@ -74,14 +74,14 @@ fn is_given(argument: &Arg, line: &[OsString]) -> bool {
     flags.any(|flag| names.contains(&flag))
 }
 
-/// `argument` with this value, as it stands on the command line.
+/// The command-line word that sets `argument` to `value`; `None` for a switch that is off.
 fn flag(argument: &Arg, value: &str) -> Option<OsString> {
     let name = argument.get_long()?;
     if !argument.get_action().takes_values() {
         match parse_switch(value) {
             Ok(true) => return Some(format!("--{name}").into()),
             Ok(false) => return None,
-            // The error about the value names the flag.
+            // Pass the invalid value on, so that clap's error names the flag.
             Err(_) => {}
         }
     }

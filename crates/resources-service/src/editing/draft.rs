@@ -1,4 +1,4 @@
-//! The page's table: its file, and what edits make of it.
+//! Reads and formats the dashboard's settings file, and applies edits to its table.
 
 use std::path::Path;
 
@@ -10,13 +10,13 @@ use super::messages::{Edit, Part, Refusal, RefusalKind};
 use super::{lists, secrets, tree};
 use crate::settings_file;
 
-/// Most keys in the path of an edit.
+/// The maximum number of keys in the path of an edit.
 const MAX_DEPTH: usize = 16;
 
-/// Largest file that edits may make.
+/// The maximum size of the file after an edit.
 const MAX_BYTES: usize = 1 << 20;
 
-/// Reads the page's file; a missing one is empty. The error names the file.
+/// Reads the dashboard's file. A missing file is an empty table. The error names the file.
 pub(super) fn read(file: &Path) -> Result<Value, String> {
     let name = file.display().to_string();
     let bytes = read_shared(file).map_err(|error| format!("{name}: {error}"))?.unwrap_or_default();
@@ -25,7 +25,7 @@ pub(super) fn read(file: &Path) -> Result<Value, String> {
     Ok(tree::from_toml(table.map_err(|error| error.to_string())?.into()))
 }
 
-/// What the file of `part` has for `page`.
+/// The content of the dashboard's file for `part`, with the table `page`.
 pub(super) fn file_text(part: Part, page: &Value) -> Result<String, Refusal> {
     let (name, service, table) = (part.name(), part.service(), text_of(page)?);
     if table.len() > MAX_BYTES {
@@ -38,19 +38,19 @@ pub(super) fn file_text(part: Part, page: &Value) -> Result<String, Refusal> {
     ))
 }
 
-/// A table as TOML.
+/// Formats a table as TOML.
 ///
 /// # Errors
-/// When it has what TOML lacks, such as `null`.
+/// If the table has a value that TOML cannot represent, such as `null`.
 pub fn text_of(table: &Value) -> Result<String, Refusal> {
     toml::to_string(&tree::to_toml(table)?).map_err(|error| Refusal::of(RefusalKind::Wrong, error))
 }
 
 impl Edit {
-    /// Makes this edit in `table`.
+    /// Applies this edit to `table`.
     ///
     /// # Errors
-    /// When its path leads to no key of a table, or its entry is not there.
+    /// If the path does not lead to a key of a table, or the list entry no longer exists.
     pub fn apply(&self, table: &mut Value) -> Result<(), Refusal> {
         let value = match &self.entry {
             None => self.value.clone(),
@@ -71,9 +71,10 @@ impl Edit {
     }
 }
 
-/// `page` after `edits`.
+/// The table `page` after applying `edits`.
 pub(super) fn edited<F: Editable>(page: &Value, edits: &[Edit]) -> Result<Value, Refusal> {
-    // Edits are made to what people see. So each secret that they do not bring is a stand-in.
+    // People edit the table with its secrets hidden. So apply the edits to that view, and then
+    // restore each secret that is still a placeholder.
     let mut draft = secrets::hide::<F>(page, &[]);
     for edit in edits {
         if edit.path.split_last().is_some_and(|(_, table)| secrets::covers::<F>(table)) {

@@ -1,4 +1,4 @@
-//! What a format must say about itself, so that the page can edit it.
+//! Defines the trait that makes a settings format editable in the dashboard.
 
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
@@ -6,34 +6,38 @@ use toml::{Table, Value};
 use super::messages::{Part, Refusal};
 use crate::reload::Format;
 
-/// Tries something, and gives a few words about its success or its failure.
+/// A running test of a setting, such as a test notification. It resolves to a short message about
+/// its success or failure.
 pub type Trial = BoxFuture<'static, Result<String, String>>;
 
-/// A format whose settings can be made on the page.
+/// A settings format that can be edited in the dashboard.
 ///
-/// A path has the keys from the top of the file to a value. Items of lists have their number there.
+/// A path is the sequence of keys from the top of the file to a value. A list entry's key is its
+/// index.
 pub trait Editable: Format + Sync {
-    /// Which part it is.
+    /// The part of the settings that this format describes.
     const PART: Part;
 
-    /// Joins the operator's table and the page's into the one that is parsed.
+    /// Joins the operator's table and the dashboard's table into the table that is parsed.
     ///
     /// # Errors
-    /// Refuses what the page may not set: all that runs a program, names a file, or changes where a
-    /// secret of the operator goes. Secrets from variables and files are refused before.
+    /// If the dashboard's table has a forbidden setting: one that runs a program, names a file, or
+    /// changes where one of the operator's secrets is sent. Secrets from environment variables and
+    /// files have already been rejected.
     fn join(&self, own: Table, page: Table) -> Result<Table, Refusal>;
 
-    /// Takes out of the stored `page` what clashes with `own`. An edit of the operator's file then costs
-    /// only that part, and not all that was made on the page.
+    /// Removes the entries of the dashboard's table that conflict with the operator's table. An
+    /// edit of the operator's file then disables only those entries, not all of the dashboard's
+    /// settings.
     fn give_way(_own: &Table, _page: &mut Table) {}
 
-    /// Whether the value at `path` is never shown. This is asked for both files.
+    /// Whether the value at `path` is a secret, which is never shown. This applies to both files.
     fn is_secret(_path: &[&str]) -> bool {
         false
     }
 
-    /// What may be shown of the `secret` at `path`, such as the host of a URL. `table` has the keys beside it,
-    /// where they are known.
+    /// The part of the `secret` at `path` that may be shown, such as the host of a URL. `table` is
+    /// the table that contains the secret, or `null` if that is not known.
     fn hint(_path: &[&str], _secret: &str, _table: &serde_json::Value) -> Option<String> {
         None
     }
@@ -43,26 +47,27 @@ pub trait Editable: Format + Sync {
         Vec::new()
     }
 
-    /// Writes what the service's flags override into the operator's table, for the dashboard to show.
+    /// Writes the values that the service's flags override into the operator's table, so that the
+    /// dashboard shows them.
     fn add_flags(&self, _own: &mut Table) {}
 
-    /// Whether the value at `path` decides where the secrets in its table and below it go, or how
-    /// safely. When it changes, they must be entered again.
+    /// Whether the value at `path` decides where, or how securely, the secrets in its table and its
+    /// subtables are sent. When such a value changes, those secrets must be entered again.
     fn is_address(_path: &[&str]) -> bool {
         false
     }
 
-    /// Tries what is called `name` in `settings`, which are not in force.
+    /// Starts a test of the entry `name` in `settings`, without activating those settings.
     ///
     /// # Errors
-    /// When there is nothing of that name to try.
+    /// If there is no such entry, or the format has nothing to test.
     fn trial(&self, _settings: Self::Settings, _name: &str) -> Result<Trial, Refusal> {
         Err(Refusal::at(&[""; 0], format_args!("{} cannot be tested", Self::NAME)))
     }
 }
 
-/// Lays `page` over `own`. Tables are joined key by key, a list of tables is continued, and any other
-/// value is replaced.
+/// Merges `page` into `own`. Tables are merged key by key, a list of tables is appended to, and any
+/// other value is replaced.
 pub fn overlay(own: &mut Table, page: Table) {
     for (key, value) in page {
         match (own.get_mut(&key), value) {

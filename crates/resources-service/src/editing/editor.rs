@@ -1,4 +1,5 @@
-//! The task that keeps the settings of both files in force, and answers the page.
+//! Runs the task that keeps the joined settings of both files active, and handles the dashboard's
+//! requests.
 
 use std::fs::File;
 use std::future::pending;
@@ -22,10 +23,10 @@ use super::{draft, secrets, tree, warnings};
 use crate::reload::Source;
 use crate::{Failure, FileChanges, Listed};
 
-/// Further trials are refused.
+/// The maximum number of concurrent trials. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
 
-/// Locked during a change, as several analyzers may share a folder.
+/// This file is locked during a change, because several analyzers may share a directory.
 const LOCK_FILE: &str = ".changing";
 
 pub(super) fn start<F: Editable>(
@@ -75,16 +76,17 @@ pub(super) fn start<F: Editable>(
 struct Editor<F> {
     format: Arc<F>,
     folder: PathBuf,
-    /// The page's file.
+    /// The dashboard's file.
     file: PathBuf,
     own_file: Option<String>,
     own: Own,
-    /// The page's table that is in force.
+    /// The active version of the dashboard's table. It differs from the file while that has an
+    /// error.
     in_force: Value,
     changes: FileChanges,
     mistake: Listed,
     warnings: Vec<String>,
-    /// `None` where the folder can only be read.
+    /// `None` if the directory is read-only.
     desk: Option<Desk>,
     trials: Arc<Semaphore>,
 }
@@ -116,8 +118,8 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    /// The settings of both files. While the page's file has a mistake, as much of it as possible
-    /// stays in effect: a typo must not end notifications, nor hold back the operator's file.
+    /// Loads the settings of both files. While the dashboard's file has an error, as much of it as
+    /// possible stays active: a typo must neither stop notifications nor block the operator's file.
     fn load(&mut self) -> Option<F::Settings> {
         if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
             tracing::debug!("cannot watch {}: {error}", self.file.display());
@@ -178,7 +180,7 @@ impl<F: Editable> Editor<F> {
         self.in_force = page;
     }
 
-    /// `page` without one wrong entry after the other, as far as that helps.
+    /// Removes invalid entries from `page` one by one until it is valid; `None` if that fails.
     fn valid_part(&self, mut page: Value) -> Option<Value> {
         while let Err(refusal) = self.join(&page) {
             let path = refusal.field;
@@ -191,8 +193,8 @@ impl<F: Editable> Editor<F> {
         Some(page)
     }
 
-    /// The entry of a list of `page` that a refusal at `path` is about. The number in that path may also count
-    /// the operator's entries.
+    /// The index of the list entry in `page` that caused an error at `path`. The index in that path
+    /// refers to the joined list, so it may include the operator's entries.
     fn wrong_entry(&self, page: &Value, path: &[String]) -> Option<usize> {
         let [key, number, ..] = path else { return None };
         let (list, number) = (page[key].as_array()?, number.parse::<usize>().ok()?);
@@ -204,7 +206,7 @@ impl<F: Editable> Editor<F> {
         })
     }
 
-    /// `page` without what clashes with the operator's file.
+    /// `page` without the entries that conflict with the operator's file.
     fn rest_of(&self, page: &Value) -> Option<Value> {
         let mut page = tree::to_toml(page).ok()?;
         F::give_way(&self.own.table(), &mut page);
@@ -285,7 +287,7 @@ impl<F: Editable> Editor<F> {
         let former = log.clone();
         let change =
             log.add(by, undoes, part_of, edits.into_iter().map(|edit| edit.path).collect(), &after);
-        // The log first, so that it lacks no change after a crash.
+        // Write the log first, so that it lacks no change after a crash.
         log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
         if let Err(error) = write_shared(&self.file, text.as_bytes()) {
             former.write(&self.folder).ok();
@@ -299,8 +301,9 @@ impl<F: Editable> Editor<F> {
         Ok((Change { warnings, ..change }, settings))
     }
 
-    /// The settings with the table `after`. What clashed with the operator's file `before` may stay, or
-    /// two clashes could be removed only at once.
+    /// The settings with the dashboard's table `after`. Conflicts with the operator's file that
+    /// already existed in `before` are tolerated. Otherwise two conflicts could only be fixed in
+    /// one change.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
         self.join(after).or_else(|refusal| {
             let former = self.clashes(before);
@@ -309,12 +312,13 @@ impl<F: Editable> Editor<F> {
         })
     }
 
-    /// The entries of `page` that give way to the operator's file, with their paths.
+    /// The entries of `page` that conflict with the operator's file, with their paths.
     fn clashes(&self, page: &Value) -> Vec<(Vec<String>, Value)> {
         self.rest_of(page).map(|rest| tree::lacking(page, &rest, &[])).unwrap_or_default()
     }
 
-    /// The log up to the stored table `page`. Needs the lock.
+    /// Reads the log, and records any manual edits that led to the stored table `page`. The caller
+    /// must hold the lock.
     fn log(&self, page: &Value) -> Result<Log, Refusal> {
         let mut log = Log::read(&self.folder).map_err(failed)?;
         if log.catch_up(page) {
@@ -329,7 +333,8 @@ impl<F: Editable> Editor<F> {
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
             let after = draft::edited::<F>(&page, edits)?;
             let gives_way = |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
-            // Or the operator's entry of that name would be tried.
+            // Don't drop a conflicting entry here, or the trial would test the operator's entry of
+            // the same name.
             let is_left_out = self.clashes(&after).iter().any(gives_way);
             let settings =
                 if is_left_out { self.join(&after) } else { self.join_edited(&page, &after) }?;
@@ -344,7 +349,8 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    /// The table on which edits are made.
+    /// The stored table, to which edits are applied. Fails while either file has an error that
+    /// prevents editing.
     fn stored(&self) -> Result<Value, Refusal> {
         if !self.own.is_whole {
             return Err(failed(format_args!("{} has an error; correct it first", self.own.path)));

@@ -1,8 +1,10 @@
-//! Requests and answers through a shared folder. Neither side knows the other, and neither polls.
+//! Carries requests and responses through a shared directory. Neither side knows the other, and
+//! neither polls.
 //!
-//! A request is the file `.ask-ID`, and belongs to whoever removes it: to a service that takes it, or to
-//! the asker who gives up. The answer is `.answer-ID`. A service holds a shared lock on `.desk` while it
-//! takes requests, and publishes `.state`.
+//! A request is the file `.ask-ID`. Whoever removes that file owns the request: either a service,
+//! which then handles it, or the client, which gives up. The response is the file `.answer-ID`. A
+//! service holds a shared lock on `.desk` while it accepts requests, and publishes its state in
+//! `.state`.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -23,27 +25,27 @@ const ANSWER: &str = ".answer-";
 const DESK: &str = ".desk";
 const STATE: &str = ".state";
 
-/// Nobody waits for a request or an answer of this age.
+/// No client still waits for a request or a response of this age, so its file is removed.
 const ABANDONED_AFTER: Duration = Duration::from_secs(120);
 
-/// A tool that empties the directory gets this time to finish.
+/// The delay before restoring removed files, so that a tool that empties the directory can finish.
 const RESTORE_AFTER: Duration = Duration::from_secs(1);
 
-/// Why a request has no answer.
+/// Why a request got no response.
 #[derive(Debug, thiserror::Error)]
 pub enum Unanswered {
-    /// Nobody took it, so nothing was done.
+    /// No service accepted the request, so nothing was done.
     #[error("no service is accepting requests there")]
     Nobody,
-    /// A service took it, and may have carried it out.
+    /// A service accepted the request, and may have carried it out.
     #[error("the service accepted the request but did not respond in time")]
     Late,
-    /// The folder cannot be used.
+    /// The directory cannot be used.
     #[error("{0}")]
     Folder(#[from] io::Error),
 }
 
-/// Changes of the files in a folder.
+/// Waits for changes of the files in a directory.
 #[derive(Debug)]
 pub struct Changes {
     changed: Arc<Notify>,
@@ -51,10 +53,10 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Begins to watch `folder`.
+    /// Starts watching `folder`.
     ///
     /// # Errors
-    /// When the system cannot watch it.
+    /// If the system cannot watch the directory.
     pub fn new(folder: &Path) -> io::Result<Self> {
         let changed = Arc::new(Notify::new());
         let notified = Arc::clone(&changed);
@@ -67,31 +69,32 @@ impl Changes {
     }
 }
 
-/// Whether a service takes requests in `folder`.
+/// Whether a service is accepting requests in `folder`.
 #[must_use]
 pub fn is_attended(folder: &Path) -> bool {
-    // Or one caller would take the lock of another for that of a service.
+    // Probe one at a time, or one caller would mistake another caller's lock for a service's.
     static ASKING: Mutex<()> = Mutex::new(());
     let _alone = ASKING.lock().unwrap_or_else(PoisonError::into_inner);
     let Ok(desk) = files::open(&folder.join(DESK)) else { return false };
     let is_held = matches!(desk.try_lock(), Err(TryLockError::WouldBlock));
-    // A child that is being started may have a copy of the file, which would keep the lock.
+    // Unlock explicitly: a child process that is starting may have inherited the file and its lock.
     desk.unlock().ok();
     is_held
 }
 
-/// What a service last published in `folder`. It stays when that service stops.
+/// The state that a service last published in `folder`. It remains after the service stops.
 ///
 /// # Errors
-/// When it cannot be read.
+/// If the file cannot be read.
 pub fn state<T: DeserializeOwned>(folder: &Path) -> io::Result<Option<T>> {
     read_json(&folder.join(STATE))
 }
 
-/// Leaves `request` in `folder`, and waits for the answer. Cancelling withdraws it, if nobody took it.
+/// Leaves `request` in `folder`, and waits for the response. Dropping the future withdraws the
+/// request, unless a service has already accepted it.
 ///
 /// # Errors
-/// When there is no answer within `limit`; at once when nobody is there.
+/// If there is no response within `limit`, or immediately if no service is listening.
 pub async fn ask<A: DeserializeOwned>(
     folder: &Path,
     request: &(impl Serialize + Sync),
@@ -126,12 +129,13 @@ impl Drop for Removed {
     }
 }
 
-/// The place of a service that takes requests. Several may share a folder; one of them gets a request.
+/// A service's end of a request directory. Several services may share a directory, and each request
+/// goes to one of them.
 #[derive(Debug)]
 pub struct Desk {
     folder: PathBuf,
     seat: Mutex<Arc<Seat>>,
-    /// What was last published.
+    /// The last published state, kept to restore its file.
     state: Mutex<Option<Vec<u8>>>,
 }
 
@@ -153,28 +157,29 @@ impl Seat {
 }
 
 impl Desk {
-    /// Opens the desk in `folder`, which is created if it is missing. Askers notice it only after
-    /// [`attend`](Self::attend), so that a state can be published before.
+    /// Opens `folder` for requests, and creates it if it is missing. Clients notice the service
+    /// only after [`attend`](Self::attend), so it can publish its state first.
     ///
     /// # Errors
-    /// When the folder cannot be written or watched.
+    /// If the directory cannot be written or watched.
     pub fn open(folder: &Path) -> io::Result<Self> {
         files::create_folder(folder)?;
         Ok(Self { folder: folder.to_owned(), seat: Seat::open(folder)?.into(), state: None.into() })
     }
 
-    /// Lets askers know that requests are taken, until this is dropped.
+    /// Takes the lock that tells clients that requests are accepted. It is held until `self` is
+    /// dropped.
     ///
     /// # Errors
-    /// When the file system has no locks.
+    /// If the file system does not support locks.
     pub fn attend(&self) -> io::Result<()> {
         lock(&self.seat).lock.lock_shared()
     }
 
-    /// Replaces what [`state`] reads.
+    /// Publishes the state that clients read with [`state`].
     ///
     /// # Errors
-    /// When it cannot be written.
+    /// If the file cannot be written.
     pub fn publish(&self, state: &impl Serialize) -> io::Result<()> {
         write_passing(
             &self.folder.join(STATE),
@@ -182,7 +187,7 @@ impl Desk {
         )
     }
 
-    /// Waits for a request. Loses none when it is cancelled.
+    /// Waits for the next request. This is cancel safe: no request is lost.
     pub async fn next<R: DeserializeOwned>(&self) -> (R, Reply) {
         loop {
             let seat = Arc::clone(&lock(&self.seat));
@@ -197,7 +202,8 @@ impl Desk {
         }
     }
 
-    /// Restoring the directory from git or with rsync removes or replaces the files of the desk.
+    /// Whether the lock file still exists. Restoring the directory from git or with rsync removes
+    /// or replaces it.
     #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix removes open files"))]
     fn is_intact(&self, seat: &Seat) -> bool {
         #[cfg(unix)]
@@ -235,12 +241,12 @@ impl Desk {
     }
 }
 
-/// The way back to who asked.
+/// A handle for responding to one request.
 #[derive(Debug)]
 pub struct Reply(PathBuf);
 
 impl Reply {
-    /// Leaves the answer.
+    /// Writes the response. A failure is only logged.
     pub fn send(self, answer: &impl Serialize) {
         if let Err(error) = write_json(&self.0, answer) {
             tracing::warn!(

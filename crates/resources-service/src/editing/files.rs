@@ -1,5 +1,5 @@
-//! Files in a folder that another service can write, too. No link in it is followed, as one side may
-//! have more rights than the other.
+//! Reads and writes files in a directory that another service can write too. Symbolic links are
+//! never followed, because one service may have more privileges than the other.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _};
@@ -7,13 +7,13 @@ use std::path::Path;
 
 use crate::atomic_file;
 
-/// Largest file that is read.
+/// The maximum size of a file that is read.
 const MAX_BYTES: u64 = 8 << 20;
 
-/// For the owner and the group.
+/// Read and write permission for the owner and the group.
 const MODE: Option<u32> = Some(0o660);
 
-/// Opens a plain file for reading.
+/// Opens a regular file for reading.
 pub(super) fn open(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     #[cfg(unix)]
@@ -34,7 +34,8 @@ pub(super) fn create(path: &Path) -> io::Result<File> {
     atomic_file::create(path, MODE)
 }
 
-/// Creates the folder of a part where no installer has, for this user alone.
+/// Creates the directory of a part, accessible only to this user, unless an installer has created
+/// it.
 pub(super) fn create_folder(path: &Path) -> io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     #[cfg(unix)]
@@ -42,10 +43,10 @@ pub(super) fn create_folder(path: &Path) -> io::Result<()> {
     builder.recursive(true).create(path)
 }
 
-/// Reads a file of a shared folder; `None` if it does not exist.
+/// Reads a file in a shared directory; `None` if it does not exist.
 ///
 /// # Errors
-/// Also when it is a link, no plain file, or over 8 MiB.
+/// If the file cannot be read, is a symbolic link, is not a regular file, or is larger than 8 MiB.
 pub fn read_shared(path: &Path) -> io::Result<Option<Vec<u8>>> {
     let file = match open(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
@@ -58,15 +59,15 @@ pub fn read_shared(path: &Path) -> io::Result<Option<Vec<u8>>> {
     Ok(Some(bytes))
 }
 
-/// Replaces a file of a shared folder in one step, and waits until the disk has it.
+/// Replaces a file in a shared directory atomically, and syncs it to disk.
 ///
 /// # Errors
-/// When the folder cannot be written; the file is then as before.
+/// If the directory cannot be written. The file is then unchanged.
 pub fn write_shared(path: &Path, bytes: &[u8]) -> io::Result<()> {
     atomic_file::write(path, bytes, MODE)
 }
 
-/// The same for a file that need not outlast the machine.
+/// Like [`write_shared`], for a file that need not survive a power cut.
 pub(super) fn write_passing(path: &Path, bytes: &[u8]) -> io::Result<()> {
     atomic_file::write_volatile(path, bytes, MODE)
 }

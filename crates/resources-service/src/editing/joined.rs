@@ -1,4 +1,5 @@
-//! The operator's file and the page's table, read as one text by the format's own parser.
+//! Joins the operator's file and the dashboard's table into one TOML text, and parses it with the
+//! format's own parser.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -14,17 +15,17 @@ use super::{secrets, tree};
 use crate::Failure;
 use crate::reload::{Format, Source};
 
-/// A text of the operator's file that is good by itself.
+/// The operator's file, whose text is valid by itself.
 #[derive(Clone)]
 pub(super) struct Own {
     pub(super) path: String,
     pub(super) text: String,
-    /// `false` while the files that it names are missing.
+    /// `false` while files that the text refers to are missing.
     pub(super) is_whole: bool,
 }
 
 impl Own {
-    /// Without a `source` the text is empty. It is parsed all the same, as flags may be wrong.
+    /// Without a `source` the text is empty. It is still parsed, because flags may be invalid.
     pub(super) fn read<F: Editable>(format: &F, source: Option<&Source>) -> Result<Self, Failure> {
         let Some(source) = source else { return Self::checked(format, F::FILE, "") };
         Self::checked(format, &source.path.display().to_string(), &source.text::<F>()?)
@@ -39,7 +40,7 @@ impl Own {
         self.text.parse().unwrap_or_default()
     }
 
-    /// The settings of both, without the entries that lack a secret.
+    /// The settings of this file joined with `page`. Entries that lack a secret are left out.
     pub(super) fn join<F: Editable>(
         &self,
         format: &F,
@@ -59,7 +60,8 @@ impl Own {
         })
     }
 
-    /// Nobody has seen `text`, so the line of a mistake in it becomes the path of a key.
+    /// Converts a parse failure into an edit error. No user has seen the joined `text`, so the line
+    /// number is translated to the path of a key.
     fn refusal(&self, failure: &Failure, text: &str) -> Refusal {
         let sentence = failure.to_string();
         let located = || {
@@ -73,7 +75,8 @@ impl Own {
     }
 }
 
-/// `page` without the entries that `paths` lead into, such as `reaction.phone`, and what needs them.
+/// `page` without the entries that contain `paths`, such as `reaction.phone`, and without the
+/// entries that depend on them.
 pub(super) fn without<F: Editable>(page: &Value, paths: &[Vec<String>]) -> Result<Value, Refusal> {
     let (mut rest, mut removed) = (page.clone(), tree::empty());
     for entry in paths.iter().map(|path| &path[..path.len().min(2)]) {
@@ -84,13 +87,13 @@ pub(super) fn without<F: Editable>(page: &Value, paths: &[Vec<String>]) -> Resul
     if removed == tree::empty() {
         return Ok(rest);
     }
-    // What needs them goes as it would if the operator had taken their names.
+    // Remove the dependent entries in the same way as if the operator had taken these names.
     let mut rest = tree::to_toml(&rest)?;
     F::give_way(&tree::to_toml(&removed)?, &mut rest);
     Ok(tree::from_toml(rest.into()))
 }
 
-/// The path of the innermost key that begins at a byte that `is_meant`.
+/// The path of the innermost key whose byte offset satisfies `is_meant`.
 fn path_in(table: &DeTable<'_>, is_meant: &impl Fn(usize) -> bool) -> Option<Vec<String>> {
     table.iter().find_map(|(key, value)| {
         let below =
@@ -114,7 +117,8 @@ fn path_below(
     }
 }
 
-/// Follows the operator's file as `F` does, and keeps its text.
+/// A format that validates the operator's file as `F` does, but yields its text instead of
+/// settings.
 pub(super) struct OwnFormat<F>(pub(super) Arc<F>);
 
 impl<F: Editable> Format for OwnFormat<F> {

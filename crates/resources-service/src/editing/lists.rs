@@ -1,4 +1,5 @@
-//! Changes single entries of lists. An entry is found by its content, so changes of others do not matter.
+//! Changes single entries of lists. An entry is identified by its content rather than its index, so
+//! concurrent changes of other entries do not conflict.
 
 use serde_json::Value;
 
@@ -20,7 +21,8 @@ pub(super) fn has(list: &Value, entry: &Value) -> bool {
     list.as_array().is_some_and(|entries| position(entries, entry).is_some())
 }
 
-/// `list` with `value` in the place of `entry`, or without it for `null`. `None` if it lacks that entry.
+/// Replaces `entry` in `list` with `value`, or removes it if `value` is `null`. An empty table as
+/// `entry` appends. Returns `None` if the list lacks the entry.
 pub(super) fn replaced(list: &Value, entry: &Value, value: &Value) -> Option<Value> {
     let mut entries = entries(list)?;
     let place = if *entry == empty() {
@@ -32,7 +34,8 @@ pub(super) fn replaced(list: &Value, entry: &Value, value: &Value) -> Option<Val
     Some(list_of(entries))
 }
 
-/// The list `now` without the change from `before` to `after`; `None` if the same entries changed again.
+/// Reverts the change from `before` to `after` in the list `now`. Returns `None` if the same
+/// entries have changed again.
 pub(super) fn undone(now: &Value, before: &Value, after: &Value) -> Option<Value> {
     let (mut now, mut added) = (entries(now)?, entries(after)?);
     let mut removed = Vec::new();
@@ -73,7 +76,7 @@ mod tests {
 
     #[test]
     fn undoing_keeps_later_changes_of_other_entries() {
-        // Before, after, now, and the result.
+        // Each case is: before, after, now, and the expected result.
         for case in [
             json!([null, [1], [1, 2], [2]]),
             json!([[1, 2], [1, 3], [3, 4], [2, 4]]),

@@ -1,4 +1,5 @@
-//! The record of changes. It has the former values, secrets too, so that a change can be undone.
+//! Records the changes to the dashboard's table, to detect conflicts and to undo changes. For
+//! undoing, the log contains the former values, including secrets.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -13,21 +14,21 @@ use super::messages::{Change, Changed, Edit, Refusal, RefusalKind, SettingsOpera
 use super::tree::{get, overlap, set};
 use crate::now_ms;
 
-/// Its name in the folder of a part.
+/// The name of the log's file in the directory of a part.
 pub const LOG_FILE: &str = "changes.json";
 
 /// Beyond either limit the oldest changes are dropped.
 const MAX_CHANGES: usize = 500;
 const MAX_BYTES: usize = 2 << 20;
 
-/// Who made the changes that were found in the page's file.
+/// The author that is recorded for manual edits of the dashboard's file.
 const BY_HAND: &str = "an edit of the file";
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Log {
     /// Oldest first.
     pub(super) changes: Vec<Change>,
-    /// The page's table after the last of them.
+    /// The dashboard's table after the last change.
     table: Map<String, Value>,
 }
 
@@ -51,7 +52,7 @@ impl Log {
         self.changes.last().map_or(0, |change| change.id)
     }
 
-    /// Adds the change that led to the table `after` by edits at `paths`.
+    /// Records a change whose edits at `paths` produced the table `after`.
     pub(super) fn add(
         &mut self,
         by: String,
@@ -60,7 +61,8 @@ impl Log {
         mut paths: Vec<Vec<String>>,
         after: &Value,
     ) -> Change {
-        // Or a small request could have a large value stored many times.
+        // Record only the outermost paths, once each. Otherwise a small request could store a large
+        // value many times.
         paths.sort();
         paths.dedup_by(|inner, outer| inner.starts_with(outer));
         let table = after.as_object().cloned().unwrap_or_default();
@@ -84,8 +86,8 @@ impl Log {
         change
     }
 
-    /// Adds what somebody changed in the file itself, which is now `page`, so that an open form does
-    /// not overwrite it. Returns whether there was anything.
+    /// Records manual edits of the file, whose table is now `page`, so that an open form does not
+    /// overwrite them. Returns whether there were any.
     pub(super) fn catch_up(&mut self, page: &Value) -> bool {
         let paths = differing(&Value::Object(self.table.clone()), page, Vec::new());
         let has_changed = !paths.is_empty();
@@ -95,7 +97,8 @@ impl Log {
         has_changed
     }
 
-    /// The last table, and those before the latest edits by hand, newest first.
+    /// The latest table, followed by the table before each of the latest manual edits, newest
+    /// first.
     pub(super) fn recent_tables(&self) -> impl Iterator<Item = Value> {
         let by_hand = self.changes.iter().rev().take_while(|change| change.by == BY_HAND);
         [u64::MAX]
@@ -104,7 +107,7 @@ impl Log {
             .map(|id| self.table_before(id))
     }
 
-    /// The page's table before the change `id`.
+    /// The dashboard's table before the change `id`.
     pub(super) fn table_before(&self, id: u64) -> Value {
         let mut table = Value::Object(self.table.clone());
         let since = self.changes.iter().rev().take_while(|change| change.id >= id);
@@ -114,7 +117,7 @@ impl Log {
         table
     }
 
-    /// Refuses `edits` that would overwrite a change after the revision `seen`.
+    /// Fails if `edits` would overwrite a change that was made after the revision `seen`.
     pub(super) fn check_unseen(&self, seen: u64, edits: &[Edit]) -> Result<(), Refusal> {
         let has_gap = self.changes.first().is_some_and(|oldest| oldest.id.saturating_sub(1) > seen);
         if has_gap || seen > self.revision() {
@@ -133,7 +136,7 @@ impl Log {
         conflict.map_or(Ok(()), Err)
     }
 
-    /// The edits that take the change `id` back in `page`.
+    /// The edits that undo the change `id` in `page`.
     pub(super) fn undoing(&self, id: u64, page: &Value) -> Result<Vec<Edit>, Refusal> {
         let change = self.changes.iter().find(|change| change.id == id).ok_or_else(|| {
             Refusal::of(RefusalKind::Wrong, format_args!("the log has no change {id}"))
@@ -161,7 +164,7 @@ impl Log {
     }
 }
 
-/// Whether `edit` would overwrite what was `changed`.
+/// Whether `edit` would overwrite the earlier edit `changed`.
 fn touches(changed: &Changed, edit: &Edit) -> bool {
     let is_new = |entry| lists::has(&changed.after, entry) && !lists::has(&changed.before, entry);
     overlap(&changed.path, &edit.path) && edit.entry.as_ref().is_none_or(is_new)
@@ -171,7 +174,7 @@ fn conflict(path: &[String], reason: String) -> Refusal {
     Refusal { kind: RefusalKind::Conflict, ..Refusal::at(path, reason) }
 }
 
-/// The paths below `path` at which two tables differ, down to such as `host.web-1`.
+/// The paths below `path` at which two tables differ, at most two keys deep, such as `host.web-1`.
 fn differing(before: &Value, after: &Value, path: Vec<String>) -> Vec<Vec<String>> {
     match (before, after) {
         _ if before == after => Vec::new(),

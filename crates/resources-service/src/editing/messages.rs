@@ -1,4 +1,4 @@
-//! What the web server and the services tell each other about settings.
+//! Defines the messages about settings that the web server exchanges with the services.
 
 use std::fmt;
 use std::path::Path;
@@ -16,11 +16,11 @@ use serde_json::Value;
 )]
 #[serde(rename_all = "lowercase")]
 pub enum Part {
-    /// Limits and notifications.
+    /// Thresholds and notifications.
     Rules,
     /// The checks of the hub.
     Checks,
-    /// From which usage a resource is MEDIUM or HIGH.
+    /// The usage at which a resource becomes MEDIUM or HIGH.
     Levels,
     /// Labels and notes of hosts.
     Hosts,
@@ -32,7 +32,7 @@ impl Part {
     /// Every part.
     pub const ALL: [Self; 5] = [Self::Rules, Self::Checks, Self::Levels, Self::Hosts, Self::Status];
 
-    /// Its name in routes, and that of its folder.
+    /// The part's name in API routes, which is also the name of its directory.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -44,13 +44,13 @@ impl Part {
         }
     }
 
-    /// The page's file in that folder.
+    /// The name of the dashboard's file in the part's directory.
     #[must_use]
     pub fn file_name(self) -> String {
         format!("{}.toml", self.name())
     }
 
-    /// The program that applies it.
+    /// The program that applies the part.
     #[must_use]
     pub const fn service(self) -> &'static str {
         match self {
@@ -62,71 +62,73 @@ impl Part {
     }
 }
 
-/// Sets or removes one key, or one entry of a list, in the page's file.
+/// Sets or removes one key, or one entry of a list, in the dashboard's settings file.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Edit {
-    /// The keys that lead to it, such as `["host", "web-1", "cpu"]`.
+    /// The path of the key, such as `["host", "web-1", "cpu"]`.
     pub path: Vec<String>,
-    /// Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the end.
+    /// Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the
+    /// end.
     #[cfg_attr(feature = "typescript", ts(type = "unknown", optional))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entry: Option<Value>,
-    /// Its whole new value; `null` removes it. `{"hidden": true}` in place of a secret keeps that.
+    /// The complete new value; `null` removes it. `{"hidden": true}` in place of a secret keeps the
+    /// stored secret.
     #[cfg_attr(feature = "typescript", ts(type = "unknown"))]
     #[serde(deserialize_with = "Value::deserialize")]
     pub value: Value,
 }
 
-/// Without the value, which may be a secret.
+/// Omits the value, which may be a secret.
 impl fmt::Debug for Edit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Edit").field("path", &self.path).finish_non_exhaustive()
     }
 }
 
-/// What the web server asks of a service.
+/// A request from the web server to a service.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Request {
     /// Apply all edits, or none.
     Change {
-        /// Who asks.
+        /// The name of the user.
         by: String,
         /// The revision on which the edits are based.
         seen: Option<u64>,
-        /// The operation that it is a part of.
+        /// The operation that the change belongs to.
         #[serde(default)]
         part_of: Option<SettingsOperation>,
         /// The edits.
         edits: Vec<Edit>,
     },
-    /// Take a change back.
+    /// Undo a change.
     Undo {
-        /// Who asks.
+        /// The name of the user.
         by: String,
-        /// The operation that it is a part of.
+        /// The operation that the undo belongs to.
         #[serde(default)]
         part_of: Option<SettingsOperation>,
-        /// The change.
+        /// The id of the change to undo.
         id: u64,
     },
-    /// Try something as it would be with the edits, and store nothing.
+    /// Test an entry as it would be after the edits, and store nothing.
     Trial {
-        /// What to try, such as a notification.
+        /// The name of the entry to test, such as a notification channel.
         name: String,
         /// The edits.
         edits: Vec<Edit>,
     },
 }
 
-/// What a service answers.
+/// A service's response to a [`Request`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Answer {
-    /// The change is stored and in force.
+    /// The change is stored and active.
     Changed(Change),
     /// The result of a trial, in a few words.
     Tried(Result<String, String>),
@@ -134,31 +136,31 @@ pub enum Answer {
     Refused(Refusal),
 }
 
-/// Why nothing was changed.
+/// Why a request changed nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refusal {
-    /// Who can do something about it.
+    /// The kind of error.
     pub kind: RefusalKind,
-    /// The path of the key that is wrong; empty if there is no such key.
+    /// The path of the invalid key; empty if no single key is at fault.
     pub field: Vec<String>,
     /// The cause and the remedy.
     pub reason: String,
 }
 
-/// The kinds of refusals.
+/// The kinds of edit error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RefusalKind {
-    /// A value is wrong, or may not be set on the page.
+    /// A value is invalid, or may not be set in the dashboard.
     Wrong,
-    /// Somebody else changed the same.
+    /// Somebody else changed the same setting.
     Conflict,
-    /// The service cannot do it now.
+    /// The service cannot handle the request now.
     Failed,
 }
 
 impl Refusal {
-    /// The value at `field` is wrong.
+    /// An error about the invalid value at the path `field`.
     pub fn at(field: &[impl AsRef<str>], reason: impl ToString) -> Self {
         let field = field.iter().map(|key| key.as_ref().to_owned()).collect();
         Self { kind: RefusalKind::Wrong, field, reason: reason.to_string() }
@@ -176,12 +178,12 @@ impl Refusal {
     }
 }
 
-/// One entry of the log.
+/// One entry in the log of changes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Change {
-    /// The revision that it made.
+    /// The revision that this change created.
     pub id: u64,
     /// When it was made.
     pub at_ms: u64,
@@ -189,26 +191,29 @@ pub struct Change {
     pub by: String,
     /// The keys that it changed.
     pub edits: Vec<Changed>,
-    /// The change that it took back.
+    /// The id of the change that it undid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoes: Option<u64>,
-    /// The operation that it is a part of.
+    /// The operation that it belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part_of: Option<SettingsOperation>,
-    /// What it stored that can never take effect. Only in the answer to the change.
+    /// Warnings about stored settings that can never take effect. Present only in the response to
+    /// the change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<Vec<String>>", optional))]
     pub warnings: Vec<String>,
 }
 
-/// A rename or a removal. Its changes in all parts are one entry of the log, and are undone together.
+/// A rename or a removal that changes several parts. Its changes are shown as one entry of the log,
+/// and are undone together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct SettingsOperation {
-    /// The same in all its changes: `PART/ID/AT_MS` of the change that began it, where `machines` is a part too.
+    /// The id that all its changes share: `PART/ID/AT_MS` of the change that began it. `machines`
+    /// counts as a part here.
     pub id: String,
-    /// Whether it is the rename of a host, which only the log of machines can undo.
+    /// Whether it is the rename of a host, which can only be undone in the log of `machines`.
     pub is_rename: bool,
 }
 
@@ -217,7 +222,7 @@ pub struct SettingsOperation {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Changed {
-    /// The keys that lead to it.
+    /// The path of the key.
     pub path: Vec<String>,
     /// The former value.
     #[cfg_attr(feature = "typescript", ts(type = "unknown"))]
@@ -227,30 +232,30 @@ pub struct Changed {
     pub after: Value,
 }
 
-/// Without the values, which may be secrets.
+/// Omits the values, which may be secrets.
 impl fmt::Debug for Changed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Changed").field("path", &self.path).finish_non_exhaustive()
     }
 }
 
-/// What a service publishes about its part. It has no secret.
+/// The state that a service publishes about its part. It contains no secrets.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct State {
-    /// The operator's file, if there is one.
+    /// The path of the operator's file, if there is one.
     pub own_file: Option<String>,
-    /// Its table.
+    /// The operator's table.
     pub own: Value,
-    /// The page's file.
+    /// The path of the dashboard's file.
     pub page_file: String,
-    /// Its table.
+    /// The dashboard's table.
     pub page: Value,
-    /// Why that table is not in force.
+    /// The error that keeps the dashboard's table from being active.
     pub mistake: Option<String>,
-    /// The table that is in effect instead.
+    /// The table that is active instead.
     #[serde(default)]
     pub fallback: Option<Value>,
-    /// What can never take effect.
+    /// Warnings about settings that can never take effect.
     #[serde(default)]
     pub warnings: Vec<String>,
     /// The log, oldest first.

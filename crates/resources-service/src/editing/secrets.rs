@@ -1,4 +1,5 @@
-//! Secrets in the tables: they are written and never shown, and stay with their address.
+//! Protects the secrets in settings tables. A secret can be written but is never shown: readers get
+//! a placeholder. A stored secret is only ever sent to the address that it was entered with.
 
 use std::convert::Infallible;
 
@@ -8,10 +9,10 @@ use super::editable::Editable;
 use super::messages::{Change, Edit, Refusal};
 use super::tree::{borrowed, get, set, walk};
 
-/// The key of what stands for a secret.
+/// The key that marks a placeholder, as in `{"hidden": true}`.
 const HIDDEN: &str = "hidden";
 
-/// Tables of free names, in which `env` and `file` are names like any other.
+/// Tables whose keys users choose. In them, `env` and `file` are ordinary keys.
 const FREE_NAMES: [&str; 2] = ["labels", "json"];
 
 fn is_stand_in(value: &Value) -> bool {
@@ -24,14 +25,15 @@ pub(super) fn covers<F: Editable>(path: &[String]) -> bool {
     (1..=path.len()).any(|length| F::is_secret(&path[..length]))
 }
 
-/// `whole`, which is at `root`, with a stand-in for each secret.
+/// Copies `whole`, the value at the path `root`, with a placeholder for each secret.
 pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
     let mut hidden = whole.clone();
     let Ok(()) = walk::<Infallible>(&mut hidden, &mut root.to_vec(), &mut |value, path| {
         if value.is_null() || !covers::<F>(path) {
             return Ok(true);
         }
-        // A part, as in the log, may be older than the wish to hide more.
+        // Give `hint` the surrounding table only for a whole file. A fragment, as in the log, may
+        // predate a setting that asks to hide more.
         let table = path.split_last().filter(|_| root.is_empty());
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
@@ -44,8 +46,8 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
     hidden
 }
 
-/// Replaces the stand-ins of a published `table` that hide nothing. Only for a part whose hints mark
-/// each omission with `…`.
+/// Replaces each placeholder in a published `table` with its hint, if that hint omits nothing. Use
+/// this only for a part whose hints mark every omission with `…`.
 pub fn fill_in_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
         if is_stand_in(value) && value["hint"].as_str().is_some_and(|hint| !hint.contains('…')) {
@@ -55,7 +57,8 @@ pub fn fill_in_hints(table: &mut Value) {
     });
 }
 
-/// The paths at which a stored `page` has stand-ins, as a download does.
+/// The paths at which the stored table `page` has a placeholder instead of a secret, as a
+/// downloaded copy of the file does.
 pub(super) fn missing<F: Editable>(page: &Value) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     let Ok(()) = walk::<Infallible>(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
@@ -74,7 +77,8 @@ pub(super) fn hide_in_change<F: Editable>(change: &Change) -> Change {
     change
 }
 
-/// Replaces each stand-in of `draft` by the secret that `stored` has at the same path.
+/// Replaces each placeholder in `draft` with the secret at the same path in `stored`. Fails if
+/// there is none, or if the secret's address has changed.
 pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(), Refusal> {
     let mut kept = Vec::new();
     walk(draft, &mut Vec::new(), &mut |value, path| {
@@ -99,7 +103,8 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
     Ok(())
 }
 
-/// Checks that the secrets which `edits` bring back into `page` find the addresses they had `then`.
+/// Checks that the secrets which an undo's `edits` restore in `page` have the same addresses as in
+/// the earlier table `then`.
 pub(super) fn check_restored<F: Editable>(
     page: &Value,
     edits: &[Edit],
@@ -112,7 +117,7 @@ pub(super) fn check_restored<F: Editable>(
     reveal::<F>(&mut draft, then)
 }
 
-/// A key of the table at `path` that is an address, and differs.
+/// Finds an address key in the table at `path` whose value differs between `before` and `after`.
 fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) -> Option<String> {
     let [before, after] = [before, after].map(|tree| get(tree, path));
     let keys = [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys());
@@ -120,8 +125,8 @@ fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) 
     keys.filter(|key| is_address(key)).find(|key| before[*key] != after[*key]).cloned()
 }
 
-/// Refuses `{ env = … }` and `{ file = … }`, which would send what the service can read to an address
-/// of one's choice.
+/// Rejects `{ env = … }` and `{ file = … }`. With them, a dashboard user could send anything that
+/// the service can read to any address.
 pub(super) fn refuse_outside<F: Editable>(page: &Value) -> Result<(), Refusal> {
     walk(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
         let has_free_names = path.last().is_some_and(|key| FREE_NAMES.contains(&key.as_str()));

@@ -1,4 +1,4 @@
-//! Editing through the folder, as the web server does.
+//! Tests editing through the shared directory, as the web server does it.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -409,7 +409,7 @@ proptest! {
     }
 }
 
-/// A service that starts with this text as the dashboard's file.
+/// Starts a service with `page` as the text of the dashboard's file.
 fn restarted(root: TempDir, page: &str) -> Service {
     fs::create_dir_all(root.path().join("settings/rules")).unwrap();
     fs::write(root.path().join("settings/rules/rules.toml"), page).unwrap();

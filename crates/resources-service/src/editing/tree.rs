@@ -1,4 +1,5 @@
-//! Tables as JSON, as the page has them: values by their path, and the way to TOML and back.
+//! Works on settings tables as JSON values, the form in which the dashboard has them: gets and sets
+//! values by path, compares tables, and converts them to and from TOML.
 
 use serde_json::{Map, Value};
 
@@ -12,7 +13,7 @@ pub(super) fn borrowed(path: &[String]) -> Vec<&str> {
     path.iter().map(String::as_str).collect()
 }
 
-/// `null` where there is nothing.
+/// The value at `path`, or `null` if there is none.
 pub(super) fn get<'a>(tree: &'a Value, path: &[String]) -> &'a Value {
     path.iter().fold(tree, |value, key| match (value, key.parse::<usize>()) {
         (Value::Array(_), Ok(index)) => &value[index],
@@ -20,8 +21,8 @@ pub(super) fn get<'a>(tree: &'a Value, path: &[String]) -> &'a Value {
     })
 }
 
-/// Sets a key, or removes it for `null`, with the tables that are empty then. `None` if the path
-/// leads through something that is no table.
+/// Sets the key at `path`. A `null` value removes the key, and any tables that become empty.
+/// Returns `None` if the path leads through a value that is not a table.
 pub(super) fn set(tree: &mut Value, path: &[String], value: Value) -> Option<()> {
     let table = tree.as_object_mut()?;
     let (key, rest) = path.split_first()?;
@@ -37,7 +38,7 @@ pub(super) fn set(tree: &mut Value, path: &[String], value: Value) -> Option<()>
     Some(())
 }
 
-/// Calls `visit` with `value` and its path, and with all below it for as long as that returns `true`.
+/// Calls `visit` with `value` and its path, and then with its children if `visit` returned `true`.
 pub(super) fn walk<E>(
     value: &mut Value,
     path: &mut Vec<String>,
@@ -61,7 +62,7 @@ pub(super) fn walk<E>(
     Ok(())
 }
 
-/// The keys and items of `whole`, which is at `path`, that `rest` lacks.
+/// The keys and list entries that are in `whole`, the value at `path`, but not in `rest`.
 pub(super) fn lacking(whole: &Value, rest: &Value, path: &[String]) -> Vec<(Vec<String>, Value)> {
     match whole {
         _ if whole == rest => Vec::new(),
@@ -80,12 +81,12 @@ pub(super) fn lacking(whole: &Value, rest: &Value, path: &[String]) -> Vec<(Vec<
     }
 }
 
-/// Whether one path leads to the other.
+/// Whether one path is a prefix of the other.
 pub(super) fn overlap(one: &[String], other: &[String]) -> bool {
     one.starts_with(other) || other.starts_with(one)
 }
 
-/// A time becomes a text.
+/// Converts TOML to JSON. A date or time becomes a string.
 pub(super) fn from_toml(value: toml::Value) -> Value {
     match value {
         toml::Value::String(text) => text.into(),
@@ -112,7 +113,7 @@ pub(super) fn to_toml(tree: &Value) -> Result<toml::Table, Refusal> {
     toml::Table::try_from(tree).map_err(|_| Refusal::at(&[""; 0], "the settings are not a table"))
 }
 
-/// Equality by which 1 is 1.0: a browser cannot tell them apart.
+/// Compares two values, and treats 1 and 1.0 as equal because a browser cannot tell them apart.
 pub(super) fn is_same(one: &Value, other: &Value) -> bool {
     match (one, other) {
         (Value::Number(a), Value::Number(b)) => a.as_f64() == b.as_f64(),

@@ -1,4 +1,4 @@
-//! Settings that are stored, and cannot do what they seem to.
+//! Finds settings that are valid and stored, but do not do what they seem to.
 
 use std::convert::Infallible;
 
@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::editable::Editable;
 use super::{secrets, tree};
 
-/// Those of the format, and those that any dashboard file can have.
+/// The format's own warnings, and the warnings that apply to every dashboard file.
 pub(super) fn all<F: Editable>(settings: &F::Settings, page: &Value) -> Vec<String> {
     let missing = secrets::missing::<F>(page).into_iter().map(|path| match &*path {
         [_, name, key @ ..] => {

@@ -6,7 +6,7 @@ use super::*;
 use crate::mistakes;
 use crate::test_support::in_time;
 
-/// A file with a number, or with the path of a file that has one.
+/// A format whose file contains a number, or the path of a file with a number.
 struct Number;
 
 impl Format for Number {
@@ -32,7 +32,7 @@ async fn becomes(settings: &mut watch::Receiver<u32>, number: u32) {
     assert_eq!(*settings.borrow_and_update(), number);
 }
 
-/// Waits until `path` has a mistake with these words, or none.
+/// Waits until `path` has an error that contains `words`, or has no error if `words` is `None`.
 async fn mistake_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
     let find = |all: &[FileMistake]| {
         let is_own = |cause: &str| cause.contains(path.to_str().unwrap());
@@ -61,7 +61,7 @@ async fn a_file_is_reloaded_however_it_is_replaced() {
     fs::rename(path("next"), &file).unwrap();
     becomes(&mut settings, 2).await;
 
-    // A link to a file in a linked folder, as Kubernetes has them.
+    // A link to a file in a linked directory, as in a Kubernetes ConfigMap.
     let link = |target: &str, name: &Path| {
         symlink(target, path("next")).unwrap();
         fs::rename(path("next"), name).unwrap();

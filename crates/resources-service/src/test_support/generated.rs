@@ -1,7 +1,7 @@
-//! Files of the repository that are generated from the code.
+//! Keeps the repository's generated files in step with the code.
 //!
-//! A test whose name has `generated_` builds the text and calls [`keep_current`]. `make reference` runs
-//! those tests with [`REWRITE`] set.
+//! A test whose name has `generated_` builds the text and calls [`keep_current`]. `make reference`
+//! runs those tests with [`REWRITE`] set.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -17,7 +17,8 @@ fn in_repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
 }
 
-/// Makes sure that the file at `path`, from the root of the repository, holds `text`.
+/// Checks that the file at `path`, relative to the repository's root, contains `text`. With
+/// [`REWRITE`] set, writes the file instead.
 ///
 /// # Panics
 /// When the file is outdated.
@@ -30,7 +31,7 @@ pub fn keep_current(path: &str, text: &str) {
     fs::write(&file, text).expect("a file that can be written");
 }
 
-/// The same for a folder that holds `files`, by name, and no other.
+/// Like [`keep_current`], for a directory that must contain exactly `files`, keyed by name.
 ///
 /// # Panics
 /// When a file is outdated, or is no longer generated.
@@ -125,14 +126,14 @@ pub fn codes(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
     texts.into_iter().map(code).collect::<Vec<_>>().join(", ")
 }
 
-/// A link to a heading of the same page, by GitHub's rule for anchors.
+/// A link to a heading on the same page, with the anchor that GitHub gives it.
 #[must_use]
 pub fn link(heading: &str) -> String {
     let kept = heading.chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
     format!("[{heading}](#{})", kept.collect::<String>().to_lowercase().replace(' ', "-"))
 }
 
-/// Plain text with code in backticks, as Markdown: a `<name>` or `*` outside of code stays visible.
+/// Escapes `<` and `*` outside of backticks, so that they stay visible in Markdown.
 #[must_use]
 pub fn escaped(text: &str) -> String {
     let parts = text.split('`').enumerate().map(|(at, part)| match at % 2 {

@@ -1,11 +1,11 @@
-//! Programs of others that tests run.
+//! Finds the third-party programs that tests run.
 
 use std::path::PathBuf;
 
 use super::skip;
 
-/// The path of `program`. Without it the test is skipped with a note, as some systems have no package
-/// of it; on Debian and in CI the test fails.
+/// The path of `program`. If it is missing, the test is reported as skipped, because some systems
+/// have no package for it. On Debian and in CI the test fails instead.
 #[must_use]
 pub fn installed(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();

@@ -1,8 +1,8 @@
-//! Whether another process can read a file.
+//! Checks whether another process can read a file.
 
 use std::path::Path;
 
-/// Whether `process` is certainly unable to read `file`, which exists for this one.
+/// Whether `process` is certainly unable to read `file`, which the current process can see.
 #[cfg(target_os = "linux")]
 pub(super) fn is_closed_to(process: u32, file: &Path) -> bool {
     use std::os::unix::fs::MetadataExt as _;
@@ -13,7 +13,7 @@ pub(super) fn is_closed_to(process: u32, file: &Path) -> bool {
         line.split_whitespace().filter_map(|id| id.parse().ok()).collect()
     };
     let (users, groups) = (ids("Uid:"), [ids("Gid:"), ids("Groups:")].concat());
-    // The file system as its sandbox shows it.
+    // This is the file system as the process's sandbox shows it.
     let root = format!("/proc/{process}/root");
     let (Ok(file), Ok(_)) = (file.canonicalize(), std::fs::metadata(&root)) else { return false };
     file.ancestors().any(|part| {
@@ -25,7 +25,7 @@ pub(super) fn is_closed_to(process: u32, file: &Path) -> bool {
             mode => mode,
         };
         let needed = if found.is_dir() { 0o1 } else { 0o4 };
-        // An access control list may give further rights, as it does for credentials.
+        // An access control list may grant further permissions, as it does for credentials.
         let list = rustix::fs::getxattr(&*seen, "system.posix_acl_access", &mut [0_u8; 0][..]);
         rights & needed == 0 && list.is_err() && !users.contains(&0)
     })

@@ -1,14 +1,15 @@
-//! The texts of systemd: its properties, environment files and command lines. No I/O.
+//! Parses systemd's syntax: properties, environment files and command lines. This module does no
+//! I/O.
 
 use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::path::PathBuf;
 use std::str::Chars;
 
-/// The flags whose variables have other names than they.
+/// The flags whose environment variable has a different name.
 const OTHER_NAMES: [(&str, &str); 2] = [("state", "observer-state"), ("label", "labels")];
 
-/// The items of a list in `systemctl show`, which quotes those with special characters.
+/// Splits a list in the output of `systemctl show`, which quotes items with special characters.
 pub(super) fn words(list: &str) -> Vec<String> {
     let (mut words, mut word, mut is_quoted) = (Vec::new(), String::new(), false);
     let mut characters = list.chars();
@@ -30,8 +31,8 @@ pub(super) fn words(list: &str) -> Vec<String> {
     words
 }
 
-/// The variables of an `EnvironmentFile=`, in its order. Like systemd, this skips a line whose name is
-/// not valid, such as `export NAME=…`.
+/// Parses the variables of an `EnvironmentFile=`, in order. Like systemd, this skips a line with an
+/// invalid name, such as `export NAME=…`.
 pub(super) fn environment_file(text: &str) -> Vec<(String, String)> {
     let (mut variables, mut rest) = (Vec::new(), text.chars().peekable());
     loop {
@@ -50,7 +51,8 @@ pub(super) fn environment_file(text: &str) -> Vec<(String, String)> {
     }
 }
 
-/// A value up to the end of its line: quoted parts, which may span lines, then an unquoted rest.
+/// Parses a value up to the end of its line: quoted parts, which may span lines, then an unquoted
+/// rest.
 fn value(rest: &mut Peekable<Chars<'_>>) -> String {
     let mut value = String::new();
     loop {
@@ -113,8 +115,9 @@ pub(super) fn command_line(property: &str, variables: &BTreeMap<String, String>)
     expanded
 }
 
-/// The variables that mean the same as the flags of a command line. systemd shows that line without
-/// quotes, but our services take only flags: so all words up to the next flag are one value.
+/// Converts the flags of a command line to the equivalent environment variables. systemd shows the
+/// line without quotes. Our services take only flags, so all words up to the next flag are one
+/// value.
 pub(super) fn flags_as_variables(line: &[String]) -> BTreeMap<String, String> {
     let mut variables = BTreeMap::<String, String>::new();
     for words in line.chunk_by(|_, next| !next.starts_with("--")) {

@@ -1,6 +1,7 @@
 use super::*;
 
-/// The unit `resources-web` with these files in a folder, which `shown` calls `@`.
+/// Builds the unit `resources-web` with `files` in a temporary directory. In `shown`, `@` stands
+/// for that directory.
 fn unit(files: &[(&str, &str)], shown: &str) -> (Unit, tempfile::TempDir) {
     let folder = tempfile::tempdir().unwrap();
     for (name, text) in files {
