@@ -1,11 +1,11 @@
-//! Analyses that are published together.
+//! Collects analyses into batches that are published together.
 //!
-//! A single message costs the broker a chunk of the stream, a confirm and a wake-up of each reader.
-//! Messages that arrive together share all of these.
+//! Each message that arrives alone costs the broker a chunk of the stream, a confirm and a wake-up
+//! of each reader. Messages that arrive together share these costs.
 //!
-//! So a batch leaves at most every 25 ms by default, or when 64 analyses wait; after a quiet time
-//! it leaves at once. An analysis in which a resource becomes HIGH, or a check changes, leaves at once
-//! and alone, and overtakes only those of other hosts.
+//! By default a batch is published at most every 25 ms, or as soon as 64 analyses are waiting.
+//! After a quiet period it is published immediately. An urgent analysis (see `rises`) is published
+//! immediately and alone, but overtakes only the analyses of other hosts.
 
 use std::future::{Ready, ready};
 use std::time::Duration;
@@ -17,8 +17,9 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::config::Settings;
 
-/// Collects futures that publish once they are polled, until it is full or the interval since the
-/// batch before is over. So an item after a quiet time does not wait, and a backlog is not slowed down.
+/// A batch of futures, each of which publishes a message when it is first polled. The batch is due
+/// when it is full, or when the interval since the previous batch has passed. So an item after a
+/// quiet period does not wait, and a backlog is not slowed down.
 pub(crate) struct Batch<F: Future> {
     items: Vec<Item<F>>,
     capacity: usize,
@@ -27,14 +28,15 @@ pub(crate) struct Batch<F: Future> {
 }
 
 struct Item<F: Future> {
-    /// `None` when the order does not matter.
+    /// The topic within which the order must be kept; `None` if the order does not matter.
     topic: Option<Topic>,
     publishing: Either<F, Ready<F::Output>>,
 }
 
 impl<F: Future + Unpin> Batch<F> {
     pub(crate) fn new(settings: &Settings, interval: Duration) -> Self {
-        // Several batches fit into prefetch and window: one fills while others are in flight.
+        // Several batches must fit into prefetch and window, so one can fill while others are in
+        // flight.
         let capacity = usize::from(settings.prefetch.min(settings.window).get()).div_ceil(4);
         Self { items: Vec::with_capacity(capacity), capacity, interval, due_at: Instant::now() }
     }
@@ -47,9 +49,9 @@ impl<F: Future + Unpin> Batch<F> {
         self.len() >= self.capacity
     }
 
-    /// An urgent item is published now and alone, so that the broker and the readers do not work on
-    /// the others first. It keeps its place for the acknowledgements. Where it would overtake a
-    /// message of its own topic, the whole batch is due instead.
+    /// Adds an item. An urgent item is published now and alone, so that the broker and the readers
+    /// do not process the others first. It keeps its position in the order of acknowledgements. If
+    /// it would overtake a message of its own topic, the whole batch becomes due instead.
     pub(crate) fn push(&mut self, topic: Option<Topic>, mut publishing: F, is_urgent: bool) {
         let mut done = None;
         if is_urgent && self.items.iter().any(|item| item.topic == topic) {
@@ -61,18 +63,18 @@ impl<F: Future + Unpin> Batch<F> {
         self.items.push(Item { topic, publishing });
     }
 
-    /// Resolves when the items are to be published; never without any.
+    /// Resolves when the batch should be published. An empty batch is never due.
     pub(crate) async fn due(&self) {
         if self.items.is_empty() {
             std::future::pending::<()>().await;
         }
-        // A timer would wait for the next millisecond, even for a time that has passed.
+        // Avoid the timer if the time has passed, because it would wait for the next millisecond.
         if !self.is_full() && Instant::now() < self.due_at {
             sleep_until(self.due_at).await;
         }
     }
 
-    /// The items in their order. Begins the next batch.
+    /// Takes the items, in order, and begins the next batch.
     pub(crate) fn take(&mut self) -> impl Iterator<Item = Either<F, Ready<F::Output>>> {
         self.due_at = Instant::now() + self.interval;
         self.items.drain(..).map(|item| item.publishing)
@@ -95,7 +97,7 @@ mod tests {
         Settings::new(ThresholdRules::default())
     }
 
-    /// How long `count` items wait.
+    /// Measures how long a batch of `count` items waits.
     async fn wait_of(batch: &mut Batch<Ready<usize>>, count: usize) -> Duration {
         let begun = Instant::now();
         (0..count).for_each(|item| batch.push(None, ready(item), false));

@@ -1,4 +1,5 @@
-//! The pure part: a measure and thresholds in, levels out.
+//! Computes the levels of a measure from its host's thresholds. This module does no I/O and reads
+//! no clock.
 
 use resources_core::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
@@ -6,19 +7,19 @@ use resources_core::contract::{
 use resources_core::metric::{Family, Sample};
 use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
 
-/// Gives every resource of `measure` its level by the thresholds that hold for its host.
+/// Gives every resource of `measure` a level, according to its host's thresholds.
 ///
-/// A level follows from the exact percentage; `resources` has it rounded to 2 decimals. A CPU whose
-/// usage is unknown is LOW and not in `resources`. The thresholds are only in the levels of a
-/// measure with `system`.
+/// A level is computed from the exact percentage, although `resources` has it rounded to 2
+/// decimals. A CPU with unknown usage is LOW and is not in `resources`. The result includes the
+/// thresholds only if the measure has `system`.
 #[must_use]
 pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
     let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
     levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())
 }
 
-/// The same for a whole message. Its earlier samples stay unread: readers get the thresholds, and
-/// work out those levels themselves.
+/// Like [`classify`], for a whole message. Its earlier samples are not parsed: the result includes
+/// the thresholds, from which readers compute those levels themselves.
 pub(crate) fn classify_message(
     received: &ReceivedMeasure<'_>,
     thresholds: &HostThresholds<'_>,

@@ -1,4 +1,5 @@
-//! The command line of `resources-analyzer`. It is in the library so that the reference can describe it.
+//! Defines the command line of `resources-analyzer`. It is part of the library so that the
+//! generated reference can describe it.
 
 use std::time::Duration;
 
@@ -9,14 +10,14 @@ use resources_service::ShortHelp as _;
 
 use crate::config::AnalyzerArgs;
 
-/// Half of the shortest interval of a tracker, so that another analyzer does not publish the next
-/// sample of a host first.
+/// The longest allowed batch interval. It is half of a tracker's shortest interval, so that another
+/// analyzer cannot publish a host's next sample first.
 const MAX_BATCH_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Classifies the resources in each sample as LOW, MEDIUM or HIGH.
 ///
-/// It receives every `<host>.measure` and publishes the result as `<host>.analysis`. Several analyzers
-/// share the work, and when one stops, the others take over.
+/// It receives every `<host>.measure` and publishes the result as `<host>.analysis`. Several
+/// analyzers share the work, and when one stops, the others take over.
 #[derive(Debug, Parser)]
 #[command(version, after_help = service::EXIT_CODES)]
 #[command(common_flags(&["broker-url", "broker-url-file", "thresholds", "hosts", "check"]))]
@@ -24,8 +25,8 @@ const MAX_BATCH_INTERVAL: Duration = Duration::from_millis(50);
 pub struct CommandLine {
     /// Validate the configuration and exit, without connecting to a broker.
     ///
-    /// If resources-analyzer.service is installed, its configuration is checked, unless a thresholds
-    /// file is named.
+    /// If resources-analyzer.service is installed, its configuration is checked, unless a
+    /// thresholds file is named.
     #[arg(long)]
     pub check: bool,
 
@@ -35,8 +36,8 @@ pub struct CommandLine {
     #[command(flatten)]
     pub folder: SettingsDir,
 
-    /// How long an analysis may wait to be published in a batch, at most 50ms. Batching saves CPU in
-    /// the broker and all readers; 0ms disables it.
+    /// How long an analysis may wait to be published in a batch, at most 50ms. Batching saves CPU
+    /// in the broker and all readers; 0ms disables it.
     #[arg(
         long,
         value_name = "DURATION",

@@ -1,4 +1,4 @@
-//! Settings of the analyzer, checked before anything starts.
+//! Defines the analyzer's flags and settings, and validates them before anything starts.
 
 mod editing;
 
@@ -17,7 +17,8 @@ use tokio::sync::watch;
 
 use crate::hosts::{Hosts, HostsFile};
 
-/// The package names this file, which an older backup lacks. That must not stop all analyses.
+/// The package always names this file, but an older backup lacks it. That must not stop the
+/// analyzer, so this path is optional.
 const HOSTS_OF_PACKAGE: &str = "/etc/resources/hosts.toml";
 
 /// Default of `--prefetch`.
@@ -36,9 +37,9 @@ pub struct AnalyzerArgs {
 
     /// A TOML file with labels and notes for individual hosts.
     ///
-    /// An example is `[host.web-1]` with `labels = { role = "web" }`. These labels override those of
-    /// the host's tracker. The file is reloaded when it changes, and on SIGHUP. It must exist, unless
-    /// it is the package's /etc/resources/hosts.toml.
+    /// An example is `[host.web-1]` with `labels = { role = "web" }`. These labels override those
+    /// of the host's tracker. The file is reloaded when it changes, and on SIGHUP. It must exist,
+    /// unless it is the package's /etc/resources/hosts.toml.
     #[arg(long = "hosts", value_name = "FILE", env = "RESOURCES_HOSTS_FILE")]
     pub hosts_file: Option<PathBuf>,
 
@@ -69,10 +70,10 @@ pub struct AnalyzerArgs {
 pub struct ThresholdArgs {
     /// A TOML file with the MEDIUM and HIGH thresholds of resources and host groups.
     ///
-    /// An example is `[[group]] hosts = "db-*"` with `memory = { medium = 95, high = 99 }`. Flags such
-    /// as --cpu-high override its `[default]`, but not `[[group]]` or `[host.NAME]`. If a flag crosses
-    /// the other threshold of its resource, that threshold moves with it, unless it is also set by a
-    /// flag. The file is reloaded when it changes, and on SIGHUP.
+    /// An example is `[[group]] hosts = "db-*"` with `memory = { medium = 95, high = 99 }`. Flags
+    /// such as --cpu-high override its `[default]`, but not `[[group]]` or `[host.NAME]`. If a flag
+    /// crosses the other threshold of its resource, that threshold moves with it, unless it is also
+    /// set by a flag. The file is reloaded when it changes, and on SIGHUP.
     #[arg(long = "thresholds", value_name = "FILE", env = "RESOURCES_THRESHOLDS")]
     pub file: Option<PathBuf>,
 
@@ -109,16 +110,16 @@ pub struct ThresholdArgs {
     pub disk_high: Option<f64>,
 }
 
-/// Settings of the analyzer, checked.
+/// The analyzer's validated settings.
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// The thresholds.
     pub rules: ThresholdRules,
-    /// The labels that the hub adds, as they are reloaded.
+    /// The labels that the hub adds. The channel is updated when they are reloaded.
     pub hosts: Option<watch::Receiver<Hosts>>,
-    /// Measures the broker delivers ahead of their acknowledgement.
+    /// How many unacknowledged measures the broker may deliver.
     pub prefetch: NonZeroU16,
-    /// Analyses that may wait for the broker's confirm at the same time.
+    /// How many analyses may wait for the broker's confirm at the same time.
     pub window: NonZeroU16,
 }
 
@@ -134,16 +135,18 @@ impl AnalyzerArgs {
         Ok(Settings { rules, hosts, prefetch: self.prefetch, window: self.window })
     }
 
-    /// Like [`settings`](Self::settings), and the thresholds as they are reloaded. Needs a runtime.
+    /// Like [`settings`](Self::settings), but also returns a channel with the reloaded thresholds.
+    /// Needs a Tokio runtime.
     ///
     /// # Errors
-    /// As [`settings`](Self::settings), unless the last good file is stored in the folder that systemd
-    /// names in `STATE_DIRECTORY`.
+    /// As for [`settings`](Self::settings), unless the last good file is stored in the directory
+    /// that systemd names in `STATE_DIRECTORY`.
     pub fn reloading(&self) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
         self.editable(&SettingsDir::default())
     }
 
-    /// Like [`reloading`](Self::reloading), joined with the settings that the page makes in `folder`.
+    /// Like [`reloading`](Self::reloading), but joins the files with the dashboard's settings in
+    /// `folder`.
     ///
     /// # Errors
     /// As [`reloading`](Self::reloading).
@@ -171,7 +174,8 @@ impl AnalyzerArgs {
     }
 }
 
-/// The file `path`, whose last good text is stored as `copy` in the folder that systemd names.
+/// The source for the file `path`. Its last good text is stored under the name `copy` in systemd's
+/// state directory.
 fn source(path: &Path, copy: &str) -> Source {
     let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
     let folder = folders.and_then(|list| std::env::split_paths(&list).next());

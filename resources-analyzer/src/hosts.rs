@@ -1,4 +1,4 @@
-//! The file of hosts: labels and a note for each host, set on the hub.
+//! Parses the hosts file, in which the hub's operator gives labels and a note to each host.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +10,11 @@ use resources_core::service::settings_file::{self, Mistake, SettingsFileError};
 use serde::Deserialize;
 use toml::{Spanned, Table};
 
-/// Most characters of a note.
+/// The maximum length of a note, in characters.
 const MAX_NOTE: usize = 1_000;
 
-/// The labels that the hub gives to hosts. Notes are only checked: the page reads them from the file.
+/// The labels that the hub gives to hosts. Notes are only validated here, because the dashboard
+/// gets them from the published settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hosts(BTreeMap<HostName, Labels>);
 
@@ -30,12 +31,12 @@ struct WrittenHost {
     #[serde(default)]
     labels: Labels,
     note: Option<Spanned<String>>,
-    /// People look for it here, so it gets an error with the remedy.
+    /// This key is not allowed. People try it here, so it gets an error that says where it belongs.
     display_name: Option<Spanned<String>>,
 }
 
 impl Hosts {
-    /// Reads the text of a file of hosts; `path` names it in errors.
+    /// Parses the text of a hosts file. `path` names the file in errors.
     ///
     /// # Errors
     /// Names the file, the line and what is allowed there.
@@ -52,7 +53,7 @@ impl Hosts {
         })
     }
 
-    /// The labels of `host`, unless it has none.
+    /// The labels of `host`; `None` if it has none.
     #[must_use]
     pub fn labels(&self, host: &HostName) -> Option<&Labels> {
         self.0.get(host)
@@ -72,7 +73,7 @@ fn check_note(note: &Spanned<String>) -> Result<(), Mistake> {
     }
 }
 
-/// The format of the file of hosts.
+/// The format of the hosts file.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct HostsFile;
 

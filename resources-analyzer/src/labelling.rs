@@ -1,8 +1,8 @@
 //! Adds the hub's labels to the samples of hosts.
 //!
-//! Readers take labels and thresholds only from a sample with `system`, which a tracker sends once a
-//! minute. So the last `system` of each host is remembered, and repeated in its next sample when the
-//! settings change.
+//! Readers take labels and thresholds only from a sample with `system`, which a tracker sends once
+//! a minute. To apply a change of settings sooner, the labeller remembers each host's last `system`
+//! and labels (its "facts"), and repeats them in the host's next sample.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,13 +12,14 @@ use serde_json::value::{RawValue, to_raw_value};
 
 use crate::hosts::Hosts;
 
-/// Most hosts that are remembered. With one more all are forgotten, and learned again within a minute.
+/// The maximum number of hosts whose facts are remembered. One more host clears the table, which
+/// fills again within a minute.
 const MOST_HOSTS: usize = 20_000;
 
-/// A JSON object whose values stay unread.
+/// A JSON object whose values are not parsed.
 type Fields = BTreeMap<String, Box<RawValue>>;
 
-/// What the last sample with `system` said.
+/// The facts from a host's last sample with `system`.
 #[derive(Debug)]
 struct Facts {
     run: Option<Box<str>>,
@@ -30,10 +31,10 @@ struct Facts {
 #[derive(Debug, Default)]
 pub(crate) struct Labeller {
     hosts: Hosts,
-    /// Stays empty when the settings cannot change.
+    /// The facts of each host. This stays empty if the settings cannot change.
     known: BTreeMap<HostName, Facts>,
     can_change: bool,
-    /// The hosts whose next sample repeats their facts.
+    /// The hosts whose next sample must repeat their facts.
     outdated: BTreeSet<HostName>,
 }
 
@@ -53,7 +54,8 @@ impl Labeller {
         self.outdated = self.known.keys().cloned().collect();
     }
 
-    /// The label `name` of the host of `measure`. Most samples have no labels, so the last ones count.
+    /// The value of the label `name` for the host of `measure`. Most samples carry no labels, so
+    /// the remembered ones are used.
     pub(crate) fn label_of<'a>(&'a self, measure: &'a Measure, name: &str) -> Option<&'a str> {
         let own = match measure.system {
             Some(_) => Some(&measure.labels),
@@ -65,12 +67,13 @@ impl Labeller {
             .or_else(|| own?.get(name))
     }
 
-    /// The `body` of `received` with the hub's labels; `None` if it stays as it is.
+    /// Adds the hub's labels to `body`, from which `received` was decoded. Returns `None` if the
+    /// body needs no change.
     pub(crate) fn label(&mut self, received: &ReceivedMeasure<'_>, body: &[u8]) -> Option<Vec<u8>> {
         let measure = received.measure();
         let is_repeated = self.note(measure);
         let added = self.hosts.labels(&measure.host);
-        // A backlog may have `system` in an earlier sample, where it would take the hub's labels away.
+        // An earlier sample may have `system` too. Without the hub's labels it would remove them.
         let has_earlier = added.is_some() && received.has_earlier();
         if !(is_repeated || has_earlier || added.is_some() && measure.system.is_some()) {
             return None;
@@ -90,18 +93,19 @@ impl Labeller {
         serde_json::to_vec(&fields).ok()
     }
 
-    /// Remembers the facts of `measure`. Returns whether it lacks them, and must repeat them.
+    /// Remembers the facts of `measure`. Returns whether the measure has none and must repeat the
+    /// remembered ones.
     fn note(&mut self, measure: &Measure) -> bool {
         let Measure { host, run, timestamp_ms, .. } = measure;
         let Some(system) = measure.system.as_ref().filter(|_| self.can_change) else {
-            // A script, or another run of the tracker, has other facts.
+            // The facts do not apply to a script's sample, or to another run of the tracker.
             let is_next = |facts: &Facts| facts.run == *run && facts.timestamp_ms < *timestamp_ms;
             return self.outdated.contains(host)
                 && self.known.get(host).is_some_and(is_next)
                 && self.outdated.remove(host);
         };
         match self.known.get(host) {
-            // Readers ignore the facts of a late sample, too.
+            // Ignore the facts of a late sample, as readers do.
             Some(facts) if facts.timestamp_ms > *timestamp_ms => return false,
             None if self.known.len() == MOST_HOSTS => {
                 self.known.clear();
@@ -121,7 +125,7 @@ fn set(fields: &mut Fields, name: &str, value: &impl Serialize) -> Option<()> {
     Some(())
 }
 
-/// Adds labels to a sample that has `system`. Labels that cannot be read stay as they are.
+/// Adds labels to a sample that has `system`. If its labels are invalid, it is left unchanged.
 fn add_labels(sample: &mut Fields, added: &Labels) -> Option<()> {
     sample.get("system").filter(|system| system.get() != "null")?;
     let own = match sample.get("labels") {
@@ -131,7 +135,7 @@ fn add_labels(sample: &mut Fields, added: &Labels) -> Option<()> {
     set(sample, "labels", &joined(added, &own))
 }
 
-/// The `earlier` samples with labels. An entry that is no object stays, for the readers to count.
+/// Adds labels to each sample in `earlier`. An invalid entry is kept, so that readers count it.
 fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>> {
     let labelled = |sample: &RawValue| {
         let json = Some(sample.get()).filter(|json| json.contains("\"system\""))?;
@@ -143,7 +147,7 @@ fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>>
     Some(samples.into_iter().map(|sample| labelled(&sample).unwrap_or(sample)).collect())
 }
 
-/// All labels in `added`, and as many of the tracker's `own` as a host may have beside them.
+/// Joins all labels in `added` with as many of the tracker's `own` labels as the limit allows.
 fn joined(added: &Labels, own: &Labels) -> Labels {
     let owned = |(name, value): (&str, &str)| (Box::<str>::from(name), Box::<str>::from(value));
     let mut labels = added.clone();

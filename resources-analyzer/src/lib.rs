@@ -1,11 +1,11 @@
-//! Classifies measures: receives each from the queue that all analyzers share, gives every resource
-//! a level, and publishes the result as an analysis.
+//! Classifies measures. The analyzer receives each measure from the queue that all analyzers share,
+//! gives every resource a level, and publishes the result as an analysis.
 //!
-//! - [`classify()`] is the pure part: a measure and thresholds in, levels out.
+//! - [`classify()`] computes the levels of a measure. It is a pure function.
 //! - [`ThresholdRules`] are the thresholds of each host and resource.
 //! - [`Hosts`] are the labels that the hub adds.
-//! - [`run`] is the pump around them. It stores nothing, so more analyzers share the work as soon as
-//!   they start, and the end of one loses nothing.
+//! - [`run`] is the loop around them. It stores nothing, so further analyzers share the work as
+//!   soon as they start, and nothing is lost when one ends.
 
 mod batch;
 mod classify;

@@ -1,5 +1,5 @@
-//! `resources-analyzer`: receives measures, publishes analyses. The work is in the library beside
-//! it.
+//! Starts the program `resources-analyzer`, which receives measures and publishes analyses. The
+//! library of this crate does the work.
 
 use std::io::Write as _;
 use std::process::ExitCode;
@@ -11,8 +11,8 @@ use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, Unit};
 use tokio_util::sync::CancellationToken;
 
-/// A measure is some 40 allocations, made on one thread and freed on another, which the
-/// system's allocator is slow at.
+/// A measure needs about 40 allocations, which are made on one thread and freed on another. The
+/// system's allocator is slow at that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -47,10 +47,10 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
     })
 }
 
-/// Prints which file was checked, if the settings can be used.
+/// Validates the settings for `--check`, and prints which file was checked.
 fn check(args: &CommandLine) -> Result<(), Failure> {
     let file = args.analyzer.thresholds.file.as_deref();
-    // With a file for the broker's URL the caller has settings of its own, as inside the unit.
+    // A caller that names a file with the broker's URL has its own settings, as inside the unit.
     let unit = Unit::adopt(NAME, file.is_some() || args.service.bus.broker_url_file.is_some())?;
     args.service.log.init()?;
     args.analyzer.settings()?;

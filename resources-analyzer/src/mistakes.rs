@@ -1,4 +1,4 @@
-//! Publishes a mistake in the file of thresholds, so that the page shows it.
+//! Publishes the errors in the analyzer's settings files, so that the dashboard shows them.
 
 use std::time::Duration;
 
@@ -11,14 +11,16 @@ use tokio::time::timeout;
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
-/// Publishes `mistakes` regularly while there are any, and once when they are corrected. Never ends.
+/// Publishes `mistakes` regularly while there are any, and an empty list once they are fixed. This
+/// future never completes.
 ///
-/// `publisher` must be isolated: a login without the right to publish reports goes on with analyses.
+/// `publisher` must create isolated publishers, so that credentials without permission to publish
+/// reports can still publish analyses.
 pub async fn report_mistakes(
     mut mistakes: watch::Receiver<Vec<FileMistake>>,
     publisher: impl Fn() -> Publisher,
 ) {
-    // An analyzer without a mistake needs no further connection.
+    // Open the extra connection only while there is an error to report.
     let mut open = None;
     loop {
         let now = mistakes.borrow_and_update().clone();
@@ -26,7 +28,8 @@ pub async fn report_mistakes(
         if has_any || open.is_some() {
             let publisher = open.take().unwrap_or_else(&publisher);
             if let Some(message) = message(now) {
-                // The log has the mistake, too, and the next report follows soon.
+                // A failure is ignored: the error is in the log too, and the next report follows
+                // soon.
                 timeout(EVERY, publisher.publish_until_confirmed(&message)).await.ok();
             }
             open = has_any.then_some(publisher);

@@ -1,18 +1,18 @@
-//! Notices when a resource of a host becomes HIGH, or a check changes its state. An alert may follow, so
-//! that analysis does not wait for a batch.
+//! Detects urgent analyses: those in which a resource becomes HIGH or a check changes its state. An
+//! alert may follow, so such an analysis does not wait for a batch.
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::{HostName, Level, Levels};
 
-/// Hosts share this many slots, so that memory does not grow with the fleet. Two hosts in one slot
-/// only change when an analysis is published.
+/// Hosts are hashed into this many slots, so that memory does not grow with the fleet. A collision
+/// only affects how soon an analysis is published.
 const SLOTS: usize = 1 << 16;
 
 #[derive(Debug)]
 pub(crate) struct Rises {
-    /// How many resources of each host were HIGH in its last analysis.
+    /// For each slot, how many resources were HIGH in the host's last analysis.
     high: Box<[u8]>,
-    /// The states in its last list of checks, as a fingerprint.
+    /// For each slot, a fingerprint of the states in the host's last list of checks.
     checks: Box<[u32]>,
 }
 
@@ -21,8 +21,8 @@ impl Rises {
         Self { high: vec![0; SLOTS].into(), checks: vec![0; SLOTS].into() }
     }
 
-    /// Notes the levels and the `body` of an analysis. Returns whether more levels are HIGH than before,
-    /// or a check has another state.
+    /// Records the `levels` and the `body` of an analysis. Returns whether more resources are HIGH
+    /// than before, or a check has changed its state.
     pub(crate) fn note(&mut self, host: &HostName, levels: &Levels, body: &[u8]) -> bool {
         let high = levels.resources.iter().filter(|resource| resource.level == Level::High);
         let high = u8::try_from(high.count()).unwrap_or(u8::MAX);
@@ -34,8 +34,9 @@ impl Rises {
     }
 }
 
-/// A fingerprint of the states in the list of checks, as a tracker writes it. The analyzer parses no list,
-/// and one that is written in another way only waits for its batch.
+/// A fingerprint of the states in the list of checks. The analyzer parses no lists, so this
+/// searches for the bytes that a tracker writes. A list in another formatting is missed, and only
+/// waits for its batch.
 fn states_of_checks(body: &[u8]) -> Option<u32> {
     const CHECKS: &str = r#"{"kind":"check""#;
     // `contains` is much faster than a search for the position, and most samples have no checks.

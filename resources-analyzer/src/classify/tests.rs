@@ -20,7 +20,7 @@ fn disk(mount_point: &str, total_bytes: u64, used_bytes: u64) -> Disk {
     Disk { mount_point: mount_point.into(), total_bytes, used_bytes, inodes: None }
 }
 
-/// The body of the analysis of a measure that came on `key`.
+/// The body of the analysis for a measure that was received on `key`.
 fn analysed(key: &str, body: &str, rules: &ThresholdRules) -> Result<String, Rejection> {
     let received = ReceivedMeasure::decode(key, body.as_bytes(), NOW_MS)?;
     let analysis = received.analysis(&classify(received.measure(), rules))?;
@@ -238,7 +238,7 @@ fn an_earlier_sample_gets_the_levels_that_it_would_get_alone() {
     assert_eq!(message.earlier.len(), 3);
     for (earlier, sample) in message.earlier.iter().zip(&samples) {
         let alone = Analysis::decode(key, &analysis(sample)).unwrap();
-        // As text, since an unknown percentage does not equal itself.
+        // Compare as text, because an unknown percentage is NaN and does not equal itself.
         assert_eq!(format!("{:?}", earlier.analysis), format!("{alone:?}"));
     }
 }

@@ -1,4 +1,5 @@
-//! Levels that are set on the page: they count before those of the operator's file.
+//! Makes the level thresholds editable in the dashboard. The dashboard's values override those in
+//! the same table of the operator's file.
 
 use resources_core::editing::{Editable, Part, Refusal, overlay};
 use resources_rules::join;
@@ -30,7 +31,7 @@ impl Editable for ThresholdArgs {
 }
 
 impl ThresholdArgs {
-    /// A flag counts before `[default]`, so a change there would have no effect.
+    /// Rejects a `[default]` threshold that a flag overrides, because it would have no effect.
     fn refuse_flagged(&self, page: &Table) -> Result<(), Refusal> {
         for (name, medium, high) in [
             ("cpu", self.cpu_medium, self.cpu_high),
@@ -60,7 +61,7 @@ mod tests {
 
     use super::*;
 
-    /// From where `resource` of web-1, which has the label role=web, is HIGH.
+    /// The HIGH threshold of `resource` on the host web-1, which has the label role=web.
     fn high(own: &str, page: &str, resource: Resource<'_>) -> f64 {
         let format = ThresholdArgs::default();
         let both = format.join(own.parse().unwrap(), page.parse().unwrap()).unwrap();

@@ -1,4 +1,4 @@
-//! A measure is acknowledged only after its analysis was confirmed.
+//! Tests that a measure is acknowledged only after its analysis was confirmed.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,10 +11,10 @@ use crate::support::{Analyzer, analyses, next_analysis, publish_sample};
 
 const COUNT: u64 = 300;
 
-/// When container engines kill a process that was asked to stop.
+/// The time after which container engines kill a process that was asked to stop.
 const KILLED_AFTER: Duration = Duration::from_secs(10);
 
-/// Most that a busy test machine may add. A wait for the missing confirms would never end.
+/// An allowance for a busy test host. A wait for the missing confirms would never end.
 const SLACK: Duration = Duration::from_secs(20);
 
 /// An analyzer with unacknowledged measures, while the broker accepts no message.
@@ -45,7 +45,7 @@ impl Stuck {
     }
 }
 
-/// The alarm ends: another analyzer processes all measures of the first one.
+/// Ends the alarm, and checks that another analyzer processes all measures of the first one.
 async fn another_analyzer_takes_over(broker: &RabbitMq, bus: Bus, mut results: Subscription) {
     broker.set_memory_alarm(false);
     let other = Analyzer::start(&bus);

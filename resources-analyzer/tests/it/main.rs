@@ -1,4 +1,4 @@
-//! The analyzer from outside: over the in-process bus, over RabbitMQ, and as a program.
+//! Tests the analyzer from outside: over the in-process bus, over RabbitMQ, and as a program.
 
 mod confirms;
 mod program;

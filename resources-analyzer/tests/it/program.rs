@@ -1,4 +1,4 @@
-//! The program: errors in one line, exit codes, health, metrics.
+//! Tests the analyzer as a program: its one-line errors, exit codes, health check and metrics.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Output, Stdio};

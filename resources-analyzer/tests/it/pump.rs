@@ -1,4 +1,4 @@
-//! The pump, over both transports.
+//! Tests the analyzer's loop over the in-process bus and over RabbitMQ.
 
 #![expect(clippy::unwrap_used, reason = "a test ends where what it needs is missing")]
 
@@ -139,7 +139,7 @@ async fn bad_messages_are_rejected_with_their_reason_and_others_are_analysed(bus
     let disks: Vec<_> = (0..2_000)
         .map(|i| format!(r#"{{"mount_point":"/{i:040}","total_bytes":1,"used_bytes":1}}"#))
         .collect();
-    // Within the limit itself, but not with a level for each of its disks.
+    // This measure is within the size limit, but its analysis, with a level for each disk, is not.
     let grows = format!(r#"{{"cpu_percentage":1,"disks":[{}]}}"#, disks.join(","));
     assert!(grows.len() < MAX_BODY_BYTES);
     let bad: Vec<(&str, Vec<u8>, &str)> = vec![
@@ -176,7 +176,7 @@ async fn bad_messages_are_rejected_with_their_reason_and_others_are_analysed(bus
         assert!(rejection.contains(reason), "{key}: {rejection}, wanted {reason}");
     }
     analyzer.stop().await;
-    // Each was acknowledged: none is delivered again.
+    // Every measure was acknowledged, so none is delivered again.
     let mut measures = listen(&bus, Source::Measures).await;
     publish(&bus, "last.measure", "{}").await;
     assert_eq!(&*next(&mut measures).await.topic, "last.measure");
@@ -244,7 +244,7 @@ async fn a_stop_leaves_no_analysis_without_its_acknowledgement(bus: Bus) {
     let analyzer = Analyzer::start(&bus);
     let mut analysed = vec![next_analysis(&mut results).await.sequence];
     analyzer.stop().await;
-    // What it published it also acknowledged: together with the rest, each comes once, in order.
+    // The first analyzer acknowledged all that it published, so each analysis comes once, in order.
     let second = Analyzer::start(&bus);
     while analysed.len() < COUNT as usize {
         analysed.push(next_analysis(&mut results).await.sequence);

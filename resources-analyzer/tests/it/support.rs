@@ -1,4 +1,4 @@
-//! A running analyzer and what flows around it.
+//! Runs an analyzer for tests, publishes measures to it and receives its analyses.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-/// Far above what is usual, as test machines are noisy.
+/// A timeout far above the usual time, because test hosts are noisy.
 const LONG: Duration = Duration::from_secs(60);
 
 pub(crate) fn in_memory() -> Bus {
@@ -44,7 +44,7 @@ impl Analyzer {
         Self { stop, task: tokio::spawn(run) }
     }
 
-    /// Ends it in the middle of whatever it does, as a kill would.
+    /// Aborts the analyzer in the middle of its work, as a kill would.
     pub(crate) async fn kill(self) {
         self.task.abort();
         assert!(self.task.await.expect_err("it was aborted").is_cancelled());
