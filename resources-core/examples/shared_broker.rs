@@ -1,5 +1,5 @@
-//! Runs two RabbitMQ nodes until standard input is closed. Test programs share the nodes when they have
-//! the environment variables that this prints.
+//! Runs two RabbitMQ nodes until standard input is closed. Test programs use these nodes when they
+//! have the environment variables that this program prints.
 
 use std::io::{self, Write as _};
 

@@ -1,14 +1,15 @@
-//! How messages travel: the same methods over three transports.
+//! Carries messages between services, with the same API over three transports.
 //!
 //! A [`Bus`] is opened from a URL: `amqp://` and `amqps://` connect to RabbitMQ, `nats://` and
-//! `tls://` to NATS, and `memory:` stays in the process; all have the same topics, queues and
-//! acknowledgements. A bus gives [`Publisher`]s, which
-//! wait for confirms, and [`Subscription`]s, which are acknowledged. Both outlive broken links: the
-//! loop in `session` connects, declares the topology and runs, and after an error backs off and
-//! connects again.
+//! `tls://` to NATS, and `memory:` stays inside the process. All three have the same topics, queues
+//! and acknowledgements.
 //!
-//! Delivery is at least once: a message whose publishing was confirmed is in every queue bound to
-//! its key, and a delivery that was not acknowledged comes again.
+//! A bus creates [`Publisher`]s, which wait for the broker's confirms, and [`Subscription`]s, whose
+//! deliveries are acknowledged. Each uses a *link*: a supervised connection that is made again
+//! after an error. One TCP connection of a link is a *session*.
+//!
+//! Delivery is at least once. A confirmed message is in every queue that is bound to its key, and a
+//! delivery that was not acknowledged is delivered again.
 
 mod amqp;
 mod backoff;
@@ -61,7 +62,7 @@ pub use tls::TlsFiles;
 pub use topology::{ListenerName, ListenerNameError, Names};
 pub use via::{RELAY_PATH, Via};
 
-/// A bus, publisher or subscription over one of the transports, which offer the same methods.
+/// A bus, publisher or subscription of one of the transports, which all have the same methods.
 #[derive(Debug, Clone)]
 enum Transport<A, N, M> {
     /// RabbitMQ.
@@ -72,7 +73,7 @@ enum Transport<A, N, M> {
     Memory(M),
 }
 
-/// Evaluates an expression with what stands behind a [`Transport`].
+/// Evaluates an expression with the value inside a [`Transport`], whichever variant it is.
 macro_rules! over_transport {
     ($transport:expr, $inner:ident => $expression:expr) => {
         match $transport {
@@ -84,15 +85,15 @@ macro_rules! over_transport {
 }
 use over_transport;
 
-/// The way to the broker. Cloning is cheap; all clones are the same bus.
+/// A handle to the broker. Cloning is cheap, and all clones are the same bus.
 #[derive(Debug, Clone)]
 pub struct Bus(Transport<remote::Bus<amqp::RabbitMq>, remote::Bus<nats::Nats>, memory::Bus>);
 
 impl Bus {
-    /// Opens the bus. Returns at once: a link is made when a publisher or subscription needs it, by
-    /// a task of its own, so the broker may start later.
+    /// Opens the bus, and returns immediately. A background task connects when a publisher or
+    /// subscription needs it, so the broker may start later.
     ///
-    /// A `memory:` URL makes a broker of this bus's own; clone the bus to share it.
+    /// A `memory:` URL creates a new in-process broker. Clone the bus to share it.
     #[must_use]
     pub fn open(config: BusConfig) -> Self {
         Self(match config.url.server().cloned() {
@@ -114,10 +115,10 @@ impl Bus {
         })
     }
 
-    /// A publisher over a link of its own, for keys that the broker may refuse. A refusal is
-    /// reported for the message that caused it ([`PublishError::Refused`]); over RabbitMQ, messages
-    /// that were in flight at the same time are published again, so they may arrive twice.
-    /// The state of this link does not show on the bus.
+    /// A publisher with a separate link, for keys that the broker may refuse. A refusal is reported
+    /// for the message that caused it ([`PublishError::Refused`]). Over RabbitMQ, messages that
+    /// were in flight at the same time are published again, so they may arrive twice. The state of
+    /// this link does not affect [`link`](Self::link).
     #[must_use]
     pub fn isolated_publisher(&self) -> Publisher {
         Publisher(match &self.0 {
@@ -135,8 +136,8 @@ impl Bus {
         self.isolated_publisher()
     }
 
-    /// Starts to receive messages from `source`; at most `prefetch` are delivered and not yet
-    /// acknowledged.
+    /// Starts receiving messages from `source`. At most `prefetch` deliveries are unacknowledged at
+    /// a time.
     #[must_use]
     pub fn subscribe(&self, source: Source, prefetch: NonZeroU16) -> Subscription {
         let patterns = match &source {
@@ -151,15 +152,15 @@ impl Bus {
         Subscription::new(subscription, patterns)
     }
 
-    /// The state of the links of this bus: always the worst of them.
+    /// Watches the state of the worst link of this bus.
     #[must_use]
     pub fn link(&self) -> watch::Receiver<Link> {
         over_transport!(&self.0, bus => bus.link())
     }
 
-    /// Resolves with the reason when the broker refused a link that was never up: wrong
-    /// credentials, no such virtual host. Waiting would not help, so a service should end. A link
-    /// made once all others were up does not count: it is retried.
+    /// Resolves with the reason when the broker refuses a link that was never up, for example
+    /// because of wrong credentials or a missing virtual host. Waiting would not help, so a service
+    /// should end. This excludes a link that was added after all others were up, which is retried.
     pub async fn refused(&self) -> String {
         let mut link = self.link();
         loop {
@@ -172,8 +173,8 @@ impl Bus {
         }
     }
 
-    /// The settings by which an [`Inspector`](inspect::Inspector) looks at the broker of this
-    /// bus; `None` when that is inside this process.
+    /// The settings with which an [`Inspector`](inspect::Inspector) can connect to this bus's
+    /// broker; `None` for an in-process broker.
     #[must_use]
     pub fn inspectable(&self) -> Option<&BusConfig> {
         match &self.0 {
@@ -183,8 +184,8 @@ impl Bus {
         }
     }
 
-    /// Closes every link, within a few seconds. What is in flight fails with
-    /// [`PublishError::Closed`] or `LinkDown`; subscriptions end.
+    /// Closes every link within a few seconds. Messages in flight fail with
+    /// [`PublishError::Closed`] or `LinkDown`, and subscriptions end.
     pub async fn close(&self) {
         over_transport!(&self.0, bus => bus.close().await);
     }

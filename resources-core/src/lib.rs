@@ -1,17 +1,19 @@
-//! What the services of Resources share:
+//! Provides what the services of Resources share, and what your own programs need to join them:
 //!
-//! - [`contract`]: the messages that services exchange. No I/O.
-//! - [`metric`]: a sample as named numbers with units. No I/O.
-//! - [`calendar`]: when a local time of day recurs. No I/O.
-//! - [`glob`]: patterns of names. No I/O.
-//! - [`alerts`]: finds out which alerts are active, by the messages of their stream. No I/O.
-//! - [`bus`]: carries messages, over RabbitMQ, over NATS or inside one process.
-//! - [`service`]: runs a service: settings, logs, health, the stop signal, exit codes.
-//! - [`telemetry`]: metrics and spans of a service.
-//! - [`text`]: texts as people type and save them. No I/O.
-//! - [`usual`]: the range in which a figure usually is. No I/O.
+//! - [`contract`] defines the messages that services exchange.
+//! - [`bus`] carries them over RabbitMQ, over NATS or inside one process.
+//! - [`service`] runs a service: settings, logs, health, the stop signal and exit codes.
+//! - [`telemetry`] records a service's own metrics and spans.
+//! - [`metric`] presents a sample as named numbers with units.
+//! - [`alerts`] tracks which alerts are active, from the messages in their stream.
+//! - [`checks`] combines the votes of locations into a verdict.
+//! - [`calendar`] computes when a local time of day recurs.
+//! - [`glob`] matches names against patterns.
+//! - [`text`] parses and formats the texts that people type and read.
+//! - [`usual`] computes the usual range of a metric.
 //!
-//! No service depends on another one; they have only these types in common.
+//! Only `bus`, `service` and `telemetry` do I/O. No service depends on another one: these types are
+//! all that they have in common.
 
 pub mod bus;
 pub mod service;
@@ -27,13 +29,13 @@ pub use {resources_model::limit, resources_service::editing, resources_service::
 /// For fuzzing only; may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    /// `text` without the secrets that the setting `value` seems to have.
+    /// Masks in `text` the secrets that the setting `value` seems to contain.
     #[must_use]
     pub fn hide_secrets(value: &str, text: &str) -> String {
         resources_service::secrets::Secrets::likely([value]).hide(text)
     }
 
-    /// Reads `bytes` as what a relay or a proxy sends, and as their settings.
+    /// Parses `bytes` as the output of a relay or a proxy, and as their settings.
     pub fn relay_input(bytes: &[u8]) {
         crate::bus::relay::read_any(bytes);
     }

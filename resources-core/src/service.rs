@@ -1,4 +1,5 @@
-//! What every service needs around its work: settings, logs, health, the stop signal, exit codes.
+//! Provides what every service needs around its own work: settings, logs, health, the stop signal
+//! and exit codes.
 
 mod health;
 mod rejections;

@@ -1,10 +1,10 @@
-//! What every program reports about itself: [`metrics`] that Prometheus reads, and [`Span`]s of the
-//! traces that go through it, exported over OTLP.
+//! Lets a program report about itself: [`metrics`] for Prometheus, and the [`Span`]s of the traces
+//! that pass through it, which are exported over OTLP.
 //!
-//! Both are off by default. Metrics are counted all the same, which costs less than 100 ns per
-//! message; no span is made and no port is opened unless a setting asks for it.
+//! Both are off by default: no port is opened and no span is recorded unless a setting asks for it.
+//! Metrics are counted anyway, which costs less than 100 ns per message.
 //!
-//! The bus and the services use this module, which knows neither.
+//! The bus and the services use this module, but it depends on neither.
 
 mod export;
 mod listen;
@@ -23,10 +23,10 @@ pub use settings::TelemetryArgs;
 pub use span::{MessageInfo, Span, begin_trace, next_of};
 pub use step_error::StepError;
 
-/// How long the last spans may take to leave when a program ends.
+/// How long the export of the last spans may take when a program ends.
 const LAST_EXPORT_LIMIT: Duration = Duration::from_secs(2);
 
-/// Exchanges by the names that spans show.
+/// The names of the exchanges, for the attributes of spans.
 #[derive(Debug, Clone)]
 pub struct Exchanges {
     /// The exchange of all messages.
@@ -43,17 +43,17 @@ pub enum TelemetryError {
     /// A setting cannot be used.
     #[error("{0}")]
     Settings(String),
-    /// The address of metrics cannot be bound.
+    /// The listen address for metrics cannot be bound.
     #[error("{0}")]
     Listen(String),
 }
 
 impl TelemetryArgs {
-    /// Starts to serve metrics and to export spans, as far as the settings ask for it. To be called
-    /// within the runtime, once in a process.
+    /// Starts serving metrics and exporting spans, if the settings ask for them. Call it once per
+    /// process, inside the Tokio runtime.
     ///
     /// # Errors
-    /// When the address of metrics cannot be bound, or the endpoint cannot be used.
+    /// If the listen address for metrics cannot be bound, or the OTLP endpoint cannot be used.
     pub fn start(
         &self,
         program: &'static str,
@@ -76,7 +76,7 @@ pub struct Telemetry {
 }
 
 impl Telemetry {
-    /// Sends the spans that wait, within a time limit, and closes the listener.
+    /// Exports the queued spans, with a timeout, and closes the listener.
     pub async fn finish(self) {
         let flushed = tokio::task::spawn_blocking(|| export::flush(LAST_EXPORT_LIMIT));
         if tokio::time::timeout(LAST_EXPORT_LIMIT, flushed).await.is_err() {

@@ -1,5 +1,6 @@
-//! What the tests of every crate share: real brokers, a proxy that breaks connections to them, waiting
-//! for a condition, and sample messages. Feature `test-support`; never part of a service.
+//! Provides what the tests of every crate share: real brokers, a proxy that breaks connections to
+//! them, waiting for a condition, and example messages. It needs the feature `test-support`, and is
+//! never part of a service.
 #![expect(clippy::expect_used, clippy::panic, reason = "a test whose setup fails has failed")]
 
 mod exclusive_node;

@@ -1,7 +1,8 @@
-//! The transport over RabbitMQ, and the only place that names lapin.
+//! Implements the RabbitMQ transport. No other module uses lapin.
 //!
-//! One connection for publishing, and one for each subscription: under a memory or disk alarm the
-//! broker stops reading from connections that publish, and acknowledgements must not stop with them.
+//! Publishing has one connection, and each subscription has another. During a memory or disk alarm
+//! the broker stops reading from connections that publish, and that must not block
+//! acknowledgements.
 
 mod confirms;
 mod connect;
@@ -30,7 +31,7 @@ use super::remote::Client;
 use super::session::{Connector, Event, Links, SessionError};
 use super::{BusConfig, Source};
 
-/// Header that says why a message was rejected.
+/// The header that says why a message was rejected.
 const REASON_HEADER: &str = "x-rejection-reason";
 
 /// Connects to the broker of a bus.
@@ -77,7 +78,7 @@ impl Connector for RabbitMq {
                 lapin::Event::ConnectionBlocked(reason) => Some(Event::Blocked(reason)),
                 lapin::Event::ConnectionUnblocked => Some(Event::Unblocked),
                 lapin::Event::Error(error) => Some(match SessionError::from(error) {
-                    // A refusal closes its channel alone.
+                    // A refusal closes only its channel.
                     SessionError::Refused(reason) if status.connected() => Event::Refused(reason),
                     error => Event::Broken(error),
                 }),

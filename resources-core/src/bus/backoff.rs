@@ -1,9 +1,9 @@
-//! How long to wait before the next try.
+//! Computes how long to wait before the next attempt.
 
 use std::time::Duration;
 
-/// Waits that double from a first to a longest one, each drawn evenly between nothing and its
-/// bound (full jitter), so that many links which broke together do not come back together.
+/// Exponential backoff with full jitter. The bound doubles after each attempt, and each wait is
+/// random between zero and the bound, so links that broke together do not reconnect together.
 #[derive(Debug, Clone)]
 pub struct Backoff {
     first: Duration,
@@ -17,7 +17,7 @@ pub struct Backoff {
 pub struct BackoffError;
 
 impl Backoff {
-    /// Doubles from `first` to `longest`.
+    /// A backoff whose bound doubles from `first` up to `longest`.
     ///
     /// # Errors
     /// When `first` is zero or longer than `longest`.
@@ -35,14 +35,14 @@ impl Backoff {
         bound.mul_f64(fastrand::f64())
     }
 
-    /// Returns to the first wait, after a healthy time.
+    /// Returns to the first bound. Call it after a healthy period.
     pub fn reset(&mut self) {
         self.bound = self.first;
     }
 }
 
 impl Default for Backoff {
-    /// 0.1 s to 3 s: a broker that restarts is found within 5 s.
+    /// From 0.1 s to 3 s, so that a restarted broker is found within 5 s.
     fn default() -> Self {
         let first = Duration::from_millis(100);
         Self { first, longest: Duration::from_secs(3), bound: first }

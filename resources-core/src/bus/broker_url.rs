@@ -1,4 +1,4 @@
-//! The URL of a broker: what it may hold, and how it is shown without its password.
+//! Parses and validates the URL of a broker, and displays it without its password.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -11,11 +11,11 @@ use super::host::Host;
 use super::via::Via;
 use crate::text::clean;
 
-/// Notices a dead peer within twice this; RabbitMQ recommends 5–20.
+/// A dead peer is detected within twice this time. RabbitMQ recommends 5–20 s.
 const DEFAULT_HEARTBEAT_SECONDS: u16 = 10;
 
-/// lapin's buffers are 32 of these, twice: 8 KiB keeps a tracker small at no cost in throughput.
-/// It is also the least that RabbitMQ 4.1 accepts.
+/// lapin has two buffers of 32 frames each. 8 KiB keeps a tracker small at no cost in throughput,
+/// and is also the minimum that RabbitMQ 4.1 accepts.
 const MIN_FRAME_MAX_BYTES: u32 = 8192;
 
 /// Each scheme with its protocol, whether it needs TLS, and its usual port.
@@ -36,7 +36,7 @@ pub enum BrokerUrl {
     Amqp(ServerUrl),
 }
 
-/// What a broker speaks.
+/// The protocol of a broker.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Protocol {
@@ -46,7 +46,7 @@ pub enum Protocol {
     Nats,
 }
 
-/// The checked parts of the URL of a broker outside this process.
+/// The validated parts of the URL of an external broker.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ServerUrl {
     pub(crate) protocol: Protocol,
@@ -55,7 +55,7 @@ pub struct ServerUrl {
     pub(crate) hosts: Vec<Host>,
     /// Empty for NATS without a user.
     pub(crate) username: String,
-    /// Without a user, the token of NATS; empty without a login.
+    /// The password, or the NATS token if there is no user; empty without credentials.
     pub(crate) password: String,
     /// The relay through which the broker is reached.
     pub(crate) via: Option<Box<Via>>,
@@ -65,21 +65,21 @@ pub struct ServerUrl {
     pub(crate) frame_max_bytes: u32,
     pub(crate) external_login: bool,
     // NATS only.
-    /// How the subjects of answers begin, if not as the login suggests.
+    /// The subject prefix for replies, if it overrides the one derived from the user name.
     pub(crate) inbox: Option<String>,
-    /// On how many nodes a new stream is kept, if not on three of a cluster.
+    /// The number of replicas of a new stream, if it overrides the default of three in a cluster.
     pub(crate) replicas: Option<u8>,
 }
 
 /// Why a text is not the URL of a broker.
 ///
-/// Quotes nothing that may be part of a password: one with `/`, `?` or `#` in it splits the URL at
-/// that character, and its rest then looks like a port, a virtual host or a parameter.
+/// It quotes nothing that may be part of a password. A `/`, `?` or `#` in a password splits the URL
+/// there, so the rest of the password looks like a port, a virtual host or a parameter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct BrokerUrlError(pub(super) String);
 
-/// An error that ends with how to write a URL.
+/// An error that ends with examples of valid URLs.
 fn malformed(problem: impl fmt::Display) -> BrokerUrlError {
     BrokerUrlError(format!(
         "{problem}; write amqp://user:password@host:5672/%2f or nats://user:password@host:4222"
@@ -91,7 +91,7 @@ fn refuse<T>(problem: impl Into<String>) -> Result<T, BrokerUrlError> {
 }
 
 impl BrokerUrl {
-    /// Checks `text`.
+    /// Parses and validates `text`.
     ///
     /// # Errors
     /// Says what is wrong, without repeating the text, which may hold a password.
@@ -131,7 +131,7 @@ impl BrokerUrl {
         }
     }
 
-    /// The broker outside this process, if it names one.
+    /// The external broker, if the URL names one.
     pub(super) const fn server(&self) -> Option<&ServerUrl> {
         match self {
             Self::Amqp(url) => Some(url),
@@ -139,13 +139,13 @@ impl BrokerUrl {
         }
     }
 
-    /// What the broker speaks; `None` without a broker.
+    /// The broker's protocol; `None` for an in-process broker.
     #[must_use]
     pub fn protocol(&self) -> Option<Protocol> {
         self.server().map(|url| url.protocol)
     }
 
-    /// Whether it names this machine, or this process.
+    /// Whether the broker is on this host, or in this process.
     #[must_use]
     pub fn is_local(&self) -> bool {
         let is_loopback = |host: &str| host.parse::<IpAddr>().is_ok_and(|host| host.is_loopback());
@@ -153,19 +153,19 @@ impl BrokerUrl {
         self.server().is_none_or(|url| url.hosts.iter().all(is_local))
     }
 
-    /// The port of its first host; `None` without a broker.
+    /// The port of the first host; `None` for an in-process broker.
     #[must_use]
     pub fn port(&self) -> Option<u16> {
         self.server()?.hosts.first().map(|host| host.port)
     }
 
-    /// The virtual host at RabbitMQ; `None` without that broker.
+    /// The RabbitMQ virtual host; `None` for other brokers.
     #[must_use]
     pub fn virtual_host(&self) -> Option<&str> {
         self.server().filter(|url| url.protocol == Protocol::Amqp).map(|url| url.vhost.as_str())
     }
 
-    /// The user it logs in; `None` without a broker or a user, or when a certificate says it.
+    /// The user name; `None` if the URL has none, or if a client certificate identifies the user.
     #[must_use]
     pub fn user(&self) -> Option<&str> {
         self.server()?.user()
@@ -239,7 +239,8 @@ impl ServerUrl {
             }
             None => {}
         }
-        // The user and password travel together in one long string, the vhost in a short one.
+        // AMQP sends the virtual host as a short string, which has at most 255 bytes. The user name
+        // travels with the password in a long string.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
             if text.len() > 255 {
                 return refuse(format!("its {part} is longer than 255 bytes"));
@@ -266,7 +267,7 @@ impl ServerUrl {
         Ok(())
     }
 
-    /// Whether `other` is the same broker, with the same settings of the connection.
+    /// Whether `other` has the same broker and connection settings, apart from its credentials.
     pub(super) fn differs_only_in_login(&self, other: &Self) -> bool {
         let Self { username, password, .. } = self.clone();
         *self == Self { username, password, ..other.clone() }
@@ -321,7 +322,7 @@ impl ServerUrl {
                 _ => return refuse("heartbeat: give seconds from 1 to 3600"),
             },
             "frame_max" => match value.parse() {
-                // URLs from before RabbitMQ 4.1 may have the 4096 that was the least until then.
+                // Accept 4096, which was the minimum before RabbitMQ 4.1 and may be in older URLs.
                 Ok(bytes @ 4096..=1_048_576) => {
                     self.frame_max_bytes = MIN_FRAME_MAX_BYTES.max(bytes);
                 }
@@ -343,8 +344,8 @@ impl ServerUrl {
     }
 }
 
-/// Splits a list such as `nats://one,nats://two?replicas=3`. The parameters at its end are for each
-/// URL without its own.
+/// Splits a list such as `nats://one,nats://two?replicas=3`. The parameters at the end apply to
+/// each URL that has none.
 fn one_url_each(text: &str) -> Vec<String> {
     let begins_url = |rest: &str| {
         let scheme = rest.trim_start().split_once("://").map(|(scheme, _)| scheme);
@@ -361,20 +362,21 @@ fn one_url_each(text: &str) -> Vec<String> {
     urls.iter().map(whole).collect()
 }
 
-/// Splits the URL of several hosts, as in `amqp://user:password@one,two:5673/%2f`, into one for each.
+/// Splits a URL with several hosts, such as `amqp://user:password@one,two:5673/%2f`, into one URL
+/// per host.
 fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
     let Some(start) = text.find("://").map(|at| at + 3) else { return Ok(vec![text.to_owned()]) };
     if SCHEMES.iter().any(|(scheme, ..)| text[start..].contains(&format!("{scheme}://"))) {
         return refuse("it holds several URLs; write commas between them");
     }
-    // As the parser finds them: a user name or password may hold commas and '@'.
+    // Find the hosts as the URL parser does: a user name or password may contain commas and '@'.
     let end = text[start..].find(['/', '?', '#']).map_or(text.len(), |at| start + at);
     let start = text[start..end].rfind('@').map_or(start, |at| start + at + 1);
     let (before, behind) = (&text[..start], &text[end..]);
     Ok(text[start..end].split(',').map(|host| format!("{before}{}{behind}", host.trim())).collect())
 }
 
-/// Decodes `%2f` and the like; a `%` before anything but two hexadecimal digits stays.
+/// Decodes percent escapes such as `%2f`. A `%` without two hexadecimal digits is kept.
 fn decode(text: &str, part: &'static str) -> Result<String, BrokerUrlError> {
     let decoded = percent_decode_str(text).decode_utf8().map(Cow::into_owned);
     decoded.or_else(|_| refuse(format!("its {part} is not percent-encoded UTF-8")))

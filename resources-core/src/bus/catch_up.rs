@@ -1,4 +1,4 @@
-//! Reading the old messages of a stream, and when that is done.
+//! Detects when a reader has caught up with the old messages of a stream.
 
 use std::time::Duration;
 
@@ -7,10 +7,10 @@ use tokio::time::{Instant, sleep_until};
 
 use super::Delivery;
 
-/// Without a message for this long at the start, the stream held no more.
+/// If no message arrives for this long, the stream has no more old messages.
 const QUIET: Duration = Duration::from_secs(1);
 
-/// Longest time for reading old messages.
+/// The maximum time for catching up.
 const TIME_LIMIT: Duration = Duration::from_secs(30);
 
 /// A message published at most this long before the start, in milliseconds, counts as new.
@@ -19,8 +19,8 @@ const NEW_MS: u64 = 2_000;
 /// Detects when a reader that started at the beginning of a stream has read its old messages.
 ///
 /// The broker does not say where a stream ends. So catching up ends with the first message that was
-/// published after the start, or 2 s before it; when nothing arrives for 1 s; and in any case after
-/// 30 s, as the clocks of publishers may be behind.
+/// published after the start, or up to 2 s before it. It also ends when nothing arrives for 1 s,
+/// and in any case after 30 s, because the clocks of publishers may be behind.
 #[derive(Debug)]
 pub struct CatchUp {
     started_ms: u64,
@@ -30,7 +30,8 @@ pub struct CatchUp {
 }
 
 impl CatchUp {
-    /// To be called once messages can arrive: see [`Subscription::ready`](super::Subscription::ready).
+    /// Starts catching up. Call it once messages can arrive: see
+    /// [`Subscription::ready`](super::Subscription::ready).
     #[must_use]
     pub fn start() -> Self {
         let now = Instant::now();
@@ -42,20 +43,21 @@ impl CatchUp {
         }
     }
 
-    /// After the first message, catching up ends `quiet_time` after the last one, instead of 1 s.
+    /// Ends catching up after `quiet_time` without a message, instead of 1 s. The wait for the
+    /// first message stays 1 s.
     #[must_use]
     pub const fn with_quiet_time(self, quiet_time: Duration) -> Self {
         Self { quiet_time, ..self }
     }
 
-    /// Notes that a message arrived. Returns `false` once the time limit has passed.
+    /// Records that a message arrived. Returns `false` once the time limit has passed.
     pub fn received(&mut self) -> bool {
         let now = Instant::now();
         self.quiet_at = (now + self.quiet_time).min(self.times_out_at);
         now < self.times_out_at
     }
 
-    /// Notes that `chunk` arrived. Returns whether it ends the catching up.
+    /// Records that `chunk` arrived. Returns whether the reader has now caught up.
     pub fn ends_with(&mut self, chunk: &[Delivery]) -> bool {
         let is_new = |delivery: &Delivery| {
             delivery.timestamp_ms.is_some_and(|at_ms| at_ms + NEW_MS >= self.started_ms)
@@ -64,12 +66,12 @@ impl CatchUp {
         !self.received() || has_new
     }
 
-    /// Resolves when no message has arrived for the quiet time, which ends the catching up too.
+    /// Resolves when no message has arrived for the quiet time, which also ends catching up.
     pub async fn until_quiet(&self) {
         sleep_until(self.quiet_at).await;
     }
 
-    /// Whether the time limit has passed, so that old messages may still arrive.
+    /// Whether the time limit has passed. Old messages may then still arrive.
     #[must_use]
     pub fn timed_out(&self) -> bool {
         Instant::now() >= self.times_out_at

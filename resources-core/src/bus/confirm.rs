@@ -1,11 +1,12 @@
-//! What all transports share about confirms: how many may be pending, and why one does not come.
+//! Defines what all transports share about confirms: how many may be pending, and why publishing
+//! fails.
 
 use crate::contract::Topic;
 
-/// Most messages published and not yet confirmed. Above about 1,000 throughput falls again.
+/// The maximum number of unconfirmed messages. Above about 1,000, throughput falls again.
 pub(super) const WINDOW: u32 = 512;
 
-/// Why a message was not published, sorted by what the caller can do about it.
+/// Why a message was not published, classified by what the caller can do about it.
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum PublishError {
@@ -16,13 +17,14 @@ pub enum PublishError {
     /// No queue is bound for this key, so the message would reach no one.
     #[error("no queue is bound for `{0}`")]
     Unroutable(Topic),
-    /// The broker would not take it now: its queue has no leader, as for a moment after the loss of a
-    /// node and while most nodes are away, or it is full and refuses more.
+    /// The broker cannot take the message now. Either its queue is full, or the queue has no
+    /// leader, as happens briefly after the loss of a node and while most nodes are down.
     #[error("the broker did not accept the message: its queue has no leader now, or is full")]
     NotAccepted,
-    /// The broker refused the message, in these words: this login has no right to its key. Only an
-    /// [isolated publisher](super::Bus::isolated_publisher) reports that; for others the link broke.
-    /// Over NATS every publisher reports a reserved key, and a message above the server's limit.
+    /// The broker refused the message, with this reason: the user has no permission for its key.
+    /// Only an [isolated publisher](super::Bus::isolated_publisher) reports that. For other
+    /// publishers the link breaks. Over NATS every publisher also reports a reserved key, and a
+    /// message above the server's size limit.
     #[error("refused: {0}")]
     Refused(String),
     /// The bus was closed; it will not come back.

@@ -1,4 +1,4 @@
-//! The files that settings of a bus come from: the broker's URL, certificates and a key.
+//! Reads the files with the settings of a bus: the broker's URL, certificates and a private key.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
@@ -10,8 +10,8 @@ use super::broker_url::{BrokerUrl, ServerUrl};
 use super::settings_error::BusSettingsError;
 use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
 
-/// The files that settings of a bus were read from. They are read again for each connection, so a
-/// new password, certificate or authority needs no restart. Clones share what was read last.
+/// The files from which the settings of a bus were read. They are read again for each connection,
+/// so a new password, certificate or CA needs no restart. Clones share the last content.
 #[derive(Debug, Clone, Default)]
 pub struct BusFiles {
     url: Option<PathBuf>,
@@ -21,7 +21,7 @@ pub struct BusFiles {
     last: Arc<Mutex<LastRead>>,
 }
 
-/// How a connection is made: where to, with which login, certificates and key.
+/// Everything needed to make one connection: the address, credentials, certificates and key.
 #[derive(Debug, Clone)]
 pub(super) struct Access {
     pub(super) url: ServerUrl,
@@ -29,7 +29,7 @@ pub(super) struct Access {
 }
 
 impl Access {
-    /// The settings for TLS to the broker.
+    /// The TLS configuration for the broker.
     pub(super) fn client_config(&self) -> Result<rustls::ClientConfig, String> {
         if self.url.via.is_some() { self.tls.pinned_config() } else { self.tls.client_config() }
     }
@@ -37,9 +37,9 @@ impl Access {
 
 #[derive(Debug, Default)]
 struct LastRead {
-    /// The last content of each file that could be used.
+    /// The last valid content of each file.
     access: Option<Access>,
-    /// Why some of them cannot be used now, as it was logged; empty when all can.
+    /// The last logged reason why some files cannot be used; empty if all can.
     problem: String,
 }
 
@@ -52,7 +52,7 @@ impl BusFiles {
         Self { url, authorities, identity, last: Arc::default() }
     }
 
-    /// Without pipes, such as those of a shell's `<(…)`, which can be read only once.
+    /// Forgets the paths that are pipes, such as a shell's `<(…)`, which can be read only once.
     pub(super) fn readable_again(self) -> Self {
         Self {
             url: self.url.filter(|path| path.is_file()),
@@ -77,7 +77,8 @@ impl BusFiles {
         Ok(Some((read_certificates(chain)?.into_bytes(), key.into_bytes())))
     }
 
-    /// How to connect now. `url` and `tls` are the settings from the start, for what no file has.
+    /// Reads the files for the next connection. `url` and `tls` are the startup settings, which
+    /// apply where there is no file.
     pub(super) async fn access(&self, url: &ServerUrl, tls: &TlsFiles) -> Access {
         let at_start = || Access { url: url.clone(), tls: tls.clone() };
         let last = lock(&self.last).access.clone().unwrap_or_else(at_start);
@@ -85,12 +86,12 @@ impl BusFiles {
             return last;
         }
         let (files, access) = (self.clone(), last.clone());
-        // On another thread, as a disk may be slow.
+        // Read on another thread, because a disk may be slow.
         spawn_blocking(move || files.read_again(access)).await.unwrap_or(last)
     }
 
-    /// Replaces what is in `access` by what the files hold now. For a file that cannot be used, the
-    /// last content stays, which is logged once.
+    /// Updates `access` from the files. A file that cannot be used keeps its last content, and is
+    /// logged once.
     fn read_again(&self, mut access: Access) -> Access {
         let mut problems = Vec::new();
         match self.read_url() {
@@ -98,7 +99,7 @@ impl BusFiles {
             Ok(Some(BrokerUrl::Amqp(url))) if url.differs_only_in_login(&access.url) => {
                 access.url = url;
             }
-            // Links that are up would stay at the old one.
+            // Don't switch brokers: the links that are up would stay with the old one.
             Ok(Some(url)) => problems.push(format!("{url} is another broker; restart to use it")),
             Err(error) => problems.push(error.to_string()),
         }

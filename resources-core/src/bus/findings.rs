@@ -1,4 +1,4 @@
-//! What an inspection finds at a broker, in the same terms for every transport.
+//! Defines the results of inspecting a broker, in the same terms for every transport.
 
 use super::Delivery;
 use super::session::SessionError;
@@ -7,7 +7,7 @@ use super::topology::Queue;
 /// Why the broker cannot be inspected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InspectError {
-    /// No broker answered, or the connection broke.
+    /// No broker responded, or the connection broke.
     #[error("{0}")]
     Unreachable(String),
     /// The broker refused the login, or this user may not see what was asked for.
@@ -24,16 +24,16 @@ impl From<SessionError> for InspectError {
     }
 }
 
-/// What a broker shows before a login.
+/// The information that a broker gives before authentication.
 #[derive(Debug)]
 pub(super) struct Greeting {
-    /// An error when it did not greet after the TLS handshake, as without a client's certificate.
+    /// An error if no greeting followed the TLS handshake, as happens without a client certificate.
     pub(super) product: Result<Option<Product>, SessionError>,
-    /// As DER; `None` without TLS.
+    /// The broker's certificate as DER; `None` without TLS.
     pub(super) certificate: Option<Vec<u8>>,
 }
 
-/// The program of the broker.
+/// The broker's software.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Product {
     /// Such as `RabbitMQ`.
@@ -57,7 +57,8 @@ pub enum Part {
     Alerts,
     /// The queue of rejected messages.
     Rejected,
-    /// The queue of the listeners with one name; over NATS also the stream of events for all of them.
+    /// The queue of a named listener. Over NATS, also the stream of events that all named listeners
+    /// share.
     Named,
 }
 
@@ -88,12 +89,11 @@ pub struct PartState {
 pub enum Presence {
     /// It does not exist.
     Missing,
-    /// This user may not see whether it exists; the broker's words.
+    /// This user may not see whether it exists. Contains the broker's reason.
     Hidden(String),
-    /// It exists. Without messages and consumers neither is certain; see
-    /// [`Backlog::is_certain`].
+    /// It exists. If both counts are 0, neither is certain; see [`Backlog::is_certain`].
     There {
-        /// Messages ready for a consumer; 0 for exchanges and, whatever it holds, for a stream.
+        /// The messages that are ready for a consumer. Always 0 for an exchange or a stream.
         messages: u32,
         /// Its consumers; 0 for exchanges. NATS does not count them: 1 stands for any number.
         consumers: u32,
@@ -105,15 +105,15 @@ pub enum Presence {
 /// How an existing part compares with what the services declare.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Declaration {
-    /// The same.
+    /// The part is as the services declare it.
     Same,
-    /// Another kind, or other arguments; the broker's words.
+    /// The part has another type or other arguments. Contains the broker's reason.
     Different(String),
-    /// This user may not declare, so it was not compared; the broker's words.
+    /// This user may not declare, so the part was not compared. Contains the broker's reason.
     Forbidden(String),
 }
 
-/// Why services refuse a part as it is, or cannot create it.
+/// Why services refuse to use a part as it is, or cannot create it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fault {
     /// Which part.
@@ -125,20 +125,20 @@ pub struct Fault {
 /// Whether this user may do something.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Right {
-    /// It may.
+    /// The user has the permission.
     Granted,
-    /// It may not; the broker's words.
+    /// The user lacks the permission. Contains the broker's reason.
     Denied(String),
 }
 
 /// Whether published messages get through.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Flow {
-    /// They do.
+    /// Messages get through.
     Free,
-    /// The broker holds them back (a memory or disk alarm); the broker's words.
+    /// The broker blocks messages, as during a memory or disk alarm. Contains the broker's reason.
     HeldBack(String),
-    /// This user may not publish the probe message, so it is unknown; the broker's words.
+    /// Unknown, because this user may not publish the probe message. Contains the broker's reason.
     Denied(String),
 }
 
@@ -152,20 +152,20 @@ pub struct Backlog {
 }
 
 impl Backlog {
-    /// Whether the broker knows it. Of a queue without a leader, or with one that does not answer in
-    /// time, RabbitMQ says the same as of an empty one without consumers.
+    /// Whether the counts are reliable. For a queue whose leader is missing or slow, RabbitMQ
+    /// reports the same as for an empty queue without consumers.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         self.measures > 0 || self.consumers > 0
     }
 }
 
-/// What was read of a stream.
+/// The messages that were read from the end of a stream.
 #[derive(Debug, Clone)]
 pub enum Glimpse {
-    /// The last messages and those that arrived meanwhile, in order, each with the time of its
-    /// arrival: milliseconds since the Unix epoch, UTC.
+    /// The last messages and those that arrived meanwhile, in order. Each has its time of arrival,
+    /// in milliseconds since the Unix epoch.
     Seen(Vec<(u64, Delivery)>),
-    /// It cannot be read; the broker's words.
+    /// The stream cannot be read. Contains the broker's reason.
     Denied(String),
 }

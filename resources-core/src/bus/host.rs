@@ -1,4 +1,4 @@
-//! The hosts of a URL, and a TCP connection to one of them.
+//! Resolves the hosts of a broker URL, and opens a TCP connection to one of them.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -10,20 +10,20 @@ use tokio::net::TcpStream;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// Time limit for looking the broker's name up, and for reaching each of its addresses.
+/// The timeout for resolving the broker's name, and for connecting to each of its addresses.
 const TCP_LIMIT: Duration = Duration::from_secs(3);
 
 /// One host of a URL.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Host {
-    /// Name or address, an IPv6 address without brackets.
+    /// A name or an IP address. An IPv6 address has no brackets.
     pub(crate) name: String,
     pub(crate) port: u16,
 }
 
 impl Host {
     async fn addresses(&self) -> io::Result<Vec<SocketAddr>> {
-        // An address needs no thread.
+        // An IP address needs no lookup, and so no thread.
         if let Ok(address) = self.name.parse() {
             return Ok(vec![SocketAddr::new(address, self.port)]);
         }
@@ -31,8 +31,9 @@ impl Host {
         spawn_blocking(move || lookup::addresses(&name, port)).await?
     }
 
-    /// What to give a library that looks up names itself. In a static program it would miss those that only
-    /// the host's `getent` knows, so it gets the addresses there. It reports a failed lookup itself.
+    /// The addresses to pass to a library that resolves names itself. In a static binary it would
+    /// miss names that only the host's `getent` knows, so it gets resolved addresses there. If the
+    /// lookup fails it gets the name, and reports the error itself.
     pub(super) async fn for_library(&self) -> Vec<String> {
         if cfg!(target_env = "musl")
             && let Ok(Ok(addresses)) = timeout(TCP_LIMIT, self.addresses()).await
@@ -50,8 +51,9 @@ impl fmt::Display for Host {
     }
 }
 
-/// Connects to the next node that answers; a silent one must not keep the others from being tried. An
-/// error has the reason of each, without its address, so that it is the same after each attempt.
+/// Connects to the first node that responds, with a timeout for each so that all are tried. The
+/// error lists the nodes' reasons without their addresses, so that it is the same after each
+/// attempt.
 pub(super) async fn reach_hosts<'a>(
     hosts: &'a [Host],
     node: &mut Option<SocketAddr>,
@@ -71,7 +73,7 @@ pub(super) async fn reach_hosts<'a>(
         }
     }
     let addresses: Vec<SocketAddr> = nodes.iter().map(|(_, address)| *address).collect();
-    // Any of several hosts is the first, so that the nodes of a cluster share the load.
+    // With several hosts, start at a random one, so that the nodes of a cluster share the load.
     let first = if hosts.len() > 1 { fastrand::usize(..) } else { 0 };
     nodes.rotate_left(next_node(&addresses, *node, first));
     for (host, address) in nodes {
@@ -94,8 +96,8 @@ pub(super) async fn reach_hosts<'a>(
     Err(reasons.into_iter().collect::<Vec<_>>().join("; "))
 }
 
-/// The index of the node to try first: the one behind `last`, or by the number `first` when `last` is
-/// not among them.
+/// The index of the node to try first: the one after `last`, or `first` modulo their number if
+/// `last` is not among them.
 fn next_node(nodes: &[SocketAddr], last: Option<SocketAddr>, first: usize) -> usize {
     let behind_last = nodes.iter().rposition(|node| Some(*node) == last).map(|at| at + 1);
     behind_last.unwrap_or(first).checked_rem(nodes.len()).unwrap_or(0)

@@ -1,5 +1,5 @@
-//! Looking at a broker without changing it: what is declared, what this user may do, and whether
-//! messages flow. For `resources doctor` and the page.
+//! Inspects a broker without changing it: what is declared, what this user may do, and whether
+//! messages flow. `resources doctor` and the dashboard use it.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub use super::tls::{certificate_end_ms, certificate_ends_ms};
 use super::topology::Queue;
 use super::{BusConfig, ListenerName, Protocol, amqp, nats};
 
-/// A connection that only looks.
+/// A connection to a broker that is only used for inspection.
 #[derive(Debug)]
 pub struct Inspector(Client);
 
@@ -27,7 +27,7 @@ enum Client {
     Nats(nats::Inspector),
 }
 
-/// Evaluates an expression with what stands behind a [`Client`].
+/// Evaluates an expression with the value inside a [`Client`], whichever variant it is.
 macro_rules! over_client {
     ($client:expr, $inner:ident => $expression:expr) => {
         match $client {
@@ -41,7 +41,7 @@ impl Inspector {
     /// Connects and logs in; declares nothing.
     ///
     /// # Errors
-    /// Why there is no connection. A bus inside a process has no broker to connect to.
+    /// If the connection fails, or the broker is in-process.
     pub async fn connect(config: &BusConfig) -> Result<Self, InspectError> {
         let Some(url) = config.url.server() else {
             let reason = "a `memory:` bus has no broker to inspect";
@@ -53,8 +53,7 @@ impl Inspector {
         }))
     }
 
-    /// The certificate by which the broker proves who it is, as DER; `None` without TLS. Makes a
-    /// connection of its own for it.
+    /// The broker's certificate as DER; `None` without TLS. This makes a separate connection.
     ///
     /// # Errors
     /// When that connection fails.
@@ -63,8 +62,8 @@ impl Inspector {
         Ok(greet(&access).await?.certificate)
     }
 
-    /// Which program the broker is; `None` when it does not say so. Makes a connection of its own for
-    /// it, too, and does not log in.
+    /// The broker's software; `None` if it does not say. This makes a separate connection, and does
+    /// not log in.
     ///
     /// # Errors
     /// When that connection fails.
@@ -73,8 +72,8 @@ impl Inspector {
         Ok(greet(&access).await?.product?)
     }
 
-    /// The hosts of a URL with several that do not answer, each with the reason. Makes a connection to
-    /// each, and does not log in.
+    /// If the URL has several hosts, lists those that do not respond, each with the reason. This
+    /// connects to each host, and does not log in.
     pub async fn silent_hosts(config: &BusConfig) -> Vec<(String, String)> {
         let several = access(config).await.filter(|access| access.url.hosts.len() > 1);
         let Some(Access { url, tls }) = several else { return Vec::new() };
@@ -95,8 +94,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.topology().await)
     }
 
-    /// The faults of the parts that this user may see. RabbitMQ has none: its queues are used as they
-    /// are.
+    /// The faults of the parts that this user may see. RabbitMQ never has any, because its queues
+    /// are used as they are.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -107,7 +106,7 @@ impl Inspector {
         }
     }
 
-    /// The queue of the listeners with this name, inspected like the parts of the topology.
+    /// The state of the queue of the named `listener`.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -123,8 +122,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.backlog().await)
     }
 
-    /// The length of the queue of rejected messages; `None` when it does not exist, or this user may
-    /// not see it.
+    /// The length of the queue of rejected messages; `None` when it does not exist, or this user
+    /// may not see it.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -132,8 +131,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.rejected_count().await)
     }
 
-    /// Whether this user may publish to the exchange. Rights that hold for some routing keys only are
-    /// not checked, and NATS has no others.
+    /// Whether this user may publish to the exchange. Permissions for individual routing keys are
+    /// not checked, and NATS has only those.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -141,8 +140,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.may_publish().await)
     }
 
-    /// Whether published messages get through. While RabbitMQ holds them back, it answers nothing else
-    /// over this connection.
+    /// Whether published messages get through. While RabbitMQ blocks them, it responds to nothing
+    /// else on this connection.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -150,7 +149,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.flow().await)
     }
 
-    /// Reads the last analyses of the stream and those that arrive within `time`; at most `most`.
+    /// Reads the last analyses of the stream and those that arrive within `time`, up to `most` in
+    /// all.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -158,7 +158,7 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.read_end(Queue::Analyses, time, most).await)
     }
 
-    /// The same for the stream of alerts.
+    /// Like [`glimpse`](Self::glimpse), for the stream of alerts.
     ///
     /// # Errors
     /// When the connection breaks.

@@ -1,4 +1,4 @@
-//! The state of the links to the broker, for health checks and the page.
+//! Tracks the state of the links to the broker, for health checks and the dashboard.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -8,7 +8,7 @@ use resources_service::lock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-/// The state of a link and since when it holds.
+/// The state of a link to the broker, and when it began.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
@@ -16,24 +16,24 @@ pub struct Link {
     /// What the link is doing.
     #[serde(flatten)]
     pub state: LinkState,
-    /// Since when: milliseconds since the Unix epoch, UTC.
+    /// When the state began, in milliseconds since the Unix epoch.
     pub since_ms: u64,
 }
 
-/// What a link is doing, from best to worst.
+/// The state of a link, ordered from best to worst.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 #[serde(tag = "state", rename_all = "lowercase")]
 pub enum LinkState {
-    /// Connected, declared, running.
+    /// The link is connected, and messages can flow.
     Up,
-    /// The first attempt is under way. A bus shows it only until all its links were up; a link that
-    /// is made later counts once it is up or fails.
+    /// The first attempt is in progress. A bus has this state only until all its links have been
+    /// up. A link that is added later counts once it is up or has failed.
     Connecting,
     /// Connected, but the broker accepts nothing for now (a memory or disk alarm).
     Blocked {
-        /// The broker's words.
+        /// The broker's reason.
         reason: String,
     },
     /// Broken; it is being retried.
@@ -41,9 +41,9 @@ pub enum LinkState {
         /// What broke it, without any password.
         reason: String,
     },
-    /// The broker refused a link that was never up, of a bus that was never up; it is not retried.
+    /// The broker refused the link before it or its bus was ever up. It is not retried.
     Refused {
-        /// The broker's words.
+        /// The broker's reason.
         reason: String,
     },
     /// Closed by this process.
@@ -57,8 +57,7 @@ impl LinkState {
         matches!(self, Self::Up)
     }
 
-    /// The routing key of a message that broke the link because the broker refused it, and the user
-    /// it refused it for.
+    /// The routing key and the user, if the link is down because the broker refused a message.
     #[must_use]
     pub fn refused_key(&self) -> Option<(&str, &str)> {
         let Self::Down { reason } = self else { return None };
@@ -72,14 +71,14 @@ impl LinkState {
     }
 }
 
-/// Why NATS did not take a message, in words that [`LinkState::refused_key`] reads.
+/// The reason for a key that NATS refused, in the form that [`LinkState::refused_key`] parses.
 pub(super) fn refusal_of_key(user: Option<&str>, key: &str, subject: &str) -> String {
     let user = user.map(|user| format!(" for user '{user}'")).unwrap_or_default();
     format!("access to topic '{key}' refused{user}; allow this user to publish to `{subject}`")
 }
 
 impl Link {
-    /// `state`, since now.
+    /// A link that enters `state` now.
     #[must_use]
     pub fn since_now(state: LinkState) -> Self {
         Self { state, since_ms: now_ms() }
@@ -92,7 +91,8 @@ impl Link {
     }
 }
 
-/// The states of several links, each on a watch of its own, and the worst of them on another.
+/// Holds a watch channel with the state of each link, and another one with the worst of these
+/// states.
 #[derive(Debug)]
 pub(super) struct LinkBoard {
     links: Mutex<Vec<Arc<watch::Sender<Link>>>>,
@@ -108,7 +108,7 @@ impl LinkBoard {
         Self { links: Mutex::default(), worst, was_up: AtomicBool::new(false) }
     }
 
-    /// A board for links that are always retried, like those of a bus that was up.
+    /// A board whose links are always retried, as if the bus had already been up.
     pub(super) fn isolated() -> Self {
         Self { was_up: AtomicBool::new(true), ..Self::new() }
     }
@@ -130,13 +130,13 @@ impl LinkBoard {
         self.show_worst();
     }
 
-    /// The link is no longer wanted.
+    /// Removes a link that is no longer needed.
     pub(super) fn remove(&self, link: &Arc<watch::Sender<Link>>) {
         lock(&self.links).retain(|other| !Arc::ptr_eq(other, link));
         self.set(link, LinkState::Closed);
     }
 
-    /// The bus is closed.
+    /// Marks all links as closed.
     pub(super) fn close(&self) {
         for link in lock(&self.links).iter() {
             change(link, LinkState::Closed);
@@ -165,7 +165,7 @@ impl LinkBoard {
     }
 }
 
-/// Shows another state; watchers are not woken for the same one.
+/// Sets the state of a link. Watchers are not woken if it is unchanged.
 fn change(link: &watch::Sender<Link>, state: LinkState) {
     link.send_if_modified(|shown| {
         let changed = shown.state != state;

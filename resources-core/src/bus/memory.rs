@@ -1,8 +1,8 @@
-//! The transport inside one process: the same topics, queues and acknowledgements as over
-//! RabbitMQ, without a broker. For `resources up` on one machine, and for tests.
+//! Implements the in-process transport, with the same topics, queues and acknowledgements as
+//! RabbitMQ. `resources up` and tests use it.
 //!
-//! Nothing survives a restart, and the bounds are those of a process, not of a broker. Some methods
-//! are `async` only because their counterparts over RabbitMQ wait.
+//! Nothing survives a restart, and the queues are much smaller than a broker's. Some methods are
+//! `async` only because those of the other transports are.
 
 mod queue;
 mod subscription;
@@ -22,7 +22,7 @@ use super::topology::{ListenerName, Queue};
 use super::{Delivery, Message, PublishError, Source};
 use crate::contract::{Kind, Report};
 
-/// A handle on the broker of this process. It is its publisher as well.
+/// A handle to the in-process broker, which is also its publisher.
 #[derive(Debug, Clone)]
 pub(super) struct Bus(Arc<Broker>);
 
@@ -33,7 +33,7 @@ type Queues = BTreeMap<QueueId, MemoryQueue>;
 #[derive(Debug)]
 struct Broker {
     queues: Mutex<Queues>,
-    /// Notified when a message was published or given back, and when the bus closes.
+    /// Notified when a message is published or requeued, and when the bus closes.
     changed: Notify,
     link: watch::Sender<Link>,
 }
@@ -41,7 +41,7 @@ struct Broker {
 /// Identifies a queue.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum QueueId {
-    /// One of those that every part declares.
+    /// One of the queues that every service declares.
     Common(Queue),
     /// The queue that listeners with this name share.
     Named(ListenerName),

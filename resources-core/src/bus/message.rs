@@ -1,4 +1,4 @@
-//! What is published and what is received.
+//! Defines the messages that are published and received, and their positions and receipts.
 
 use bytes::Bytes;
 use resources_model::fingerprint;
@@ -14,7 +14,7 @@ pub struct Message {
     pub topic: Topic,
     /// The body, JSON in UTF-8.
     pub body: Bytes,
-    /// When its subject happened: milliseconds since the Unix epoch, UTC.
+    /// When the reported event happened, in milliseconds since the Unix epoch.
     pub timestamp_ms: u64,
     /// The trace it belongs to.
     pub trace: TraceParent,
@@ -24,7 +24,7 @@ impl Message {
     /// Makes a message of `value` as JSON.
     ///
     /// # Errors
-    /// Only for types that JSON cannot hold, such as maps whose keys are not text.
+    /// Only for types that JSON cannot represent, such as maps whose keys are not strings.
     pub fn json<T: Serialize>(
         topic: Topic,
         value: &T,
@@ -35,12 +35,12 @@ impl Message {
     }
 }
 
-/// A message received.
+/// A received message.
 #[derive(Debug, Clone)]
 pub struct Delivery {
-    /// The routing key it came with, unchecked.
+    /// The routing key, not validated.
     pub topic: Box<str>,
-    /// The body, unchecked.
+    /// The body, not validated.
     pub body: Bytes,
     /// The sender's time of the message: milliseconds since the Unix epoch, UTC. RabbitMQ
     /// carries whole seconds.
@@ -53,7 +53,8 @@ pub struct Delivery {
     pub offset: Option<u64>,
     /// Why it was rejected, when it comes from the rejected queue.
     pub rejection: Option<Box<str>>,
-    /// Acknowledges it; see [`Subscription::acknowledge_through`](super::Subscription::acknowledge_through).
+    /// The handle for acknowledging the delivery; see
+    /// [`Subscription::acknowledge_through`](super::Subscription::acknowledge_through).
     pub receipt: Receipt,
 }
 
@@ -94,14 +95,14 @@ impl<'a> From<&'a Message> for MessageInfo<'a> {
     }
 }
 
-/// The position of one message in a stream, to go on behind it later: after a reconnect, or in
-/// another process that has stored it.
+/// The position of one message in a stream, from which reading can resume after a reconnect or a
+/// restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Position {
-    /// Counts the messages of the stream since it was declared, from 0.
+    /// The message's number since the stream was declared, from 0.
     pub offset: u64,
-    /// The [`fingerprint`](fn@fingerprint) of the message's body. Another one at this offset means
-    /// that the stream was deleted and declared again.
+    /// The [`fingerprint`](fn@fingerprint) of the message's body. A different fingerprint at this
+    /// offset means that the stream was deleted and declared again.
     pub fingerprint: u64,
 }
 
@@ -116,7 +117,7 @@ impl Position {
 /// Identifies one delivery of one subscription, to acknowledge it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Receipt {
-    /// The session of the subscription that delivered it; tags of another mean nothing.
+    /// The session that delivered the message. A tag is only valid within its session.
     pub(super) session: u64,
     /// Counts the deliveries of a session, from 1.
     pub(super) tag: u64,
@@ -129,7 +130,7 @@ impl Receipt {
         self.session == other.session
     }
 
-    /// Whether it is of an earlier delivery of the same session.
+    /// Whether this delivery came before `other`, in the same session.
     pub(super) const fn is_before(&self, other: &Self) -> bool {
         self.is_same_session(other) && self.tag < other.tag
     }

@@ -1,7 +1,7 @@
-//! The transport over NATS with JetStream, and the only place that names async-nats.
+//! Implements the transport for NATS with JetStream. No other module uses async-nats.
 //!
-//! Only the library's core client is used. Its JetStream client reconnects and recreates consumers by
-//! itself, which is the job of `session` here.
+//! Only the library's core client is used. Its JetStream client reconnects and recreates consumers
+//! by itself, which here is the job of the module `session`.
 
 mod api;
 mod buffer;

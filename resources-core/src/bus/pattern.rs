@@ -1,4 +1,4 @@
-//! Topic patterns: which routing keys a binding takes.
+//! Defines topic patterns, which select the routing keys of a binding.
 
 use resources_model::checked_text;
 
@@ -18,7 +18,7 @@ pub struct PatternError {
 }
 
 impl Pattern {
-    /// Checks `text`.
+    /// Validates `text`.
     ///
     /// # Errors
     /// Says which rule the text breaks.
@@ -53,10 +53,10 @@ impl From<Kind> for Pattern {
 
 checked_text!(Pattern, PatternError);
 
-/// Greedy matching with one point of return: only the number of words that the last `#` took can
-/// still change, so the time is at most words × words, without recursion.
+/// Matches greedily, and backtracks only to the last `#`. So the time is at most the product of the
+/// two word counts, without recursion.
 fn matches(pattern: &str, key: &str) -> bool {
-    // The empty key has no word, unlike a key of empty words.
+    // The empty key has no words, whereas `split` would yield one empty word.
     let words: Vec<&str> = if key.is_empty() { Vec::new() } else { key.split('.').collect() };
     let pattern: Vec<&str> = pattern.split('.').collect();
     let (mut at_pattern, mut at_word) = (0, 0);

@@ -1,4 +1,4 @@
-//! Publishing: to the exchange, or into the rejected queue.
+//! Publishes messages to the exchange or to the rejected queue, over any transport.
 
 use std::time::Instant;
 
@@ -16,14 +16,14 @@ use crate::telemetry::{Span, metrics};
 pub struct Publisher(pub(super) Transport<amqp::Publisher, nats::Publisher, memory::Publisher>);
 
 impl Publisher {
-    /// The state of the link it publishes over; the other links of its bus do not show here.
+    /// Watches the state of this publisher's link, regardless of the bus's other links.
     #[must_use]
     pub fn link(&self) -> watch::Receiver<Link> {
         over_transport!(&self.0, publisher => publisher.link())
     }
 
-    /// Publishes `message` and waits for its confirm; waits for the link first when it is down,
-    /// and for room when the window of unconfirmed messages is full.
+    /// Publishes `message` and waits for its confirm. It first waits while the link is down, or
+    /// while the window of unconfirmed messages is full.
     ///
     /// Many calls may be in flight; messages leave in the order in which the calls were first
     /// polled. Calls that fail with `LinkDown` fail together, in no order. A call that is
@@ -45,7 +45,7 @@ impl Publisher {
     /// Like [`publish`](Self::publish), retried until the broker has it.
     ///
     /// # Errors
-    /// `Unroutable`, `Refused` and `Closed`, which do not pass by themselves.
+    /// `Unroutable`, `Refused` and `Closed`, which retrying cannot fix.
     pub async fn publish_until_confirmed(&self, message: &Message) -> Result<(), PublishError> {
         retry(|| self.publish(message)).await
     }
@@ -118,7 +118,7 @@ impl Publisher {
     }
 }
 
-/// Repeats an attempt to publish until it succeeds or fails for good.
+/// Repeats an attempt to publish until it succeeds or fails permanently.
 async fn retry<F>(attempt: impl Fn() -> F) -> Result<(), PublishError>
 where
     F: Future<Output = Result<(), PublishError>>,

@@ -1,4 +1,4 @@
-//! A TCP connection to a broker, directly or through a relay.
+//! Opens a TCP connection to a broker, directly or through a relay.
 
 use std::net::SocketAddr;
 

@@ -1,9 +1,9 @@
 //! Reaches the broker through the relay of a hub's web server: a WebSocket over HTTPS, with the
 //! broker's own TLS inside.
 //!
-//! lapin and async-nats take only TCP connections. So each tunnel has a port on loopback that accepts
-//! one connection. That connection carries TLS from end to end, so another program that takes the port
-//! first gains no login and reads nothing.
+//! lapin and async-nats accept only TCP connections, so each tunnel listens on a loopback port and
+//! accepts one connection. That connection carries end-to-end TLS, so another program that connects
+//! first gains no credentials and reads nothing.
 
 mod frames;
 mod http;
@@ -30,7 +30,7 @@ use super::session::SessionError;
 use super::tls::TlsFiles;
 use super::via::{self, Via};
 
-/// Time limit for each of the proxy's answer, the TLS handshake and the relay's answer.
+/// The timeout for each step: the proxy's response, the TLS handshake and the relay's response.
 const STEP_LIMIT: Duration = Duration::from_secs(10);
 
 /// An open WebSocket to the relay, and the port on loopback that leads into it.
@@ -41,7 +41,8 @@ pub(super) struct Tunnel {
 }
 
 impl Tunnel {
-    /// Boxed, so that a direct connection does not pay for its state.
+    /// Opens the WebSocket. The future is boxed, so that a direct connection does not pay for its
+    /// size.
     pub(super) fn open<'a>(
         via: &'a Via,
         tls: &'a TlsFiles,
@@ -57,15 +58,16 @@ impl Tunnel {
         .boxed()
     }
 
-    /// A connection to the broker. The tunnel ends with it.
+    /// Connects to the broker through the tunnel, which ends with that connection.
     pub(super) async fn connect(self) -> Result<TcpStream, SessionError> {
         let tcp = TcpStream::connect(self.address).await.map_err(no_loopback)?;
         self.start(Some(tcp.local_addr().map_err(no_loopback)?)).detach();
         Ok(tcp)
     }
 
-    /// Carries the first connection to [`address`](Self::address), if it comes from `client`. Without
-    /// a `client`, drop the handle when your own connection fails: a stranger may have been first.
+    /// Forwards the first connection to [`address`](Self::address), if it comes from `client`.
+    /// Without a `client`, drop the handle if your own connection fails, because another program
+    /// may have been first.
     pub(super) fn start(self, client: Option<SocketAddr>) -> AbortOnDropHandle<()> {
         let Self { socket, entrance, .. } = self;
         let carry = async move {
@@ -88,7 +90,7 @@ impl Tunnel {
     }
 }
 
-/// Checks at the start what every connection will need.
+/// Validates at startup the settings that every connection will need.
 pub(super) fn check(via: &Via, tls: &TlsFiles) -> Result<(), String> {
     tls.pinned_config()?;
     Proxy::from_environment(&via.host)?;
@@ -105,10 +107,10 @@ async fn open_socket(
     tls: &TlsFiles,
 ) -> Result<TlsStream<TcpStream>, String> {
     let for_thread = via.clone();
-    // On another thread, as a disk may be slow.
+    // Read on another thread, because a disk may be slow.
     let headers = spawn_blocking(move || for_thread.headers()).await;
     let headers = headers.map_err(|error| error.to_string())??;
-    // The client's certificate is for the broker alone.
+    // The client certificate is only for the broker.
     let config = TlsFiles { identity: None, ..tls.clone() }.client_config()?;
     let name = ServerName::try_from(via.host.name.clone()).map_err(|error| error.to_string())?;
 
@@ -134,7 +136,7 @@ async fn open_socket(
     }
 }
 
-/// A connection to the web server, directly or through `proxy`.
+/// Connects to the web server, directly or through `proxy`.
 async fn reach(via: &Via, proxy: Option<&Proxy>) -> Result<TcpStream, String> {
     let first = proxy.map_or(&via.host, |proxy| &proxy.host);
     let tcp = reach_hosts(std::slice::from_ref(first), &mut None).await.and_then(|(tcp, _)| {
@@ -157,7 +159,7 @@ async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> Result<T, Stri
     }
 }
 
-/// Reads `bytes` as each input of this module. For fuzzing.
+/// Runs every parser of this module on `bytes`. For fuzzing.
 pub(crate) fn read_any(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     if let Some(answer) = http::Answer::parse(&text) {

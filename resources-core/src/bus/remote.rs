@@ -1,4 +1,5 @@
-//! All links of one process to a broker outside of it.
+//! Implements the part of a bus that RabbitMQ and NATS share: it owns the links to an external
+//! broker, and starts publishers and subscriptions on them.
 
 use std::fmt::Debug;
 use std::num::NonZeroU16;

@@ -1,14 +1,14 @@
-//! The loop around every connection to a broker: connect, run, and after an error back off and
-//! connect again, until the bus closes. Each connection is one session of its link.
+//! Supervises every link to a broker: it connects, runs the link's worker, and after an error backs
+//! off and connects again, until the bus closes. Each connection is one session of its link.
 //!
-//! A transport says how to connect ([`Connector`]) and what to do over a connection ([`Worker`]).
-//! Recovery by a broker's client library is not used: confirms may hang through an outage, and old
-//! acknowledgements may reach new messages. Here every error ends the session and all that is in
-//! flight at once.
+//! A transport defines how to connect ([`Connector`]) and what to do over a connection
+//! ([`Worker`]). The client libraries' own recovery is not used, because their confirms may hang
+//! during an outage, and old acknowledgements may apply to new messages. Here every error ends the
+//! session, and immediately fails everything in flight.
 //!
-//! The wait before the next session is random: at first at most 0.1 s, later at most 3 s. In a
-//! cluster that session is with the next node. A login that is refused at the start ends the
-//! program, as somebody has to change it; later it is retried after at most 30 s.
+//! The wait before the next session is random: at most 0.1 s at first, and at most 3 s later. In a
+//! cluster the next session uses the next node. Credentials that are refused at startup end the
+//! program, because somebody has to fix them. A later refusal is retried after at most 30 s.
 
 mod outage_log;
 
@@ -33,10 +33,10 @@ use super::link::LinkBoard;
 use super::{Backoff, Link, LinkState};
 use crate::telemetry::metrics::{self, LinkMetrics};
 
-/// A session that was up for this long was healthy: the next wait is a short one again.
+/// A session that was up for this long counts as healthy, and resets the backoff.
 const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 
-/// Longest wait while the broker refuses us: somebody has to change something first.
+/// The longest wait while the broker refuses us. Somebody has to change something first.
 const MAX_WAIT_REFUSED: Duration = Duration::from_secs(30);
 
 /// How long closing one connection may take.
@@ -48,9 +48,9 @@ const CLOSE_LIMIT: Duration = Duration::from_secs(4);
 /// Why a session ended or could not begin.
 #[derive(Debug, Clone)]
 pub(super) enum SessionError {
-    /// No broker answered, or not in time; it may be starting.
+    /// No broker responded in time. It may be starting.
     Unreachable(String),
-    /// The broker refused the login, a right or a message.
+    /// The broker refused the credentials, a permission or a message.
     Refused(String),
 }
 
@@ -60,14 +60,15 @@ impl SessionError {
     }
 }
 
-/// What a broker reports besides its answers.
+/// A notification from the broker that is not the response to a request.
 #[derive(Debug)]
 pub(super) enum Event {
-    /// It accepts no messages for now (a memory or disk alarm), in its words.
+    /// The broker accepts no messages for now, as during a memory or disk alarm. Contains its
+    /// reason.
     Blocked(String),
-    /// It accepts messages again.
+    /// The broker accepts messages again.
     Unblocked,
-    /// It refused a request, in these words; the connection is still up.
+    /// The broker refused a request, with this reason. The connection is still up.
     Refused(String),
     /// The connection broke.
     Broken(SessionError),
@@ -78,19 +79,19 @@ pub(super) trait Connector: Send + Sync + 'static {
     /// One connection, logged in.
     type Connection: Send + Sync;
 
-    /// The broker as the log shows it: without a password.
+    /// Describes the broker for the log, without a password.
     fn broker(&self) -> String;
 
-    /// Connects, logs in and declares the topology. The broker lists the connection by `purpose`.
-    /// `node` is the address of the session before, if there was one, and gets that of this one: the
-    /// other nodes of a cluster are tried first.
+    /// Connects, logs in and declares the topology. The broker lists the connection under
+    /// `purpose`. `node` holds the address of the previous session, so that the other nodes of a
+    /// cluster are tried first, and is set to the new address.
     fn connect(
         &self,
         purpose: &'static str,
         node: &mut Option<SocketAddr>,
     ) -> impl Future<Output = Result<Self::Connection, SessionError>> + Send;
 
-    /// What the broker reports from now on; ends with the connection.
+    /// The broker's events from now on. The stream ends with the connection.
     fn events(connection: &Self::Connection) -> impl Stream<Item = Event> + Send;
 
     /// Closes a connection, which may be broken already.
@@ -110,8 +111,9 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
         ready(Ok(()))
     }
 
-    /// Works until the connection breaks, and returns why. Calls [`LinkStatus::up`] once messages
-    /// can flow. Dropped when the link closes or the broker reports that the connection broke.
+    /// Works until the connection breaks, and returns the reason. Calls [`LinkStatus::up`] once
+    /// messages can flow. The future is dropped when the link closes, or when an event reports a
+    /// broken connection.
     fn run(
         &mut self,
         connection: &C::Connection,
@@ -123,7 +125,8 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
         false
     }
 
-    /// Sends the last messages of a session, over a connection that may be broken. Has a time limit.
+    /// Sends the last messages of a session, over a connection that may be broken. The caller
+    /// applies a timeout.
     fn finish(&mut self, _connection: &C::Connection) -> impl Future<Output = ()> + Send {
         ready(())
     }
@@ -155,7 +158,7 @@ impl<C: Connector> Links<C> {
         }
     }
 
-    /// Links to the same broker whose state does not show on the bus.
+    /// A set of links to the same broker whose states do not affect the state of the bus.
     pub(super) fn isolated(&self) -> Self
     where
         C: Clone,
@@ -168,7 +171,7 @@ impl<C: Connector> Links<C> {
         self.board.worst()
     }
 
-    /// Starts a link that lasts until `closing`, and gives its state.
+    /// Starts a link that lasts until `closing` is cancelled, and returns a watch of its state.
     pub(super) fn start(
         &self,
         closing: CancellationToken,
@@ -213,7 +216,7 @@ impl<C: Connector> Links<C> {
     }
 }
 
-/// One link, as its worker and its loop see it.
+/// The status of one link, shared by its worker and its loop.
 #[derive(Debug)]
 pub(super) struct LinkStatus {
     board: Arc<LinkBoard>,
@@ -226,17 +229,17 @@ pub(super) struct LinkStatus {
     metrics: LinkMetrics,
     /// Whether all other links were up before this one was made.
     bus_was_up: bool,
-    /// Whether messages could ever flow over it.
+    /// Whether the link has ever been up.
     ever_up: AtomicBool,
     /// Since when messages can flow over the current session.
     up_since: Mutex<Option<Instant>>,
-    /// Whether the session before this one broke because a message was refused, so that this one
-    /// may break at the same message.
+    /// Whether the previous session broke because a message was refused. The current one may break
+    /// at the same message, so its recovery is not logged until it has lasted.
     is_in_doubt: AtomicBool,
 }
 
 impl LinkStatus {
-    /// Messages can flow.
+    /// Reports that messages can flow.
     pub(super) fn up(&self) {
         if self.ever_up.swap(true, Ordering::Relaxed) {
             self.metrics.reconnected();
@@ -253,7 +256,7 @@ impl LinkStatus {
         tracing::info!(broker, "{purpose} link to {broker} is up");
     }
 
-    /// Logs that a session in doubt is up, once it has lasted. Never ends.
+    /// Logs an unconfirmed recovery once the session has lasted. This future never completes.
     async fn log_up_when_it_lasts(&self) -> Infallible {
         if self.is_in_doubt.load(Ordering::Relaxed) {
             sleep(HEALTHY_AFTER).await;
@@ -273,14 +276,14 @@ impl LinkStatus {
         }
     }
 
-    /// How long the session that just ended was up; `None` when it never was. Connecting to a
-    /// silent broker takes long, too, and does not count.
+    /// How long the session that just ended was up; `None` if it never was. The time spent
+    /// connecting does not count, which can be long with an unresponsive broker.
     fn take_up_time(&self) -> Option<Duration> {
         lock(&self.up_since).take().map(|since| since.elapsed())
     }
 
-    /// Whether a refusal may pass by itself, as a bound on connections or somebody's mistake does:
-    /// messages could flow with these settings before.
+    /// Whether a refusal is worth retrying, because these settings have worked before. The cause
+    /// may then be temporary, such as a connection limit or an operator's error.
     fn retries_refusals(&self) -> bool {
         self.bus_was_up || self.ever_up.load(Ordering::Relaxed)
     }
@@ -329,7 +332,7 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
     worker.ended();
 }
 
-/// One connection from beginning to end; `None` when the link closes.
+/// Runs one session, and returns why it ended; `None` if the link was closed.
 async fn run_session<C: Connector>(
     connector: &C,
     link: &LinkStatus,
@@ -363,7 +366,7 @@ async fn run_session<C: Connector>(
     error
 }
 
-/// Shows alarms of the broker while the connection lives, and returns why it broke.
+/// Updates the link's state from the broker's events, and returns why the connection broke.
 async fn follow_events(
     events: impl Stream<Item = Event>,
     link: &LinkStatus,

@@ -1,4 +1,4 @@
-//! Settings of a bus, checked before it is opened.
+//! Defines the flags and settings of a bus, and validates them before it is opened.
 
 use std::path::PathBuf;
 
@@ -18,20 +18,20 @@ pub struct BusArgs {
     /// The broker URL: `amqp://…` for RabbitMQ, `nats://…` for NATS, or `memory:` for an in-process
     /// broker.
     ///
-    /// The full forms are `amqp://user:password@host:5672/vhost` and `nats://user:password@host:4222`.
-    /// Use `amqps://` and `tls://` for TLS. Separate the nodes of a cluster with commas, as in
-    /// `amqp://user:password@node-1,node-2/vhost`.
+    /// The full forms are `amqp://user:password@host:5672/vhost` and
+    /// `nats://user:password@host:4222`. Use `amqps://` and `tls://` for TLS. Separate the nodes of
+    /// a cluster with commas, as in `amqp://user:password@node-1,node-2/vhost`.
     ///
     /// RabbitMQ: the default virtual host is `/`, written `%2f`. The query may set `heartbeat`
     /// (seconds), `frame_max` (bytes, at least 8192) and `auth_mechanism` (`plain` or `external`).
     ///
-    /// NATS: `nats://token@host` authenticates with a token. The query may set `inbox` (a prefix) and
-    /// `replicas` (of new streams; 3 in a cluster).
+    /// NATS: `nats://token@host` authenticates with a token. The query may set `inbox` (a prefix)
+    /// and `replicas` (of new streams; 3 in a cluster).
     ///
-    /// Both: `via=https://hub.example.com` in the query connects through the relay of that dashboard,
-    /// and honours `HTTPS_PROXY`. It requires TLS and `--broker-ca-file`. `via_headers` names a file
-    /// with extra headers for that request.
-    // A string here: an error of the argument parser would print the password.
+    /// Both: `via=https://hub.example.com` in the query connects through the relay of that
+    /// dashboard, and honours `HTTPS_PROXY`. It requires TLS and `--broker-ca-file`. `via_headers`
+    /// names a file with extra headers for that request.
+    // This is a plain string, because an error from the argument parser would print the password.
     #[arg(
         long,
         value_name = "URL",
@@ -44,8 +44,8 @@ pub struct BusArgs {
 
     /// Read the broker URL from this file instead of `--broker-url`.
     ///
-    /// This keeps the password out of the environment and the process list. New credentials in the file
-    /// take effect without a restart.
+    /// This keeps the password out of the environment and the process list. New credentials in the
+    /// file take effect without a restart.
     // Both at once are an error, because one of them would be ignored.
     #[arg(
         long,
@@ -85,14 +85,14 @@ pub struct BusArgs {
     pub exchange: String,
 }
 
-/// Settings of a bus, checked.
+/// The validated settings of a bus.
 #[derive(Debug, Clone)]
 pub struct BusConfig {
     /// Where the broker is.
     pub url: BrokerUrl,
     /// Certificates and key for TLS.
     pub tls: TlsFiles,
-    /// Where login, certificates and key were read from.
+    /// The files from which the credentials, certificates and key were read.
     pub files: BusFiles,
     /// Names of exchanges and queues.
     pub names: Names,
@@ -135,7 +135,7 @@ impl BusArgs {
 }
 
 impl BusConfig {
-    /// A broker inside this process, with the usual names.
+    /// The settings for an in-process broker, with the default names.
     #[must_use]
     pub fn in_memory(application: &str) -> Self {
         Self {

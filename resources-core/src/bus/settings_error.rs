@@ -1,4 +1,4 @@
-//! Why the settings of a bus cannot be used.
+//! Defines the error for bus settings that cannot be used.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ use super::broker_url::BrokerUrlError;
 /// Why the settings of a bus cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum BusSettingsError {
-    /// The URL is not one of a broker.
+    /// The broker URL is invalid.
     #[error("broker URL: {0}")]
     Url(#[from] BrokerUrlError),
     /// A file cannot be read.
@@ -17,7 +17,7 @@ pub enum BusSettingsError {
     File {
         /// The file.
         path: PathBuf,
-        /// Why not.
+        /// The cause.
         source: std::io::Error,
     },
     /// A PEM file cannot be parsed, or holds something else.
@@ -28,7 +28,7 @@ pub enum BusSettingsError {
     Pem {
         /// The file.
         path: PathBuf,
-        /// What it should hold.
+        /// What the file should contain.
         wanted: &'static str,
     },
     /// The exchange's name cannot be used.
@@ -36,7 +36,8 @@ pub enum BusSettingsError {
     Exchange(String),
 }
 
-/// A program that uses the library gets here with a URL or a key in place of its file.
+/// Hides secrets in `path`, because a caller of the library may pass a URL or a key instead of a
+/// file.
 fn without_secrets(path: &Path) -> String {
     let path = path.to_string_lossy();
     Secrets::certain([&*path]).hide(&path)

@@ -1,4 +1,4 @@
-//! What a subscription reads, and where in it to begin.
+//! Defines what a subscription reads, and where in a stream it begins.
 
 use std::time::Duration;
 
@@ -11,27 +11,29 @@ use crate::contract::Kind;
 pub enum Source {
     /// The queue of all measures, shared by its consumers: each message goes to one of them.
     Measures,
-    /// The stream of all analyses, with the removals of hosts. Every consumer reads all of it, from
-    /// where it chooses.
+    /// The stream of all analyses and host removals. Every consumer reads all of it, from the start
+    /// that it chooses.
     Analyses(Start),
-    /// The stream of all alerts, acknowledgements, silences and reports, likewise.
+    /// The stream of all alerts, acknowledgements, silences and reports. Every consumer reads all
+    /// of it.
     Alerts(Start),
-    /// The queue of rejected messages, shared.
+    /// The queue of rejected messages, shared by its consumers.
     Rejected,
-    /// What matches one of the patterns, in a durable queue that all listeners with this name
-    /// share: each message goes to one of them, and waits while none is running. Bounded: when it
-    /// is full, its oldest messages are rejected, or over NATS new ones are not accepted.
-    /// Patterns are only ever added to such a queue: what
-    /// an earlier listener subscribed to keeps coming until the queue is deleted. So may messages
-    /// that their sender had copied here, whatever their routing key is; the reader has to check it.
+    /// The messages that match one of the patterns, in a durable queue that all listeners with this
+    /// name share. Each message goes to one of them, and waits while none is running. When the
+    /// queue is full, RabbitMQ rejects its oldest messages, and NATS accepts no new ones.
+    ///
+    /// Patterns are only ever added to such a queue, so the messages for an earlier listener's
+    /// patterns keep arriving until the queue is deleted. A sender can also have a message with any
+    /// routing key copied here. The reader must therefore check the key.
     Named {
         /// The name these listeners share.
         name: ListenerName,
-        /// What they subscribe to.
+        /// The patterns that they subscribe to.
         patterns: Vec<Pattern>,
     },
-    /// Everything published from now on that matches one of the patterns, in a queue of this
-    /// subscription's own. Bounded: while the link is down or the reader is slow, the oldest
+    /// The messages that are published from now on and match one of the patterns, in a private
+    /// queue. The queue is bounded: while the link is down or the reader is slow, the oldest
     /// messages are dropped.
     Patterns(Vec<Pattern>),
 }
@@ -41,7 +43,7 @@ impl Source {
     /// no stream holds all of them.
     #[must_use]
     pub fn with_history(pattern: &Pattern, start: Start) -> Option<Self> {
-        // The kind alone decides on the queue, whatever host stands before it.
+        // The kind alone decides the queue, whatever the host is.
         match Queue::of(Kind::of_key(pattern.as_str())?) {
             Queue::Analyses => Some(Self::Analyses(start)),
             Queue::Alerts => Some(Self::Alerts(start)),
@@ -49,7 +51,7 @@ impl Source {
         }
     }
 
-    /// Names its link in logs, in metrics and in the broker's list of connections.
+    /// The name of this source's link in logs, in metrics and in the broker's list of connections.
     pub(super) const fn purpose(&self) -> &'static str {
         match self {
             Self::Measures => "measures",
@@ -61,7 +63,7 @@ impl Source {
         }
     }
 
-    /// Where it begins, when it is a stream.
+    /// Where reading begins, if the source is a stream.
     pub(super) const fn start(&self) -> Option<Start> {
         match self {
             Self::Analyses(start) | Self::Alerts(start) => Some(*start),
@@ -69,7 +71,7 @@ impl Source {
         }
     }
 
-    /// Begins elsewhere, when it is a stream.
+    /// Changes where reading begins, if the source is a stream.
     pub(super) const fn set_start(&mut self, new: Start) {
         if let Self::Analyses(start) | Self::Alerts(start) = self {
             *start = new;
@@ -84,8 +86,8 @@ pub enum Start {
     Next,
     /// With the oldest message.
     First,
-    /// Behind the message at this position, when the stream still holds it; otherwise with the
-    /// oldest: it was dropped for its age, or the stream was deleted and declared again.
+    /// After the message at this position. If that message has expired, or the stream was deleted
+    /// and declared again, with the oldest message.
     After(Position),
     /// With what was published this long ago; at least a second.
     Ago(Duration),
@@ -98,7 +100,7 @@ pub(super) fn log_missed(kind: &str, missed: u64) {
     }
 }
 
-/// Logs that the stream of this `kind` is another one than that which held `last`.
+/// Logs that the stream of this `kind` was recreated since the position `last` was read.
 pub(super) fn log_recreated(kind: &str, last: Position) {
     tracing::warn!(
         offset = last.offset,

@@ -1,4 +1,4 @@
-//! Receiving and acknowledging.
+//! Receives and acknowledges messages, over any transport.
 
 use tokio::sync::watch;
 use tokio::task::coop::consume_budget;
@@ -6,10 +6,11 @@ use tokio::task::coop::consume_budget;
 use super::{Delivery, Link, Pattern, Receipt, Transport, amqp, memory, nats, over_transport};
 use crate::telemetry::metrics;
 
-/// Most messages of one [chunk](Subscription::next_chunk): enough to share the cost of a wake-up.
+/// The maximum number of messages in a [chunk](Subscription::next_chunk). It is enough to amortize
+/// the cost of a wake-up.
 const MAX_CHUNK_MESSAGES: usize = 256;
 
-/// Bytes of bodies after which a chunk is complete.
+/// A chunk is complete once its bodies have this many bytes.
 const MAX_CHUNK_BYTES: usize = 256 * 1024;
 
 type Inner = Transport<Box<amqp::Subscription>, nats::Subscription, memory::Subscription>;
@@ -18,9 +19,9 @@ type Inner = Transport<Box<amqp::Subscription>, nats::Subscription, memory::Subs
 #[derive(Debug)]
 pub struct Subscription {
     inner: Inner,
-    /// One of these matches each message that is handed on; empty for any.
+    /// Only messages that match one of these patterns are returned. If it is empty, all are.
     patterns: Vec<Pattern>,
-    /// Messages that none of them matches, to be acknowledged; at most the prefetch.
+    /// The receipts of skipped messages that must still be acknowledged; at most the prefetch.
     skipped: Vec<Receipt>,
     has_skipped: bool,
 }
@@ -30,19 +31,19 @@ impl Subscription {
         Self { inner, patterns, skipped: Vec::new(), has_skipped: false }
     }
 
-    /// The state of the link it reads over; the other links of its bus do not show here.
+    /// Watches the state of this subscription's link, regardless of the bus's other links.
     #[must_use]
     pub fn link(&self) -> watch::Receiver<Link> {
         over_transport!(&self.inner, subscription => subscription.link())
     }
 
-    /// The next message; `None` once the bus is closed. Safe to drop and call again.
+    /// The next message; `None` once the bus is closed. This is cancel safe.
     ///
-    /// Sends the acknowledgements that are due once it has waited for 20 ms; a reader that stops
-    /// calling it calls [`flush`](Self::flush).
+    /// It sends pending acknowledgements after waiting for 20 ms. A reader that stops calling it
+    /// must call [`flush`](Self::flush).
     pub async fn next(&mut self) -> Option<Delivery> {
         loop {
-            // Or they would use up the prefetch.
+            // Acknowledge skipped messages, or they would use up the prefetch.
             while let Some(receipt) = self.skipped.pop() {
                 self.acknowledge_one(receipt).await;
                 consume_budget().await;
@@ -54,8 +55,8 @@ impl Subscription {
         }
     }
 
-    /// The next message, when one has arrived already. To receive several at once, so that they
-    /// share the cost of a wake-up.
+    /// The next message, if one has already arrived. Use it to handle several messages in one
+    /// wake-up.
     pub fn try_next(&mut self) -> Option<Delivery> {
         loop {
             let next = over_transport!(&mut self.inner, subscription => subscription.try_next());
@@ -65,9 +66,9 @@ impl Subscription {
         }
     }
 
-    /// Counts a message, and skips one that no pattern matches. Its sender named another key in the
-    /// header CC or BCC, for which RabbitMQ before 4.0.3 checks no right: so the login of a tracker
-    /// can bring messages into any queue.
+    /// Counts a message, and skips it if no pattern matches. Its sender then named another key in
+    /// the header CC or BCC. RabbitMQ before 4.0.3 checks no permission for those, so a tracker's
+    /// credentials can put messages into any queue.
     fn matching(&mut self, delivery: Delivery) -> Option<Delivery> {
         let topic = &delivery.topic;
         metrics::bus().received(topic, delivery.redelivered);
@@ -77,7 +78,7 @@ impl Subscription {
         metrics::bus().skipped(topic);
         self.skipped.push(delivery.receipt);
         if !std::mem::replace(&mut self.has_skipped, true) {
-            // Escaped: the routing key may hold control characters.
+            // Escape the routing key, which may contain control characters.
             tracing::warn!(
                 ?topic,
                 "skipped a message on {topic:?}, which was not asked for: its sender had it copied \
@@ -87,8 +88,8 @@ impl Subscription {
         None
     }
 
-    /// The next messages that have arrived: one at least, at most 256 or 256 KiB of bodies; `None`
-    /// once the bus is closed. Safe to drop and call again.
+    /// Waits for a message, and returns it with those that have already arrived, up to 256 messages
+    /// or 256 KiB of bodies. Returns `None` once the bus is closed. This is cancel safe.
     pub async fn next_chunk(&mut self) -> Option<Vec<Delivery>> {
         let first = self.next().await?;
         let mut bytes = first.body.len();
@@ -107,28 +108,29 @@ impl Subscription {
     /// delete them. Receipts from before a reconnect are ignored, as the broker then delivers
     /// those messages again.
     ///
-    /// For a stream this only makes room for more; the reader itself stores where to resume.
-    /// Acknowledgements go out in batches, or after 20 ms while [`next`](Self::next) waits.
+    /// For a stream this only frees prefetch, and the reader must store where to resume.
+    /// Acknowledgements are sent in batches, or after 20 ms while [`next`](Self::next) waits.
     pub async fn acknowledge_through(&mut self, receipt: Receipt) {
-        // These are acknowledged with it.
+        // This acknowledgement covers the earlier skipped messages too.
         self.skipped.retain(|skipped| !skipped.is_before(&receipt));
         over_transport!(&mut self.inner, subscription => {
             subscription.acknowledge_through(receipt).await;
         });
     }
 
-    /// Acknowledges the delivery of `receipt` and no other, at once. Not to be mixed with
-    /// [`acknowledge_through`](Self::acknowledge_through) on one subscription, nor called twice.
+    /// Immediately acknowledges only the delivery of `receipt`. Do not call it twice for one
+    /// receipt, or mix it with [`acknowledge_through`](Self::acknowledge_through) on one
+    /// subscription.
     ///
-    /// Returns whether it was sent; a receipt from before a reconnect is not, as the broker then
-    /// delivers the message again.
+    /// Returns whether the acknowledgement was sent. It is not sent for a receipt from before a
+    /// reconnect, because the broker then delivers the message again.
     pub async fn acknowledge_one(&mut self, receipt: Receipt) -> bool {
         over_transport!(&mut self.inner, subscription => {
             subscription.acknowledge_one(receipt).await
         })
     }
 
-    /// Sends the acknowledgements that are due; to be called before the bus is closed.
+    /// Sends the pending acknowledgements. Call it before the bus is closed.
     pub async fn flush(&mut self) {
         over_transport!(&mut self.inner, subscription => subscription.flush().await);
     }

@@ -1,4 +1,4 @@
-//! Certificates and keys for TLS.
+//! Builds the TLS configuration for a broker from PEM certificates and keys.
 
 use std::fmt;
 
@@ -13,17 +13,17 @@ use x509_cert::der::Decode as _;
 /// A client's certificate chain and its private key, as PEM texts.
 pub(super) type Identity = (Vec<u8>, Vec<u8>);
 
-/// PEM texts for TLS, already read.
+/// The contents of the PEM files for TLS.
 #[derive(Clone, Default)]
 pub struct TlsFiles {
-    /// Certificates to trust besides the system's.
+    /// CA certificates to trust in addition to the system's.
     pub authorities: Option<String>,
-    /// By which the client proves who it is.
+    /// The client certificate chain and its private key.
     pub identity: Option<Identity>,
 }
 
 impl TlsFiles {
-    /// How a client connects with these texts. Without authorities of the system, as in a container,
+    /// The TLS configuration for a client. If the system has no CA certificates, as in a container,
     /// those in [`authorities`](Self::authorities) suffice.
     ///
     /// # Errors
@@ -32,8 +32,9 @@ impl TlsFiles {
         self.config_with(load_native_certs().certs)
     }
 
-    /// The same without the authorities of the system, for the broker behind a relay. A proxy that ends
-    /// TLS has a certificate of one of those for the hub's name, and could pose as the broker.
+    /// Like [`client_config`](Self::client_config), but without the system's CAs, for a broker
+    /// behind a relay. A reverse proxy that terminates TLS has a certificate from one of those CAs
+    /// for the hub's name, and could pose as the broker.
     pub(super) fn pinned_config(&self) -> Result<ClientConfig, String> {
         if self.authorities.is_none() {
             return Err(
@@ -81,15 +82,15 @@ pub(super) fn holds_certificates(pem: &[u8]) -> bool {
     certificates(pem).is_some()
 }
 
-/// When the certificate `der` ends, in milliseconds since the Unix epoch; `None` when it cannot be
-/// read.
+/// When the certificate `der` expires, in milliseconds since the Unix epoch; `None` if it cannot be
+/// parsed.
 #[must_use]
 pub fn certificate_end_ms(der: &[u8]) -> Option<u64> {
     let end = Certificate::from_der(der).ok()?.tbs_certificate.validity.not_after;
     u64::try_from(end.to_unix_duration().as_millis()).ok()
 }
 
-/// When each of the certificates in `pem` ends, likewise.
+/// When each certificate in `pem` expires, in milliseconds since the Unix epoch.
 #[must_use]
 pub fn certificate_ends_ms(pem: &[u8]) -> Vec<u64> {
     let certificates = CertificateDer::pem_slice_iter(pem).filter_map(Result::ok);

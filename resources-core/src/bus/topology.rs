@@ -1,7 +1,7 @@
-//! The names of exchanges and queues, and the bounds that hold for them.
+//! Defines the names of the exchanges and queues, and their limits.
 //!
-//! Every part declares all of it, so that start order does not matter; only the queues of
-//! listeners with a name are declared by those listeners alone.
+//! Every service declares all of them, so the start order does not matter. The only exception is
+//! the queue of a named listener, which that listener declares.
 
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ impl Names {
         format!("{}.analyses", self.exchange)
     }
 
-    /// The stream of alerts, and of what people say to them: acknowledgements and silences.
+    /// The stream of alerts, acknowledgements, silences and reports.
     #[must_use]
     pub fn alerts(&self) -> String {
         format!("{}.alerts", self.exchange)
@@ -71,7 +71,8 @@ impl Default for Names {
     }
 }
 
-/// The queues that every part declares. A stream is a queue whose messages stay when they are read.
+/// The queues that every service declares. A stream is a queue that keeps its messages after they
+/// are read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Queue {
     Measures,
@@ -87,7 +88,8 @@ impl Queue {
     pub(super) const fn of(kind: Kind) -> Self {
         match kind {
             Kind::Measure => Self::Measures,
-            // Readers forget a host between its analyses before and after that.
+            // Removals share the stream of analyses, so that readers know which came before a
+            // removal.
             Kind::Analysis | Kind::Removal => Self::Analyses,
             Kind::Alert | Kind::Acknowledgement | Kind::Silence => Self::Alerts,
         }
@@ -104,13 +106,13 @@ pub struct ListenerName(Box<str>);
 pub struct ListenerNameError(String);
 
 impl ListenerName {
-    /// Checks `text`.
+    /// Validates `text`.
     ///
     /// # Errors
     /// Says what is allowed.
     pub fn new(text: &str) -> Result<Self, ListenerNameError> {
         let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-        // With the longest name of an exchange before it, it still fits a broker's 255 bytes.
+        // Even after the longest exchange name, the queue's name fits a broker's 255 bytes.
         if (1..=50).contains(&text.len()) && text.bytes().all(allowed) {
             Ok(Self(text.into()))
         } else {
@@ -121,52 +123,52 @@ impl ListenerName {
 
 checked_text!(ListenerName, ListenerNameError);
 
-/// Most the queue of measures holds, in bytes, before its oldest messages move to the rejected
-/// queue: about a day of 10 hosts, or 15 minutes of 1,000, at one measure of 1 KB a second.
+/// The size limit of the queue of measures, beyond which its oldest messages move to the rejected
+/// queue. At one 1 KB measure a second, it holds about a day of 10 hosts, or 15 minutes of 1,000.
 pub(crate) const MEASURES_MAX_BYTES: i64 = 1 << 30;
 
-/// Deliveries of one measure before it is rejected: a message that crashes every analyzer must not
-/// do so without end.
+/// How often a measure is delivered before it is rejected. A message that crashes every analyzer
+/// must not do so forever.
 pub(crate) const MEASURES_DELIVERY_LIMIT: i64 = 20;
 
 /// Why a message is rejected at its limit of deliveries.
 pub(crate) const DELIVERED_TOO_OFTEN: &str =
     "it was delivered too often without being acknowledged";
 
-/// How long the stream of analyses keeps a message at least; whole days.
+/// The minimum retention of the stream of analyses, in whole days.
 pub(crate) const ANALYSES_MAX_AGE: Duration = Duration::from_hours(24);
 
-/// Most the stream of analyses holds, in bytes.
+/// The size limit of the stream of analyses.
 pub(crate) const ANALYSES_MAX_BYTES: i64 = 4 << 30;
 
 /// Size of a segment file of the stream, in bytes; retention drops whole segments.
 pub(crate) const ANALYSES_SEGMENT_BYTES: i64 = 64 << 20;
 
-/// How long the stream of alerts keeps a message at least; whole days.
+/// The minimum retention of the stream of alerts, in whole days.
 pub(crate) const ALERTS_MAX_AGE: Duration = Duration::from_hours(7 * 24);
 
-/// Most the stream of alerts holds, in bytes: about a million alerts.
+/// The size limit of the stream of alerts: about a million alerts.
 pub(crate) const ALERTS_MAX_BYTES: i64 = 256 << 20;
 
 /// Size of a segment file of the stream of alerts, in bytes.
 pub(crate) const ALERTS_SEGMENT_BYTES: i64 = 16 << 20;
 
-/// Most the rejected queue holds, in bytes, before its oldest messages are dropped.
+/// The size limit of the rejected queue, beyond which its oldest messages are dropped.
 pub(crate) const REJECTED_MAX_BYTES: i64 = 64 << 20;
 
-/// Deliveries of one rejected message before the broker drops it: practically no limit, because
-/// listing the queue takes its messages and gives them back. Newer brokers have a low default.
+/// How often a rejected message is delivered before the broker drops it. It is practically
+/// unlimited, because listing the queue receives and requeues its messages. Newer brokers have a
+/// low default.
 pub(crate) const REJECTED_DELIVERY_LIMIT: i64 = 1_000_000;
 
-/// Most the queue of listeners with a name holds, in bytes, before its oldest messages move to
-/// the rejected queue.
+/// The size limit of a named listener's queue, beyond which its oldest messages move to the
+/// rejected queue.
 pub(crate) const NAMED_MAX_BYTES: i64 = 256 << 20;
 
-/// Deliveries of one message to listeners with a name before it is rejected.
+/// How often a message is delivered to a named listener before it is rejected.
 pub(crate) const NAMED_DELIVERY_LIMIT: i64 = MEASURES_DELIVERY_LIMIT;
 
-/// Most a subscription to patterns holds while its reader is slow, in messages and in bytes,
-/// whichever it has first.
+/// The limits, in messages and in bytes, of what a pattern subscription holds for a slow reader.
 pub(crate) const PATTERNS_MAX_MESSAGES: i64 = 100_000;
 pub(crate) const PATTERNS_MAX_BYTES: i64 = NAMED_MAX_BYTES;
 

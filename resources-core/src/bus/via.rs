@@ -1,4 +1,4 @@
-//! The address of a relay, and the headers that a proxy in front of it asks for.
+//! Parses the address of a relay, and the extra headers that its reverse proxy may require.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -8,39 +8,40 @@ use url::Url;
 
 use super::host::Host;
 
-/// The path of the relay, below that of the page.
+/// The path of the relay, below the dashboard's path.
 pub const RELAY_PATH: &str = "/relay";
 
 /// Headers that the request for a WebSocket has already, or that would give it a body.
 const OWN_HEADERS: [&str; 6] =
     ["host", "upgrade", "connection", "origin", "content-length", "transfer-encoding"];
 
-/// The page of a hub whose web server relays connections to its broker.
+/// The dashboard URL of a hub whose web server relays connections to its broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Via {
     pub(super) host: Host,
-    /// Host and port as the header `Host` has them.
+    /// The host and port, as in the header `Host`.
     pub(super) authority: String,
-    /// The path of the page, without a slash at its end.
+    /// The dashboard's path, without a trailing slash.
     pub(super) base: String,
     pub(super) headers_file: Option<PathBuf>,
 }
 
 impl Via {
-    /// How the reason of a link begins when no web server answered. Other reasons are about an answer.
+    /// The start of a link's failure reason when no web server responded. All other reasons
+    /// describe a response.
     pub const UNREACHABLE: &str = "cannot reach the relay at";
 
-    /// Reads the address of the page, such as `https://hub.example.com/monitor`. Its text needs no
-    /// escapes in the query of a URL, or in quotes of a shell.
+    /// Parses the dashboard's URL, such as `https://hub.example.com/monitor`. It accepts only
+    /// characters that need no escaping in a URL's query or in shell quotes.
     ///
     /// # Errors
-    /// Says how to write one. Does not quote the text, which may hold a password.
+    /// Shows an example. It does not quote the text, which may contain a password.
     pub fn parse(text: &str) -> Result<Self, String> {
         let is_plain = |text: &str| {
             text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._~/:[]".contains(&byte))
         };
         let url = Url::parse(text).ok().filter(|url| url.scheme() == "https");
-        // A login, a query and a fragment each need another character.
+        // `is_plain` also excludes credentials, a query and a fragment, which need `@`, `?` or `#`.
         let via = url.filter(|url| is_plain(url.as_str())).and_then(|url| {
             let name = url.host_str()?;
             let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();

@@ -1,8 +1,8 @@
-//! Health of a service that serves no HTTP: a small file, and the check that reads it.
+//! Writes and checks the health file of a service that has no HTTP server.
 //!
 //! The file has the state of the link and the problems of the service's parts. It is rewritten
-//! every few seconds, so that a check in another process (a container's health check, a cron job)
-//! also notices a service that hangs or is gone.
+//! every few seconds, so that a check in another process, such as a container's health check or a
+//! cron job, also notices a service that is stuck or gone.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -43,8 +43,8 @@ pub struct HealthArgs {
     pub health_check: bool,
 }
 
-/// Writes the health file at `path` now, and starts to rewrite it every few seconds until `stop`;
-/// then it is removed.
+/// Writes the health file at `path` now, and then every few seconds. After `stop` the file is
+/// removed.
 pub(super) fn keep_file(
     path: &Path,
     mut link: watch::Receiver<Link>,
@@ -53,7 +53,7 @@ pub(super) fn keep_file(
     let path = path.to_owned();
     if let Err(error) = write(&path, &link.borrow_and_update()) {
         let reason = format!("--health-file {}: {error}", path.display());
-        // A full disk must not keep the service from its work.
+        // A full disk must not keep the service from working.
         if let wrong @ Failure::Settings(_) = Failure::caused_by(&error, reason) {
             return Err(wrong);
         }
@@ -68,7 +68,7 @@ pub(super) fn keep_file(
                 Ok(()) = mistakes.changed() => {}
                 () = tokio::time::sleep(REFRESH) => {}
             }
-            // A copy, so that no change of the state waits for the disk.
+            // Clone the state, so that no state change waits for the disk.
             let now = link.borrow_and_update().clone();
             let written = write(&path, &now);
             if let (Err(error), true) = (&written, was_written) {
@@ -102,7 +102,7 @@ pub fn check_health(path: &Path) -> Result<(), Failure> {
     judge(&text, now_ms()).map_err(Failure::failed)
 }
 
-/// The mistakes in the settings files of a running service, by its health file.
+/// Reads the errors in a running service's settings files from its health file.
 #[must_use]
 pub fn read_mistakes(path: &Path) -> Vec<FileMistake> {
     let read = || {

@@ -1,4 +1,4 @@
-//! Log lines about rejected messages, few enough that one bad sender cannot flood the log.
+//! Logs rejected messages at a limited rate, so that one bad sender cannot flood the log.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -9,10 +9,11 @@ use tokio::time::Instant;
 use crate::bus::Delivery;
 use crate::contract::{Rejection, TraceParent};
 
-/// Shortest time between two log lines about the same sender and kind of reason.
+/// The minimum time between two log lines about the same sender and kind of reason.
 const QUIET: Duration = Duration::from_secs(10);
 
-/// Most senders and kinds that have lines of their own; all others share one line for each kind.
+/// The maximum number of pairs of sender and kind with their own lines. All further senders share
+/// one line for each kind.
 const MAX_ENTRIES: usize = 1_000;
 
 /// The routing key of the sender (empty for all that share a line) and the kind of the reason.
@@ -21,12 +22,12 @@ type Sender = (Box<str>, &'static str);
 /// Logs rejected messages: the first of each sender and kind of reason, then how many followed.
 #[derive(Debug, Default)]
 pub struct RejectionLog {
-    /// Whether they are dropped instead of rejected.
+    /// Whether the messages are dropped instead of rejected.
     are_dropped: bool,
     entries: HashMap<Sender, Repeats>,
 }
 
-/// What followed a message that was logged.
+/// Counts the messages that followed one that was logged.
 #[derive(Debug)]
 struct Repeats {
     logged_at: Instant,
@@ -34,7 +35,7 @@ struct Repeats {
 }
 
 impl RejectionLog {
-    /// For messages that are dropped instead of rejected.
+    /// A log for messages that are dropped instead of rejected.
     #[must_use]
     pub fn of_dropped() -> Self {
         Self { are_dropped: true, ..Self::default() }
@@ -44,14 +45,14 @@ impl RejectionLog {
         if self.are_dropped { "dropped" } else { "rejected" }
     }
 
-    /// Logs that `delivery` was rejected, or counts it when its sender had such a line already.
+    /// Logs that `delivery` was rejected, or only counts it if its sender already has such a line.
     ///
     /// A delivery without a trace gets one here, so that the log line and the rejected message have
     /// the same id.
     pub fn note(&mut self, delivery: &mut Delivery, rejection: &Rejection, now: Instant) {
         let trace = *delivery.trace.get_or_insert_with(TraceParent::begin);
         if self.is_first(&delivery.topic, rejection.kind(), now) {
-            // Escaped: the routing key may hold control characters.
+            // Escape the routing key, which may contain control characters.
             tracing::warn!(
                 topic = ?delivery.topic,
                 reason = %rejection,

@@ -1,4 +1,4 @@
-//! Runs a service: what the `main` of each has in common.
+//! Runs a service. This is the part of `main` that all services share.
 
 use std::path::Path;
 
@@ -34,7 +34,7 @@ impl ServiceArgs {
     /// `prepare` checks the program's own settings, before anything starts, and returns the work.
     ///
     /// # Errors
-    /// What `prepare` or the work failed with, an unusable setting, or the broker's refusal.
+    /// The error of `prepare` or of the work, an invalid setting, or the broker's refusal.
     pub fn run<Work>(
         &self,
         program: &'static str,
@@ -48,13 +48,13 @@ impl ServiceArgs {
             return check_health(file);
         }
         self.log.init()?;
-        // One thread keeps ahead of the broker, in the least memory.
+        // One thread keeps up with the broker, and needs the least memory.
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
             .map_err(Failure::failed)?;
         runtime.block_on(async {
-            // Before the first log line: the process may be asked to stop as soon as it shows.
+            // Install this before the first log line, after which the process may be asked to stop.
             let stop = stop_on_signal().map_err(Failure::failed)?;
             let config =
                 self.bus.config(program).map_err(|error| Failure::caused_by(&error, &error))?;

@@ -1,6 +1,6 @@
-//! Exports spans to a collector: in batches over OTLP, from a thread of its own.
+//! Exports spans to an OTLP collector, in batches and from a separate thread.
 //!
-//! No work ever waits for it: the queue of spans is bounded, and spans that do not fit, or whose
+//! No work ever waits for the exporter. Its queue is bounded, and spans that do not fit, or whose
 //! batch the collector did not accept, are dropped and counted.
 
 mod client;
@@ -29,8 +29,8 @@ use crate::contract::TraceParent;
 
 static EXPORTER: OnceLock<Exporter> = OnceLock::new();
 
-/// Most spans that wait, unless `OTEL_BSP_MAX_QUEUE_SIZE` is set: as many as the SDK has room for,
-/// which does not report what it drops.
+/// The maximum number of queued spans, unless `OTEL_BSP_MAX_QUEUE_SIZE` is set. It equals the SDK's
+/// capacity. We enforce it ourselves because the SDK does not report what it drops.
 const MAX_WAITING: usize = 2_048;
 
 /// The exporter, when spans are exported.
@@ -41,7 +41,7 @@ pub(super) fn exporter() -> Option<&'static Exporter> {
 #[derive(Debug)]
 pub(super) struct Exporter {
     processor: BatchSpanProcessor,
-    /// Spans that no batch holds yet.
+    /// The number of spans that are not in a batch yet.
     waiting: Arc<AtomicUsize>,
     max_waiting: usize,
     scope: InstrumentationScope,
@@ -76,7 +76,7 @@ pub(super) struct FinishedSpan<'a> {
     pub(super) name: String,
     pub(super) started: SystemTime,
     pub(super) attributes: Vec<KeyValue>,
-    /// Steps it follows from besides its parent.
+    /// The steps that this one follows from, apart from its parent.
     pub(super) links: Vec<TraceParent>,
     pub(super) failure: Option<StepError<'a>>,
 }
@@ -91,7 +91,7 @@ fn traces_url(endpoint: &Url) -> Url {
     url
 }
 
-/// Sends the spans that wait, for at most `limit`, and accepts no more. Blocks.
+/// Exports the queued spans and accepts no more. Blocks for at most `limit`.
 pub(super) fn flush(limit: Duration) {
     if let Some(exporter) = exporter()
         && let Err(error) = exporter.processor.shutdown_with_timeout(limit)
@@ -115,7 +115,7 @@ impl Exporter {
             .with_endpoint(traces.as_str())
             .with_http_client(Client::new(&traces))
             .build()
-            // The cause may quote the URL with its password.
+            // Drop the cause, which may quote the URL with its password.
             .map_err(|_| {
                 TelemetryError::Settings(
                     "--otlp-endpoint: spans cannot be sent there; check the URL and the \
@@ -158,7 +158,7 @@ impl Exporter {
         fastrand::f64() < self.ratio
     }
 
-    /// Queues a step to be exported, or drops it when too many wait.
+    /// Queues a step for export, or drops it if the queue is full.
     pub(super) fn export(&self, finished: FinishedSpan<'_>) {
         static FIRST: Once = Once::new();
         let waiting = self.waiting.fetch_add(1, Ordering::Relaxed);
@@ -204,7 +204,7 @@ impl Exporter {
     }
 }
 
-/// The context of a sampled step, as OpenTelemetry has it.
+/// The OpenTelemetry context of a sampled step.
 fn context(step: &TraceParent) -> SpanContext {
     SpanContext::new(
         TraceId::from_bytes(step.trace_id().to_be_bytes()),

@@ -1,4 +1,4 @@
-//! Serves metrics over HTTP: one path, with a bound on connections, sizes and times.
+//! Serves `/metrics` over HTTP, with limits on connections, sizes and times.
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
@@ -20,19 +20,19 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::{TelemetryError, metrics};
 
-/// Connections at a time; further ones wait to be accepted.
+/// The maximum number of concurrent connections. Further ones wait to be accepted.
 const MAX_CONNECTIONS: usize = 8;
 
 /// How long a client may take to send the head of a request.
 const HEAD_LIMIT: Duration = Duration::from_secs(10);
 
-/// Most bytes of the head of a request; hyper allows no smaller limit.
+/// The maximum size of a request's head. hyper allows no smaller limit.
 const MAX_HEAD_BYTES: usize = 8 * 1024;
 
-/// How long a connection is kept; Prometheus keeps its own between scrapes.
+/// The maximum lifetime of a connection. Prometheus keeps its connection open between scrapes.
 const LIFETIME: Duration = Duration::from_secs(120);
 
-/// Wait after a connection could not be accepted, most likely for lack of open files.
+/// The wait after a failed `accept`, which most likely means too many open files.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// Binds `address` and serves metrics on it until the handle is dropped.
@@ -58,7 +58,7 @@ pub(super) fn listen(address: SocketAddr) -> Result<AbortOnDropHandle<()>, Telem
 
 async fn accept(listener: TcpListener) {
     let slots = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-    // Never closed.
+    // The semaphore is never closed.
     while let Ok(slot) = Arc::clone(&slots).acquire_owned().await {
         match listener.accept().await {
             Ok((stream, _)) => {

@@ -1,8 +1,8 @@
-//! Metrics of this process, for all parts that run in it.
+//! Holds the Prometheus metrics of this process, for all services that run in it.
 //!
-//! Counters, gauges and histograms are atomics, counted whether they are served or not. Each part
-//! registers its own with [`counter`], [`gauge`] and [`handler`]; those of the bus are here.
-//! `docs/reference/telemetry.md` has every name.
+//! Counters, gauges and histograms are atomics, and are updated whether or not they are served.
+//! Each service registers its own with [`counter`], [`gauge`] and [`handler`]. The bus's metrics
+//! are defined here. `docs/reference/telemetry.md` lists every name.
 
 mod bus;
 mod process;
@@ -18,20 +18,20 @@ pub use prometheus::{
 
 pub(crate) use bus::{LinkMetrics, bus};
 
-/// The type of what [`render`] gives, for HTTP.
+/// The HTTP content type of the output of [`render`].
 pub const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// Bounds of the work on one message, in seconds.
+/// The histogram buckets for the processing time of one message, in seconds.
 const HANDLER_BUCKETS: [f64; 13] =
     [1e-6, 2.5e-6, 5e-6, 1e-5, 2.5e-5, 5e-5, 1e-4, 1e-3, 1e-2, 0.1, 1.0, 10.0, 60.0];
 
-/// Bounds of how late a message is, in seconds.
+/// The histogram buckets for the age of a message, in seconds.
 const LAG_BUCKETS: [f64; 14] =
     [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0, 60.0, 600.0];
 
 static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::new);
 
-/// Names and labels of metrics are constants, and each is registered once.
+/// Why registering cannot fail: names and labels are constants, and each is registered once.
 const OURS: &str = "a name of ours, registered once";
 
 static HANDLERS: LazyLock<HistogramVec> = LazyLock::new(|| {
@@ -68,19 +68,19 @@ fn registered<T: prometheus::core::Collector + Clone + 'static>(
     collector
 }
 
-/// A counter of this program. To be called once for a name, which ends in `_total`.
+/// Registers a counter. Its name ends in `_total`.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn counter(name: &str, help: &str) -> Counter {
     registered(Counter::new(name, help))
 }
 
-/// Counters of this program, one for each value of a label. To be called once for a name.
+/// Registers one counter for each of the `values` of `label`.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn counters<const N: usize>(
     name: &str,
@@ -92,62 +92,63 @@ pub fn counters<const N: usize>(
     values.map(|value| all.with_label_values(&[value]))
 }
 
-/// Counters of this program, one for each value of a label. Values are added at run time; they must
-/// come from the program's settings, which bound their number. To be called once for a name.
+/// Registers a counter whose values of `label` are added at run time. The values must come from the
+/// program's settings, which limits their number.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn counters_by(name: &str, help: &str, label: &str) -> Counters {
     registered(Counters::new(Opts::new(name, help), &[label]))
 }
 
-/// As [`counters_by`], for values that go up and down. To be called once for a name.
+/// Like [`counters_by`], for a gauge.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn gauges_by(name: &str, help: &str, label: &str) -> Gauges {
     registered(Gauges::new(Opts::new(name, help), &[label]))
 }
 
-/// A value of this program that goes up and down. To be called once for a name.
+/// Registers a gauge.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn gauge(name: &str, help: &str) -> Gauge {
     registered(Gauge::new(name, help))
 }
 
-/// How long `handler` works on a message, in seconds. Callers store it: looking it up takes a lock.
+/// The histogram of how long `handler` works on a message, in seconds. Keep the result, because the
+/// lookup takes a lock.
 #[must_use]
 pub fn handler(handler: &str) -> Histogram {
     HANDLERS.with_label_values(&[handler])
 }
 
-/// Ages of samples when this program receives them, in seconds.
+/// The histogram of the age of samples on arrival, in seconds.
 #[must_use]
 pub fn lag() -> Histogram {
     LAG.clone()
 }
 
-/// Ages of alerts when this program receives them, in seconds.
+/// The histogram of the age of alerts on arrival, in seconds.
 #[must_use]
 pub fn alert_lag() -> Histogram {
     ALERT_LAG.clone()
 }
 
-/// Seconds that go up and down. To be called once for a name, which ends in `_seconds`.
+/// Registers a gauge of seconds. Its name ends in `_seconds`.
 ///
 /// # Panics
-/// When there is one of that name, or the name is none.
+/// If the name is invalid or already registered.
 #[must_use]
 pub fn seconds(name: &str, help: &str) -> Seconds {
     registered(Seconds::new(name, help))
 }
 
-/// Seconds from `then_ms` to `now_ms`; 0 when that is later.
+/// The seconds from `then_ms` to `now_ms`; 0 if `then_ms` is later.
 #[must_use]
 pub fn seconds_between(then_ms: u64, now_ms: u64) -> f64 {
     std::time::Duration::from_millis(now_ms.saturating_sub(then_ms)).as_secs_f64()
@@ -156,7 +157,7 @@ pub fn seconds_between(then_ms: u64, now_ms: u64) -> f64 {
 /// All metrics of this program in Prometheus' text format.
 #[must_use]
 pub fn render() -> String {
-    // Registers them, so that they are served before the first message.
+    // Register these metrics now, so that they are served before the first message.
     bus();
     LazyLock::force(&DROPPED_SPANS);
     let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Settings of metrics and spans.
+//! Defines the flags for a program's own metrics and spans.
 
 use std::ffi::OsStr;
 use std::net::SocketAddr;
@@ -11,10 +11,12 @@ use url::Url;
 use super::TelemetryError;
 use crate::text::{clean, parse_listen_address, parse_percentage};
 
-/// The variable that sets an endpoint for every program that exports spans; ours has precedence.
+/// OpenTelemetry's standard environment variable for the endpoint. Our own setting takes
+/// precedence.
 const STANDARD_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-/// Of the traces that begin here, unless set: at one sample a second one trace in two minutes.
+/// The default share of new traces that are sampled. At one sample a second, that is about one
+/// trace in two minutes.
 const SAMPLING_RATIO: f64 = 0.01;
 
 /// What this program reports about itself, and where.
@@ -34,7 +36,8 @@ pub struct TelemetryArgs {
     pub metrics_listen: Option<SocketAddr>,
 
     /// Send traces to this OpenTelemetry collector over OTLP/HTTP with protobuf, such as
-    /// `http://localhost:4318`; `/v1/traces` is appended [default: OTEL_EXPORTER_OTLP_ENDPOINT, or off]
+    /// `http://localhost:4318`; `/v1/traces` is appended [default: OTEL_EXPORTER_OTLP_ENDPOINT, or
+    /// off]
     #[arg(
         long,
         value_name = "URL",
@@ -52,7 +55,7 @@ pub struct TelemetryArgs {
 }
 
 impl TelemetryArgs {
-    /// Where spans go, if anywhere.
+    /// The collector's URL, if spans are exported.
     pub(super) fn endpoint(&self) -> Result<Option<Url>, TelemetryError> {
         if let Some(endpoint) = &self.otlp_endpoint {
             return Ok(Some(endpoint.clone()));
@@ -72,8 +75,8 @@ fn parse_address(text: &str) -> Result<SocketAddr, String> {
     parse_listen_address(text, 9464)
 }
 
-/// Reads `--otlp-endpoint`. Not a plain function, because clap quotes the value that one refuses,
-/// and that may hold a password.
+/// Parses `--otlp-endpoint`. With a plain function as the parser, clap would quote an invalid
+/// value, which may contain a password.
 #[derive(Debug, Clone)]
 struct EndpointParser;
 
@@ -94,7 +97,8 @@ impl TypedValueParser for EndpointParser {
 
 fn parse_endpoint(text: &str) -> Result<Url, String> {
     let url = Url::parse(text).ok().filter(|url| {
-        // A password with `/`, `?` or `#` ends the host early; its rest would be shown as path.
+        // A password with `/`, `?` or `#` ends the host early, and its rest would be shown as the
+        // path.
         let is_whole =
             url.query().is_none() && url.fragment().is_none() && !url.path().contains('@');
         matches!(url.scheme(), "http" | "https") && url.has_host() && is_whole
@@ -106,7 +110,8 @@ fn parse_endpoint(text: &str) -> Result<Url, String> {
     })
 }
 
-/// Reads the standard variable. The error does not quote it: it may hold a password.
+/// Parses the standard environment variable. The error does not quote it, as it may contain a
+/// password.
 fn parse_standard(text: &str) -> Result<Url, TelemetryError> {
     parse_endpoint(text)
         .map_err(|reason| TelemetryError::Settings(format!("{STANDARD_ENDPOINT}: {reason}")))

@@ -1,8 +1,8 @@
-//! Steps of a trace, recorded when the trace is sampled and this process exports spans.
+//! Records the steps of a trace as spans, if the trace is sampled and this process exports spans.
 //!
 //! Names and attributes follow OpenTelemetry's conventions for messaging and RabbitMQ:
-//! <https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/>. Names hold the kind of a
-//! message and not its host, as there are many hosts.
+//! <https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/>. A span's name has the kind of
+//! the message but not its host, because there are many hosts.
 
 use std::time::SystemTime;
 
@@ -14,7 +14,7 @@ use super::export::{Exporter, FinishedSpan, exporter};
 use super::step_error::StepError;
 use crate::contract::{TraceParent, last_word};
 
-/// Most links of a step, as OpenTelemetry has it.
+/// The maximum number of links of a span, as in OpenTelemetry.
 const MAX_LINKS: usize = 128;
 
 /// What spans record of a message.
@@ -28,7 +28,8 @@ pub struct MessageInfo<'a> {
     pub offset: Option<u64>,
 }
 
-/// Begins a trace. How many are sampled is a setting; none are unless spans are exported.
+/// Begins a trace. It is sampled according to the sampling ratio, and never unless spans are
+/// exported.
 #[must_use]
 pub fn begin_trace() -> TraceParent {
     match exporter() {
@@ -37,15 +38,16 @@ pub fn begin_trace() -> TraceParent {
     }
 }
 
-/// The trace of what follows from `step`: the next step of it; or `step` itself when other
-/// processes record the trace and this one does not, as a step in between would be missing there.
+/// The trace context for a message that follows from `step`. This is normally a new step. If the
+/// trace is sampled but this process exports no spans, it is `step` itself, so that the trace has
+/// no gap.
 #[must_use]
 pub fn next_of(step: TraceParent) -> TraceParent {
     if step.is_sampled() && exporter().is_none() { step } else { step.next_step() }
 }
 
-/// A step in this process, from its begin until one of its `end` methods. Every message has one;
-/// only those of sampled traces are recorded, and only when spans are exported.
+/// One step of a trace in this process, from its creation until one of its `end` methods. Every
+/// message has a span, but it is recorded only if its trace is sampled and spans are exported.
 #[derive(Debug, Clone, Copy)]
 #[must_use = "it is recorded when it is ended"]
 pub struct Span {
@@ -55,7 +57,7 @@ pub struct Span {
 }
 
 impl Span {
-    /// Begins a step that follows from `parent`, or with a trace of its own when there is none.
+    /// Begins a child step of `parent`, or a new trace if there is no parent.
     pub fn after(parent: Option<TraceParent>) -> Self {
         let mut span = Self::of(parent);
         if span.started.is_some() {
@@ -71,19 +73,19 @@ impl Span {
         Self { trace, started: is_recorded.then(SystemTime::now) }
     }
 
-    /// The step itself, as the parent of those that follow.
+    /// The context of this step, to be the parent of later steps.
     #[must_use]
     pub const fn trace(&self) -> TraceParent {
         self.trace
     }
 
-    /// The trace of a message that follows from this step.
+    /// The trace context for a message that follows from this step.
     #[must_use]
     pub fn next(&self) -> TraceParent {
         next_of(self.trace)
     }
 
-    /// Ends the work on a received message, with why it failed.
+    /// Ends the processing of a received message. `failure` says why it failed, if it did.
     pub fn end_process<'a>(
         self,
         message: impl Into<MessageInfo<'a>>,
@@ -107,8 +109,8 @@ impl Span {
         });
     }
 
-    /// Ends a call of something outside, such as a web hook, named by few different names; with the
-    /// steps it follows from besides its parent, and why it failed.
+    /// Ends an outgoing call, such as a webhook. `name` must come from a small set. `links` are the
+    /// steps that the call follows from apart from its parent, and `failure` says why it failed.
     pub fn end_call(
         self,
         name: &str,
@@ -129,14 +131,15 @@ impl Span {
         });
     }
 
-    /// Ends an attempt to publish a message to the exchange. When the broker has the message, the
-    /// step is the message's own, from which its receivers follow; a failed attempt is another step.
+    /// Ends an attempt to publish a message. A successful attempt is recorded as the message's own
+    /// step, which is the parent of its receivers' steps. A failed attempt is a sibling of that
+    /// step.
     pub(crate) fn end_send(self, message: MessageInfo<'_>, failure: Option<&str>) {
         let step = if failure.is_none() { self.trace } else { self.trace.beside() };
         self.end_publish("send", |exchanges| &exchanges.messages, step, message, failure);
     }
 
-    /// Ends an attempt to put a message into the rejected queue: a step after the one that sent it.
+    /// Ends an attempt to reject a message, as a child of the step that sent the message.
     pub(crate) fn end_reject(self, message: MessageInfo<'_>, failure: Option<&str>) {
         let step = self.trace.next_step();
         self.end_publish("reject", |exchanges| &exchanges.rejected, step, message, failure);
@@ -172,7 +175,7 @@ impl Span {
     }
 }
 
-/// Attributes of an operation of this type on `message`.
+/// The span attributes for `operation` on `message`.
 fn messaging(
     operation: &'static str,
     system: &'static str,

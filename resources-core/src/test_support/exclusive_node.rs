@@ -1,4 +1,5 @@
-//! A second shared node, which tests that disturb a whole broker use one at a time.
+//! Provides a second shared RabbitMQ node, for tests that disturb a whole broker. They use it one
+//! at a time.
 
 use std::fs::File;
 use std::ops::Deref;
@@ -6,10 +7,10 @@ use std::sync::OnceLock;
 
 use super::RabbitMq;
 
-/// The directory of that node for all test processes, set by the example `shared_broker`.
+/// The environment variable with that node's directory. The example `shared_broker` prints it.
 pub const EXCLUSIVE_BROKER_DIRECTORY: &str = "RESOURCES_TEST_EXCLUSIVE_BROKER_DIRECTORY";
 
-/// Undoes what the previous test did, also one that failed half-way.
+/// An Erlang script that undoes what the previous test did, even if that test failed half-way.
 const RESET: &str = r#"
     Actor = <<"test">>,
     Logins = rabbit_auth_backend_internal,
@@ -25,8 +26,9 @@ const RESET: &str = r#"
     ok = Logins:set_permissions(<<"guest">>, <<"/">>, <<".*">>, <<".*">>, <<".*">>, Actor)
 "#;
 
-/// A node as it is after its first start, which no other test uses until this is dropped. A test may
-/// block, freeze, stop and reconfigure it. One that kills its node starts a [`RabbitMq`] of its own.
+/// A node in its initial state, which no other test uses until this value is dropped. A test may
+/// block, freeze, stop and reconfigure it. A test that kills its node must start its own
+/// [`RabbitMq`].
 #[derive(Debug)]
 pub struct ExclusiveNode {
     node: &'static RabbitMq,

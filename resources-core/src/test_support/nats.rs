@@ -1,4 +1,5 @@
-//! A NATS server for tests: a free port, a temporary folder, ended with the process that started it.
+//! Runs a NATS server for tests, on a free port and in a temporary directory. It ends with the
+//! process that started it.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -8,25 +9,25 @@ use resources_service::test_support::EVENTUALLY;
 use super::ports::free_port;
 use super::server::Server;
 
-/// Names the program of another version than the installed one.
+/// The environment variable that names another `nats-server` than the installed one.
 const OTHER_PROGRAM: &str = "RESOURCES_TEST_NATS";
 
-/// Room for all streams, whatever the disk has: only what is written is taken.
+/// The limit fits all streams on any disk, because only written data takes space.
 const JETSTREAM: &str = "jetstream { store_dir: data, max_file_store: 100G, sync_interval: 1s }";
 
-/// A running server. Dropping it ends the server and removes its data. Plain events are the same
-/// subjects for every exchange, so tests share none.
+/// A running server. Dropping it ends the server and removes its data. Tests cannot share one,
+/// because plain events have the same subjects for every exchange.
 #[derive(Debug)]
 pub struct Nats {
     folder: PathBuf,
     port: u16,
-    /// The lines of the configuration that stay.
+    /// The configuration lines that [`configure`](Self::configure) does not replace.
     base_config: String,
     server: Server,
 }
 
 impl Nats {
-    /// Starts a server with JetStream and without logins, and waits until it answers.
+    /// Starts a server with JetStream and without authentication, and waits until it is ready.
     ///
     /// # Panics
     /// When nats-server is not installed or does not come up; says what to install.
@@ -35,7 +36,8 @@ impl Nats {
         Self::start_with("")
     }
 
-    /// Like [`start`](Self::start), with more lines of configuration. Paths begin in its folder.
+    /// Like [`start`](Self::start), with more lines of configuration. Paths are relative to its
+    /// directory.
     ///
     /// # Panics
     /// As [`start`](Self::start).
@@ -64,7 +66,7 @@ impl Nats {
         this
     }
 
-    /// Replaces the lines that it was started with, for its next start.
+    /// Replaces the extra configuration lines, for the next start.
     ///
     /// # Panics
     /// When the file cannot be written.
@@ -73,7 +75,7 @@ impl Nats {
         std::fs::write(self.folder.join("nats.conf"), config).expect("the configuration");
     }
 
-    /// Starts a server that has ended on the same data, and waits until it answers.
+    /// Restarts a server that has ended, on the same data, and waits until it is ready.
     ///
     /// # Panics
     /// When it does not come up.
@@ -86,7 +88,7 @@ impl Nats {
         self.wait_until("starts", || self.log().matches(READY).count() > before);
     }
 
-    /// Replaces the lines that it was started with, and waits until it has read them.
+    /// Replaces the extra configuration lines, and waits until the server has reloaded them.
     ///
     /// # Panics
     /// When it does not accept them.
@@ -110,14 +112,14 @@ impl Nats {
 
     fn end_by(&mut self, signal: &str) {
         self.server.end_by(signal);
-        // It has no files left then, also while no parent has collected it.
+        // An ended process has no open files, even while it is a zombie.
         let files = format!("/proc/{}/fd", self.process_id());
         self.wait_until("ends", || std::fs::read_dir(&files).map_or(0, Iterator::count) == 0);
         let is_free = || std::net::TcpListener::bind(("127.0.0.1", self.port)).is_ok();
         self.wait_until("frees its port", is_free);
     }
 
-    /// Stops it in its tracks without ending it: connections stay open and silent.
+    /// Suspends the server without ending it. Its connections stay open, but nothing responds.
     pub fn freeze(&self) {
         self.server.signal("STOP");
     }
@@ -127,7 +129,7 @@ impl Nats {
         self.server.signal("CONT");
     }
 
-    /// Its URL, without a login.
+    /// Its URL, without credentials.
     #[must_use]
     pub fn url(&self) -> String {
         format!("nats://127.0.0.1:{}", self.port)
@@ -145,7 +147,7 @@ impl Nats {
         self.port
     }
 
-    /// The folder of its data and of its configuration, `nats.conf`.
+    /// The directory with its data and its configuration, `nats.conf`.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -163,7 +165,7 @@ impl Nats {
         std::fs::read_to_string(self.folder.join("out")).unwrap_or_default()
     }
 
-    /// A client that knows nothing of Resources, without a login.
+    /// A plain NATS client, without credentials.
     ///
     /// # Panics
     /// When it cannot connect.
@@ -172,7 +174,7 @@ impl Nats {
         options.request_timeout(Some(EVENTUALLY)).connect(self.url()).await.expect("a connection")
     }
 
-    /// Nothing announces these to another process, so they are looked for.
+    /// Polls `condition`, because the server announces nothing to other processes.
     fn wait_until(&self, what: &str, condition: impl Fn() -> bool) {
         let begun = Instant::now();
         while !condition() {
@@ -184,7 +186,7 @@ impl Nats {
     }
 }
 
-/// Debian keeps it where only root's PATH leads.
+/// Finds `nats-server`. Debian installs it in a directory that is only on root's `PATH`.
 fn program() -> PathBuf {
     if let Some(program) = std::env::var_os(OTHER_PROGRAM) {
         return program.into();

@@ -1,18 +1,19 @@
-//! Free ports for programs that need a fixed one.
+//! Hands out free ports to test programs that need a fixed one.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
-/// Below the ports that the system assigns by itself, so that a free port stays free until its
-/// program listens, and while that is restarted.
+/// These ports are below the system's ephemeral range, so a free port stays free until its program
+/// listens, and while that program restarts.
 const PORTS: Range<u16> = 20_000..32_000;
 
 /// How many ports a process reserves at once.
 const BLOCK: u16 = 50;
 
-/// Ports that no other test process hands out. A program may take seconds until it listens, and in
-/// that time its port looks free. So a block belongs to the process that listens on its first port.
+/// Ports that no other test process hands out. A program may take seconds to listen, and meanwhile
+/// its port looks free. So a process claims a block of ports by listening on the block's first
+/// port.
 struct Reserved {
     claims: Vec<TcpListener>,
     unused: Range<u16>,
@@ -28,7 +29,7 @@ impl Reserved {
             if let Some(port) = self.unused.find(|port| listen(*port).is_some()) {
                 return port;
             }
-            // In random order, as the programs of a process that has ended may still run.
+            // Try blocks in random order, because the programs of an ended process may still run.
             let mut blocks: Vec<u16> = PORTS.step_by(BLOCK.into()).collect();
             fastrand::shuffle(&mut blocks);
             let claim = |first| Some((first, listen(first)?));

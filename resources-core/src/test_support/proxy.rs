@@ -1,4 +1,4 @@
-//! A TCP proxy in front of the broker that can cut, stall and slow connections.
+//! Provides a TCP proxy in front of the broker that can cut, stall and slow connections.
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -100,7 +100,7 @@ async fn serve(
     stop: CancellationToken,
 ) {
     loop {
-        // Most likely there are too many open files: clients that wait are accepted later.
+        // Most likely there are too many open files. Waiting clients are accepted later.
         let Ok((client, _)) = listener.accept().await else { continue };
         if *modes.borrow() == Mode::Cut {
             continue;

@@ -1,4 +1,5 @@
-//! A RabbitMQ node for tests: free ports, a temporary folder, ended with the process that started it.
+//! Runs a RabbitMQ node for tests, on free ports and in a temporary directory. It ends with the
+//! process that started it.
 
 use std::fmt::Write as _;
 use std::io::{Read as _, Write as _};
@@ -11,24 +12,25 @@ use std::time::{Duration, Instant};
 use super::ports::free_port;
 use super::server::Server;
 
-/// Folders of the plain scripts. Those on Debian's PATH are wrappers that change the user and ignore
-/// the settings for the data folder.
+/// The directories of the plain scripts. Those on Debian's `PATH` are wrappers that change the user
+/// and ignore the settings for the data directory.
 const SCRIPT_FOLDERS: [&str; 2] = ["/usr/lib/rabbitmq/bin", "/opt/rabbitmq/sbin"];
 
-/// Names a folder with the scripts of another version than the installed one.
+/// The environment variable that names a directory with the scripts of another RabbitMQ version.
 const OTHER_SCRIPTS: &str = "RESOURCES_TEST_RABBITMQ";
 
-/// Longest wait for a node to answer.
+/// The timeout for a node to start.
 const START_LIMIT: Duration = Duration::from_secs(180);
 
-/// Schedulers that wait for work sleep at once, or `rabbitmqctl` takes several times as long on a busy
-/// machine. There a connection to the node may also take longer than the usual limit of 7 s.
+/// Turns off the busy waiting of Erlang's schedulers, with which `rabbitmqctl` takes several times
+/// as long on a busy host. There, connecting to the node may also exceed the default timeout of 7
+/// s.
 const ERLANG_FLAGS: &str = "+sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 120";
 
 /// PEM texts of a broker that listens for TLS.
 #[derive(Debug)]
 pub struct ServerTls {
-    /// Who signs the certificates of clients.
+    /// The CA that signs the certificates of clients.
     pub authority: String,
     /// The broker's certificate.
     pub chain: String,
@@ -36,10 +38,10 @@ pub struct ServerTls {
     pub key: String,
 }
 
-/// By which the nodes of a cluster know each other, in the folder of each.
+/// The file in each node's directory with the secret that the nodes of a cluster share.
 const COOKIE_FILE: &str = ".erlang.cookie";
 
-/// Where the ports of a node are written down for other processes, in its folder.
+/// The file in a node's directory that tells other processes its ports.
 const PORTS_FILE: &str = "ports";
 
 /// A running broker. Dropping it ends the node and removes its data.
@@ -53,7 +55,7 @@ pub struct RabbitMq {
 }
 
 impl RabbitMq {
-    /// Starts a node and waits until it answers.
+    /// Starts a node and waits until it responds.
     ///
     /// # Panics
     /// When RabbitMQ is not installed or does not come up; says what to install.
@@ -159,12 +161,13 @@ impl RabbitMq {
         Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: None }
     }
 
-    /// The node in the folder that the environment `variable` names, or else a new one.
+    /// Attaches to the node in the directory that the environment `variable` names, or else starts
+    /// one.
     pub(super) fn attach_or_start(variable: &str) -> Self {
         std::env::var_os(variable).map_or_else(Self::start, |folder| Self::attach(folder.as_ref()))
     }
 
-    /// The folder by which other processes [`attach`](Self::attach).
+    /// The node's directory, with which other processes [`attach`](Self::attach).
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -204,9 +207,9 @@ impl RabbitMq {
         text.trim().parse().expect("a process id")
     }
 
-    /// Makes the node write down the names of the queues declared so far. Older versions do so
-    /// only about a second after the first declaration; killed before, a stream does not come
-    /// back and a quorum queue comes back empty.
+    /// Makes the node persist the names of the queues declared so far. Older versions do so only
+    /// about a second after the first declaration. If they are killed before that, a stream is lost
+    /// and a quorum queue comes back empty.
     pub fn settle(&self) {
         self.evaluate(
             "[dets:sync(maps:get(directory_rev, maps:get(names, ra_system:fetch(S)))) \
@@ -220,7 +223,7 @@ impl RabbitMq {
         self.evaluate(&format!("ok = vm_memory_monitor:set_vm_memory_high_watermark({share})"));
     }
 
-    /// Creates a user without any right.
+    /// Creates a user without any permission.
     pub fn add_user(&self, name: &str, password: &str) {
         self.evaluate(&format!(
             "ok = rabbit_auth_backend_internal:add_user(<<{name:?}>>, <<{password:?}>>, <<\"test\">>)"
@@ -249,7 +252,7 @@ impl RabbitMq {
         self.server.kill();
     }
 
-    /// Stops the node in its tracks without ending it: connections stay open and silent.
+    /// Suspends the node without ending it. Its connections stay open, but nothing responds.
     pub fn freeze(&self) {
         self.server.signal("STOP");
     }
@@ -259,7 +262,7 @@ impl RabbitMq {
         self.server.signal("CONT");
     }
 
-    /// Starts a killed node on the same data and waits until it answers.
+    /// Restarts a killed node on the same data, and waits until it responds.
     ///
     /// # Panics
     /// When it does not come up.
@@ -270,7 +273,7 @@ impl RabbitMq {
         self.wait_until_it_answers();
     }
 
-    /// Runs `rabbitmqctl` on the node and gives what it prints.
+    /// Runs `rabbitmqctl` on the node, and returns its output.
     ///
     /// # Panics
     /// When the command fails.
@@ -289,13 +292,14 @@ impl RabbitMq {
         text(&output.stdout)
     }
 
-    /// Evaluates Erlang on the node, and returns the last value. Unlike `rabbitmqctl`, this starts no
-    /// Erlang machine, which takes most of a second.
+    /// Evaluates Erlang on the node, and returns the last value. Unlike `rabbitmqctl`, this does
+    /// not start an Erlang VM, which takes most of a second.
     ///
     /// # Panics
     /// When the node cannot be reached, or an expression fails.
     pub fn evaluate(&self, expressions: &str) -> String {
-        // The node refuses a second caller with the same name, and random names are too few.
+        // The node refuses a second caller with the same name, and `erl_call` has too few random
+        // names.
         static CALLS: AtomicU32 = AtomicU32::new(0);
         let name = format!("call-{}-{}", std::process::id(), CALLS.fetch_add(1, Ordering::Relaxed));
         let mut command = Command::new("erl_call");
@@ -332,7 +336,7 @@ impl RabbitMq {
             .env("ERL_CRASH_DUMP", file("erl_crash.dump"));
     }
 
-    /// Nothing announces an open port to another process, so connecting is tried.
+    /// Polls the port, because nothing announces an open port to another process.
     fn wait_until_it_answers(&self) {
         let begun = Instant::now();
         // The listener for TLS starts after the plain one.
@@ -348,8 +352,8 @@ impl RabbitMq {
     }
 }
 
-/// Whether a broker, not just a socket, is at `port`: it answers a wrong protocol header with
-/// the right one.
+/// Whether a broker, not just a socket, listens at `port`. A broker responds to a wrong protocol
+/// header with the right one.
 fn answers(port: u16) -> bool {
     let Ok(mut tcp) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)) else { return false };
     let mut answer = [0; 4];

@@ -1,11 +1,12 @@
-//! The process of a broker for tests, which ends with the process that started it.
+//! Runs the process of a test broker, which ends with the process that started it.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-/// Starts the server in a process group of its own, and ends it when standard input closes, so that
-/// no server outlives the test that started it. Arguments: the data folder, then the server's command.
-/// The group's id is written before the server starts, so it is there once the server responds.
+/// A shell script that starts the server in its own process group, and kills it when standard input
+/// closes, so that no server outlives its test. Its arguments are the data directory and the
+/// server's command. The group's id is written before the server starts, so it exists once the
+/// server responds.
 const GUARD: &str = r#"
 trap '' INT TERM HUP
 folder=$1; shift
@@ -15,7 +16,7 @@ kill -KILL "-$!"
 rm -rf "$folder"
 "#;
 
-/// Dropping it ends the server and removes its folder.
+/// A server process. Dropping it ends the server and removes its directory.
 #[derive(Debug)]
 pub(super) struct Server {
     folder: PathBuf,
@@ -33,7 +34,7 @@ impl Server {
         Self { folder: folder.to_owned(), guard: None, is_attached: true }
     }
 
-    /// The command that runs `program` in the folder, for [`start`](Self::start).
+    /// The command that runs `program` in the server's directory, for [`start`](Self::start).
     pub(super) fn command(&self, program: &Path) -> Command {
         let mut command = Command::new("sh");
         command.args(["-c", GUARD, "guard"]).arg(&self.folder).arg(program);
@@ -53,7 +54,7 @@ impl Server {
     /// Sends a signal that ends the server, if it runs; its data stays.
     pub(super) fn end_by(&mut self, signal: &str) {
         let Some(mut guard) = self.guard.take() else { return };
-        // First the guard, or it would remove the data.
+        // Kill the guard first, or it would remove the data.
         guard.kill().expect("killing the guard");
         guard.wait().expect("waiting for the guard");
         self.signal(signal);

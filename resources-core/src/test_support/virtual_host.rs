@@ -1,13 +1,14 @@
-//! A virtual host of a test's own, on a node that tests share.
+//! Gives a test its own RabbitMQ virtual host, on a node that tests share.
 
 use std::sync::OnceLock;
 
 use super::{RabbitMq, unique_exchange};
 
-/// The folder of a node that all test processes share, set by the example `shared_broker`.
+/// The environment variable with the directory of the node that all test processes share. The
+/// example `shared_broker` prints it.
 pub const SHARED_BROKER_FOLDER: &str = "RESOURCES_TEST_BROKER_FOLDER";
 
-/// RabbitMQ's module for users and rights.
+/// RabbitMQ's module for users and permissions.
 const LOGINS: &str = "rabbit_auth_backend_internal";
 
 /// The author of a change in the node's log.
@@ -20,13 +21,13 @@ pub(super) fn shared_node() -> &'static RabbitMq {
     NODE.get_or_init(|| RabbitMq::attach_or_start(SHARED_BROKER_FOLDER))
 }
 
-/// A virtual host with queues, users and rights of its own: for tests that need more than an
-/// exchange of their own, but neither stop the node nor change its settings.
+/// A virtual host with its own queues, users and permissions. It is for tests that need more than
+/// their own exchange, but neither stop the node nor change its settings.
 #[derive(Debug)]
 pub struct VirtualHost(String);
 
 impl VirtualHost {
-    /// Creates it on the shared node, with all rights for `guest`.
+    /// Creates a virtual host on the shared node, with all permissions for `guest`.
     #[must_use]
     #[expect(clippy::new_without_default, reason = "each call creates another one on the node")]
     pub fn new() -> Self {
@@ -49,7 +50,7 @@ impl VirtualHost {
         format!("amqp://{user}:{password}@127.0.0.1:{}/{}", shared_node().port(), self.0)
     }
 
-    /// Creates a user whose name no other test has, with the password `secret` and these rights to
+    /// Creates a user with a unique name, the password `secret`, and these permissions to
     /// configure, write and read. Returns the name.
     #[must_use]
     pub fn add_user(&self, rights: [&str; 3]) -> String {
@@ -81,7 +82,8 @@ impl VirtualHost {
     /// # Panics
     /// When the command fails.
     pub fn ctl(&self, arguments: &[&str]) -> String {
-        // Starting `rabbitmqctl` takes over a second of CPU, so frequent commands call the node directly.
+        // Starting `rabbitmqctl` takes over a second of CPU, so frequent commands call the node
+        // directly.
         if let [command @ ("set_permissions" | "set_topic_permissions"), user, rest @ ..] =
             arguments
         {
@@ -93,7 +95,7 @@ impl VirtualHost {
     }
 }
 
-/// `text` as a binary of Erlang.
+/// Formats `text` as an Erlang binary.
 fn binary(text: &str) -> String {
     format!("<<{text:?}>>")
 }

@@ -1,5 +1,5 @@
-//! Whatever bytes arrive, a decoder returns a valid message or the reason why there is none.
-//! The same with far more cases: `fuzz/`.
+//! Tests that a decoder returns a valid message or a rejection, whatever bytes arrive. The targets
+//! in `fuzz/` test the same with far more cases.
 
 use proptest::prelude::*;
 use resources_core::bus::Pattern;
@@ -8,7 +8,7 @@ use resources_core::contract::{
 };
 use serde::Serialize;
 
-/// Bodies that are nearly right: those of the golden files with a few bytes changed.
+/// Nearly valid bodies: the golden files with a few bytes changed.
 fn nearly_right() -> impl Strategy<Value = Vec<u8>> {
     let golden = prop::sample::select(vec![
         include_str!("../golden/measure_full.json"),
@@ -56,8 +56,8 @@ fn bodies() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![nearly_right(), prop::collection::vec(any::<u8>(), 0..200)]
 }
 
-/// A decoded message reads back the same after it was written. Compared as text, since an unknown
-/// figure does not equal itself.
+/// Checks that a decoded message survives encoding and decoding. It is compared as text, because an
+/// unknown value is NaN and does not equal itself.
 fn reads_back<T: Serialize + std::fmt::Debug>(message: T, decode: impl Fn(&[u8]) -> Option<T>) {
     let written = serde_json::to_vec(&message).unwrap();
     assert_eq!(format!("{:?}", decode(&written)), format!("{:?}", Some(message)));

@@ -1,4 +1,4 @@
-//! What a bus promises, run over all transports.
+//! Tests the guarantees of a bus over all three transports.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU16;
@@ -23,7 +23,7 @@ fn rabbitmq() -> Bus {
     open_bus(shared_broker(), &unique_exchange())
 }
 
-/// Makes three tests of each function: one over each transport.
+/// Generates three tests from each function, one for each transport.
 macro_rules! over_all_transports {
     ($($name:ident)+) => {
         mod over_memory {
@@ -231,7 +231,7 @@ async fn a_recreated_stream_is_read_from_its_beginning(bus: Bus) {
     for i in 0..3 {
         publish(&bus, "web.analysis", &i.to_string()).await;
     }
-    // Another message has the stored offset, or no message has it yet.
+    // Either another message has the stored offset, or no message has it yet.
     for stored in [Position::of(1, b"of an earlier stream"), Position::of(100, b"1")] {
         let mut reader = subscribed(&bus, Source::Analyses(Start::After(stored))).await;
         assert_eq!(bodies(&mut reader, 3).await, ["0", "1", "2"], "{stored:?}");

@@ -1,5 +1,5 @@
-//! The bytes of the contract, frozen: golden files that every version must read and write, the
-//! exact reasons for which bad messages are rejected, and properties over any input.
+//! Freezes the bytes of the messages. It tests the golden files that every version must read and
+//! write, the exact reasons for rejecting bad messages, and properties that hold for any input.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ fn encoded(message: &impl Serialize) -> String {
 fn measures_are_read_and_written_byte_for_byte() {
     for (key, golden) in [
         ("web-1.eu.example.com.measure", golden!("measure_full")),
-        // A full one of the first release.
+        // A full measure from the first release.
         ("web-1.eu.example.com.measure", golden!("measure_released")),
         ("web.measure", golden!("measure_plain")),
         ("web.measure", golden!("measure_last")),
@@ -260,7 +260,7 @@ fn unknown_fields_of_a_newer_sender_are_ignored() {
     assert_eq!(encoded(&measure), golden!("measure_full"));
 }
 
-/// `tests/golden/rejections.txt`: three lines each, key, body, reason.
+/// Each case in `tests/golden/rejections.txt` has three lines: key, body and reason.
 #[test]
 fn bad_messages_are_rejected_with_exactly_these_reasons() {
     let lines: Vec<&str> = include_str!("../golden/rejections.txt").lines().collect();
@@ -311,7 +311,7 @@ const LEVELS: Levels = Levels {
     thresholds: Vec::new(),
 };
 
-/// Decodes a measure; each one that is valid makes an analysis that every reader can decode.
+/// Decodes a measure, and checks that a valid one yields an analysis that every reader can decode.
 fn decode_and_pass_on(body: &[u8]) -> Result<(), Rejection> {
     let received = ReceivedMeasure::decode("web.measure", body, 7)?;
     let analysis = received.analysis(&LEVELS)?;
@@ -383,7 +383,7 @@ fn a_body_that_cannot_be_passed_on_is_rejected() {
     }
 }
 
-/// What a rounding error takes past 100 or below 0, in double and in single precision.
+/// Values that a rounding error takes past 100 or below 0, in double and in single precision.
 const ROUNDED: [(&str, f64); 4] = [
     ("100.00000000000001", 100.0),
     ("-1.4210854715202004e-14", 0.0),
@@ -414,7 +414,7 @@ fn a_measure_off_by_a_rounding_error_counts_as_the_bound_for_every_reader() {
                 (bound, &[bound, 7.5][..], bound)
             );
         }
-        // Readers that take the bytes as they are, such as the page, find the bound, too.
+        // Readers that use the raw bytes, such as the dashboard, get the corrected value too.
         let raw: serde_json::Value = serde_json::from_slice(&analysis).unwrap();
         assert_eq!(raw["cpu_percentage"], bound);
         assert_eq!(raw["cores_percentage"], serde_json::json!([bound, 7.5]));
@@ -465,7 +465,8 @@ fn a_percentage_out_of_range_is_rejected_with_its_value() {
     }
 }
 
-/// Decodes as every kind. The reason travels in a message header, so it stays short.
+/// Decodes `body` as every kind of message. A rejection's reason goes into a header, so it must be
+/// short.
 fn decode_as_all(body: &[u8]) {
     let reasons = [
         decode_and_pass_on(body).err(),
@@ -494,7 +495,7 @@ fn a_reason_stays_short_whatever_it_quotes() {
     }
 }
 
-/// Any JSON, with the names of the contract among its keys.
+/// Any JSON value, with field names of the contract among its keys.
 fn any_json() -> impl Strategy<Value = serde_json::Value> {
     let leaf = prop_oneof![
         Just(serde_json::Value::Null),

@@ -1,4 +1,4 @@
-//! Messages that their sender has copied to other keys, with the header CC.
+//! Tests messages that their sender has copied to other routing keys with the header CC.
 
 use std::num::NonZeroU16;
 
@@ -9,12 +9,12 @@ use resources_core::bus::{Bus, Message, Source, Subscription};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{in_time, open_bus, shared_broker, unique_exchange};
 
-/// Publishes to `web.measure` what every queue for `deploy.start` gets, too.
+/// Publishes to `web.measure`, with a copy for every queue that is bound to `deploy.start`.
 async fn publish_copied(channel: &Channel, exchange: &str) {
     let copies = FieldArray::from(vec![AMQPValue::LongString("deploy.start".into())]);
     let mut headers = FieldTable::default();
     headers.insert("CC".into(), copies.into());
-    // What a broker adds to the messages of a stream.
+    // Forge the header that a broker adds to the messages of a stream.
     headers.insert("x-stream-offset".into(), AMQPValue::LongLongInt(7));
     let confirm = channel.basic_publish(
         exchange.into(),
@@ -37,8 +37,8 @@ async fn listener(bus: &Bus, prefetch: u16) -> Subscription {
 async fn a_listener_skips_what_was_copied_to_its_key() {
     let exchange = unique_exchange();
     let bus = open_bus(shared_broker(), &exchange);
-    // They acknowledge each message, or all up to one; with little room a skipped one that is not
-    // acknowledged would hold up the rest.
+    // One listener acknowledges single messages, and the other batches. With a small prefetch, a
+    // skipped message that is not acknowledged would block the rest.
     let (mut each, mut batches) = (listener(&bus, 1).await, listener(&bus, 100).await);
     let links = [each.link(), batches.link()];
     let since_ms = links.each_ref().map(|link| link.borrow().since_ms);

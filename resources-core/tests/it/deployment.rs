@@ -1,4 +1,4 @@
-//! What the project deploys beside its programs.
+//! Tests that the broker's deployment files agree with the documentation.
 
 const DOCUMENT: &str = include_str!("../../../docs/internals/brokers.md");
 

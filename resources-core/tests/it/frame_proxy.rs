@@ -1,4 +1,4 @@
-//! A proxy that changes what a RabbitMQ answers into what newer ones and those of a cluster do.
+//! Provides a proxy that rewrites RabbitMQ's frames to imitate newer versions and clusters.
 
 use std::collections::HashSet;
 use std::io;
@@ -32,16 +32,17 @@ enum Side {
 /// What the proxy changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Change {
-    /// Passive declares are refused, as since 4.2.6 when a login has few rights.
+    /// Passive declares are refused, as RabbitMQ does since 4.2.6 for users with few permissions.
     RefusedLooks,
-    /// No message is accepted on the first channel of a connection that publishes, as by a cluster when
-    /// the queue had no leader at its first message.
+    /// The first publishing channel of a connection gets no message accepted, as in a cluster whose
+    /// queue had no leader at the channel's first message.
     DeafFirstChannel,
-    /// Each consumer is ended and its queue stays, as since 4.3 when an acknowledgement is late.
+    /// Each consumer is cancelled while its queue remains, as RabbitMQ does since 4.3 after a late
+    /// acknowledgement.
     EndedConsumers,
 }
 
-/// Starts the proxy before the broker at `broker_port`, and gives its port.
+/// Starts the proxy in front of the broker at `broker_port`, and returns its port.
 pub(crate) async fn start(broker_port: u16, change: Change) -> u16 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -65,7 +66,7 @@ async fn carry(mut client: TcpStream, broker_port: u16, change: Change) -> io::R
     let (sender, mut frames) = mpsc::channel(16);
     tokio::spawn(read_frames(from_client, Side::Client, sender.clone()));
     tokio::spawn(read_frames(from_broker, Side::Broker, sender));
-    // Channels that were closed here, until each side has confirmed it.
+    // Channels that the proxy has closed, until each side has confirmed that.
     let (mut closing_client, mut closing_broker) = (HashSet::new(), HashSet::new());
     let mut first_publisher = FirstPublisher::default();
     while let Some((side, frame)) = frames.recv().await {
@@ -96,7 +97,7 @@ async fn carry(mut client: TcpStream, broker_port: u16, change: Change) -> io::R
         } else {
             to.write_all(&frame.0).await?;
             if change == Change::EndedConsumers && frame.method() == Some(CONSUME_OK) {
-                // The name of the consumer, and that the broker waits for no answer.
+                // The arguments are the consumer tag and the flag `no-wait`.
                 let name = &frame.0[HEAD_BYTES + 4..frame.0.len() - 1];
                 let cancel = Frame::new(channel, CANCEL, &[name, &[1]].concat());
                 to_client.write_all(&cancel.0).await?;
@@ -115,7 +116,7 @@ struct FirstPublisher {
 }
 
 impl FirstPublisher {
-    /// Whether `frame` of the client is a part of a message on that channel.
+    /// Whether the client's `frame` is part of a message on that channel.
     fn takes(&mut self, frame: &Frame) -> bool {
         if frame.method() == Some(CONFIRM_SELECT) {
             self.channel.get_or_insert(frame.channel());
@@ -124,12 +125,12 @@ impl FirstPublisher {
             return false;
         }
         match frame.method() {
-            // Another channel may get its number.
+            // Another channel may reuse its number.
             Some(CHANNEL_CLOSE) => self.is_closed = true,
             Some(PUBLISH) => self.published += 1,
             _ => {}
         }
-        // Behind the method come its header and its body.
+        // The method frame is followed by a header frame and body frames.
         frame.method().is_none_or(|method| method == PUBLISH)
     }
 }
@@ -157,7 +158,7 @@ impl Frame {
         let mut bytes = vec![0; HEAD_BYTES];
         from.read_exact(&mut bytes).await?;
         let payload_bytes = u32::from_be_bytes([bytes[3], bytes[4], bytes[5], bytes[6]]);
-        // One more byte ends it.
+        // One more byte marks the end of the frame.
         bytes.resize(HEAD_BYTES + usize::try_from(payload_bytes).unwrap() + 1, 0);
         from.read_exact(&mut bytes[HEAD_BYTES..]).await?;
         Ok(Self(bytes))
@@ -172,7 +173,7 @@ impl Frame {
 
     fn close(channel: u16, code: u16, text: &str) -> Self {
         let length = u8::try_from(text.len()).unwrap();
-        // The last are class and method of the request that is refused.
+        // The last four bytes are the class and method of the refused request.
         let arguments = [&code.to_be_bytes()[..], &[length], text.as_bytes(), &[0; 4]].concat();
         Self::new(channel, CHANNEL_CLOSE, &arguments)
     }
@@ -195,7 +196,7 @@ impl Frame {
             Some(QUEUE_DECLARE) => 1,
             _ => return false,
         };
-        // Behind class, method, a reserved number and the names stand the flags.
+        // The flags follow the class, the method, a reserved number and the names.
         let flags = (0..names).fold(HEAD_BYTES + 6, |at, _| at + 1 + usize::from(self.0[at]));
         self.0[flags] & 1 == 1
     }

@@ -1,4 +1,4 @@
-//! Looking at a broker without changing it.
+//! Tests the inspector, which looks at a broker without changing it.
 
 use std::num::NonZeroU16;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Links to a RabbitMQ that is killed, frozen, blocked or refuses.
+//! Tests links to a RabbitMQ that is killed, frozen or blocked, or that refuses them.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -47,12 +47,13 @@ async fn nothing_confirmed_is_lost_when_the_broker_is_killed(broker: &mut Rabbit
             publisher.publish_until_confirmed(&message("web.analysis", i)).await.unwrap();
         }
     });
-    // Killed in the middle: some are confirmed, most are not.
+    // Kill the broker in the middle, when some messages are confirmed and most are not.
     let mut seen = Vec::new();
     while seen.len() < 2000 {
         let delivery = in_time("the next analysis", analyses.next()).await.unwrap();
         let number: u32 = std::str::from_utf8(&delivery.body).unwrap().parse().unwrap();
-        // A message may arrive twice when its confirm was lost; none may be missing or out of order.
+        // A message may arrive twice when its confirm was lost; none may be missing or out of
+        // order.
         match seen.last() {
             Some(last) if *last == number => {}
             last => {
@@ -120,7 +121,7 @@ async fn a_tracker_can_publish_only_its_own_measures(broker: &RabbitMq) {
         r"^web-1\.ex\.org\.measure$",
         "",
     ]);
-    // Declares the exchange, which a tracker may not.
+    // This declares the exchange, which a tracker may not do.
     let analyzer = open_bus(&broker.url(), "resources");
     let mut measures = analyzer.subscribe(Source::Measures, PREFETCH);
     in_time("the topology", measures.ready()).await;
@@ -133,7 +134,7 @@ async fn a_tracker_can_publish_only_its_own_measures(broker: &RabbitMq) {
     assert_eq!(&*delivery.topic, "web-1.ex.org.measure");
 
     for topic in ["web-2.ex.org.measure", "web-1.ex.org.analysis", "web-1xex.org.measure"] {
-        // The link may be up again before this sees it down; then it is refused once more.
+        // The link may be up again before this loop sees it down. It is then refused once more.
         let state = loop {
             let refused = in_time("the refusal", publisher.publish(&message(topic, 2))).await;
             assert!(refused.is_err(), "{topic} must be refused");
@@ -161,7 +162,7 @@ async fn a_tracker_can_publish_only_its_own_measures(broker: &RabbitMq) {
 }
 
 async fn a_queue_with_other_arguments_is_used_as_it_is(broker: &RabbitMq) {
-    // Declared by an operator without our bounds, through the definitions of a running node.
+    // Declare the queue as an operator might, without our limits.
     let declare = "rabbit_amqqueue:declare(rabbit_misc:r(<<\"/\">>, queue, <<\"own.measures\">>), \
                    true, false, [], none, <<\"operator\">>)";
     broker.evaluate(declare);
@@ -212,7 +213,7 @@ async fn a_link_made_during_an_alarm_outlasts_it(broker: &RabbitMq) {
     broker.set_memory_alarm(true);
     let bus = open_bus(&format!("{}?heartbeat=2", broker.url()), "resources");
     let publisher = bus.publisher();
-    // More than the buffers of the sockets hold, so that a part of it stays unsent.
+    // Send more than the socket buffers hold, so that a part stays unsent.
     let body = vec![b' '; 1 << 16];
     let publishing = tokio::spawn(async move {
         let large = Message { body: body.into(), ..message("web.analysis", 0) };
@@ -320,7 +321,7 @@ async fn a_subscription_shows_only_its_own_link(broker: &RabbitMq) {
 }
 
 async fn a_silent_broker_is_noticed_within_two_heartbeats(broker: &RabbitMq) {
-    // Long enough that a machine which stalls for a moment does not count as dead.
+    // The heartbeat is long enough that a host which stalls for a moment does not count as dead.
     let bus = open_bus(&format!("{}?heartbeat=4", broker.url()), "resources");
     let mut analyses = bus.subscribe(Source::Analyses(Start::Next), PREFETCH);
     in_time("the subscription", analyses.ready()).await;

@@ -1,5 +1,5 @@
-//! The logins of the documentation do their work, also at a RabbitMQ since 4.2.6, which refuses them even
-//! a look.
+//! Tests that the documented users have enough permissions. That includes RabbitMQ since 4.2.6,
+//! which refuses them even a passive declare.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -30,11 +30,11 @@ async fn publish(bus: &Bus, topic: &str) {
     in_time(topic, publisher.publish_until_confirmed(&message)).await.unwrap();
 }
 
-/// The words of each command for `rabbitmqctl` in the documentation.
+/// The arguments of each `rabbitmqctl` command in the documentation.
 fn documented_commands() -> Vec<Vec<String>> {
     let document = include_str!("../../../docs/internals/brokers.md");
     let commands = document.lines().filter_map(|line| line.strip_prefix("$ rabbitmqctl "));
-    // Every other part is in quotes, and one word.
+    // Every second part is quoted, and is one argument.
     let words = |command: &str| -> Vec<String> {
         let parts = command.split('\'').enumerate();
         let words = parts.flat_map(|(number, part)| match number % 2 {
@@ -46,7 +46,7 @@ fn documented_commands() -> Vec<Vec<String>> {
     commands.map(words).collect()
 }
 
-/// Makes the logins and policies of the documentation.
+/// Creates the users and policies of the documentation.
 fn configure(broker: &RabbitMq) {
     for user in [TRACKER, "resources", "observer", "page", "pager"] {
         broker.add_user(user, "secret");
@@ -115,7 +115,7 @@ async fn a_tracker_waits_for_the_exchange_and_publishes(analyzer: &Bus, url: &st
 
 async fn an_observer_reads_its_streams_and_publishes_alerts(url: &str) {
     let observer = open_bus(url, "resources");
-    // A stream that holds less than was read of it was deleted and declared again.
+    // A position beyond the end of a stream means that the stream was deleted and declared again.
     for start in [Start::First, Start::After(Position::of(100, b"of an earlier stream"))] {
         let mut analyses = observer.subscribe(Source::Analyses(start), PREFETCH);
         assert_eq!(in_time("the analysis", analyses.next()).await.unwrap().body, "web.analysis");

@@ -1,4 +1,4 @@
-//! Tests of the core from outside.
+//! Tests `resources-core` through its public API.
 #![expect(clippy::unwrap_used, reason = "a test fails where a precondition does")]
 
 mod any_bytes;

@@ -1,13 +1,13 @@
-//! The manual shows its examples as they are, and every link into it has a target.
+//! Tests that the manual's examples match the code, and that every link into it has a target.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Folders that programs fill.
+/// Directories with generated or downloaded files.
 const NOT_OURS: [&str; 8] =
     [".git", "target", "node_modules", "dist", "corpus", "artifacts", "coverage", "screenshots"];
 
-/// Markdown in these folders becomes part of generated pages, where its links are checked.
+/// Markdown in these directories becomes part of generated pages, where its links are checked.
 const TEMPLATES: [&str; 2] = ["tools/resources-bench/benches", "resources-cli/src"];
 
 fn root() -> &'static Path {
@@ -53,7 +53,7 @@ fn links(page: &str) -> Vec<&str> {
     targets.filter(|target| !target.contains("://")).collect()
 }
 
-/// The paths in `text` that lead into the manual, from the root.
+/// The paths of manual pages that `text` mentions, relative to the repository's root.
 fn mentions(text: &str) -> Vec<&str> {
     let lines = text.lines().filter(|line| line.contains("docs/"));
     let words =

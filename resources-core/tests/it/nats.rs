@@ -1,4 +1,4 @@
-//! What only the transport over NATS has to do; `bus_suite` has the rest.
+//! Tests the behaviour that is specific to NATS. `bus_suite` tests the rest.
 
 mod cluster;
 mod crashes;
@@ -15,7 +15,7 @@ fn bus(server: &Nats) -> Bus {
     open_bus(&server.url(), "resources")
 }
 
-/// Sends a request to JetStream as an operator does; gives the answer, which is no error.
+/// Sends a request to JetStream as an operator would, and returns the successful response.
 async fn operate(server: &Nats, request: &str, body: Value) -> Value {
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let answer = server.client().await.request(format!("$JS.API.{request}"), body.into()).await;
@@ -32,7 +32,7 @@ async fn edit_stream(server: &Nats, name: &str, setting: &str, value: Value) {
     operate(server, &format!("STREAM.UPDATE.{name}"), config).await;
 }
 
-/// Waits until the link of `bus` is refused or down for a reason with these words, which is one line.
+/// Waits until the link of `bus` is refused or down, with a one-line reason that contains `words`.
 async fn failure(bus: &Bus, words: &str) -> LinkState {
     let _publisher = bus.publisher();
     let mut link = bus.link();
@@ -47,7 +47,7 @@ async fn failure(bus: &Bus, words: &str) -> LinkState {
     in_time(words, failed).await.unwrap().state.clone()
 }
 
-/// The reason for which a new bus is refused; it has these words.
+/// Waits until a new bus is refused, and returns the reason, which must contain `words`.
 async fn refusal(bus: Bus, words: &str) -> String {
     let state = failure(&bus, words).await;
     bus.close().await;

@@ -1,4 +1,4 @@
-//! What brokers do that the one of the tests does not: newer ones, and those of a cluster.
+//! Tests behaviour of newer and clustered RabbitMQ brokers that the test broker does not have.
 
 use std::net::Ipv4Addr;
 use std::num::NonZeroU16;
@@ -24,7 +24,7 @@ fn measure() -> Message {
     }
 }
 
-/// A URL of these ports on this machine.
+/// A broker URL with these ports on the loopback address.
 fn url(ports: &[u16]) -> String {
     let hosts: Vec<String> = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
     format!("amqp://guest:guest@{}/%2f", hosts.join(","))
@@ -71,7 +71,7 @@ async fn an_ended_consumer_does_not_mean_that_its_queue_was_deleted() {
 async fn a_link_moves_on_to_the_host_that_works() {
     let mute = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
     let mute_port = mute.local_addr().unwrap().port();
-    // Accepts connections and ends them, as a balancer without a node does.
+    // Accept connections and close them, as a load balancer without a backend does.
     tokio::spawn(async move { while mute.accept().await.is_ok() {} });
     let stopped_port = free_port();
     let url = url(&[stopped_port, mute_port, broker_port().await]);
@@ -83,7 +83,7 @@ async fn a_link_moves_on_to_the_host_that_works() {
     assert_eq!(hosts, expected, "{silent:?}");
     assert!(silent[0].1.contains("refused"), "{silent:?}");
 
-    // Each begins with a random host.
+    // Each bus begins with a random host.
     for _ in 0..5 {
         let bus = open_bus(&url, &unique_exchange());
         let confirmed = async { bus.publisher().publish_until_confirmed(&measure()).await };

@@ -1,4 +1,4 @@
-//! Keys that the broker refuses, among others that it accepts.
+//! Tests publishing to routing keys that the broker refuses, mixed with keys that it accepts.
 
 use std::num::NonZeroU16;
 
@@ -43,8 +43,8 @@ async fn a_refusal_reaches_its_publisher_and_the_link_stays_up() {
     in_time("all are settled", one_by_one).await;
     assert_eq!(link.borrow().since_ms, since_ms, "it never broke");
 
-    // A message published while the broker closes the channel can reach it afterwards, for which
-    // it closes the connection as well. No message is lost by that; no other break is allowed.
+    // A message that is published while the broker closes the channel can arrive afterwards, and
+    // the broker then closes the connection too. That loses no message. No other break is allowed.
     let breaks = tokio::spawn(async move {
         let mut reasons = Vec::new();
         while link.changed().await.is_ok() {
@@ -108,7 +108,7 @@ async fn a_login_without_the_right_to_bind_removals_declares_everything_else() {
     let removal = older.publisher().publish_until_confirmed(&message("web.removal")).await;
     assert!(matches!(removal, Err(PublishError::Unroutable(_))), "{removal:?}");
 
-    // A login that may adds the binding to the existing stream.
+    // A user with the permission adds the binding to the existing stream.
     let guest = open_bus(&broker.url(), "resources");
     guest.publisher().publish_until_confirmed(&message("web.removal")).await.unwrap();
     older.close().await;

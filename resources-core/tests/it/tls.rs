@@ -1,4 +1,5 @@
-//! TLS to the broker: never plain text, only to a trusted broker, and with a client's certificate.
+//! Tests TLS to the broker: it never falls back to plain text, needs a trusted broker, and can use
+//! a client certificate.
 
 use std::io::Read as _;
 use std::net::TcpListener;
@@ -10,7 +11,7 @@ use resources_core::bus::{Bus, BusArgs, LinkState, Message, Source, TlsFiles};
 use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{RabbitMq, ServerTls, bus_config, in_time, open_bus};
 
-/// An authority of the test's own.
+/// A new certificate authority for one test.
 pub(crate) fn authority() -> CertifiedIssuer<'static, KeyPair> {
     let mut params = CertificateParams::new(Vec::<String>::new()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -24,7 +25,7 @@ pub(crate) fn signed(
 ) -> (String, String) {
     let key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::new(vec![name.to_owned()]).unwrap();
-    // Another name than the authority's, or it would count as self-signed.
+    // The name must differ from the CA's, or the certificate would count as self-signed.
     params.distinguished_name.push(DnType::CommonName, name);
     let certificate = params.signed_by(&key, authority).unwrap();
     (certificate.pem(), key.serialize_pem())
@@ -43,7 +44,7 @@ async fn a_broker_is_trusted_by_its_authority_only() {
     let (chain, key) = signed(&authority, "localhost");
     let broker = RabbitMq::start_with_tls(&ServerTls { authority: authority.pem(), chain, key });
 
-    // The system does not trust the test's authority.
+    // The system does not trust the test's CA.
     let untrusting = open_bus(&broker.tls_url(), "resources");
     let reason = why_down(&untrusting).await;
     assert!(reason.contains("certificate"), "{reason}");
@@ -59,7 +60,7 @@ async fn a_broker_is_trusted_by_its_authority_only() {
     let mut measures = bus.subscribe(Source::Measures, NonZeroU16::new(10).unwrap());
     let message = Message {
         topic: Topic::new("web.measure").unwrap(),
-        // Many frames and TLS records.
+        // This body needs many frames and TLS records.
         body: vec![b' '; 200_000].into(),
         timestamp_ms: 0,
         trace: TraceParent::begin(),

@@ -1,7 +1,7 @@
-//! A channel that publishes: each message is confirmed, returned or refused.
+//! Publishes on one channel in confirm mode, where each message is confirmed, returned or refused.
 //!
-//! Every message is mandatory, so one without a queue comes back as `Unroutable` instead of
-//! vanishing.
+//! Every message is mandatory, so a message that no queue takes is returned as `Unroutable` instead
+//! of being lost.
 
 use std::collections::HashSet;
 use std::pin::pin;
@@ -22,26 +22,26 @@ use tokio_util::sync::CancellationToken;
 
 use crate::bus::session::SessionError;
 
-/// A broker that confirms nothing for this long, alive and without an alarm, is taken for broken:
-/// a quorum queue without its majority does that.
+/// A connected broker without an alarm that confirms nothing for this long counts as broken. A
+/// quorum queue that has lost its majority behaves like that.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(30);
 
 /// One channel in confirm mode.
 #[derive(Debug)]
 pub(super) struct ConfirmChannel {
     channel: Channel,
-    /// Cancelled with the first error, as a channel that refused one message confirms none, and at
-    /// the end of the session. Then new messages wait for the next channel.
+    /// Cancelled at the first error, because a channel that has refused a message confirms no more,
+    /// and at the end of the session. New messages then wait for the next channel.
     pub(super) broken: CancellationToken,
     reason: StdMutex<Option<SessionError>>,
-    /// Cancelled when the broker first does not accept a message.
+    /// Cancelled at the first negative confirm (nack).
     pub(super) refusing: CancellationToken,
     published: AtomicU64,
     settled: AtomicU64,
     returned: Returned,
 }
 
-/// What is sent of one message.
+/// A message as it is sent.
 #[derive(Debug, Clone)]
 pub(super) struct Outgoing<'a> {
     pub(super) exchange: ShortString,
@@ -55,7 +55,7 @@ pub(super) struct Outgoing<'a> {
 pub(super) enum Outcome {
     Confirmed,
     NotAccepted,
-    /// No queue takes its key.
+    /// No queue is bound to the message's key.
     Returned,
 }
 
@@ -74,19 +74,19 @@ impl ConfirmChannel {
         })
     }
 
-    /// Publishes a message and waits for its confirm. Lets go of `gate` once the message has its
-    /// place in the order. An error ends the channel.
+    /// Publishes a message and waits for its confirm. Releases `gate` as soon as the message's
+    /// position in the order is fixed. An error ends the channel.
     pub(super) async fn publish(
         &self,
         gate: MutexGuard<'_, ()>,
         outgoing: Outgoing<'_>,
     ) -> lapin::Result<Outcome> {
         let id = self.published.fetch_add(1, Ordering::Relaxed);
-        // Also when the caller drops this: what is abandoned is not waited for.
+        // The message also counts as settled if the caller drops this future.
         let _settling = Settling(&self.settled);
         let outcome = self.send(gate, id, outgoing).await;
         outcome.inspect_err(|error| {
-            // That the channel is closed is not the reason; the error that closed it is.
+            // Keep the error that closed the channel, not a later "channel is closed".
             if !matches!(error.kind(), ErrorKind::InvalidChannelState(..)) {
                 lock(&self.reason).get_or_insert_with(|| error.clone().into());
             }
@@ -101,14 +101,15 @@ impl ConfirmChannel {
         outgoing: Outgoing<'_>,
     ) -> lapin::Result<Outcome> {
         let Outgoing { exchange, topic, body, properties } = outgoing;
-        // Mandatory: a message without a queue comes back instead of vanishing.
+        // With `mandatory`, a message that no queue takes is returned instead of being lost.
         let options = BasicPublishOptions { mandatory: true, ..Default::default() };
-        // At most 255 bytes: a `Topic`, or the key a broker delivered.
+        // The key fits into 255 bytes: it is a `Topic`, or a key that the broker delivered.
         let topic = ShortString::from(topic);
         let properties = properties.with_message_id(id.to_string().into());
         let mut write =
             pin!(self.channel.basic_publish(exchange, topic, options, body, properties));
-        // The first poll queues the frames; waiting for their writing needs no order.
+        // The first poll queues the frames, which fixes the order. Others need not wait for the
+        // write.
         let written = poll!(&mut write);
         drop(gate);
         let confirm = match written {
@@ -126,8 +127,8 @@ impl ConfirmChannel {
         })
     }
 
-    /// Resolves when the channel ended, with the reason if it is known, or when the broker has
-    /// confirmed nothing for too long although something waits.
+    /// Resolves when the channel has ended, with the reason if it is known. Also resolves when
+    /// messages have waited too long without any confirm.
     pub(super) async fn failed(&self, connection: &Connection) -> Option<SessionError> {
         tokio::select! {
             () = self.broken.cancelled() => lock(&self.reason).take(),
@@ -167,16 +168,16 @@ impl Drop for Settling<'_> {
     }
 }
 
-/// Ids of messages that came back, of those whose confirm is still to come.
+/// The ids of returned messages whose confirm has not arrived yet.
 #[derive(Debug, Default)]
 struct Returned(StdMutex<HashSet<u64>>);
 
 impl Returned {
-    /// What became of the message `id`, by its confirm and by the id of the returned message that
-    /// the confirm carried, if it carried one.
+    /// Determines the outcome of the message `id` from its confirm. `carried` is `Some` if the
+    /// confirm carried a returned message, and contains that message's id if it has one.
     ///
-    /// A confirm of several messages may carry the return of any of them. One that carries
-    /// another's says nothing certain of its own message, which then has to be published again.
+    /// A confirm for several messages may carry the return of any of them. If it carries the return
+    /// of another message, the outcome of this one is uncertain, so it must be published again.
     fn outcome_of(&self, id: u64, carried: Option<Option<u64>>) -> Outcome {
         let mut returned = lock(&self.0);
         returned.extend(carried.flatten());
@@ -190,7 +191,7 @@ impl Returned {
     }
 }
 
-/// The id that `message` was published with, when it is one of ours.
+/// The id with which we published `message`, if it has one.
 fn id_of(message: &BasicReturnMessage) -> Option<u64> {
     let id = message.delivery.properties.message_id().as_ref()?;
     id.as_str().parse().ok()
@@ -205,11 +206,11 @@ mod tests {
         let returned = Returned::default();
         assert_eq!(returned.outcome_of(1, None), Outcome::Confirmed);
         assert_eq!(returned.outcome_of(2, Some(Some(2))), Outcome::Returned);
-        // The return of 5 comes on the confirm of 3, of which nothing is known then.
+        // The return of 5 arrives with the confirm of 3, so the outcome of 3 is uncertain.
         assert_eq!(returned.outcome_of(3, Some(Some(5))), Outcome::NotAccepted);
         assert_eq!(returned.outcome_of(4, None), Outcome::Confirmed);
         assert_eq!(returned.outcome_of(5, None), Outcome::Returned);
-        // The return of a foreign message says nothing.
+        // A return without our id leaves the outcome uncertain too.
         assert_eq!(returned.outcome_of(6, Some(None)), Outcome::NotAccepted);
         assert!(lock(&returned.0).is_empty(), "no id is left behind");
     }

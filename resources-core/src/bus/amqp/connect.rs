@@ -1,4 +1,4 @@
-//! Making one connection, with a time limit for every step.
+//! Opens one connection to RabbitMQ, with a timeout for every step, and explains its errors.
 
 use std::fmt::Display;
 use std::io;
@@ -28,28 +28,28 @@ use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 
-/// Time limit for each of the TLS and the AMQP handshake, which take long at a broker that is just
-/// starting, or under load.
+/// The timeout for the TLS handshake, and for the AMQP handshake. They are slow while a broker is
+/// starting or under load.
 const HANDSHAKE_LIMIT: Duration = Duration::from_secs(10);
 
-/// What a client of AMQP 0-9-1 sends first. The broker answers with its greeting.
+/// The first bytes that an AMQP 0-9-1 client sends. The broker responds with its greeting.
 const PROTOCOL_HEADER: &[u8] = b"AMQP\x00\x00\x09\x01";
 
 /// Bytes in a frame before its payload: type, channel and the size of the payload.
 const FRAME_HEAD_BYTES: usize = 7;
 
-/// The type of the frame that a greeting is in.
+/// The frame type of the greeting.
 const METHOD_FRAME: u8 = 1;
 
-/// Largest greeting that is read; that of RabbitMQ has about 500 bytes.
+/// The maximum size of a greeting. RabbitMQ's has about 500 bytes.
 const MAX_GREETING_BYTES: u32 = 65_536;
 
-/// The reason when something else answers at the broker's port.
+/// The error when another kind of server listens at the broker's port.
 const NO_AMQP: &str = "the server does not speak AMQP 0-9-1; check the port (RabbitMQ has 5672, \
                        its management UI 15672), and write amqps:// for TLS or nats:// for NATS";
 
 impl From<lapin::Error> for SessionError {
-    /// Sorts an error by whether waiting may help.
+    /// Classifies an error by whether waiting may help.
     fn from(error: lapin::Error) -> Self {
         match protocol_error(&error) {
             Some(
@@ -61,7 +61,7 @@ impl From<lapin::Error> for SessionError {
     }
 }
 
-/// The broker's code for an error. A soft one closed only its channel.
+/// The broker's error code. A soft error has closed only its channel.
 pub(super) fn protocol_error(error: &lapin::Error) -> Option<&AMQPErrorKind> {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => Some(protocol.kind()),
@@ -69,7 +69,8 @@ pub(super) fn protocol_error(error: &lapin::Error) -> Option<&AMQPErrorKind> {
     }
 }
 
-/// The broker's or the system's words, without lapin's, and what helps.
+/// The broker's or the system's message without lapin's wrapping, followed by a remedy if one is
+/// known.
 pub(super) fn reason(error: &lapin::Error) -> String {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => {
@@ -85,7 +86,7 @@ pub(super) fn reason(error: &lapin::Error) -> String {
     }
 }
 
-/// What helps against an error of the broker. Its code alone does not say: each has several causes.
+/// The remedy for a broker error. This needs the message too, because each code has several causes.
 fn remedy(kind: &AMQPErrorKind, words: &str) -> Option<&'static str> {
     match kind {
         _ if is_limit(words) && words.contains("limit in vhost") => {
@@ -107,7 +108,7 @@ fn remedy(kind: &AMQPErrorKind, words: &str) -> Option<&'static str> {
     }
 }
 
-/// Whether the broker declared nothing because it has as many queues or exchanges as it may have.
+/// Whether a declaration failed because the broker has reached its limit of queues or exchanges.
 pub(super) fn is_limit(words: &str) -> bool {
     words.contains("cannot declare") && words.contains("limit")
 }
@@ -116,7 +117,7 @@ fn unreachable(step: &str, error: &dyn Display) -> SessionError {
     SessionError::unreachable(format_args!("{step}: {error}"))
 }
 
-/// The words of the TLS library, unless they only mean that the server speaks no TLS.
+/// Replaces the TLS library's message if it only means that the server does not speak TLS.
 fn explain_tls(words: &str) -> &str {
     if words.contains("corrupt message") {
         "the server does not speak TLS; check the port (RabbitMQ has 5671 for TLS), or write \
@@ -126,7 +127,7 @@ fn explain_tls(words: &str) -> &str {
     }
 }
 
-/// What the broker says of itself, which lapin keeps to itself. Does not log in.
+/// Reads the broker's greeting and certificate, which lapin does not expose. Does not log in.
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
     let (stream, _) = open(access, &mut None).await?;
     let certificate = match &stream {
@@ -146,7 +147,7 @@ async fn read_product(
         .await
         .map_err(|_| unreachable("no greeting", &format!("{HANDSHAKE_LIMIT:?} are over")))?
         .map_err(|error| unreachable("no greeting", &error))?;
-    // It begins with the numbers of class and method.
+    // The greeting begins with four bytes for its class and method.
     let Ok((_, start)) = parse_start(greeting.get(4..).unwrap_or_default()) else {
         return Err(SessionError::unreachable(NO_AMQP));
     };
@@ -171,8 +172,8 @@ async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::R
     Ok(greeting)
 }
 
-/// Reaches the broker, with TLS when its URL says so; see [`connect`] for `node`. Gives a second handle
-/// of the socket, too.
+/// Connects to the broker, with TLS if its URL says so. See [`connect`] for `node`. Also returns a
+/// second handle to the socket.
 async fn open(
     access: &Access,
     node: &mut Option<SocketAddr>,
@@ -183,7 +184,7 @@ async fn open(
 
     let stream = AsyncTcpStream::Plain(tcp.compat());
     let stream = if url.tls {
-        // Not `into_tls`, which fails on a system without authorities of its own.
+        // Don't use `into_tls`, which fails on a system without CA certificates.
         let tls = access.client_config().map_err(|reason| unreachable("TLS", &reason))?;
         timeout(HANDSHAKE_LIMIT, stream.into_rustls(&tls.into(), &host.name))
             .await
@@ -195,8 +196,8 @@ async fn open(
     Ok((stream, hangup))
 }
 
-/// Connects and logs in; the broker lists the connection by `purpose`. `node` is the address of the
-/// connection before, if there was one, and gets that of this one: the others are tried first.
+/// Connects and logs in. The broker lists the connection under `purpose`. `node` holds the address
+/// of the previous connection, so that other nodes are tried first, and is set to the new address.
 pub(super) async fn connect(
     config: &BusConfig,
     url: &ServerUrl,
@@ -205,7 +206,7 @@ pub(super) async fn connect(
 ) -> Result<Connection, SessionError> {
     let access = config.files.access(url, &config.tls).await;
     let (stream, hangup) = open(&access, node).await?;
-    // Given once: without a stream lapin cannot reconnect by itself.
+    // Hand out the stream only once, so that lapin cannot reconnect by itself.
     let stream = Mutex::new(Some(stream));
     let runtime = lapin::runtime::default_runtime()?;
     let handshake = Connection::connector(
@@ -222,7 +223,7 @@ pub(super) async fn connect(
         Ok(connected) => connected.map_err(SessionError::from),
         Err(_) => Err(unreachable("no AMQP handshake", &format!("{HANDSHAKE_LIMIT:?} are over"))),
     };
-    // An abandoned handshake goes on in lapin's thread until its socket is closed.
+    // An abandoned handshake continues in lapin's thread until its socket is closed.
     if connected.is_err()
         && let Err(error) = hangup.shutdown(Shutdown::Both)
     {
@@ -231,10 +232,10 @@ pub(super) async fn connect(
     connected
 }
 
-/// Has data sent at once and a vanished peer noticed; gives a second handle.
+/// Turns on `TCP_NODELAY` and keepalive, and returns a second handle to the socket.
 ///
-/// Without `TCP_USER_TIMEOUT`: it would also cut a publisher from a broker that stopped reading because
-/// of an alarm. Heartbeats of AMQP find a vanished peer as soon.
+/// `TCP_USER_TIMEOUT` is not set, because it would also disconnect a publisher from a broker that
+/// has stopped reading during an alarm. AMQP heartbeats detect a dead peer just as fast.
 fn prepare(tcp: &TcpStream, url: &ServerUrl) -> io::Result<Socket> {
     tcp.set_nodelay(true)?;
     let heartbeat = Duration::from_secs(u64::from(url.heartbeat_seconds));
@@ -243,7 +244,8 @@ fn prepare(tcp: &TcpStream, url: &ServerUrl) -> io::Result<Socket> {
     socket.try_clone()
 }
 
-/// Built from the checked parts: lapin's own parser takes an IPv6 address for `localhost`.
+/// Builds lapin's URI from our parsed URL, because lapin's parser takes an IPv6 address for
+/// `localhost`.
 fn uri(url: &ServerUrl) -> AMQPUri {
     AMQPUri {
         scheme: if url.tls { AMQPScheme::AMQPS } else { AMQPScheme::AMQP },
@@ -252,7 +254,7 @@ fn uri(url: &ServerUrl) -> AMQPUri {
                 username: url.username.clone(),
                 password: url.password.clone(),
             },
-            // The stream is connected already.
+            // Host and port are unused, because the stream is already connected.
             ..AMQPAuthority::default()
         },
         vhost: url.vhost.clone(),

@@ -1,5 +1,5 @@
-//! The link's side of a subscription: consumes from its source, and after a reconnect goes on
-//! behind the last message that was read.
+//! Implements the link's side of a RabbitMQ subscription. It starts a consumer for each session,
+//! and after a reconnect resumes a stream after the last message that was read.
 
 use std::time::Duration;
 
@@ -24,11 +24,11 @@ use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Names, Pattern, Position, Source, Start};
 
-/// A stream that gives nothing for this long when the message that was read last is requested once
-/// more was deleted and declared again.
+/// The timeout for reading the last message again. If the stream delivers nothing in this time, it
+/// was deleted and declared again.
 const REREAD_LIMIT: Duration = Duration::from_secs(10);
 
-/// How long a broker may take to answer, or to deliver once it has answered.
+/// How long the broker may take to respond to a request, or to deliver once it has responded.
 const ANSWER_LIMIT: Duration = Duration::from_secs(2);
 
 pub(super) struct ConsumeWorker {
@@ -39,7 +39,7 @@ pub(super) struct ConsumeWorker {
     pub(super) prefetch: u16,
     pub(super) sessions: mpsc::Sender<Session>,
     pub(super) sessions_opened: u64,
-    /// Cancelled when the session that was opened last is over.
+    /// Cancelled when the most recent session ends.
     pub(super) over: CancellationToken,
     pub(super) ready: watch::Sender<bool>,
     pub(super) last_read: LastRead,
@@ -66,7 +66,7 @@ impl Worker<RabbitMq> for ConsumeWorker {
         };
         link.up();
         self.ready.send_replace(true);
-        // Waits while the reader has not yet taken the session before this one.
+        // This waits until the reader has taken the previous session.
         if self.sessions.send(session).await.is_ok()
             && let Ok(error) = broken.await
         {
@@ -83,12 +83,14 @@ impl Worker<RabbitMq> for ConsumeWorker {
 }
 
 impl ConsumeWorker {
-    /// Begins to consume; gives the session, and how its reader reports that it broke.
+    /// Starts consuming. Returns the session, and the channel on which its reader reports that it
+    /// broke.
     async fn open(
         &mut self,
         connection: &Connection,
     ) -> Result<(Session, oneshot::Receiver<SessionError>), SessionError> {
-        // Looked up once: the reader may still take a message of the session before this one.
+        // Read the position only once: the reader may still take a message from the previous
+        // session.
         let last = self.last_position();
         let (channel, mut consumer) = self.consume(connection, last).await?;
         let first = match last {
@@ -145,18 +147,19 @@ impl ConsumeWorker {
         Ok((channel, consumer))
     }
 
-    /// The message of a stream that was read last, here or by an earlier reader.
+    /// The position of the last message that was read from a stream, by this subscription or an
+    /// earlier reader.
     fn last_position(&self) -> Option<Position> {
         match (&*lock(&self.last_read), self.source.start()) {
-            // In other queues the header with the offset is the sender's.
+            // Only for streams: in other queues the offset header could come from the sender.
             (Some((offset, body)), Some(_)) => Some(Position::of(*offset, body)),
             (None, Some(Start::After(position))) => Some(position),
             _ => None,
         }
     }
 
-    /// Takes `last`, the message that was read last, once more: only the same stream still has it.
-    /// When it is gone, logs how many were missed and gives the first that is left.
+    /// Receives the message at `last` again, which proves that the stream is still the same. If
+    /// that message has expired, logs how many were missed and returns the oldest remaining one.
     async fn resume(
         &mut self,
         connection: &Connection,
@@ -165,7 +168,7 @@ impl ConsumeWorker {
     ) -> Result<Option<AmqpDelivery>, SessionError> {
         let mut delivered = timeout(REREAD_LIMIT, consumer.next()).await;
         if delivered.is_err() {
-            // A silent link looks the same; only a broker that answers has nothing to give.
+            // A dead link looks the same as an empty stream, so check that the broker responds.
             check_that_it_answers(connection).await?;
             delivered = timeout(ANSWER_LIMIT, consumer.next()).await;
         }
@@ -184,13 +187,13 @@ impl ConsumeWorker {
         if found != Some(last) {
             return Err(self.restart(last));
         }
-        // It was read before, and must not use up the prefetch.
+        // The message was already read, and must not use up the prefetch.
         first.acker.ack(BasicAckOptions::default()).await?;
         Ok(None)
     }
 
-    /// Has the next session begin with the oldest message: this is another stream than the one that
-    /// held `last`.
+    /// Makes the next session begin with the oldest message, because this is not the stream that
+    /// contained `last`.
     fn restart(&mut self, last: Position) -> SessionError {
         log_recreated(self.purpose(), last);
         *lock(&self.last_read) = None;
@@ -199,8 +202,9 @@ impl ConsumeWorker {
     }
 }
 
-/// The broker ended a consumer, which it does for several reasons and names none. Since 4.3 a late
-/// acknowledgement is one, which closed the channel before.
+/// The error when the broker has cancelled a consumer. It does so for several reasons, and names
+/// none. Since 4.3 they include a late acknowledgement, for which older versions closed the
+/// channel.
 pub(super) fn consumer_ended() -> SessionError {
     SessionError::unreachable(
         "the broker ended the consumer: its queue was deleted or lost its node, or a message was not \
@@ -208,7 +212,7 @@ pub(super) fn consumer_ended() -> SessionError {
     )
 }
 
-/// Checks that the broker answers a request, one that needs no right.
+/// Checks that the broker responds, with a request that needs no permission.
 async fn check_that_it_answers(connection: &Connection) -> Result<(), SessionError> {
     match timeout(ANSWER_LIMIT, connection.create_channel()).await {
         Ok(answer) => answer.map(drop).map_err(SessionError::from),
@@ -216,7 +220,7 @@ async fn check_that_it_answers(connection: &Connection) -> Result<(), SessionErr
     }
 }
 
-/// Declares a queue of this connection's own, bound to `patterns`; deleted with the connection.
+/// Declares an exclusive queue that is bound to `patterns`. It is deleted with the connection.
 async fn declare_own_queue(
     channel: &Channel,
     exchange: &str,
@@ -239,12 +243,12 @@ async fn declare_own_queue(
     Ok(name)
 }
 
-/// Where in a stream to begin, as the broker takes it.
+/// The consumer argument that says where in a stream to begin.
 fn start_argument(start: Start) -> FieldTable {
     let value = match start {
         Start::Next => text("next"),
         Start::First => text("first"),
-        // Requested once more: that it comes proves the stream the same.
+        // Start at the last message itself: receiving it again proves that the stream is the same.
         Start::After(last) => {
             AMQPValue::LongLongInt(i64::try_from(last.offset).unwrap_or(i64::MAX))
         }

@@ -1,7 +1,8 @@
-//! The topology, declared idempotently by every part, so that start order does not matter.
+//! Declares RabbitMQ's exchanges, queues and streams. Every service does so, idempotently, so the
+//! start order does not matter.
 //!
-//! Existing queues are used as they are. Limits are arguments at creation, so operators may create
-//! queues first, or use policies.
+//! Existing queues are used as they are. Limits are only set at creation, so operators may create
+//! the queues first, or use policies.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -23,12 +24,12 @@ use crate::bus::topology::{
 };
 use crate::contract::{Kind, Report};
 
-/// Bound last, and then the key of reports: a login whose rights name the routing keys may lack
-/// these, and a refusal ends the declaration.
+/// This kind and the key of reports are bound last. A user whose permissions list routing keys may
+/// lack these two, and a refusal ends the declaration.
 const LAST_BOUND: Kind = Kind::Removal;
 
-/// Declares everything. For a login that may not declare, such as a tracker's, it is enough that
-/// the exchange exists.
+/// Declares everything. If the user may not declare, as a tracker may not, it is enough that the
+/// exchange exists.
 pub(super) async fn declare(connection: &Connection, names: &Names) -> Result<(), SessionError> {
     let mut declarer = Declarer { connection, channel: None };
     match declarer.declare_all(names).await {
@@ -39,8 +40,9 @@ pub(super) async fn declare(connection: &Connection, names: &Names) -> Result<()
     }
 }
 
-/// Declares the queue that listeners with one name share, bound to `patterns`. A login that may not
-/// is refused: an existing queue may lack a binding, and its events would be missed unnoticed.
+/// Declares the queue that listeners with the same name share, and binds it to `patterns`. A
+/// missing permission is an error here: an existing queue may lack a binding, and would miss events
+/// unnoticed.
 pub(super) async fn declare_named(
     connection: &Connection,
     names: &Names,
@@ -97,7 +99,7 @@ impl Declarer<'_> {
         Ok(())
     }
 
-    /// Adds a binding, also to a queue that exists.
+    /// Adds a binding, even to a queue that already existed.
     async fn bind(
         &mut self,
         name: &str,
@@ -112,8 +114,8 @@ impl Declarer<'_> {
         .await
     }
 
-    /// Runs one declaration. One that clashes with what exists is left as the operator made it. RabbitMQ
-    /// has the same code for that and for a limit on queues.
+    /// Runs one declaration. If it conflicts with an existing one, the operator's version is kept.
+    /// RabbitMQ uses the same error code for a limit on queues, which is a real error.
     async fn step<F>(
         &mut self,
         name: &str,
@@ -138,15 +140,16 @@ impl Declarer<'_> {
         Err(error.into())
     }
 
-    /// Looks whether the exchange exists, without declaring it. Since RabbitMQ 4.2.6 that needs the
-    /// right to declare, too: a refused look says nothing, and publishing or reading will show.
+    /// Checks that the exchange exists, without declaring it. Since RabbitMQ 4.2.6 this also needs
+    /// the permission to declare, so a refusal is ignored. Publishing or reading will show the
+    /// truth.
     async fn check_exchange(&mut self, exchange: &str) -> Result<(), SessionError> {
         let channel = self.channel().await?;
         let options = ExchangeDeclareOptions { passive: true, ..Default::default() };
         match declare_exchange(&channel, exchange, options).await.map_err(SessionError::from) {
             Err(SessionError::Refused(_)) => {
-                // lapin reports the refusal as an event of the connection as well, which would end
-                // the session. The event is over once the broker has answered another request.
+                // lapin also reports the refusal as a connection event, which would end the
+                // session. That event has passed once the broker has responded to another request.
                 self.channel = None;
                 self.channel().await.map(drop)
             }
@@ -163,7 +166,7 @@ impl Declarer<'_> {
     }
 }
 
-/// Declares a topic exchange, or looks whether it exists when that is `passive`.
+/// Declares a topic exchange. With the option `passive`, only checks that it exists.
 pub(super) async fn declare_exchange(
     channel: &Channel,
     name: &str,
@@ -173,7 +176,7 @@ pub(super) async fn declare_exchange(
     channel.exchange_declare(name, kind, options, FieldTable::default()).await
 }
 
-/// Every queue that all parts declare, with its name and arguments.
+/// The queues that every service declares, with their names and arguments.
 pub(super) fn queues(names: &Names) -> [(Queue, String, FieldTable); 4] {
     let measures =
         work_queue_arguments(MEASURES_MAX_BYTES, MEASURES_DELIVERY_LIMIT, &names.rejected());
@@ -181,7 +184,7 @@ pub(super) fn queues(names: &Names) -> [(Queue, String, FieldTable); 4] {
     let alerts = stream_arguments(ALERTS_MAX_AGE, ALERTS_MAX_BYTES, ALERTS_SEGMENT_BYTES);
     let rejected = quorum_arguments(REJECTED_MAX_BYTES, REJECTED_DELIVERY_LIMIT);
     [
-        // First, so that it has what the others reject.
+        // The rejected queue is first, so that it exists when the others reject a message.
         (Queue::Rejected, names.rejected(), rejected),
         (Queue::Measures, names.measures(), measures),
         (Queue::Analyses, names.analyses(), analyses),
@@ -189,13 +192,13 @@ pub(super) fn queues(names: &Names) -> [(Queue, String, FieldTable); 4] {
     ]
 }
 
-/// What the queue of listeners with a name is declared with.
+/// The arguments of a named listener's queue.
 pub(super) fn named_arguments(names: &Names) -> FieldTable {
     work_queue_arguments(NAMED_MAX_BYTES, NAMED_DELIVERY_LIMIT, &names.rejected())
 }
 
-/// A queue shared by consumers. A message that has no room, or that ends every consumer which takes
-/// it, moves to the rejected queue.
+/// The arguments of a queue that consumers share. A message moves to the rejected queue if the
+/// queue overflows, or if it crashes every consumer that receives it.
 fn work_queue_arguments(max_bytes: i64, delivery_limit: i64, rejected: &str) -> FieldTable {
     let mut arguments = quorum_arguments(max_bytes, delivery_limit);
     arguments.insert("x-dead-letter-exchange".into(), text(rejected));

@@ -1,4 +1,4 @@
-//! What RabbitMQ delivers, as a [`Delivery`].
+//! Converts a RabbitMQ delivery into a [`Delivery`].
 
 use lapin::message::Delivery as AmqpDelivery;
 use lapin::types::AMQPValue;
@@ -8,7 +8,7 @@ use crate::bus::topology::DELIVERED_TOO_OFTEN;
 use crate::bus::{Delivery, Receipt};
 use crate::contract::{TRACE_HEADER, TraceParent};
 
-/// The delivery of a message in the session of this number.
+/// Converts a message that arrived in the session with the number `session`.
 pub(super) fn received(session: u64, delivery: AmqpDelivery) -> Delivery {
     let text = |name: &str| match header(&delivery, name) {
         Some(AMQPValue::LongString(text)) => std::str::from_utf8(text.as_bytes()).ok(),
@@ -31,7 +31,7 @@ pub(super) fn received(session: u64, delivery: AmqpDelivery) -> Delivery {
     }
 }
 
-/// Offset of a delivery in its stream, when it comes from one.
+/// The offset of a delivery in its stream, if it comes from one.
 pub(super) fn offset(delivery: &AmqpDelivery) -> Option<u64> {
     match header(delivery, "x-stream-offset")? {
         AMQPValue::LongLongInt(offset) => u64::try_from(*offset).ok(),
@@ -43,7 +43,7 @@ fn header<'a>(delivery: &'a AmqpDelivery, name: &str) -> Option<&'a AMQPValue> {
     delivery.properties.headers().as_ref()?.inner().get(name)
 }
 
-/// The broker's word for why it moved a message out of `queue`, as a sentence.
+/// Turns the broker's code for why it moved a message out of `queue` into a sentence.
 fn broker_reason(word: &str, queue: &str) -> String {
     match word {
         "maxlen" => format!("the queue {queue} was full"),

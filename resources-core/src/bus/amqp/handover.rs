@@ -1,4 +1,4 @@
-//! What the link of a subscription hands to its reader, and the reader back.
+//! Defines the state that the link and the reader of a RabbitMQ subscription pass to each other.
 
 use std::sync::{Arc, Mutex};
 
@@ -17,9 +17,9 @@ pub(super) struct Session {
     pub(super) number: u64,
     pub(super) channel: Channel,
     pub(super) consumer: Consumer,
-    /// A delivery that was taken to see where a stream goes on.
+    /// A delivery that the link already received while it checked where a stream resumes.
     pub(super) first: Option<AmqpDelivery>,
-    /// Cancelled when the session is over: what is left of it will be delivered again.
+    /// Cancelled when the session ends. Its remaining messages will be delivered again.
     pub(super) over: CancellationToken,
     /// Reports to the link how the consumer ended; used once.
     pub(super) broken: Option<oneshot::Sender<SessionError>>,
@@ -27,10 +27,10 @@ pub(super) struct Session {
     pub(super) acknowledged: u64,
     /// Deliveries up to this tag are to be acknowledged.
     pub(super) due: u64,
-    /// When the first of them became due.
+    /// When the oldest unsent acknowledgement became due.
     pub(super) due_since: Instant,
 }
 
-/// The last message of a stream that the reader has, with its offset. Kept whole, as its fingerprint
-/// is needed only after a reconnect.
+/// The offset and body of the last stream message that the reader took. The body is kept because
+/// its fingerprint is only needed after a reconnect.
 pub(super) type LastRead = Arc<Mutex<Option<(u64, Bytes)>>>;

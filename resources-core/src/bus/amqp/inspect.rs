@@ -1,4 +1,4 @@
-//! Looking at a RabbitMQ without changing it.
+//! Inspects a RabbitMQ broker without changing it.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -25,11 +25,11 @@ use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 use crate::bus::topology::{ListenerName, Names, Queue};
 
-/// A binding that does not exist, to be deleted.
+/// The key of a binding that does not exist. Deleting it tests a permission.
 const NO_BINDING: &str = "resources.inspect.no-such-binding";
 
-/// The exchange of the probe message; see [`Inspector::flow`]. Every broker has it, and no queue of
-/// ours is bound to it.
+/// The exchange for the probe message of [`Inspector::flow`]. Every broker has it, and none of our
+/// queues is bound to it.
 const PROBE_EXCHANGE: &str = "amq.direct";
 
 /// The key of the probe message.
@@ -38,17 +38,17 @@ const PROBE_KEY: &str = "resources.probe";
 /// How long closing the connection may take.
 const CLOSE_LIMIT: Duration = Duration::from_secs(2);
 
-/// A connection that only looks.
+/// A connection that is only used for inspection.
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {
     connection: Connection,
     names: Names,
 }
 
-/// The broker's answer to a request that it may refuse.
+/// The broker's response to a request that it may refuse.
 enum Answer<T> {
     Done(T),
-    /// Refused with this code and these words; the channel is closed.
+    /// Refused with this code and message. The channel is then closed.
     Refused(AMQPSoftError, String),
 }
 
@@ -68,8 +68,8 @@ impl Inspector {
         Ok(Self { connection, names: config.names.clone() })
     }
 
-    /// Every part of the topology. Looks whether a part exists, with a passive declare. One that does
-    /// is then declared once more, by which the broker only compares the arguments.
+    /// The state of every part of the topology. A passive declare shows whether a part exists. An
+    /// existing part is then declared again, which only makes the broker compare the arguments.
     pub(in crate::bus) async fn topology(&self) -> Result<Vec<PartState>, InspectError> {
         let (exchange, rejected) = (self.names.exchange().to_owned(), self.names.rejected());
         let mut parts = vec![
@@ -90,7 +90,7 @@ impl Inspector {
         self.part(Part::Named, self.names.on(listener), Some(&arguments)).await
     }
 
-    /// The state of a queue with these arguments, or without arguments of an exchange.
+    /// The state of a queue with `queue_arguments`, or of an exchange if they are `None`.
     async fn part(
         &self,
         part: Part,
@@ -114,8 +114,8 @@ impl Inspector {
         Ok(PartState { part, name, presence })
     }
 
-    /// Declares a queue with these arguments, or without arguments an exchange; when `passive`, only
-    /// looks whether it exists. Gives the messages and the consumers of a queue.
+    /// Declares a queue with `queue_arguments`, or an exchange if they are `None`. With `passive`,
+    /// only checks that it exists. Returns a queue's numbers of messages and consumers.
     async fn declare(
         &self,
         name: &str,
@@ -132,7 +132,7 @@ impl Inspector {
             declare_exchange(&channel, name, options).await.map(|()| (0, 0))
         };
         if declared.is_ok() {
-            // A refusal closed the channel; after an answer it would stay open.
+            // A refusal closes the channel, but after a success it would stay open.
             channel.close(200, "OK".into()).await.map_err(broken)?;
         }
         answer(declared)
@@ -153,13 +153,13 @@ impl Inspector {
         }
     }
 
-    /// Whether this user may publish to the exchange: deletes a binding that does not exist, which
-    /// needs the same right. Rights that hold for some routing keys only are not checked.
+    /// Whether this user may publish to the exchange. It deletes a binding that does not exist,
+    /// which needs the same permission. Permissions for individual routing keys are not checked.
     pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
         let (exchange, rejected) = (self.names.exchange(), self.names.rejected());
         let channel = self.channel().await?;
-        // The broker checks the right to write to the one before the right to read the other, and
-        // its refusal names the exchange.
+        // The broker checks write permission on `exchange` before read permission on `rejected`,
+        // and its refusal names the exchange.
         let unbound = channel.exchange_unbind(
             exchange.into(),
             rejected.as_str().into(),
@@ -179,8 +179,8 @@ impl Inspector {
 
     /// Whether published messages get through. The broker reports an alarm only to connections that
     /// publish, so this publishes `{}` with the key `resources.probe` to the exchange `amq.direct`,
-    /// where no queue is bound for it. While it is held back, the broker answers nothing else over
-    /// this connection.
+    /// where no queue receives it. While that message is blocked, the broker responds to nothing
+    /// else on this connection.
     pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {
         let mut events = pin!(self.connection.events_listener());
         let publishing = async {
@@ -254,7 +254,7 @@ impl Inspector {
         }
     }
 
-    /// A channel of its own for each request: a refusal closes it.
+    /// Opens a new channel. Each request needs its own, because a refusal closes the channel.
     async fn channel(&self) -> Result<Channel, InspectError> {
         self.connection.create_channel().await.map_err(broken)
     }

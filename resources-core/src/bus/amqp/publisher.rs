@@ -1,11 +1,12 @@
-//! Publishing with confirms, many in flight at once, over sessions that come and go.
+//! Publishes to RabbitMQ with confirms, with many messages in flight and across reconnects.
 //!
-//! After the loss of a queue's leader, RabbitMQ may refuse messages on a channel until the lost
-//! node returns, while it accepts them on a new one. So a channel that keeps refusing is replaced.
+//! After a queue has lost its leader, RabbitMQ may nack every message on a channel until the lost
+//! node returns, although it accepts them on a new channel. So a channel that keeps nacking is
+//! replaced.
 //!
-//! When a login has no right to a key, the broker closes the channel and does not name the message.
-//! So an isolated publisher publishes each affected message again alone, which finds the refused
-//! one.
+//! When a user has no permission for a key, the broker closes the channel without naming the
+//! message. So an isolated publisher publishes each affected message again by itself, to find the
+//! refused one.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,16 +25,16 @@ use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, PublishError};
 use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
 
-/// How long a channel may refuse messages before another one is opened. A quorum queue whose node was
-/// lost gets another leader within about 0.3 s, but RabbitMQ goes on refusing messages for it on each
-/// channel that began to publish before that, until the lost node is back.
+/// How long after its first nack a channel is replaced. A quorum queue whose node was lost gets a
+/// new leader within about 0.3 s. But RabbitMQ keeps nacking on each channel that began to publish
+/// before that, until the lost node is back.
 const FIRST_REFUSALS_LIMIT: Duration = Duration::from_millis(300);
 
-/// The same after several channels that refused messages, as all do while a queue is full. Far below the
-/// 15 s after which a host that publishes nothing is called silent.
+/// The maximum of that delay, reached when channel after channel nacks, as they do while a queue is
+/// full. It is far below the 15 s after which a host counts as offline.
 const LONGEST_REFUSALS_LIMIT: Duration = Duration::from_secs(5);
 
-/// How long the event of an ended connection may take to come.
+/// How long the event that reports a closed connection may take to arrive.
 const EVENT_LIMIT: Duration = Duration::from_secs(1);
 
 /// Persistent: the broker writes it to disk.
@@ -47,10 +48,10 @@ pub(in crate::bus) struct Publisher {
 
 #[derive(Debug)]
 struct Inner {
-    /// Whether the caller learns of a refusal; otherwise it breaks the link.
+    /// Whether a refusal is returned to the caller. Otherwise it breaks the link.
     reports_refusals: bool,
     channel: watch::Receiver<Option<Arc<ConfirmChannel>>>,
-    /// Passed one at a time and first come first served, so that messages leave in order.
+    /// A fair lock that each message passes, so that messages leave in order.
     gate: Mutex<()>,
     window: Arc<Semaphore>,
     closing: CancellationToken,
@@ -122,9 +123,9 @@ impl Publisher {
         }
     }
 
-    /// Where refusals are reported, everything that was in flight at a refusal is sent once more,
-    /// each message alone: the broker closes the channel, which fails all of them alike, and does
-    /// not say which of them it refused.
+    /// Sends a message. If refusals are reported, every message that was in flight during a refusal
+    /// is sent again by itself. The broker closes the channel, which fails all of them, and does
+    /// not say which one it refused.
     async fn send(&self, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
         if !self.inner.reports_refusals {
             return match self.attempt(1, outgoing).await {
@@ -138,9 +139,10 @@ impl Publisher {
         }
     }
 
-    /// Sends a message that takes this much of the window.
+    /// Sends a message that takes `permits` of the window. With the whole window it is alone in
+    /// flight.
     async fn attempt(&self, room: u32, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
-        // Not cut short by the scheduler's budget: the first to come must be queued first.
+        // Ignore the scheduler's budget, so that the first caller is also queued first.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _room = self.inner.window.acquire_many(room).await.map_err(|_| PublishError::Closed)?;
         let channel = self.channel().await?;
@@ -150,7 +152,8 @@ impl Publisher {
             Ok(Outcome::NotAccepted) => Err(PublishError::NotAccepted),
             Ok(Outcome::Returned) => match Topic::new(topic) {
                 Ok(topic) => Err(PublishError::Unroutable(topic)),
-                // Only a rejected message has a key that is no topic, and only without its queue.
+                // Only a rejected message can have an invalid key. It is returned only if the
+                // rejected queue is missing.
                 Err(_) => Err(PublishError::NotAccepted),
             },
             Err(SessionError::Refused(reason)) => Err(PublishError::Refused(reason)),
@@ -158,7 +161,7 @@ impl Publisher {
         }
     }
 
-    /// The channel that works now; waits for one while the link is down.
+    /// The current working channel. Waits for one while the link is down.
     async fn channel(&self) -> Result<Arc<ConfirmChannel>, PublishError> {
         let works = |channel: &Option<Arc<ConfirmChannel>>| {
             channel.as_ref().is_some_and(|channel| !channel.broken.is_cancelled())
@@ -178,8 +181,8 @@ fn trace_headers(trace: Option<TraceParent>) -> FieldTable {
     headers
 }
 
-/// How long a channel may refuse messages. It had this `age` when it refused the first one, and the
-/// limit of the channel before it was `before`.
+/// How long after its first nack a channel is replaced. `age` is the channel's age at that nack,
+/// and `before` is the delay of the previous channel.
 fn refusals_limit(before: Duration, age: Duration) -> Duration {
     if age >= LONGEST_REFUSALS_LIMIT {
         FIRST_REFUSALS_LIMIT
@@ -188,12 +191,12 @@ fn refusals_limit(before: Duration, age: Duration) -> Duration {
     }
 }
 
-/// Gives the publisher a new channel each time the link comes up, and when one refuses messages.
+/// Gives the publisher a new channel each time the link comes up, and when a channel keeps nacking.
 struct PublishWorker {
     sender: watch::Sender<Option<Arc<ConfirmChannel>>>,
-    /// That of the publisher.
+    /// The publisher's window of unconfirmed messages.
     window: Arc<Semaphore>,
-    /// Whether a refused message costs only the channel, not the session.
+    /// Whether a refused message ends only the channel, not the session.
     outlives_refusals: bool,
 }
 
@@ -205,7 +208,7 @@ impl Worker<RabbitMq> for PublishWorker {
     async fn run(&mut self, connection: &Connection, link: &LinkStatus) -> SessionError {
         let mut is_up = false;
         let mut limit = Duration::ZERO;
-        // Keeps messages back while one channel replaces another that refused them.
+        // Holding the whole window blocks new messages while a nacking channel is replaced.
         let mut whole_window = None;
         loop {
             let channel = match ConfirmChannel::open(connection).await {
@@ -222,7 +225,7 @@ impl Worker<RabbitMq> for PublishWorker {
                 channel.refusing.cancelled().await;
                 limit = refusals_limit(limit, opened.elapsed());
                 sleep(limit).await;
-                // Free once nothing is in flight, so that messages stay in order.
+                // Wait until nothing is in flight, so that messages stay in order.
                 Arc::clone(&self.window).acquire_many_owned(WINDOW).await
             };
             let error = tokio::select! {
@@ -233,13 +236,13 @@ impl Worker<RabbitMq> for PublishWorker {
                     continue;
                 }
             };
-            // A channel that ends for more than a refusal ends the link by an event, too.
+            // If more than a refusal ended the channel, a connection event ends the session too.
             let is_refusal = matches!(error, None | Some(SessionError::Refused(_)));
             if !(is_refusal && self.outlives_refusals) {
                 return error.unwrap_or_else(|| SessionError::unreachable("the channel broke"));
             }
             if !connection.status().connected() {
-                // An event that is on its way has the reason, and ends this.
+                // Wait for the connection event, which has the reason and ends the session.
                 sleep(EVENT_LIMIT).await;
                 return SessionError::unreachable("the connection ended");
             }

@@ -1,4 +1,5 @@
-//! The reader's side of a subscription: deliveries, and acknowledgements in batches.
+//! Implements the reader's side of a RabbitMQ subscription: it takes deliveries, and acknowledges
+//! them in batches.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;
@@ -22,15 +23,15 @@ use super::handover::{LastRead, Session};
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
-/// Most deliveries one acknowledgement covers.
+/// The maximum number of deliveries that one acknowledgement covers.
 const MAX_BATCH: u64 = 64;
 
-/// How long an acknowledgement waits for others: each costs the broker a write to the log of a
-/// quorum queue.
+/// How long an acknowledgement waits for others to batch with. Each batch costs the broker a write
+/// to the log of a quorum queue.
 const LINGER: Duration = Duration::from_millis(20);
 
-/// Takes deliveries straight from lapin's consumer: a task in between would cost each message one
-/// more wake-up.
+/// Takes deliveries directly from lapin's consumer, because a task in between would cost one more
+/// wake-up for each message.
 #[derive(Debug)]
 pub(in crate::bus) struct Subscription {
     sessions: mpsc::Receiver<Session>,
@@ -40,7 +41,7 @@ pub(in crate::bus) struct Subscription {
     is_ready: watch::Receiver<bool>,
     link: watch::Receiver<Link>,
     last_read: LastRead,
-    /// Deliveries one acknowledgement covers.
+    /// The number of deliveries that one acknowledgement covers.
     batch: u64,
 }
 
@@ -88,7 +89,7 @@ impl Subscription {
             let Session { acknowledged, due, due_since, .. } = *session;
             let delivered = tokio::select! {
                 biased;
-                // What is left of it comes again with the next one.
+                // The session's remaining messages are delivered again in the next one.
                 () = session.over.cancelled() => continue,
                 delivered = session.consumer.next() => delivered,
                 () = sleep_until(due_since + LINGER), if due > acknowledged => {
@@ -112,7 +113,7 @@ impl Subscription {
         let session = self.session.as_mut()?;
         let delivered = match session.first.take() {
             Some(first) => Some(Ok(first)),
-            // Polled without a waker: awaiting would cost a wake-up.
+            // Poll without a waker, because awaiting would cost a wake-up.
             None => match session.consumer.poll_next_unpin(&mut Context::from_waker(Waker::noop()))
             {
                 Poll::Ready(delivered) => delivered,
@@ -122,7 +123,8 @@ impl Subscription {
         self.take(delivered)
     }
 
-    /// Gives a delivery to the reader; an error, or the end of the consumer, to the link.
+    /// Returns a delivery to the reader. An error or the end of the consumer is reported to the
+    /// link.
     fn take(&mut self, delivered: Option<lapin::Result<AmqpDelivery>>) -> Option<Delivery> {
         let session = self.session.as_mut()?;
         let error = match delivered {
@@ -168,7 +170,8 @@ impl Subscription {
     pub(in crate::bus) async fn flush(&mut self) {
         let Some(session) = &mut self.session else { return };
         if session.due > session.acknowledged {
-            // Before waiting, so that a caller who drops this does not make it count twice.
+            // Record this before the wait, so that a dropped future cannot cause a second
+            // acknowledgement.
             session.acknowledged = session.due;
             acknowledge(&session.channel, session.due, true).await;
         }
@@ -179,7 +182,8 @@ impl Subscription {
     }
 }
 
-/// Acknowledges the delivery of this tag, or all up to it; returns whether it was sent.
+/// Acknowledges the delivery with `tag`, or with `multiple` all up to it. Returns whether it was
+/// sent.
 async fn acknowledge(channel: &Channel, tag: u64, multiple: bool) -> bool {
     let acknowledged = channel.basic_ack(tag, BasicAckOptions { multiple }).await;
     acknowledged

@@ -106,7 +106,7 @@ fn never_shows_the_password() {
         "me:hunter2@host",
         "",
         "amqp://me:hunter2@ho st/",
-        // Typed as it is, with a character that ends the host.
+        // The password has an unescaped character that ends the host.
         "amqp://me:?hunter2@host/%2f",
         "amqp://me:2024?hunter2@host/%2f",
         "amqp://me:2024?hunter2",

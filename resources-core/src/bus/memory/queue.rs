@@ -1,4 +1,4 @@
-//! Messages in memory.
+//! Implements one queue or stream of the in-process broker.
 
 use std::collections::VecDeque;
 
@@ -6,22 +6,22 @@ use resources_model::clock::now_ms;
 
 use crate::bus::{Delivery, Pattern, Start};
 
-/// Most a queue holds, in bytes of bodies.
+/// The maximum total size of the bodies in a queue.
 const MAX_BYTES: usize = 16 << 20;
 
 /// Messages in order, each with its offset. When it is full the oldest are dropped.
 #[derive(Debug, Default)]
 pub(super) struct MemoryQueue {
-    /// What it is bound to.
+    /// The patterns that the queue is bound to.
     patterns: Vec<Pattern>,
-    /// With the time of publishing, in milliseconds since the Unix epoch.
+    /// The messages, each with the time of publishing in milliseconds since the Unix epoch.
     messages: VecDeque<(u64, Delivery)>,
     bytes: usize,
     next_offset: u64,
 }
 
 impl MemoryQueue {
-    /// Binds it to more patterns.
+    /// Binds the queue to more patterns.
     pub(super) fn bind(&mut self, patterns: impl IntoIterator<Item = Pattern>) {
         for pattern in patterns {
             if !self.patterns.contains(&pattern) {
@@ -34,7 +34,7 @@ impl MemoryQueue {
         self.patterns.iter().any(|pattern| pattern.matches(topic))
     }
 
-    /// Adds a message at the end, and gives those that were dropped to make room.
+    /// Appends a message, and returns the messages that were evicted for it.
     pub(super) fn push(&mut self, delivery: Delivery) -> Vec<Delivery> {
         self.bytes += delivery.body.len();
         let offset = Some(self.next_offset);
@@ -54,7 +54,7 @@ impl MemoryQueue {
         Some(delivery)
     }
 
-    /// Puts back what was delivered and never acknowledged, in its old order.
+    /// Requeues messages that were delivered but not acknowledged, in their original order.
     pub(super) fn give_back(&mut self, unacknowledged: VecDeque<Delivery>) {
         for delivery in unacknowledged.into_iter().rev() {
             self.bytes += delivery.body.len();
@@ -62,7 +62,7 @@ impl MemoryQueue {
         }
     }
 
-    /// The message at `offset`, or the oldest after it.
+    /// The message at `offset`, or the oldest one if that has been evicted.
     pub(super) fn at(&self, offset: u64) -> Option<&Delivery> {
         let (_, first) = self.messages.front()?;
         let index = usize::try_from(offset.saturating_sub(first.offset?)).ok()?;
@@ -74,7 +74,7 @@ impl MemoryQueue {
         match start {
             Start::Next => self.next_offset,
             Start::First => 0,
-            // A position in a stream of another process is not found, nor one that was dropped.
+            // Begin with the oldest message if the position is from another process or was evicted.
             Start::After(last) => match self.at(last.offset) {
                 Some(delivery) if delivery.position() == Some(last) => last.offset + 1,
                 _ => 0,

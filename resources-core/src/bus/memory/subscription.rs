@@ -1,4 +1,4 @@
-//! Reading from the queues of this process.
+//! Implements a subscription to a queue or stream of the in-process broker.
 
 use std::collections::VecDeque;
 use std::mem::take;
@@ -15,7 +15,8 @@ use crate::bus::{Delivery, Link, Receipt, Source};
 pub(in crate::bus) struct Subscription {
     bus: Bus,
     queue: QueueId,
-    /// The offset to read next in a stream, whose messages stay; `None` for other queues.
+    /// The next offset to read in a stream; `None` for a queue, from which reading removes
+    /// messages.
     next_offset: Option<u64>,
     prefetch: usize,
     unacknowledged: VecDeque<Delivery>,
@@ -62,7 +63,7 @@ impl Subscription {
         let bus = self.bus.clone();
         loop {
             let mut changed = pin!(bus.0.changed.notified());
-            // Before looking, so that a message published in between is noticed.
+            // Register before checking, so that a message published in between is noticed.
             changed.as_mut().enable();
             if let Some(delivery) = self.try_next() {
                 return Some(delivery);

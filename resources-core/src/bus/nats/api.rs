@@ -1,4 +1,5 @@
-//! Requests to JetStream: <https://docs.nats.io/reference/reference-protocols/nats_api_reference>.
+//! Sends requests to the JetStream API, which is described at
+//! <https://docs.nats.io/reference/reference-protocols/nats_api_reference>.
 
 use std::time::Duration;
 
@@ -15,25 +16,25 @@ use tokio::time::{interval, timeout};
 use super::connection::{Connection, RequestError};
 use crate::bus::session::SessionError;
 
-/// How long the server may take to answer.
+/// How long the server may take to reply.
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 
 /// How often a request is sent again in a cluster, which drops requests while it elects a leader.
 const REPEAT_EVERY: Duration = Duration::from_secs(1);
 
-/// The code of a cluster for a request that has no leader to answer it now.
+/// A cluster's error code for a request that has no leader to handle it.
 const NO_LEADER: u32 = 10008;
 
 /// The server's codes for a consumer, a message and a stream that do not exist.
 const NOT_FOUND: [u32; 3] = [10014, 10037, 10059];
 
-/// Its codes for an account and a server without JetStream.
+/// The server's codes for an account and a server without JetStream.
 const NOT_ENABLED: [u32; 2] = [10039, 10076];
 
 pub(super) const NO_JETSTREAM: &str = "the server runs without JetStream, which stores the messages; start it with `-js`, or add \
      `jetstream {}` to its configuration and to the account of this user";
 
-/// An error in an answer of JetStream.
+/// An error in a reply from JetStream.
 #[derive(Debug, Clone, Deserialize)]
 pub(super) struct Failure {
     #[serde(default, rename = "err_code")]
@@ -43,7 +44,7 @@ pub(super) struct Failure {
 }
 
 impl Failure {
-    /// The error in the body of an answer, if it has one.
+    /// The error in the body of a reply, if it has one.
     pub(super) fn in_answer(body: &[u8]) -> Option<Self> {
         #[derive(Deserialize)]
         struct Answer {
@@ -56,9 +57,9 @@ impl Failure {
 /// Why a request to JetStream failed.
 #[derive(Debug)]
 pub(super) enum ApiError {
-    /// This login has no right to it; says which one.
+    /// The user lacks the permission. The message says which one.
     Denied(String),
-    /// JetStream answered the request, which is named first, with an error.
+    /// JetStream replied with an error. The string names the request.
     Failed(String, Failure),
     Session(SessionError),
 }
@@ -83,7 +84,7 @@ impl From<SessionError> for ApiError {
 
 #[derive(Debug, Deserialize)]
 pub(super) struct StreamInfo {
-    /// Kept whole, as an update replaces all of it.
+    /// The complete configuration, because an update replaces all of it.
     pub(super) config: Value,
     pub(super) state: StreamState,
     /// The time at the server.
@@ -100,14 +101,14 @@ pub(super) struct StreamState {
 
 #[derive(Debug, Deserialize)]
 pub(super) struct ConsumerInfo {
-    /// Kept whole, as an update replaces all of it.
+    /// The complete configuration, because an update replaces all of it.
     pub(super) config: Value,
     pub(super) delivered: Delivered,
     /// Messages that were never delivered.
     pub(super) num_pending: u64,
     /// Messages that were delivered and not acknowledged.
     pub(super) num_ack_pending: u64,
-    /// Requests for messages.
+    /// Pull requests that are waiting for messages.
     pub(super) num_waiting: u64,
     /// The time at the server.
     pub(super) ts: Option<String>,
@@ -122,17 +123,17 @@ pub(super) struct Delivered {
 #[derive(Debug)]
 pub(super) struct Stored {
     pub(super) subject: String,
-    /// As they were sent, unchecked.
+    /// The raw headers, not validated.
     pub(super) headers: Vec<u8>,
     pub(super) body: Bytes,
 }
 
-/// The texts in a list of a configuration.
+/// The strings in a JSON array of a configuration.
 pub(super) fn texts(list: &Value) -> impl Iterator<Item = &str> {
     list.as_array().into_iter().flatten().filter_map(Value::as_str)
 }
 
-/// Sends `$JS.API.<request>`; a `body` of null is left out.
+/// Sends `$JS.API.<request>` and parses the reply. A `body` of `null` is sent as an empty body.
 pub(super) async fn call<T: DeserializeOwned>(
     connection: &Connection,
     request: &str,
@@ -160,8 +161,8 @@ pub(super) async fn call<T: DeserializeOwned>(
     }
 }
 
-/// Waits for the answer to a request, without a time limit. In a cluster the request is repeated
-/// until a leader answers; each of our requests has the same effect when it arrives twice.
+/// Sends a request and waits for the reply, without a timeout. In a cluster the request is repeated
+/// until a leader replies, which is safe because all our requests are idempotent.
 async fn ask(connection: &Connection, subject: &str, body: Bytes) -> Result<Bytes, RequestError> {
     let once = || async {
         connection.send(subject.into(), None, body.clone(), |_| true).await?.body().await
@@ -193,7 +194,7 @@ fn unreadable(request: &str, error: impl std::fmt::Display) -> ApiError {
         .into()
 }
 
-/// The same for a request whose answer says only that it was done.
+/// Like [`call`], for a request whose reply only says that it succeeded.
 pub(super) async fn run(
     connection: &Connection,
     request: &str,
@@ -202,7 +203,7 @@ pub(super) async fn run(
     call::<IgnoredAny>(connection, request, body).await.map(drop)
 }
 
-/// The same for something that may not exist.
+/// Like [`call`], but returns `None` if the stream, consumer or message does not exist.
 async fn find<T: DeserializeOwned>(
     connection: &Connection,
     request: &str,
@@ -221,7 +222,7 @@ pub(super) async fn stream(
     find(connection, &format!("STREAM.INFO.{name}"), &Value::Null).await
 }
 
-/// A stream that was declared a moment ago.
+/// Information about a stream that must exist, because it was just declared.
 pub(super) async fn existing_stream(
     connection: &Connection,
     name: &str,
@@ -298,8 +299,8 @@ pub(super) async fn message(
     Ok(Some(Stored { subject, headers: bytes("hdrs")?, body: bytes("data")?.into() }))
 }
 
-/// Returns once the server has processed everything that was sent before. A denial shows that as well
-/// as an answer does.
+/// Returns once the server has processed everything that was sent before. A denial proves that as
+/// well as a reply does.
 pub(super) async fn round_trip(connection: &Connection) -> Result<(), SessionError> {
     match run(connection, "INFO", &Value::Null).await {
         Err(ApiError::Session(error)) => Err(error),
@@ -307,7 +308,7 @@ pub(super) async fn round_trip(connection: &Connection) -> Result<(), SessionErr
     }
 }
 
-/// A duration as JetStream takes it.
+/// A duration in nanoseconds, as JetStream expects it.
 pub(super) fn nanoseconds(duration: Duration) -> u64 {
     u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX)
 }

@@ -1,4 +1,5 @@
-//! The messages of a subscription between their arrival and their acknowledgement. No I/O.
+//! Holds the messages of a NATS subscription from their arrival until their acknowledgement. The
+//! link adds messages, and the reader takes them. This module does no I/O.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard};
@@ -11,12 +12,12 @@ use tokio::sync::Notify;
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
 use crate::bus::{Delivery, Position, Receipt};
 
-/// What a message of a consumer takes until it is acknowledged.
+/// The share of the prefetch that a consumer's message occupies until it is acknowledged.
 #[derive(Debug)]
 pub(super) struct Claim {
-    /// The index of the pull whose room it takes.
+    /// The index of the pull that delivered the message.
     pub(super) pull: usize,
-    /// Where it is acknowledged; `None` for the reader of a stream.
+    /// The subject for the acknowledgement; `None` for the reader of a stream.
     pub(super) reply: Option<Subject>,
 }
 
@@ -24,16 +25,16 @@ pub(super) struct Claim {
 pub(super) struct Buffer {
     session: u64,
     last_tag: u64,
-    /// What the reader has not taken. Pulls bound those with a claim, [`push_live`](Self::push_live)
-    /// the others.
+    /// The messages that the reader has not taken yet. The pulls limit those with a claim, and
+    /// [`push_live`](Self::push_live) limits the others.
     waiting: VecDeque<(Delivery, Option<Claim>)>,
     waiting_bytes: usize,
-    /// What the reader has, by tag; at most the prefetch.
+    /// The unacknowledged messages that the reader has taken, by tag; at most the prefetch.
     taken: VecDeque<(u64, Option<Claim>)>,
-    /// What the reader has acknowledged and the link has not sent.
+    /// The acknowledgements that the link has not sent yet.
     acknowledged: Vec<Claim>,
-    /// The last message of a stream that the reader has, with its offset. Kept whole, as its fingerprint
-    /// is needed only after a reconnect.
+    /// The offset and body of the last stream message that the reader took. The body is kept
+    /// because its fingerprint is only needed after a reconnect.
     last_read: Option<(u64, Bytes)>,
     pub(super) is_closed: bool,
 }
@@ -44,7 +45,7 @@ impl Buffer {
         self.waiting.push_back((delivery, claim));
     }
 
-    /// Adds a message that nobody asked for. Returns whether older ones were dropped for it.
+    /// Adds a message that arrived without a pull. Returns whether older ones were dropped for it.
     pub(super) fn push_live(&mut self, delivery: Delivery) -> bool {
         self.push(delivery, None);
         let is_above = |count: usize, limit| i64::try_from(count).is_ok_and(|count| count > limit);
@@ -83,7 +84,7 @@ impl Buffer {
         }
     }
 
-    /// Returns whether the message is one of this session.
+    /// Acknowledges one message. Returns whether it belongs to the current session.
     pub(super) fn acknowledge_one(&mut self, receipt: Receipt) -> bool {
         let at = self.taken.binary_search_by_key(&receipt.tag, |(tag, _)| *tag).ok();
         let taken =
@@ -99,14 +100,14 @@ impl Buffer {
         self.acknowledged.drain(..)
     }
 
-    /// Where the messages that are not acknowledged yet will be, oldest first.
+    /// The reply subjects of the unacknowledged messages, oldest first.
     pub(super) fn unacknowledged(&self) -> impl Iterator<Item = &Subject> {
         let taken = self.taken.iter().map(|(_, claim)| claim);
         let claims = taken.chain(self.waiting.iter().map(|(_, claim)| claim));
         claims.filter_map(|claim| claim.as_ref()?.reply.as_ref())
     }
 
-    /// Makes all receipts void, and forgets the messages that the server delivers again.
+    /// Invalidates all receipts, and forgets the messages that the server will deliver again.
     pub(super) fn end_session(&mut self) {
         self.session += 1;
         self.taken.clear();
@@ -121,7 +122,7 @@ impl Buffer {
     }
 }
 
-/// What reader and link share.
+/// The state that the reader and the link share.
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     buffer: Mutex<Buffer>,

@@ -1,4 +1,4 @@
-//! One connection: requests with their answers, and why it ended.
+//! Wraps one NATS connection: it matches replies to requests, and records why the connection ended.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -21,14 +21,14 @@ use crate::bus::broker_url::ServerUrl;
 use crate::bus::session::SessionError;
 use crate::bus::{BusConfig, Names};
 
-/// Subjects that are published to without waiting for an answer.
+/// The prefixes of subjects that we publish to without waiting for a reply.
 const UNANSWERED_PREFIXES: [&str; 2] = ["$JS.ACK.", "$JS.API.CONSUMER.MSG.NEXT."];
 
-/// A connection, logged in. Clones are the same one; it closes with the last of them.
+/// An authenticated connection. Clones share it, and it closes when the last one is dropped.
 #[derive(Debug, Clone)]
 pub(in crate::bus) struct Connection {
     inner: Arc<Inner>,
-    /// Whether its login may look at streams and create them.
+    /// Whether the user may inspect and create streams.
     pub(super) may_declare: bool,
 }
 
@@ -36,14 +36,14 @@ pub(in crate::bus) struct Connection {
 struct Inner {
     client: Client,
     names: Names,
-    /// Answers arrive on this subject and one more word, the number of the request.
+    /// Replies arrive on this subject, followed by the number of the request.
     inbox: String,
     is_in_cluster: bool,
     state: Arc<State>,
     _answering: AbortOnDropHandle<()>,
 }
 
-/// What the library's tasks change, too.
+/// The state that is shared with the library's tasks.
 #[derive(Debug)]
 struct State {
     user: Option<String>,
@@ -52,7 +52,7 @@ struct State {
     ended: watch::Sender<Option<SessionError>>,
 }
 
-/// Requests without an answer, by their number. Their callers bound them.
+/// The requests that await a reply, by number. The callers limit how many there are.
 #[derive(Debug, Default)]
 struct Requests {
     sent: u64,
@@ -66,15 +66,15 @@ struct Request {
     caller: oneshot::Sender<Result<Bytes, RequestError>>,
 }
 
-/// Whether a body is the answer that a request waits for: every subscriber may send one.
+/// Decides whether a body is the expected reply. Any subscriber of the subject may reply too.
 pub(super) type IsAnswer = fn(&[u8]) -> bool;
 
-/// Why a request has no answer.
+/// Why a request got no reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RequestError {
     /// The connection ended.
     Broken,
-    /// This login has no right to publish to the subject.
+    /// The user has no permission to publish to the subject.
     Denied,
     /// Nobody subscribes to the subject.
     NoResponders,
@@ -103,7 +103,7 @@ impl Connection {
         let answering = AbortOnDropHandle::new(tokio::spawn(Arc::clone(&state).answer(answers)));
         let names = config.names.clone();
         let info = client.server_info();
-        // A leaf node without a cluster gives its own name as that of one.
+        // A leaf node without a cluster reports its own name as the cluster's name.
         let is_in_cluster = info.cluster.is_some_and(|cluster| cluster != info.server_name);
         let inner = Inner { client, names, inbox, is_in_cluster, state, _answering: answering };
         Ok(Self { inner: Arc::new(inner), may_declare: false })
@@ -130,18 +130,18 @@ impl Connection {
     }
 
     /// Whether the server is a node of a cluster. Another node may then die with our requests while
-    /// this connection stays up, so every wait for an answer is short.
+    /// this connection stays up, so timeouts for replies must be short.
     pub(super) fn is_in_cluster(&self) -> bool {
         self.inner.is_in_cluster
     }
 
-    /// Most bytes of headers and body together.
+    /// The maximum size of headers and body together.
     pub(super) fn max_message_bytes(&self) -> usize {
         self.inner.client.max_payload()
     }
 
-    /// Publishes a message that asks for an answer. Messages leave in the order in which these calls
-    /// end.
+    /// Publishes a message that expects a reply. Messages leave in the order in which these calls
+    /// complete.
     pub(super) async fn send(
         &self,
         subject: Subject,
@@ -165,7 +165,7 @@ impl Connection {
         }
     }
 
-    /// Publishes a message whose answers, if any, go to `reply`.
+    /// Publishes a message whose replies, if any, go to `reply`.
     pub(super) async fn publish(
         &self,
         subject: Subject,
@@ -176,14 +176,14 @@ impl Connection {
         self.inner.client.publish_message(message).await.map_err(|_| self.reason())
     }
 
-    /// Subscribes to a new subject that only this login may read.
+    /// Subscribes to a new subject that only this user may read.
     pub(super) async fn subscribe_to_inbox(&self) -> Result<(Subject, Subscriber), SessionError> {
         let inbox = Subject::from(format!("{}.pull", self.inner.state.new_inbox()));
         let subscriber = self.inner.client.subscribe(inbox.clone()).await;
         Ok((inbox, subscriber.map_err(|_| self.reason())?))
     }
 
-    /// Subscribes as a member of `group`, of which one gets each message.
+    /// Subscribes as a member of the queue group `group`, in which one member gets each message.
     pub(super) async fn subscribe(
         &self,
         subject: String,
@@ -193,7 +193,7 @@ impl Connection {
         subscriber.map_err(|_| self.reason())
     }
 
-    /// Number and subject of the oldest request without an answer.
+    /// The number and subject of the oldest request that awaits a reply.
     pub(super) fn oldest_request(&self) -> Option<(u64, Subject)> {
         let requests = lock(&self.inner.state.requests);
         requests
@@ -202,17 +202,17 @@ impl Connection {
             .map(|(number, request)| (*number, request.subject.clone()))
     }
 
-    /// Why the connection ended, and a general reason before that.
+    /// Why the connection ended; a generic reason if none is recorded yet.
     pub(super) fn reason(&self) -> SessionError {
         self.inner.state.reason()
     }
 
-    /// Says that this login may not publish to `subject`, and what to do.
+    /// The message that this user may not publish to `subject`, with the remedy.
     pub(super) fn denial(&self, subject: &str) -> String {
         self.inner.state.denial(subject)
     }
 
-    /// Fails all requests, and ends the session with `error` unless it has ended.
+    /// Fails all requests, and ends the session with `error` unless it has already ended.
     pub(super) fn end(&self, error: SessionError) {
         self.inner.state.end(error);
     }
@@ -229,7 +229,7 @@ impl Connection {
 }
 
 impl State {
-    /// The login as errors name it.
+    /// Describes the user for error messages.
     fn login(&self) -> String {
         self.user
             .as_ref()
@@ -252,7 +252,7 @@ impl State {
         Ok(Answer { state: self, number, receiver })
     }
 
-    /// Gives each answer to its request.
+    /// Passes each reply to the caller of its request.
     async fn answer(self: Arc<Self>, mut answers: Subscriber) {
         while let Some(Message { subject, status, payload, .. }) = answers.next().await {
             let number = subject.rsplit('.').next().and_then(|word| word.parse().ok());
@@ -263,7 +263,7 @@ impl State {
                 && (is_unheard || (request.get().is_answer)(&payload))
             {
                 let answer = if is_unheard { Err(RequestError::NoResponders) } else { Ok(payload) };
-                // Its caller may have gone.
+                // The caller may have stopped waiting.
                 drop(request.remove().caller.send(answer));
             }
         }
@@ -282,7 +282,8 @@ impl State {
         }
     }
 
-    /// The server keeps the connection after a missing right, and names only the subject.
+    /// Handles an error message from the server. After a permission violation the server keeps the
+    /// connection open, and names only the subject.
     fn note_error(&self, words: &str) {
         let subject_after = |start: &str| {
             let rest = words.strip_prefix("Permissions Violation for ")?.strip_prefix(start)?;
@@ -317,13 +318,13 @@ impl State {
         for (_, request) in
             requests.waiting.extract_if(.., |_, request| *request.subject == *subject)
         {
-            // Its caller may have gone.
+            // The caller may have stopped waiting.
             drop(request.caller.send(Err(RequestError::Denied)));
         }
     }
 
     fn denial(&self, subject: &str) -> String {
-        // The rest of it differs for each message.
+        // The rest of an acknowledgement's subject differs for each message.
         let subject = if subject.starts_with("$JS.ACK.") { "$JS.ACK.>" } else { subject };
         format!(
             "{} has no permission to publish to `{subject}`; add it to its permissions",
@@ -346,7 +347,7 @@ fn connection_ended() -> SessionError {
     SessionError::unreachable("the connection ended")
 }
 
-/// The answer to a request that was sent.
+/// The future reply to a request that was sent.
 #[derive(Debug)]
 pub(super) struct Answer<'a> {
     state: &'a State,
@@ -355,7 +356,7 @@ pub(super) struct Answer<'a> {
 }
 
 impl Answer<'_> {
-    /// Waits for its body, without a time limit.
+    /// Waits for the reply's body, without a timeout.
     pub(super) async fn body(mut self) -> Result<Bytes, RequestError> {
         (&mut self.receiver).await.unwrap_or(Err(RequestError::Broken))
     }

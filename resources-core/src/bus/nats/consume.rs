@@ -1,9 +1,9 @@
-//! The link's side of a subscription: receives from its source, sends acknowledgements, and gives back
-//! what the reader did not finish.
+//! Implements the link's side of a NATS subscription. It receives messages, sends acknowledgements,
+//! and returns to the server the messages that the reader did not finish.
 //!
-//! The link receives, not the reader. The server delivers a message again after 10 s without a sign
-//! of life, so the link keeps reporting those that a slow reader holds. A dead analyzer's measures
-//! still come back soon.
+//! The link receives messages, rather than the reader. The server redelivers a message after 10 s
+//! without an acknowledgement, so the link regularly reports a slow reader's messages as in
+//! progress. The measures of a dead analyzer are still redelivered soon.
 
 mod open;
 
@@ -38,20 +38,21 @@ use crate::bus::topology::{DELIVERED_TOO_OFTEN, MEASURES_DELIVERY_LIMIT};
 use crate::bus::{Pattern, Source};
 use crate::contract::Kind;
 
-/// How often a link reports that messages are still being processed: well within their `ack_wait`.
+/// How often the link reports messages as in progress. It is well within their `ack_wait`.
 const TICK: Duration = Duration::from_secs(3);
 
 const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
 
-/// Most copies and rejections that wait for their confirm. Then no more is copied until some have it.
+/// The maximum number of copies and rejections that await their confirm. At that number, copying
+/// pauses.
 const MAX_STORING: usize = 256;
 
-/// Bodies of the replies to a message.
+/// The bodies of the replies that acknowledge a message, extend its deadline, and return it.
 const DONE: Bytes = Bytes::new();
 const IN_PROGRESS: Bytes = Bytes::from_static(b"+WPI");
 const GIVEN_BACK: Bytes = Bytes::from_static(b"-NAK");
 
-/// Storing a copy or a rejection; gives the claim that is to be acknowledged then.
+/// A future that stores a copy or a rejection, and yields the claim to acknowledge afterwards.
 type Storing<'a> = BoxFuture<'a, Result<Option<Claim>, SessionError>>;
 
 pub(super) struct ConsumeWorker {
@@ -59,8 +60,8 @@ pub(super) struct ConsumeWorker {
     shared: Arc<Shared>,
     ready: watch::Sender<bool>,
     pulls: Vec<Pull>,
-    /// Replies to send, with their subjects; at most twice the prefetch. Kept here, as a session
-    /// can end at any wait.
+    /// The replies to send, with their subjects; at most twice the prefetch. They are kept here
+    /// because a session can end at any `await`.
     replies: VecDeque<(Subject, Bytes)>,
     has_dropped: bool,
 }
@@ -75,7 +76,7 @@ impl Worker<Nats> for ConsumeWorker {
         error
     }
 
-    /// Ends the requests first: the server would deliver to them what is given back.
+    /// Ends the pull requests first, because the server would redeliver returned messages to them.
     async fn finish(&mut self, connection: &Connection) {
         if connection.has_ended() || self.pulls.iter().any(Pull::is_lost) {
             return;
@@ -90,7 +91,8 @@ impl Worker<Nats> for ConsumeWorker {
                     self.replies.push_back((reply, GIVEN_BACK));
                 }
             }
-            // Makes the server drop them now. Otherwise the first message would lose its place to that.
+            // This makes the server drop the requests now. Otherwise the first returned message
+            // would go to one of them, and lose its position in the queue.
             drop(api::consumer(connection, &pull.stream, &pull.consumer).await);
         }
         if !self.pulls.is_empty() && self.send_replies(connection).await.is_ok() {
@@ -98,8 +100,9 @@ impl Worker<Nats> for ConsumeWorker {
         }
     }
 
-    /// The next session gives the messages back, or they would wait for their `ack_wait`. It acknowledges
-    /// none: in a stream that was created again, the same subject stands for another message.
+    /// Leaves the messages for the next session to return, so that they need not wait for their
+    /// `ack_wait`. None is acknowledged, because in a recreated stream the same reply subject means
+    /// another message.
     fn ended(&mut self) {
         self.give_back();
         self.replies.retain(|(_, body)| *body != IN_PROGRESS);
@@ -136,7 +139,7 @@ impl ConsumeWorker {
         self.pulls = pulls;
         let patterns = listener.as_ref().map(Listener::patterns);
         self.send_due(connection).await?;
-        // A missing right to read shows before the link counts as up.
+        // A missing permission to read must show before the link counts as up.
         api::round_trip(connection).await?;
         link.up();
         self.ready.send_replace(true);
@@ -170,7 +173,7 @@ impl ConsumeWorker {
         }
     }
 
-    /// Gives a message of a consumer to the reader, unless it is to be skipped or rejected.
+    /// Passes a consumer's message to the reader, unless it must be skipped or rejected.
     fn receive<'a>(
         &mut self,
         connection: &'a Connection,
@@ -207,7 +210,7 @@ impl ConsumeWorker {
         }
     }
 
-    /// Acknowledges a message, which makes room for another one.
+    /// Acknowledges a message, which frees its share of the prefetch.
     fn release(&mut self, claim: Option<Claim>) {
         let Some(Claim { pull, reply }) = claim else { return };
         if let Some(pull) = self.pulls.get_mut(pull) {
@@ -245,7 +248,7 @@ impl ConsumeWorker {
         Ok(())
     }
 
-    /// Takes all messages from the reader: those that it has not acknowledged are to come again.
+    /// Takes all messages back from the reader. The unacknowledged ones will be delivered again.
     fn give_back(&mut self) {
         self.release_acknowledged();
         let mut buffer = self.shared.buffer();
@@ -264,7 +267,8 @@ impl Drop for ConsumeWorker {
     }
 }
 
-/// What arrives at one of `pulls`, with its index. None starves the others, as each has its own room.
+/// Polls `pulls`, and returns the first result with its index. No pull starves the others, because
+/// each has its own prefetch.
 fn poll_any(
     pulls: &mut [Pull],
     context: &mut Context<'_>,
@@ -277,7 +281,7 @@ fn poll_any(
     Poll::Pending
 }
 
-/// Stores a message for `listener` that reaches it in no other way.
+/// Stores a copy of a message for `listener`, if the message would not reach it otherwise.
 fn copy<'a>(
     connection: &'a Connection,
     listener: &Listener,
@@ -305,11 +309,11 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
         Err(NotStored::Unanswered(_)) => {
             Err(SessionError::unreachable(format_args!("no stream takes a message on `{subject}`")))
         }
-        // Ending the session would keep the reader from making room.
+        // Don't end the session: that would keep the reader from draining the full stream.
         Err(NotStored::NotAccepted(words)) if claim.is_none() => {
             static LOSSES: AtomicU64 = AtomicU64::new(0);
             let count = LOSSES.fetch_add(1, Ordering::Relaxed) + 1;
-            // Ever more seldom, as it may be every measure.
+            // Log ever more rarely, because this may happen for every measure.
             if count.is_power_of_two() {
                 tracing::warn!(
                     count,

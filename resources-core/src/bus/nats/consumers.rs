@@ -1,4 +1,4 @@
-//! Durable consumers, which share the messages of a stream among their readers.
+//! Manages durable consumers, which share the messages of a stream among their readers.
 
 use std::time::Duration;
 
@@ -12,24 +12,24 @@ use super::subjects::{breaks_subject, stored_key};
 use crate::bus::session::SessionError;
 use crate::bus::{Delivery, Receipt};
 
-/// The consumers of measures and of rejected messages.
+/// The names of the consumers of measures and of rejected messages.
 pub(super) const ANALYZERS: &str = "analyzers";
 pub(super) const REJECTED_READERS: &str = "readers";
 
-/// How long the messages of a reader that died wait. One that lives keeps extending it.
+/// How long the messages of a dead reader wait for redelivery. A live reader keeps extending it.
 pub(super) const ACK_WAIT: Duration = Duration::from_secs(10);
 
-/// Unacknowledged messages of all readers together; above the largest prefetch of one.
+/// The limit on unacknowledged messages of all readers together. It exceeds the largest prefetch.
 const MAX_ACK_PENDING: u32 = 100_000;
 
-/// Open requests of all readers together; each has about 8.
+/// The limit on open pull requests of all readers together. Each reader has about 8.
 const MAX_WAITING: u32 = 4_096;
 
-/// Most unreadable messages that one session rejects.
+/// The maximum number of unreadable messages that one session rejects.
 const MAX_UNREADABLE: usize = 1_000;
 
-/// What a consumer is created with. Deliveries have no limit: past it the server would keep a message
-/// and give it to nobody, so readers count them.
+/// The configuration of a new consumer. Deliveries are unlimited, and readers count them instead:
+/// past `max_deliver` the server would keep a message and deliver it to nobody.
 pub(super) fn config(name: &str) -> Value {
     json!({
         "durable_name": name,
@@ -42,8 +42,8 @@ pub(super) fn config(name: &str) -> Value {
     })
 }
 
-/// Creates a consumer of all messages of `stream`, unless it exists: creating it again would replace an
-/// operator's settings.
+/// Creates a consumer of all messages of `stream`, unless it exists. Creating it again would
+/// replace an operator's settings.
 pub(super) async fn declare(
     connection: &Connection,
     stream: &str,
@@ -52,13 +52,13 @@ pub(super) async fn declare(
     match api::consumer(connection, stream, name).await {
         Ok(Some(found)) => check(stream, name, &found.config),
         Ok(None) => Ok(api::put_consumer(connection, stream, name, &config(name)).await?),
-        // Reading will show whether it exists.
+        // Reading will show whether the consumer exists.
         Err(ApiError::Denied(_)) => Ok(()),
         Err(error) => Err(error.into()),
     }
 }
 
-/// Refuses the settings of an existing consumer by which messages would be lost or come twice.
+/// Rejects an existing consumer whose settings would lose or duplicate messages.
 pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), SessionError> {
     let fault = if config["ack_policy"] != "explicit" {
         "needs no acknowledgement of each message"
@@ -75,8 +75,8 @@ pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), Sess
     )))
 }
 
-/// Rejects the oldest messages of a queue while they cannot be read. Such a message ends the
-/// connection of each reader before the reader sees it, so it soon is the oldest.
+/// Rejects the oldest messages of a queue for as long as they are unreadable. Such a message ends
+/// each reader's connection before the reader sees it, so it soon becomes the oldest.
 pub(super) async fn reject_unreadable(
     connection: &Connection,
     stream: &str,
@@ -85,7 +85,7 @@ pub(super) async fn reject_unreadable(
         match reject_oldest_if_unreadable(connection, stream).await {
             Ok(true) => {}
             Err(ApiError::Session(error)) => return Err(error),
-            // This login may not, or another reader was first.
+            // The user may lack the permission, or another reader was faster.
             Ok(false) | Err(_) => break,
         }
     }

@@ -1,4 +1,5 @@
-//! The streams, created by every part that may, so that start order does not matter.
+//! Creates and checks the NATS streams. Every service with the permission does so, so the start
+//! order does not matter.
 
 use std::time::Duration;
 
@@ -16,12 +17,12 @@ use crate::bus::topology::{
     NAMED_MAX_BYTES, REJECTED_MAX_BYTES,
 };
 
-/// The server's codes for a stream whose `max_bytes` have no room in the store, the account or the
-/// cluster, and for one whose subjects another stream has.
+/// The server's codes for a stream whose `max_bytes` do not fit into the store, the account or the
+/// cluster, and for a stream whose subjects another stream has.
 const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
 const SUBJECTS_TAKEN: u32 = 10065;
 
-/// Its codes for more replicas than there are nodes with room, and for replicas without a cluster.
+/// The server's codes for more replicas than nodes with space, and for replicas without a cluster.
 const TOO_FEW_NODES: [u32; 2] = [10005, 10074];
 
 /// The replicas of a stream in a cluster, unless the URL names a number.
@@ -30,13 +31,13 @@ const CLUSTER_REPLICAS: u8 = 3;
 /// For how many seconds a new stream waits for its third node, which may be starting.
 const WAITS_FOR_NODES: u32 = 8;
 
-/// On how many nodes each stream should be kept.
+/// How many replicas each stream should have.
 pub(super) fn replicas(connection: &Connection, of_url: Option<u8>) -> u8 {
     of_url.unwrap_or(if connection.is_in_cluster() { CLUSTER_REPLICAS } else { 1 })
 }
 
-/// Creates the streams that are missing, and checks the others. Returns `false` for a login that may
-/// not, such as a tracker's: publishing or reading will show whether they exist.
+/// Creates the missing streams, and checks the others. Returns `false` if the user may not do that,
+/// as a tracker may not. Publishing or reading will then show whether the streams exist.
 pub(super) async fn declare(
     connection: &Connection,
     replicas: Option<u8>,
@@ -71,7 +72,8 @@ async fn declare_one(
             if created.is_err() && fit_to_account(connection, &mut wanted).await {
                 created = create(connection, stream, &wanted).await;
             }
-            // Another service may just have created it. The server then counts its room twice.
+            // Another service may have just created the stream. The server then counts its size
+            // twice.
             if created.is_err() && api::stream(connection, &name).await?.is_some() {
                 continue;
             }
@@ -79,7 +81,7 @@ async fn declare_one(
         }
         match api::run(connection, &format!("STREAM.CREATE.{name}"), &wanted).await {
             Err(ApiError::Failed(_, failure)) if TOO_FEW_NODES.contains(&failure.code) => {}
-            // Once more, for the error with its remedy.
+            // Try again through `create`, whose error includes the remedy.
             Err(ApiError::Failed(..)) => return create(connection, stream, &wanted).await,
             created => return created,
         }
@@ -97,8 +99,8 @@ async fn declare_one(
     Ok(())
 }
 
-/// Lowers the size in a stream's `config` to the account's `disk_max_stream_bytes`, if it has one and
-/// this login may ask for it. Returns whether the size changed.
+/// Lowers the size in a stream's `config` to the account's `disk_max_stream_bytes`, if that is set
+/// and this user may read it. Returns whether the size changed.
 pub(super) async fn fit_to_account(connection: &Connection, config: &mut Value) -> bool {
     let account: Value = api::call(connection, "INFO", &Value::Null).await.unwrap_or_default();
     let limit = account["limits"]["storage_max_stream_bytes"].as_i64().unwrap_or_default();
@@ -109,7 +111,7 @@ pub(super) async fn fit_to_account(connection: &Connection, config: &mut Value) 
     is_lower
 }
 
-/// What to do about the stream `name`, which has fewer replicas than `wanted`.
+/// The remedy for the stream `name`, which has fewer replicas than `wanted`.
 pub(super) fn more_replicas(name: &str, wanted: u8) -> String {
     format!(
         "run `nats stream edit {name} --replicas {wanted}` while {wanted} nodes are up, or accept \
@@ -117,7 +119,7 @@ pub(super) fn more_replicas(name: &str, wanted: u8) -> String {
     )
 }
 
-/// Creates `stream` with `config`, and says what to do where that fails for a known cause.
+/// Creates `stream` with `config`. An error with a known cause includes the remedy.
 pub(super) async fn create(
     connection: &Connection,
     stream: Stream,
@@ -157,8 +159,8 @@ pub(super) const fn max_bytes(stream: Stream) -> i64 {
     }
 }
 
-/// What a stream is created with. NATS cannot move a message to another stream, so a full queue of
-/// work refuses new messages, which stay with their senders.
+/// The configuration of a new stream. NATS cannot move a message to another stream, so a full work
+/// queue refuses new messages, which stay with their senders.
 pub(super) fn config(stream: Stream, names: &Names) -> Value {
     let (retention, discard, max_age) = match stream {
         Stream::MEASURES => ("workqueue", "new", None),
@@ -178,8 +180,8 @@ pub(super) fn config(stream: Stream, names: &Names) -> Value {
     })
 }
 
-/// The setting by which an existing stream would lose messages, and what to do. Other limits of size
-/// and age are the operator's choice.
+/// Describes a setting with which an existing stream would lose messages, and its remedy. Different
+/// limits on size and age are the operator's choice.
 pub(super) fn fault(wanted: &Value, found: &Value) -> Option<String> {
     let is_taken = |subject: &&str| texts(&found["subjects"]).any(|wide| includes(wide, subject));
     if let Some(subject) = texts(&wanted["subjects"]).find(|subject| !is_taken(subject)) {
@@ -205,7 +207,7 @@ pub(super) fn fault(wanted: &Value, found: &Value) -> Option<String> {
     Some(describe(setting, &value, "change it with `nats stream edit`"))
 }
 
-/// The limit that an existing stream has other than a new one.
+/// Describes a size or age limit in which an existing stream differs from a new one.
 pub(super) fn other_limit(wanted: &Value, found: &Value) -> Option<String> {
     let setting = ["max_bytes", "max_age"].into_iter().find(|name| found[name] != wanted[name])?;
     Some(format!("has {setting} {} instead of {}", found[setting], wanted[setting]))

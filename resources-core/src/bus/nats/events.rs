@@ -1,5 +1,6 @@
-//! Publishing a plain event. Subscribers get it without confirming it; only the stream of events does
-//! that, for listeners with a name.
+//! Publishes a plain event, which is a message whose key is no `<host>.<kind>` and no report. Live
+//! subscribers do not confirm it. Only the stream of events does, which stores it for named
+//! listeners.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -15,11 +16,11 @@ use super::store::{NotStored, Outgoing, confirm};
 use super::subjects::{Stream, of_copy};
 use super::wildcards::overlap;
 
-/// How long a login that may not look at the stream of events waits for its confirm.
+/// How long to wait for a possible confirm if the user may not inspect the stream of events.
 const UNKNOWN_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
 
-/// Publishes `event`, and lets go of `gate` once it has its place in the order. Succeeds when a stream
-/// has it, or else when the server has passed it on to a subscriber.
+/// Publishes `event`, and releases `gate` as soon as its position in the order is fixed. Succeeds
+/// when a stream has stored the event, or else when the server has passed it to a subscriber.
 pub(super) async fn publish(
     connection: &Connection,
     gate: MutexGuard<'_, ()>,
@@ -40,7 +41,7 @@ pub(super) async fn publish(
                 is_copied = copies > 0;
                 event.headers.insert(COPIED, connection.names().exchange());
             }
-            // Running listeners copy it then.
+            // Without the permission to store copies, leave that to the running listeners.
             Err(NotStored::Unanswered(RequestError::Denied)) => {}
             Err(error) => return Err(error),
         }
@@ -53,8 +54,8 @@ pub(super) async fn publish(
         if is_stored.is_none() {
             sleep(UNKNOWN_CONFIRM_LIMIT).await;
         }
-        // Twice: the library reports a missing right from a task of its own, which the answer to the
-        // first one can overtake.
+        // Two round trips: the library reports a missing permission from a separate task, which the
+        // first reply can overtake.
         api::round_trip(connection).await?;
         api::round_trip(connection).await
     };

@@ -1,4 +1,4 @@
-//! What a server says of itself before a login.
+//! Reads the greeting and the certificate of a NATS server, without logging in.
 
 use std::io;
 use std::sync::Arc;
@@ -16,10 +16,10 @@ use crate::bus::findings::{Greeting, Product};
 use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 
-/// Time limit for the greeting and the TLS handshake together.
+/// The timeout for the greeting and the TLS handshake together.
 const LIMIT: Duration = Duration::from_secs(10);
 
-/// Largest greeting that is read; a usual one has about 400 bytes.
+/// The maximum size of a greeting. A typical one has about 400 bytes.
 const MAX_GREETING_BYTES: u64 = 65_536;
 
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {

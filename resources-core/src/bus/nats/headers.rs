@@ -1,4 +1,4 @@
-//! What travels beside the body of a message, and messages as deliveries.
+//! Defines the headers of our NATS messages, and converts received messages into deliveries.
 
 use async_nats::{HeaderMap, HeaderName, Message};
 use bytes::Bytes;
@@ -16,16 +16,17 @@ const TIME: HeaderName = HeaderName::from_static("Resources-Time");
 /// Why a message was rejected.
 pub(super) const REJECTION: HeaderName = HeaderName::from_static("Resources-Rejection");
 
-/// Most characters of the reason of a rejection.
+/// The maximum length of a rejection's reason.
 pub(super) const MAX_REASON_CHARS: usize = 2_000;
 
-/// Room for the headers of a rejected message.
+/// The space to reserve for the headers of a rejected message.
 pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
 
-/// The exchange for whose named listeners the sender of a plain event has stored the copies.
+/// Marks a plain event whose sender has stored the copies for named listeners. Its value is the
+/// exchange.
 pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
 
-/// Marks such a copy.
+/// Marks a copy for a named listener.
 pub(super) const COPY: HeaderName = HeaderName::from_static("Resources-Copy");
 
 pub(super) fn of(timestamp_ms: Option<u64>, trace: Option<TraceParent>) -> HeaderMap {
@@ -43,7 +44,7 @@ pub(super) fn get(message: &Message, name: HeaderName) -> Option<&str> {
     Some(message.headers.as_ref()?.get(name)?.as_str())
 }
 
-/// `message` as a first delivery with this key, without a receipt yet.
+/// Converts `message` into a first delivery with the key `topic`. The receipt is set later.
 pub(super) fn delivery(topic: Box<str>, message: Message) -> Delivery {
     let timestamp_ms = get(&message, TIME).and_then(|text| text.parse().ok());
     let trace = get(&message, TRACE).and_then(|text| text.parse().ok());
@@ -60,7 +61,8 @@ pub(super) fn delivery(topic: Box<str>, message: Message) -> Delivery {
     }
 }
 
-/// The body of another client's event as `resources send` would have sent it: handlers take JSON.
+/// Converts the body of another client's event to JSON as `resources send` would, because handlers
+/// expect JSON.
 fn as_json(body: Bytes) -> Bytes {
     match std::str::from_utf8(&body) {
         Ok("") => Bytes::from_static(b"{}"),
@@ -71,8 +73,8 @@ fn as_json(body: Bytes) -> Bytes {
     }
 }
 
-/// Whether the client library can read these stored headers. The server accepts any bytes, and the
-/// library ends the connection at others.
+/// Whether the client library can parse these stored headers. The server accepts any bytes, but the
+/// library ends the connection when it cannot parse them.
 pub(super) fn are_readable(headers: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(headers) else { return false };
     let is_field = |line: &str| {

@@ -1,7 +1,8 @@
-//! Looking at a NATS server without changing it.
+//! Inspects a NATS server without changing it.
 //!
-//! The server shows clients neither its limit nor a full store. So this publishes an event for a
-//! listener that cannot exist, and asks for a stream that is invalid; neither stores anything.
+//! The server tells clients neither its storage limit nor that its store is full. To find out, this
+//! publishes an event for a listener that cannot exist, and requests an invalid stream. Neither
+//! stores anything.
 
 mod faults;
 mod flow;
@@ -31,7 +32,7 @@ use crate::bus::{BusConfig, ListenerName};
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {
     connection: Connection,
-    /// Of each stream, as the URL or a cluster asks for.
+    /// The number of replicas that each stream should have.
     replicas: u8,
 }
 
@@ -56,8 +57,8 @@ impl Inspector {
         url: &ServerUrl,
     ) -> Result<Self, InspectError> {
         let connection = Connection::open(config, url, "inspecting").await?;
-        // Shows a missing right to the inbox, and a server without JetStream. One without its own may
-        // lead to that of others, which only an answer proves.
+        // This request reveals a missing permission for the inbox, and a server without JetStream.
+        // Such a server may still forward to another server's JetStream, which only a reply proves.
         match api::run(&connection, "INFO", &Value::Null).await {
             Err(ApiError::Denied(_)) if !connection.has_jetstream() => {
                 Err(InspectError::Refused(NO_JETSTREAM.to_owned()))
@@ -111,8 +112,8 @@ impl Inspector {
         Ok(Presence::There { messages, consumers, declaration })
     }
 
-    /// Waiting measures and analyzers; `None` without the stream. Asks about the stream only while it
-    /// has no consumer, so that a web server needs one right.
+    /// The numbers of waiting measures and of analyzers; `None` without the stream. The stream is
+    /// only queried while it has no consumer, so that a web server needs only one permission.
     async fn load(&self) -> Result<Option<(u32, u32)>, ApiError> {
         let stream = Stream::MEASURES.name(self.connection.names());
         if let Some(consumer) = api::consumer(&self.connection, &stream, ANALYZERS).await? {
@@ -158,7 +159,7 @@ impl Inspector {
         })
     }
 
-    /// NATS has rights for single subjects only, which show when a message is published.
+    /// NATS only has permissions for individual subjects, which show when a message is published.
     pub(in crate::bus) async fn may_publish(&self) -> Result<Right, InspectError> {
         Ok(Right::Granted)
     }
@@ -216,14 +217,15 @@ fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, In
     }
 }
 
-/// A right that is missing may be meant to, as those of a tracker are.
+/// Removes the remedy from a denial. A missing permission may be intentional, as a tracker's are.
 fn without_remedy(mut denial: String) -> String {
     denial.truncate(denial.find("; ").unwrap_or(denial.len()));
     denial
 }
 
-/// The messages that wait for a consumer, and 1 if it has readers: the server does not count them. A
-/// reader is waiting for messages, or was given one a moment ago.
+/// The number of messages that wait for a consumer, and 1 if it has any readers, which the server
+/// does not count. A reader is assumed if a pull request is waiting, or if a message was just
+/// delivered.
 fn load_of(consumer: &ConsumerInfo) -> (u32, u32) {
     let time = |text: &Option<String>| parse_rfc3339(text.as_deref()?).ok();
     let times = time(&consumer.ts).zip(time(&consumer.delivered.last_active));

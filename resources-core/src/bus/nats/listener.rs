@@ -1,9 +1,11 @@
-//! Listeners with a name: a durable consumer on each stream that may have messages for them.
+//! Implements named listeners over NATS. Each has a durable consumer on every stream that may have
+//! messages for it.
 //!
-//! The stream of events takes the subjects that they ask for. It cannot take one that begins with a
-//! wildcard or that another stream has, and measures have one consumer only. Such messages are copied
-//! to a subject of the listener: by their sender if it is a program of ours, or else by a listener of
-//! that name that is running.
+//! The stream of events stores the subjects that listeners ask for, with three exceptions: a
+//! subject that begins with a wildcard, a subject of another stream, and measures, whose stream
+//! allows only one consumer. Such messages are copied to a subject of the listener. Our own
+//! programs make the copy when they send. For other senders, a running listener with that name
+//! makes it.
 
 use std::collections::BTreeSet;
 
@@ -19,17 +21,18 @@ use crate::bus::session::SessionError;
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names, Pattern};
 
-/// The key of a listener in the metadata of its consumer of events. The stream has all listeners, each
-/// under this key and its name, so that a sender needs one request.
+/// The metadata key under which a listener is stored in its consumer of events. The stream's
+/// metadata has all listeners, each under this key plus its name, so that a sender needs only one
+/// request.
 const METADATA_KEY: &str = "resources.listener";
 
-/// What listeners with one name have asked for.
+/// The subscriptions of the listeners that share one name.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Listener {
     pub(super) name: String,
-    /// All patterns that they ever had.
+    /// All patterns that they have ever subscribed to.
     patterns: BTreeSet<String>,
-    /// The subjects that the stream of events takes for them.
+    /// The subjects that the stream of events stores for them.
     subjects: Vec<String>,
 }
 
@@ -84,17 +87,17 @@ impl Listener {
         self.patterns.iter().filter_map(|text| Pattern::new(text).ok()).collect()
     }
 
-    /// Whether the plain event `key` reaches it only as a copy.
+    /// Whether the plain event `key` can reach this listener only as a copy.
     pub(super) fn needs_copy(&self, key: &str) -> bool {
         !self.stores(key) && self.patterns().iter().any(|pattern| pattern.matches(key))
     }
 
-    /// Whether the stream of events takes this subject for it.
+    /// Whether the stream of events stores `subject` for this listener.
     pub(super) fn stores(&self, subject: &str) -> bool {
         self.subjects.iter().any(|taken| overlap(taken, subject))
     }
 
-    /// The subjects of messages that may reach it only as copies.
+    /// The subjects whose messages may reach this listener only as copies.
     pub(super) fn subjects_to_copy(&self, names: &Names) -> BTreeSet<String> {
         let patterns = self.patterns();
         let is_left =
@@ -104,20 +107,20 @@ impl Listener {
     }
 }
 
-/// The subjects of plain events for `patterns` that the stream of events can take.
+/// The subjects of plain events for `patterns` that the stream of events is able to store.
 async fn free_subjects(
     connection: &Connection,
     patterns: &[Pattern],
 ) -> Result<Vec<String>, SessionError> {
     let names = connection.names();
     let subjects = patterns.iter().flat_map(|pattern| routes::of_events(names, pattern));
-    // These would take requests to the server, too.
+    // A subject that begins with a wildcard would also capture requests to the server.
     let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
     let (events, mut free) = (Stream::Events.name(names), Vec::new());
     let stream = api::existing_stream(connection, &events).await?.config;
     let mut taken: Vec<_> = texts(&stream["subjects"]).map(str::to_owned).collect();
     for subject in subjects {
-        // With the subjects of other listeners it may become a wider one.
+        // Merging with the subjects of other listeners may make the subject wider.
         let together = without_overlaps(taken.iter().cloned().chain([subject.clone()]));
         let widened = together.iter().find(|wide| overlap(wide, &subject)).unwrap_or(&subject);
         if api::streams_taking(connection, widened).await?.iter().all(|stream| *stream == events) {
@@ -128,7 +131,7 @@ async fn free_subjects(
     Ok(free)
 }
 
-/// Makes the consumer `name` take `subjects` from now on; its other settings stay.
+/// Sets the filter of the consumer `name` to `subjects`, and keeps its other settings.
 async fn put_consumer(
     connection: &Connection,
     stream: &str,
@@ -154,8 +157,8 @@ async fn put_consumer(
     Ok(())
 }
 
-/// Gives the stream of events the subjects and listeners of its consumers. Looks again after each
-/// change, which may have undone that of another listener.
+/// Copies the subjects and listeners of its consumers into the configuration of the stream of
+/// events. Checks again after each update, which may have overwritten that of another listener.
 async fn update_stream(connection: &Connection, events: &str) -> Result<(), SessionError> {
     loop {
         let found = api::existing_stream(connection, events).await?.config;

@@ -1,4 +1,4 @@
-//! Receiving messages as they are published, without a stream.
+//! Receives NATS messages as they are published, without a stream.
 
 use async_nats::{Message, Subscriber};
 use bytes::Bytes;
@@ -23,7 +23,7 @@ pub(super) struct Live {
 #[derive(Debug)]
 pub(super) struct Published {
     pub(super) delivery: Delivery,
-    /// Whether its sender has stored the copies for listeners with a name.
+    /// Whether the sender has stored the copies for named listeners.
     pub(super) is_copied: bool,
 }
 
@@ -49,8 +49,8 @@ impl Live {
         Self::shared(connection, &group, subjects, patterns.to_vec()).await
     }
 
-    /// Receives a share of the messages on `subjects` that match `patterns`. Each goes to one member of
-    /// `group`, and once, also where subjects overlap.
+    /// Receives a share of the messages on `subjects` that match `patterns`. Each goes to exactly
+    /// one member of `group`, even if subjects overlap.
     pub(super) async fn shared(
         connection: &Connection,
         group: &str,
@@ -65,7 +65,7 @@ impl Live {
         Ok(Self { subscribers, patterns })
     }
 
-    /// The next message; never resolves without a subscription. Safe to drop and call again.
+    /// The next message. Without a subscription it never resolves. This is cancel safe.
     pub(super) async fn next(&mut self, names: &Names) -> Published {
         while let Some(message) = self.subscribers.next().await {
             if let Some(published) = self.take(names, message) {
@@ -76,11 +76,12 @@ impl Live {
     }
 
     fn take(&self, names: &Names, mut message: Message) -> Option<Published> {
-        // A wide subject also gets what consumers deliver to the inboxes of others.
+        // A wide subject also matches what consumers deliver to the inboxes of other clients.
         if message.reply.as_ref().is_some_and(|reply| reply.starts_with("$JS.ACK.")) {
             return None;
         }
-        // Those of another exchange look like plain events, and would be copied back and forth.
+        // Copies and rejections of another exchange look like plain events, and would be copied
+        // back and forth.
         if [headers::COPY, headers::REJECTION]
             .into_iter()
             .any(|name| headers::get(&message, name).is_some())
@@ -89,7 +90,7 @@ impl Live {
         }
         let key = published_key(names, &message.subject)?;
         self.patterns.iter().find(|pattern| pattern.matches(&key))?;
-        // Or it would keep the whole buffer that it was read into.
+        // Copy the body, or it would keep the whole read buffer alive.
         message.payload = Bytes::copy_from_slice(&message.payload);
         let is_copied = headers::get(&message, headers::COPIED) == Some(names.exchange());
         Some(Published { delivery: headers::delivery(key, message), is_copied })

@@ -1,4 +1,4 @@
-//! Connecting to a server and logging in, with a time limit.
+//! Connects to a NATS server and logs in, with timeouts, and checks that the server is suitable.
 
 use std::collections::BTreeSet;
 use std::error::Error as _;
@@ -18,43 +18,44 @@ use crate::bus::relay::Tunnel;
 use crate::bus::session::SessionError;
 use crate::contract::MAX_BODY_BYTES;
 
-/// Time limit for the connection to one address, with TLS and the login.
+/// The timeout for connecting to one address, including TLS and the login.
 const ADDRESS_LIMIT: Duration = Duration::from_secs(5);
 
-/// The same for one host, with looking its name up.
+/// The timeout for one host, including the lookup of its name.
 const HOST_LIMIT: Duration = Duration::from_secs(15);
 
-/// The third ping without an answer ends a connection: within 20 s, as over AMQP.
+/// The third unanswered ping ends a connection. That takes at most 20 s, as over AMQP.
 const PING_INTERVAL: Duration = Duration::from_millis(6_500);
 
-/// How often a refused login is retried. A change and its undoing are two reloads in a row.
+/// How often a refused login is retried. A change and its undoing cause two reloads in a row.
 const RELOAD_RETRIES: u8 = 3;
 
 /// How long a refused login waits for its next attempt.
 const RELOAD_PAUSE: Duration = Duration::from_millis(500);
 
-/// RabbitMQ and web servers wait for the client, which waits for the greeting of NATS.
+/// The hint for a timeout. RabbitMQ and web servers wait for the client to speak first, while the
+/// client waits for a NATS greeting.
 const IS_IT_NATS: &str = "check the port (NATS has 4222), and write amqp:// for RabbitMQ";
 
-/// After a kill, 2.9 keeps acknowledged messages permanently.
+/// The oldest supported server. After a kill, 2.9 keeps acknowledged messages permanently.
 const OLDEST_VERSION: (u32, u32) = (2, 10);
 
-/// How the subjects begin on which the answers for `user` arrive. Each login has its own, as a login
-/// that may subscribe to those of another one receives its messages.
+/// The prefix of the subjects on which the replies for `user` arrive. Each user has its own,
+/// because a user that may subscribe to another's inbox receives that user's messages.
 #[must_use]
 pub fn inbox_prefix(user: &str) -> String {
     const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
     format!("_INBOX_{}", utf8_percent_encode(user, ENCODED))
 }
 
-/// The prefix of inboxes for the login of `url`.
+/// The inbox prefix for the user in `url`.
 pub(super) fn prefix_of(url: &ServerUrl) -> String {
     let of_login = || url.user().map_or_else(|| "_INBOX".to_owned(), inbox_prefix);
     url.inbox.clone().unwrap_or_else(of_login)
 }
 
-/// Logs in at the first host that answers, as the client `name`. Any host is the first, so that the
-/// nodes of a cluster share the load.
+/// Logs in at the first host that responds, as the client `name`. Hosts are tried in random order,
+/// so that the nodes of a cluster share the load.
 pub(super) async fn log_in(
     access: &Access,
     name: &str,
@@ -62,10 +63,11 @@ pub(super) async fn log_in(
 ) -> Result<Client, SessionError> {
     let mut hosts: Vec<&Host> = access.url.hosts.iter().collect();
     fastrand::shuffle(&mut hosts);
-    // The last one is tried first.
+    // This is a stack: the last node is tried first.
     let mut nodes = Vec::new();
     for host in hosts {
-        // With an address the library needs the name for the certificate, and then insists on TLS.
+        // Given an address, the library needs the name for the certificate, and then insists on
+        // TLS.
         let takes_addresses = access.url.tls && access.url.via.is_none();
         let addresses =
             if takes_addresses { host.for_library().await } else { vec![host.to_string()] };
@@ -90,7 +92,7 @@ pub(super) async fn log_in(
         };
         let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{address}"))).await {
             Ok(Ok(client)) => {
-                // From now on it ends with the client's connection.
+                // From now on the tunnel ends with the client's connection.
                 if let Some(tunnel) = tunnel {
                     tunnel.detach();
                 }
@@ -127,7 +129,7 @@ pub(super) fn refused_login() -> SessionError {
     SessionError::Refused(reason.to_owned())
 }
 
-/// The library's words, without its advice for programmers.
+/// Rewords the library's error for users, and removes its advice for programmers.
 fn explain(words: &str) -> String {
     if words.contains("does not offer it") {
         "the server does not offer TLS; give it a certificate, or write nats://".to_owned()
@@ -149,7 +151,8 @@ fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
         }
         None => login.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
     }
-    // The library has no setting against reconnecting. It stops when it gets no second login.
+    // The library has no setting against reconnecting. It stops if it gets no credentials the
+    // second time.
     let is_used = AtomicBool::new(false);
     let log_in_once = move |_| {
         let is_first = !is_used.swap(true, Ordering::Relaxed);

@@ -1,4 +1,4 @@
-//! Publishing with confirms, many in flight at once, over sessions that come and go.
+//! Publishes to NATS with confirms, with many messages in flight and across reconnects.
 
 use std::sync::{Arc, Mutex as StdMutex};
 use std::time::Duration;
@@ -20,10 +20,10 @@ use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, Names, PublishError};
 use crate::contract::{Kind, Topic};
 
-/// A message without an answer for this long, or at most twice that, ends the session.
+/// A message that is unconfirmed for this long, or at most twice as long, ends the session.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
 
-/// The same in a cluster, where a message is lost with the node that leads its stream.
+/// The shorter timeout in a cluster, where a message is lost with the node that leads its stream.
 const CLUSTER_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
 
 /// How often a problem that lasts is logged.
@@ -37,10 +37,10 @@ pub(in crate::bus) struct Publisher {
 
 #[derive(Debug)]
 struct Inner {
-    /// Whether the caller learns of a missing right; otherwise it breaks the link.
+    /// Whether a missing permission is returned to the caller. Otherwise it breaks the link.
     reports_refusals: bool,
     connection: watch::Receiver<Option<Connection>>,
-    /// Passed one at a time and first come first served, so that messages leave in order.
+    /// A fair lock that each message passes, so that messages leave in order.
     gate: Mutex<()>,
     window: Semaphore,
     closing: CancellationToken,
@@ -96,14 +96,14 @@ impl Publisher {
         target: Target,
         outgoing: impl FnOnce(&Connection) -> Outgoing,
     ) -> Result<(), PublishError> {
-        // Not cut short by the scheduler's budget: the first to come must be queued first.
+        // Ignore the scheduler's budget, so that the first caller is also queued first.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _room = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
         let connection = self.connection().await?;
         let outgoing = outgoing(&connection);
         let subject = outgoing.subject.clone();
         let outcome = if target == Target::Subscribers {
-            // Boxed: it would make the future of every measure larger.
+            // Box this future, or it would enlarge the future of every measure.
             Box::pin(events::publish(&connection, gate, outgoing)).await
         } else {
             let answer = outgoing.send(&connection).await;
@@ -113,7 +113,7 @@ impl Publisher {
         outcome.map_err(|error| self.failed(&connection, key, &subject, target, error))
     }
 
-    /// The error for the caller. Ends the session where another one may help.
+    /// Converts a failure into the caller's error. Ends the session if a new one may help.
     fn failed(
         &self,
         connection: &Connection,
@@ -166,7 +166,8 @@ impl Publisher {
                 PublishError::LinkDown
             }
             NotStored::Unanswered(RequestError::NoResponders) => {
-                // Others get a new session: it creates the stream again, or outlasts a server that stops.
+                // Only a tracker's measure waits for the stream. Otherwise end the session: the
+                // next one creates the stream again, or outlasts a server that is stopping.
                 let waits = target == Target::Stream
                     && !connection.may_declare
                     && Kind::of_key(key) == Some(Kind::Measure);
@@ -191,7 +192,7 @@ impl Publisher {
         }
     }
 
-    /// The connection that works now; waits for one while the link is down.
+    /// The current working connection. Waits for one while the link is down.
     async fn connection(&self) -> Result<Connection, PublishError> {
         let works = |connection: &Connection| !connection.has_ended();
         if let Some(connection) = self.inner.connection.borrow().clone().filter(works) {
@@ -204,10 +205,10 @@ impl Publisher {
     }
 }
 
-/// Who takes a message.
+/// The destination of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Target {
-    /// The stream of its kind.
+    /// The stream for the message's kind.
     Stream,
     Rejected,
     /// The subscribers of a plain event.
@@ -242,7 +243,8 @@ impl Worker<Nats> for PublishWorker {
         loop {
             sleep(limit).await;
             match connection.oldest_request() {
-                // The server reports a missing stream only while nobody else subscribes to the subject.
+                // The server reports a missing stream only while nobody else subscribes to the
+                // subject.
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
                         "`{subject}` was not confirmed for {limit:?}: the server is stalled, or \

@@ -1,4 +1,4 @@
-//! Receiving from one consumer: asks for as many messages as the reader has room for.
+//! Receives from one JetStream consumer, by requesting as many messages as the prefetch allows.
 
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -11,25 +11,25 @@ use super::connection::Connection;
 use super::headers;
 use crate::bus::session::SessionError;
 
-/// How long a request for messages stays open; its end shows that the consumer lives. Short, because
-/// the server also serves those of a reader that is gone while somebody subscribes to `>`.
+/// How long a pull request stays open. Its expiry shows that the consumer is alive. It is short
+/// because, while somebody subscribes to `>`, the server also serves the requests of a dead reader.
 const REQUEST_LIFE: Duration = Duration::from_secs(5);
 
-/// Without a message or the end of a request for this long, the requests are lost.
+/// If neither a message nor an expiry arrives for this long, the requests count as lost.
 const SILENCE_LIMIT: Duration = Duration::from_secs(18);
 
-/// In a cluster the consumer shows this often that it lives: its node may die unnoticed.
+/// The heartbeat interval of a consumer in a cluster, where its node may die unnoticed.
 pub(super) const HEARTBEAT: Duration = Duration::from_secs(1);
 
-/// [`SILENCE_LIMIT`] with heartbeats. With an election after it, it is less than the 15 s after
-/// which the observer raises an alert.
+/// Replaces [`SILENCE_LIMIT`] when there are heartbeats. Even with an election after it, it stays
+/// below the 15 s after which the observer raises an alert.
 const HEARTBEAT_LIMIT: Duration = Duration::from_secs(3);
 
-/// Most messages on their way at a time. The server cuts a client off that is 64 MiB behind, and a body
-/// may have 256 KiB.
+/// The maximum number of messages in transit. The server disconnects a client that is 64 MiB
+/// behind, and a body may have 256 KiB.
 const MAX_REQUESTED: usize = 240;
 
-/// In the end of a request: how many of its messages did not come.
+/// The header of an expired request that says how many of its messages were not delivered.
 const UNDELIVERED: HeaderName = HeaderName::from_static("Nats-Pending-Messages");
 
 #[derive(Debug)]
@@ -52,9 +52,9 @@ pub(super) struct Pull {
 #[derive(Debug)]
 pub(super) struct Pulled {
     pub(super) message: Message,
-    /// Where it is acknowledged.
+    /// The subject for its acknowledgement.
     pub(super) reply: Subject,
-    /// How often it was delivered, with this time.
+    /// How often it was delivered, including this time.
     pub(super) deliveries: u64,
     /// Its number in the stream, from 1.
     pub(super) sequence: u64,
@@ -83,7 +83,8 @@ impl Pull {
         })
     }
 
-    /// Asks for more once there is room for an eighth of the window, or for any while none is asked for.
+    /// Requests more messages once an eighth of the window is free, or as soon as any of it is free
+    /// if no request is open.
     pub(super) async fn request(&mut self, connection: &Connection) -> Result<(), SessionError> {
         let window = self.prefetch.saturating_sub(self.held).min(MAX_REQUESTED);
         let batch = window.saturating_sub(self.requested);
@@ -100,12 +101,13 @@ impl Pull {
             .await
     }
 
-    /// Makes room for one more message.
+    /// Frees the share of one message in the prefetch.
     pub(super) const fn release(&mut self) {
         self.held = self.held.saturating_sub(1);
     }
 
-    /// The next message, or `None` after news of a request: then more may have to be asked for.
+    /// Polls for the next message. `None` means a status message, after which a new request may be
+    /// needed.
     pub(super) fn poll_next(
         &mut self,
         context: &mut Context<'_>,
@@ -114,7 +116,8 @@ impl Pull {
             let mut message =
                 message.ok_or_else(|| SessionError::unreachable("the connection ended"))?;
             self.silent_for = Duration::ZERO;
-            // Only messages have a reply subject. A status would not do: a sender can set one.
+            // Only real messages have a reply subject. The status cannot tell, because a sender can
+            // set one.
             let Some(reply) = message.reply.take() else {
                 return self.note(&message).map(|()| None);
             };
@@ -137,14 +140,14 @@ impl Pull {
         }
     }
 
-    /// Notes that `time` has passed.
+    /// Advances the consumer's timeout by `time`, and fails if it has expired.
     pub(super) fn pass(&mut self, time: Duration) -> Result<(), SessionError> {
         self.silent_for = if self.requested == 0 { Duration::ZERO } else { self.silent_for + time };
         let limit = if self.has_heartbeats { HEARTBEAT_LIMIT } else { SILENCE_LIMIT };
         if self.silent_for > limit { Err(self.ended("it does not respond")) } else { Ok(()) }
     }
 
-    /// Whether the consumer has stopped answering, so that no request to it is worth a wait.
+    /// Whether the consumer has stopped responding, so that no request to it is worth waiting for.
     pub(super) fn is_lost(&self) -> bool {
         self.has_heartbeats && self.silent_for > HEARTBEAT_LIMIT
     }
@@ -158,7 +161,8 @@ impl Pull {
         self.messages.drain().await.is_ok()
     }
 
-    /// After [`stop`](Self::stop): where the next message that nobody took is acknowledged.
+    /// After [`stop`](Self::stop), yields the reply subject of each message that was still in
+    /// transit.
     pub(super) async fn next_left(&mut self) -> Option<Subject> {
         loop {
             if let Some(reply) = self.messages.next().await?.reply {
@@ -168,9 +172,9 @@ impl Pull {
     }
 }
 
-/// Deliveries and sequence of a message, from the subject of its acknowledgement:
-/// `$JS.ACK.<stream>.<consumer>.<deliveries>.<sequence>.…`, with 9 words. A newer form has at least 11,
-/// with domain and account before the stream.
+/// Parses a message's delivery count and stream sequence from its reply subject. The subject is
+/// `$JS.ACK.<stream>.<consumer>.<deliveries>.<sequence>.…`, with 9 words. A newer form has at least
+/// 11, with a domain and an account before the stream.
 fn numbers(reply: &str) -> Option<(u64, u64)> {
     let rest = reply.strip_prefix("$JS.ACK.")?;
     let is_short = rest.bytes().filter(|byte| *byte == b'.').count() == 6;

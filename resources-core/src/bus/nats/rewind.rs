@@ -1,8 +1,8 @@
-//! Repairs the consumer of a queue whose sequence went back.
+//! Repairs the consumer of a queue whose sequence numbers went backwards.
 //!
-//! Killed just when a queue becomes empty, a server such as 2.10.27 forgets its last sequence:
-//! <https://github.com/nats-io/nats-server/issues/6600>. New messages get numbers that the consumer has
-//! acknowledged already, and it skips them.
+//! A server such as 2.10.27 forgets a queue's last sequence if it is killed just when the queue
+//! becomes empty: <https://github.com/nats-io/nats-server/issues/6600>. New messages then get
+//! numbers that the consumer has already acknowledged, so it skips them.
 
 use std::time::Duration;
 
@@ -14,7 +14,8 @@ use super::api::{self, ApiError, StreamInfo};
 use super::connection::Connection;
 use crate::bus::session::SessionError;
 
-/// The server removes a message a moment after its acknowledgement, so a suspicion must last this long.
+/// The server removes a message shortly after its acknowledgement, so the symptom must persist this
+/// long.
 const CONFIRM_AFTER: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Deserialize)]
@@ -30,8 +31,8 @@ struct Place {
     stream_seq: u64,
 }
 
-/// Creates the consumer `name` of `stream` again, with its settings, if it would skip messages. A work
-/// queue keeps its messages meanwhile; a listener with a name goes on with new ones.
+/// Recreates the consumer `name` of `stream` with the same settings, if it would skip messages. A
+/// work queue keeps its messages meanwhile, and a named listener continues with new ones.
 pub(super) async fn repair(
     connection: &Connection,
     stream: &str,
@@ -40,7 +41,7 @@ pub(super) async fn repair(
     let config = match config_if_ahead(connection, stream, name).await {
         Ok(Some(config)) => config,
         Err(ApiError::Session(error)) => return Err(error),
-        // This login may not look, or another reader repairs it.
+        // The user may lack the permission, or another reader is repairing it.
         Ok(None) | Err(_) => return Ok(()),
     };
     tracing::warn!(
@@ -60,7 +61,7 @@ async fn config_if_ahead(
     let before: Consumer = api::call(connection, &request, &Value::Null).await?;
     let is_ahead_of_stream = async |consumer: &Consumer| {
         let StreamInfo { config, state, .. } = api::existing_stream(connection, stream).await?;
-        // Other streams keep acknowledged messages.
+        // Only a work queue removes acknowledged messages.
         let has_skipped = config["retention"] == "workqueue"
             && state.messages > 0
             && state.first_seq <= consumer.ack_floor.stream_seq;

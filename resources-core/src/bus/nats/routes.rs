@@ -1,5 +1,6 @@
-//! The subjects on which messages for a pattern travel. They may match more than the pattern does, as
-//! NATS has a wildcard for several words only at the end; readers check each key.
+//! Translates a binding pattern into NATS subjects. The subjects may match more than the pattern,
+//! because NATS allows a wildcard for several words only at the end. Readers therefore check each
+//! key.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +9,8 @@ use crate::bus::topology::Queue;
 use crate::bus::{Names, Pattern};
 use crate::contract::{Kind, Report};
 
-/// Up to this many words for a leading `#`, each number has a subject of its own. The single subject `>`
-/// would bring the listener all traffic of the server.
+/// A leading `#` is expanded into one subject for each number of words up to this limit. The single
+/// subject `>` would send all of the server's traffic to the listener.
 const SPELLED_OUT_WORDS: usize = 16;
 
 /// The subjects of `<host>.<kind>` and of reports in `queue` that `patterns` may match.
@@ -45,17 +46,17 @@ fn words(pattern: &Pattern) -> Option<Vec<&str>> {
     (!words.iter().any(|word| matches!(*word, "" | ">"))).then_some(words)
 }
 
-/// Patterns for the hosts whose key of this kind `words` match.
+/// The patterns for the host part of those keys of `kind` that `words` match.
 fn hosts<'a>(words: &'a [&'a str], kind: Kind) -> Vec<&'a [&'a str]> {
     match words {
-        // It stands for the end of the host and the kind, or for nothing.
+        // A final `#` matches either the end of the host plus the kind, or nothing.
         [before @ .., "#"] => [vec![words], hosts(before, kind)].concat(),
         [before @ .., last] if *last == "*" || *last == kind.as_str() => vec![before],
         _ => Vec::new(),
     }
 }
 
-/// Subjects that match at least what `words` do: from the first `#` on, anything.
+/// Subjects that match at least what `words` match. Everything from the first `#` on becomes `>`.
 fn widen(words: &[&str]) -> Vec<String> {
     let (before, rest) = split_at_hash(words);
     let mut subjects = Vec::new();
@@ -68,7 +69,7 @@ fn widen(words: &[&str]) -> Vec<String> {
     subjects
 }
 
-/// Like [`widen`], but keeps the words behind the first `#`.
+/// Like [`widen`], but keeps the words after the first `#`.
 fn spell_out(words: &[&str]) -> Vec<String> {
     let (before, rest) = split_at_hash(words);
     let Some(at) = rest.iter().position(|word| *word != "#") else { return widen(words) };

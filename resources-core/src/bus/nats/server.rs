@@ -1,4 +1,4 @@
-//! Requests to a server itself, which only a login of its system account may send.
+//! Manages a NATS server through requests that only a user of its system account may send.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,10 +16,11 @@ use crate::bus::{BusConfig, Protocol};
 /// A reload checks the password of every connection again, which takes seconds for each thousand.
 const ANSWER_LIMIT: Duration = Duration::from_secs(120);
 
-/// Most connections that are listed. A server accepts 65,536 by default, and would list 1,024.
+/// The maximum number of listed connections. A server accepts 65,536 by default, but would list
+/// 1,024.
 const MAX_CONNECTIONS: u32 = 1 << 20;
 
-/// A connection to one NATS server, for the commands that manage its logins.
+/// A connection to one NATS server, for the commands that manage its users.
 #[derive(Debug)]
 pub struct NatsServer {
     connection: Connection,
@@ -44,10 +45,10 @@ struct Client {
 }
 
 impl NatsServer {
-    /// Connects and logs in. Any login may see [`id`](Self::id) and [`cluster`](Self::cluster).
+    /// Connects and logs in. Any user may call [`id`](Self::id) and [`cluster`](Self::cluster).
     ///
     /// # Errors
-    /// When the URL is not one of NATS, no server answers, or it refuses the login.
+    /// If the URL is not a NATS URL, no server responds, or the server refuses the login.
     pub async fn connect(config: &BusConfig) -> Result<Self, InspectError> {
         let url = config.url.server().filter(|url| url.protocol == Protocol::Nats);
         let url = url.ok_or_else(|| InspectError::Refused("write nats:// or tls://".to_owned()))?;
@@ -66,11 +67,12 @@ impl NatsServer {
         self.connection.server_info().cluster
     }
 
-    /// Has the server read its configuration and certificates again. It then closes the connections of
-    /// logins that were changed or removed.
+    /// Makes the server reload its configuration and certificates. It then closes the connections
+    /// of users that were changed or removed.
     ///
     /// # Errors
-    /// Has the server's words when it refuses the configuration; it keeps the former one then.
+    /// Contains the server's reason if it refuses the configuration. It then keeps the previous
+    /// one.
     pub async fn reload(&self) -> Result<(), InspectError> {
         self.request::<IgnoredAny>("RELOAD", &json!({})).await.map(drop)
     }
@@ -78,7 +80,7 @@ impl NatsServer {
     /// The names of its accounts.
     ///
     /// # Errors
-    /// When the server does not answer this login.
+    /// If the server does not reply to this user.
     pub async fn accounts(&self) -> Result<Vec<String>, InspectError> {
         #[derive(Deserialize)]
         struct Accounts {
@@ -91,7 +93,7 @@ impl NatsServer {
     /// Each user that is connected, with the address of one of its connections.
     ///
     /// # Errors
-    /// When the server does not answer this login.
+    /// If the server does not reply to this user.
     pub async fn connections(&self) -> Result<BTreeMap<String, String>, InspectError> {
         let options = json!({ "auth": true, "limit": MAX_CONNECTIONS });
         let clients = self.request::<Clients>("CONNZ", &options).await?;
@@ -123,7 +125,7 @@ impl NatsServer {
         })?;
         match serde_json::from_slice(&answer) {
             Ok(Answer { error: None, data }) => Ok(data),
-            // It has one line for each fault of a configuration.
+            // The description has one line for each error in a configuration.
             Ok(Answer { error: Some(Failure { description, .. }), .. }) => Err(
                 InspectError::Refused(description.lines().next().unwrap_or_default().to_owned()),
             ),

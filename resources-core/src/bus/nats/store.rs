@@ -1,4 +1,4 @@
-//! Publishing one message to a stream, which confirms it.
+//! Publishes one message to a stream, and waits for the stream's confirm.
 
 use async_nats::{HeaderMap, Subject};
 use bytes::Bytes;
@@ -10,14 +10,14 @@ use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
 use super::subjects::of_rejected;
 use crate::bus::Delivery;
 
-/// How a confirm begins, which saves parsing it. In a refusal the error comes first.
+/// The start of a confirm, which saves parsing it. A refusal starts with its error instead.
 const USUAL_CONFIRM: &[u8] = br#"{"stream":"#;
 
 /// Why a message is not stored.
 #[derive(Debug)]
 pub(super) enum NotStored {
     Unanswered(RequestError),
-    /// The stream answered with these words.
+    /// The stream refused the message, with this reason.
     NotAccepted(String),
 }
 
@@ -36,21 +36,21 @@ pub(super) struct Outgoing {
 }
 
 impl Outgoing {
-    /// The same as a copy for a listener with a name, on `subject`.
+    /// A copy of this message for a named listener, on `subject`.
     pub(super) fn copy(&self, subject: String) -> Self {
         let mut headers = self.headers.clone();
         headers.insert(COPY, "true");
         Self { subject: subject.into(), headers, body: self.body.clone() }
     }
 
-    /// `delivery` once more, on `subject`.
+    /// A message that republishes `delivery` on `subject`.
     pub(super) fn again(subject: String, delivery: &Delivery) -> Self {
         let headers = headers::of(delivery.timestamp_ms, delivery.trace);
         Self { subject: subject.into(), headers, body: delivery.body.clone() }
     }
 
-    /// `delivery` for the stream of rejected messages. A body that leaves no room for the reason is cut:
-    /// otherwise it would come again without end.
+    /// The message that stores `delivery` in the stream of rejected messages. If the body leaves no
+    /// space for the reason it is truncated, because it would otherwise be redelivered forever.
     pub(super) fn rejected(connection: &Connection, delivery: &Delivery, reason: &str) -> Self {
         let mut this = Self::again(of_rejected(connection.names(), &delivery.topic), delivery);
         let mut reason: String = reason.chars().take(MAX_REASON_CHARS).collect();
@@ -67,13 +67,13 @@ impl Outgoing {
         connection.send(self.subject, Some(self.headers), self.body, is_of_stream).await
     }
 
-    /// Sends it and waits for the confirm.
+    /// Sends the message and waits for the confirm.
     pub(super) async fn store(self, connection: &Connection) -> Result<(), NotStored> {
         confirm(self.send(connection).await?).await
     }
 }
 
-/// Whether an answer is a stream's confirm or refusal, and not that of some subscriber.
+/// Whether a reply is a stream's confirm or refusal, rather than the reply of some subscriber.
 fn is_of_stream(body: &[u8]) -> bool {
     body.starts_with(USUAL_CONFIRM)
         || serde_json::from_slice::<Value>(body).is_ok_and(|answer| {

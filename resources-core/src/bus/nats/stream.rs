@@ -1,4 +1,4 @@
-//! Reading a stream from a position, through a consumer of the reader's own.
+//! Reads a NATS stream from a position, through a temporary consumer for each reader.
 
 use std::time::{Duration, SystemTime};
 
@@ -13,11 +13,11 @@ use crate::bus::session::SessionError;
 use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::{Position, Start};
 
-/// The server deletes a consumer that nobody has asked for this long.
+/// The server deletes a consumer that gets no requests for this long.
 const UNUSED_LIMIT: Duration = Duration::from_secs(120);
 
-/// A cluster may put a new consumer on a node that has just died, and then never answers. After this
-/// time another consumer is asked for, so often.
+/// A cluster may place a new consumer on a node that has just died, and then never replies. After
+/// this time another consumer is requested, up to [`PLACEMENTS`] times.
 const PLACEMENT_LIMIT: Duration = Duration::from_secs(1);
 const PLACEMENTS: u32 = 15;
 
@@ -42,7 +42,7 @@ pub(super) async fn locate(
         Start::First => return Ok(Begin::First),
         Start::Next => return Ok(Begin::Sequence(state.last_seq + 1)),
         Start::Ago(ago) => {
-            // The times of messages are the server's.
+            // Messages are timestamped by the server's clock.
             let now = ts.and_then(|now| parse_rfc3339(&now).ok()).unwrap_or_else(SystemTime::now);
             let time = now.checked_sub(ago.max(Duration::from_secs(1)));
             let time = time.filter(|time| *time > SystemTime::UNIX_EPOCH);
@@ -63,8 +63,8 @@ pub(super) async fn locate(
     Ok(Begin::Sequence(state.first_seq.max(sequence + 1)))
 }
 
-/// Begins to read the stream `name`. Nothing is acknowledged: readers keep their own position.
-/// So the consumer needs no replicas: after the loss of its node the reader opens another one.
+/// Begins to read the stream `name`. Nothing is acknowledged, because readers keep their own
+/// position. So the consumer needs no replicas: if its node is lost, the reader opens another one.
 pub(super) async fn open(
     connection: &Connection,
     name: String,
@@ -105,7 +105,7 @@ pub(super) async fn open(
     }
 }
 
-/// Deletes the consumer of a reader, which the server would do later.
+/// Deletes a reader's consumer now, instead of leaving that to the server.
 pub(super) async fn close(connection: &Connection, pull: &Pull) {
     let request = format!("CONSUMER.DELETE.{}.{}", pull.stream, pull.consumer);
     if let Err(error) = api::run(connection, &request, &Value::Null).await {

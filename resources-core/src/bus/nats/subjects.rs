@@ -1,18 +1,19 @@
-//! Routing keys as subjects, and the names of streams and consumers.
+//! Translates routing keys to NATS subjects and back, and names the streams and consumers.
 //!
-//! `<host>.<kind>` is `<exchange>.<kind>.<host>`: a stream cannot take subjects by their last word.
-//! The key of any other event is its subject, so that every client can send and read it.
+//! The key `<host>.<kind>` becomes `<exchange>.<kind>.<host>`, because a stream cannot select
+//! subjects by their last word. The key of any other event is its subject, so that every NATS
+//! client can send and read it.
 
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names};
 use crate::contract::{Kind, Report};
 
-/// The words behind the exchange in subjects of ours, besides the kinds.
+/// The words that follow the exchange in our subjects, apart from the message kinds.
 const REPORT: &str = "report";
 const REJECTED: &str = "rejected";
 const COPY: &str = "on";
 
-/// How the subjects of the server and of answers begin.
+/// The prefixes of the server's own subjects and of reply subjects.
 const SYSTEM_PREFIXES: [&str; 4] = ["$", "_INBOX", "_R_", "_GR_"];
 
 impl Names {
@@ -41,7 +42,7 @@ pub(super) fn is_plain(key: &str) -> bool {
     Kind::of_key(key).is_none() && key != Report::KEY
 }
 
-/// Whether a subject that begins like this one is no plain event.
+/// Whether `subject` begins with a prefix that the server or our own messages use.
 pub(super) fn is_reserved(names: &Names, subject: &str) -> bool {
     let is_ours = |word| kind_named(word).is_some() || [REPORT, REJECTED, COPY].contains(&word);
     SYSTEM_PREFIXES.iter().any(|prefix| subject.starts_with(prefix))
@@ -68,7 +69,7 @@ pub(super) fn stored_key(names: &Names, subject: &str) -> Box<str> {
     }
 }
 
-/// The word behind the exchange, and the rest.
+/// Splits a subject of ours into the word after the exchange, and the rest.
 fn split<'a>(names: &Names, subject: &'a str) -> Option<(&'a str, &'a str)> {
     let rest = subject.strip_prefix(names.exchange())?.strip_prefix('.')?;
     Some(rest.split_once('.').unwrap_or((rest, "")))
@@ -86,39 +87,41 @@ pub(super) fn of_report(names: &Names) -> String {
     format!("{}.{REPORT}", names.exchange())
 }
 
-/// Whether the client library cannot read a subject with this character: it splits at all white space,
-/// and needs UTF-8.
+/// Whether this character makes a subject unreadable for the client library, which splits at all
+/// white space and needs UTF-8.
 pub(super) fn breaks_subject(character: char) -> bool {
     character.is_whitespace() || character == char::REPLACEMENT_CHARACTER
 }
 
-/// Where a message with this key is rejected to. A client may have published to a wildcard.
+/// The subject for a rejected message with `key`. Wildcards are replaced, because a client may have
+/// published to one.
 pub(super) fn of_rejected(names: &Names, key: &str) -> String {
     let key = key.replace(breaks_subject, "_");
     let words = key.split('.').map(|word| if matches!(word, "" | "*" | ">") { "_" } else { word });
     format!("{}.{REJECTED}.{}", names.exchange(), words.collect::<Vec<_>>().join("."))
 }
 
-/// Where an event that no stream can take by its own subject is stored for one listener.
+/// The subject for one listener's copy of an event that no stream can store under its own subject.
 pub(super) fn of_copy(names: &Names, listener: &str, key: &str) -> String {
     format!("{}.{COPY}.{}.{key}", names.exchange(), one_word(listener))
 }
 
-/// The name of the consumers of listeners with this name.
+/// The name of a named listener's consumers.
 pub(super) fn consumer_name(listener: &ListenerName) -> String {
     format!("on_{}", one_word(listener.as_str()))
 }
 
-/// Names of streams and consumers are words of subjects. No name of ours has a `~`.
+/// Makes `name` one word of a subject, as stream and consumer names must be. None of our names has
+/// a `~`.
 fn one_word(name: &str) -> String {
     name.replace('.', "~")
 }
 
-/// A stream of ours.
+/// One of our streams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stream {
     Common(Queue),
-    /// Plain events, for listeners with a name.
+    /// Plain events, for named listeners.
     Events,
 }
 
@@ -128,7 +131,7 @@ impl Stream {
     pub(super) const ALERTS: Self = Self::Common(Queue::Alerts);
     pub(super) const REJECTED: Self = Self::Common(Queue::Rejected);
 
-    /// Measures last: they are confirmed only where everything else has found room.
+    /// Measures are last, so that they are confirmed only if all other streams had space.
     pub(super) const ALL: [Self; 5] =
         [Self::REJECTED, Self::Events, Self::ALERTS, Self::ANALYSES, Self::MEASURES];
 
@@ -143,7 +146,7 @@ impl Stream {
         format!("{}_{word}", one_word(names.exchange()))
     }
 
-    /// The subjects that it takes from its creation on.
+    /// The subjects with which the stream is created.
     pub(super) fn subjects(self, names: &Names) -> Vec<String> {
         let all_behind = |word| vec![format!("{}.{word}.>", names.exchange())];
         match self {

@@ -1,4 +1,4 @@
-//! The reader's side of a subscription.
+//! Implements the reader's side of a NATS subscription.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;
@@ -12,7 +12,8 @@ use super::consume::ConsumeWorker;
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
-/// The link receives by itself, so that the server hears of it while the reader is busy.
+/// Takes messages from a buffer that the link fills. The link stays in contact with the server
+/// while the reader is busy.
 #[derive(Debug)]
 pub(in crate::bus) struct Subscription {
     shared: Arc<Shared>,

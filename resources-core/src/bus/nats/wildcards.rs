@@ -1,6 +1,8 @@
-//! Subjects with wildcards: `*` stands for one word, a last `>` for one or more.
+//! Compares and merges NATS subjects with wildcards: `*` matches one word, and a final `>` one or
+//! more.
 
-/// Whether some subject matches both. For a literal subject: whether the other one matches it.
+/// Whether some subject matches both patterns. If one is literal, this is whether the other matches
+/// it.
 pub(super) fn overlap(one: &str, other: &str) -> bool {
     let (mut one, mut other) = (one.split('.'), other.split('.'));
     loop {
@@ -17,8 +19,8 @@ pub(super) fn includes(wide: &str, narrow: &str) -> bool {
     overlap(wide, narrow) && merge(wide, narrow) == wide
 }
 
-/// Subjects that match all that `subjects` do, and of which no two overlap: streams and consumers
-/// accept no others. They may match more.
+/// Merges overlapping subjects, because streams and consumers accept no overlaps. The result
+/// matches everything that `subjects` match, and possibly more.
 pub(super) fn without_overlaps(subjects: impl IntoIterator<Item = String>) -> Vec<String> {
     let mut apart: Vec<String> = Vec::new();
     for mut subject in subjects {
@@ -31,7 +33,7 @@ pub(super) fn without_overlaps(subjects: impl IntoIterator<Item = String>) -> Ve
     apart
 }
 
-/// The narrowest subject that includes two that overlap.
+/// The narrowest subject that includes two overlapping ones.
 fn merge(one: &str, other: &str) -> String {
     let words = one.split('.').zip(other.split('.')).map(|words| match words {
         (">", _) | (_, ">") => ">",

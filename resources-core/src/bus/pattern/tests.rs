@@ -37,7 +37,7 @@ fn refuses_wildcards_inside_words() {
     }
 }
 
-/// The definition itself: slow and obviously right.
+/// A reference implementation: slow, and obviously right.
 fn by_definition(pattern: &[&str], words: &[&str]) -> bool {
     match (pattern, words) {
         ([], []) => true,

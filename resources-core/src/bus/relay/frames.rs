@@ -1,5 +1,5 @@
-//! A stream of bytes in the frames of a WebSocket (RFC 6455), as its client. No message is assembled,
-//! so the buffers have a fixed size.
+//! Carries a byte stream in WebSocket frames (RFC 6455), as the client. Messages are never
+//! assembled, so the buffers have a fixed size.
 
 use std::io;
 use std::sync::Mutex;
@@ -16,16 +16,16 @@ const CLOSE: u8 = 0x8;
 const PING: u8 = 0x9;
 const PONG: u8 = 0xa;
 
-/// In the first byte of a frame: it is the last of its message.
+/// The bit in a frame's first byte that marks the last frame of a message.
 const FINAL: u8 = 0x80;
 
-/// In the second byte: the payload is masked.
+/// The bit in the second byte that marks a masked payload.
 const MASKED: u8 = 0x80;
 
-/// Longest payload whose length fits into the second byte, and longest one of a ping.
+/// The longest payload whose length fits into the second byte. It is also the limit for a ping.
 const MAX_SHORT_BYTES: u8 = 125;
 
-/// In place of a length: it follows in two bytes, or in eight.
+/// The values of the length field which mean that the length follows in two or in eight bytes.
 const LENGTH_IN_2: u8 = 126;
 const LENGTH_IN_8: u8 = 127;
 
@@ -40,19 +40,19 @@ type Writer<'a> = &'a mut (dyn AsyncWrite + Unpin + Send);
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Received {
-    /// Bytes that were passed on, or a pong.
+    /// Data that was passed on, or a pong.
     Other,
     Ping(Vec<u8>),
     Close,
 }
 
-/// Carries bytes both ways until one side ends. Neither direction waits for the other: a broker that
-/// has stopped reading still sends heartbeats.
+/// Carries bytes both ways until one side ends. Neither direction waits for the other: a broker
+/// that has stopped reading still sends heartbeats.
 pub(super) async fn carry(
     (from_client, to_client): (Reader<'_>, Writer<'_>),
     (from_relay, to_relay): (Reader<'_>, Writer<'_>),
 ) -> io::Result<()> {
-    // Only the last ping needs an answer.
+    // Only the last ping needs a pong.
     let (last_ping, pinged) = (Mutex::new(Vec::new()), Notify::new());
     let outward = async {
         let mut chunk = vec![0; CHUNK_BYTES];
@@ -89,7 +89,7 @@ pub(super) async fn carry(
     }
 }
 
-/// A masked frame with at most [`CHUNK_BYTES`].
+/// Builds a masked frame. `payload` has at most [`CHUNK_BYTES`].
 fn frame(kind: u8, payload: &[u8]) -> Vec<u8> {
     let mut frame = Vec::with_capacity(payload.len() + 8);
     let [.., high, low] = payload.len().to_be_bytes();

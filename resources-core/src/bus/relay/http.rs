@@ -1,5 +1,5 @@
-//! The two requests that open a tunnel, and what their answers mean. A general client would add to
-//! the memory of every tracker.
+//! Sends the two HTTP requests that open a tunnel, and interprets their responses. A general HTTP
+//! client would add to the memory of every tracker.
 
 use std::io;
 
@@ -10,10 +10,10 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use crate::bus::via::{RELAY_PATH, Via};
 use crate::text::plain_line;
 
-/// Longest head of an answer. Those of sign-in services have long cookies.
+/// The maximum size of a response's head. Sign-in services send long cookies.
 const MAX_HEAD_BYTES: usize = 32 * 1024;
 
-/// Characters of a redirect's target that an error shows.
+/// How many characters of a redirect's target an error shows.
 const MAX_SHOWN_CHARS: usize = 200;
 
 const LOGIN_REMEDY: &str = "exempt the path /relay from the proxy's sign-in, or name a file with \
@@ -24,7 +24,7 @@ pub(super) trait Connection: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Connection for T {}
 
-/// The head of an answer.
+/// The relevant parts of a response's head.
 #[derive(Debug)]
 pub(super) struct Answer {
     pub(super) status: u16,
@@ -32,7 +32,8 @@ pub(super) struct Answer {
     has_retry_after: bool,
 }
 
-/// The answer's `Sec-WebSocket-Accept` is not checked: the TLS inside proves more.
+/// The request that opens the WebSocket. The response's `Sec-WebSocket-Accept` is not checked,
+/// because the TLS inside the tunnel proves more.
 pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
     let key = STANDARD.encode(fastrand::u128(..).to_be_bytes());
     let mut request = format!(
@@ -40,7 +41,7 @@ pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
          Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n",
         via.base, via.authority
     );
-    // Some filters refuse a request without one.
+    // Some filters refuse a request without a user agent.
     let is_agent = |header: &String| header.to_ascii_lowercase().starts_with("user-agent:");
     if !headers.iter().any(is_agent) {
         request += concat!("User-Agent: resources/", env!("CARGO_PKG_VERSION"), "\r\n");
@@ -52,13 +53,13 @@ pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
     request + "\r\n"
 }
 
-/// Sends `request`, and reads the head of the answer.
+/// Sends `request`, and reads the head of the response.
 pub(super) async fn ask(connection: &mut dyn Connection, request: &str) -> io::Result<Answer> {
     connection.write_all(request.as_bytes()).await?;
     connection.flush().await?;
     let no_http = || io::Error::other("it does not speak HTTP; check the port");
     let mut head = Vec::new();
-    // Byte by byte, as the tunnel begins right behind the head.
+    // Read byte by byte, because the tunnel's data begins right after the head.
     while !head.ends_with(b"\r\n\r\n") && !head.ends_with(b"\n\n") {
         let mut byte = [0];
         if connection.read(&mut byte).await? == 0 {
@@ -81,7 +82,7 @@ impl Answer {
                 .find(|(name, _)| name.eq_ignore_ascii_case(wanted))
                 .map(|(_, value)| value.trim())
         };
-        // The query of a login page has tokens, and differs each time.
+        // Drop the query: that of a login page contains tokens, and differs each time.
         let location = header("location").unwrap_or_default().chars();
         let location: String =
             location.take_while(|c| !"?#;".contains(*c)).take(MAX_SHOWN_CHARS).collect();

@@ -1,4 +1,4 @@
-//! The outgoing proxy of `HTTPS_PROXY` and `NO_PROXY`, read as curl reads them.
+//! Reads the outgoing proxy from `HTTPS_PROXY` and `NO_PROXY`, as curl does.
 
 use std::net::IpAddr;
 
@@ -10,13 +10,13 @@ use url::Url;
 use crate::bus::host::Host;
 use crate::text::clean;
 
-/// The port of a proxy whose URL has none, as in curl, which fetches the installer.
+/// The default port of a proxy. It is the same as in curl, which downloads the installer.
 const USUAL_PORT: u16 = 1080;
 
-/// Has no `Debug`, as it holds a password.
+/// An outgoing HTTP proxy. It has no `Debug`, because it contains a password.
 pub(super) struct Proxy {
     pub(super) host: Host,
-    /// The header with its login, or nothing.
+    /// The header line with the credentials; empty without any.
     authorization: String,
 }
 
@@ -32,10 +32,10 @@ impl Proxy {
         url.as_deref().map(Self::parse).transpose()
     }
 
-    /// The error does not quote `text`.
+    /// Parses the proxy's URL. The error does not quote `text`.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
-        // Under another scheme, as the parser would drop the port 80 of `http`.
+        // Parse with another scheme, because the parser would drop an explicit port 80 for `http`.
         let url = Url::parse(&format!("proxy://{rest}")).ok().filter(|url| {
             // A password with one of `/?#` would end the host early.
             let is_bare = url.path().len() <= 1 && url.query().or(url.fragment()).is_none();
@@ -68,7 +68,8 @@ impl Proxy {
     }
 }
 
-/// Whether `target` is reached without a proxy: it is this machine, or in the `list` of `NO_PROXY`.
+/// Whether `target` is reached without a proxy: it is the local host, or is in the `list` of
+/// `NO_PROXY`.
 pub(super) fn is_exempt(target: &Host, list: &str) -> bool {
     let address = target.name.parse::<IpAddr>().ok();
     let matches = |entry: &str| {
@@ -87,7 +88,7 @@ pub(super) fn is_exempt(target: &Host, list: &str) -> bool {
         || list.split([',', ' ']).any(matches)
 }
 
-/// `network` is an address, with or without the length of a prefix.
+/// Whether `address` is in `network`, which is an address with an optional prefix length.
 fn is_in_network(address: IpAddr, network: &str) -> bool {
     let (first, length) = network.split_once('/').unwrap_or((network, "128"));
     let differing = match (address, first.trim_matches(['[', ']']).parse()) {

@@ -1,5 +1,5 @@
-//! Decides which failure of a link is worth a warning. A service has several links to one broker, and
-//! each tries again every few seconds.
+//! Decides which failures of a link deserve a warning. A service has several links to one broker,
+//! and each retries every few seconds.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -13,47 +13,48 @@ use crate::bus::lock;
 /// How long a broker may take to listen when systemd starts it together with this service.
 const START_PATIENCE: Duration = Duration::from_secs(20);
 
-/// After this time without a failure, the next one begins a new outage. Longer than the wait of a link
-/// that is refused, and the time limit of its next attempt.
+/// After this time without a failure, the next failure begins a new outage. It exceeds the wait of
+/// a refused link plus the timeout of its next attempt.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(120);
 
-/// Reasons that one outage warns of. Further ones are only debug messages.
+/// The maximum number of reasons that one outage warns about. Further ones are debug messages.
 const MAX_REASONS: usize = 8;
 
 /// The failures of all links of one bus.
 #[derive(Debug)]
 pub(super) struct OutageLog {
-    /// Until then a broker that never answered may be starting.
+    /// Until this time, a broker that has never responded may be starting.
     patient_until: Instant,
     outage: Mutex<Outage>,
 }
 
 #[derive(Debug, Default)]
 struct Outage {
-    /// When each reason was logged, by its key. Each node of a cluster may have another one.
+    /// When each reason was logged, by its key. Each node of a cluster may have a different reason.
     warned: BTreeMap<String, Instant>,
     last_failure: Option<Instant>,
 }
 
 impl OutageLog {
-    /// A person at a terminal wants to know at once, so only a service `is_patient`.
+    /// Pass `is_patient` only for a service. A person at a terminal wants to see a failure
+    /// immediately.
     pub(super) fn new(is_patient: bool) -> Self {
         let patience = if is_patient { START_PATIENCE } else { Duration::ZERO };
         Self { patient_until: Instant::now() + patience, outage: Mutex::default() }
     }
 
-    /// Whether a broker that has not answered yet may still be starting.
+    /// Whether a broker that has not responded yet may still be starting.
     pub(super) fn is_patient(&self) -> bool {
         Instant::now() < self.patient_until
     }
 
-    /// Whether `reason` is new in this outage. A link that was `healthy_for` a time has just lost its
-    /// session, so warnings from before that session belong to an earlier outage.
+    /// Whether `reason` is new in this outage. `healthy_for` is set if the link has just lost a
+    /// healthy session. Warnings from before that session belong to an earlier outage.
     pub(super) fn is_new(&self, reason: &str, healthy_for: Option<Duration>) -> bool {
         let (mut outage, now) = (lock(&self.outage), Instant::now());
         let was_over =
             outage.last_failure.replace(now).is_some_and(|at| now - at >= FORGOTTEN_AFTER);
-        // Half of it, as the links of one outage fail moments apart.
+        // Use half of the time, because the links fail moments apart in one outage.
         let is_earlier = |at: Instant| healthy_for.is_some_and(|time| now - at > time / 2);
         outage.warned.retain(|_, at| !was_over && !is_earlier(*at));
         let key = failure_key(reason);

@@ -4,7 +4,7 @@ use futures_util::stream;
 
 use super::*;
 
-/// Connects as planned, and never when the plan is over.
+/// A connector that plays back a list of outcomes, and then never connects again.
 struct Plan(Mutex<VecDeque<Result<Vec<Event>, SessionError>>>);
 
 impl Connector for Plan {
@@ -28,7 +28,7 @@ impl Connector for Plan {
 
     fn events(connection: &Self::Connection) -> impl Stream<Item = Event> + Send {
         let events = std::mem::take(&mut *lock(connection));
-        // One a second, so that each state can be seen.
+        // Emit one event a second, so that each state can be observed.
         stream::iter(events).then(async |event| {
             sleep(Duration::from_secs(1)).await;
             event

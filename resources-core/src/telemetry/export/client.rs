@@ -1,4 +1,4 @@
-//! HTTP for the exporter, on its own thread, which may block.
+//! Implements the span exporter's HTTP client. It runs on the exporter's thread, so it may block.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use url::Url;
 /// How long a collector may take to accept a batch.
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// Most that is read of its answer, in bytes.
+/// How many bytes of the collector's response are read at most.
 const MAX_ANSWER_BYTES: u64 = 64 * 1024;
 
 #[derive(Debug)]
@@ -67,7 +67,7 @@ impl Client {
 }
 
 impl HttpClient for Client {
-    // As the trait's macro writes it.
+    // This is the signature that the trait's `async_trait` macro generates.
     fn send_bytes<'life0, 'async_trait>(
         &'life0 self,
         request: Request<Bytes>,
@@ -86,7 +86,7 @@ impl HttpClient for Client {
     }
 }
 
-/// A URL without the login it may hold.
+/// Formats a URL without its credentials.
 pub(super) fn shown(url: &Url) -> String {
     let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
     format!("{}://{}{port}{}", url.scheme(), url.host_str().unwrap_or_default(), url.path())

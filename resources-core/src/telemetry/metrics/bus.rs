@@ -1,4 +1,4 @@
-//! What the bus counts: messages, confirms, failures and links.
+//! Defines the metrics of the bus: messages, confirms, failures and links.
 
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,20 +11,20 @@ use super::{
 };
 use crate::contract::last_word;
 
-/// Last words of routing keys that are counted apart; any other counts as the last one.
+/// The values of the label `kind`: the last word of a routing key, or `other`.
 const KINDS: [&str; 7] =
     ["measure", "analysis", "alert", "acknowledgement", "silence", "removal", "other"];
 
 /// Why an attempt to publish failed.
 const CAUSES: [&str; 5] = ["link_down", "unroutable", "not_accepted", "closed", "refused"];
 
-/// Bounds of the wait for a confirm, in seconds.
+/// The histogram buckets for the wait for a confirm, in seconds.
 const CONFIRM_BUCKETS: [f64; 14] =
     [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0, 60.0];
 
 static BUS: LazyLock<BusMetrics> = LazyLock::new(BusMetrics::new);
 
-/// What the bus counts.
+/// The bus's metrics.
 pub(crate) fn bus() -> &'static BusMetrics {
     &BUS
 }
@@ -90,7 +90,7 @@ impl BusMetrics {
         }
     }
 
-    /// A message was received.
+    /// Counts a received message.
     pub(crate) fn received(&self, topic: &str, redelivered: bool) {
         let kind = kind_of(topic);
         self.received[kind].inc();
@@ -99,12 +99,12 @@ impl BusMetrics {
         }
     }
 
-    /// A received message was skipped, as nobody asked for its routing key.
+    /// Counts a message that was skipped because no pattern matched its routing key.
     pub(crate) fn skipped(&self, topic: &str) {
         self.skipped[kind_of(topic)].inc();
     }
 
-    /// An attempt to publish a message ended, with the cause of its failure.
+    /// Counts an attempt to publish a message. `failure` is the cause if it failed.
     pub(crate) fn published(&self, topic: &str, seconds: f64, failure: Option<&str>) {
         if self.succeeded(failure) {
             self.published[kind_of(topic)].inc();
@@ -112,14 +112,14 @@ impl BusMetrics {
         }
     }
 
-    /// An attempt to reject a message ended, with the cause of its failure.
+    /// Counts an attempt to reject a message. `failure` is the cause if it failed.
     pub(crate) fn rejected(&self, topic: &str, failure: Option<&str>) {
         if self.succeeded(failure) {
             self.rejected[kind_of(topic)].inc();
         }
     }
 
-    /// Counts a failure; whether there was none.
+    /// Counts `failure`, if any, and returns whether there was none.
     fn succeeded(&self, failure: Option<&str>) -> bool {
         let Some(failure) = failure else { return true };
         if let Some(index) = CAUSES.iter().position(|cause| *cause == failure) {
@@ -128,13 +128,13 @@ impl BusMetrics {
         false
     }
 
-    /// A message is being published; it counts until the value is dropped.
+    /// Counts a message as pending until the returned value is dropped.
     pub(crate) fn pending(&self) -> Pending<'_> {
         self.pending.inc();
         Pending(&self.pending)
     }
 
-    /// A link is wanted; it counts until the value is dropped.
+    /// Counts a link until the returned value is dropped.
     pub(crate) fn link(&self, purpose: &str) -> LinkMetrics {
         let wanted = self.links.with_label_values(&[purpose]);
         wanted.inc();
@@ -156,7 +156,7 @@ impl Drop for Pending<'_> {
     }
 }
 
-/// A link that is wanted.
+/// The metrics of one link.
 #[derive(Debug)]
 pub(crate) struct LinkMetrics {
     wanted: Gauge,
@@ -166,14 +166,14 @@ pub(crate) struct LinkMetrics {
 }
 
 impl LinkMetrics {
-    /// Whether messages can flow over it.
+    /// Records whether the link is up.
     pub(crate) fn set_up(&self, is_up: bool) {
         if self.is_up.swap(is_up, Ordering::Relaxed) != is_up {
             self.up.add(if is_up { 1 } else { -1 });
         }
     }
 
-    /// It came up and was up before.
+    /// Counts a reconnect.
     pub(crate) fn reconnected(&self) {
         self.reconnects.inc();
     }

@@ -1,4 +1,5 @@
-//! CPU, memory, threads and files of this process, read when metrics are served. Only on Linux.
+//! Reads the CPU time, memory, threads and open files of this process when metrics are served. This
+//! works only on Linux.
 
 use std::fmt::Display;
 
@@ -41,7 +42,7 @@ impl Figures {
     /// Reads a line of `/proc/<pid>/stat`, see `proc_pid_stat(5)`.
     #[cfg(any(target_os = "linux", test))]
     fn of(stat: &str, page_bytes: u64, ticks_a_second: u64, open_files: usize) -> Option<Self> {
-        // The name, in parentheses, may hold anything; behind it the third field begins.
+        // The name, in parentheses, may contain anything. The third field follows it.
         let (_, rest) = stat.rsplit_once(')')?;
         let fields: Vec<&str> = rest.split_ascii_whitespace().collect();
         let field = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();

@@ -1,4 +1,4 @@
-//! A cluster of three nodes, and the loss of one.
+//! Tests a NATS cluster of three nodes, and the loss of one node.
 
 use std::time::Duration;
 
@@ -11,8 +11,8 @@ use tokio::time::{sleep, timeout};
 use super::{bus, operate};
 use crate::bus_suite::{bodies, publish, subscribed};
 
-/// Now and then NATS forms its cluster without one of the nodes, and never takes that in. Such a cluster
-/// is replaced.
+/// Starts a cluster. NATS sometimes forms it without one of the nodes and never admits that node,
+/// so such a cluster is replaced.
 async fn cluster() -> [Nats; 3] {
     for _ in 0..3 {
         let nodes = start_nodes();
@@ -62,7 +62,7 @@ async fn a_cluster_gets_three_replicas_and_outlives_the_node_of_a_reader() {
     let lost = if readers["consumers"][0]["cluster"]["leader"] == "n1" { 1 } else { 2 };
     nodes[lost].kill();
     publish(&bus, "web.analysis", "2").await;
-    // A confirm that was late has made a second copy.
+    // A late confirm may have caused a duplicate.
     while bodies(&mut reader, 1).await != ["2"] {}
     bus.close().await;
 }

@@ -1,4 +1,4 @@
-//! Faults of the server itself.
+//! Tests recovery from crashes and reloads of the NATS server.
 
 use resources_core::bus::Source;
 use resources_core::test_support::{Mode, Nats, Proxy, eventually, in_time, open_bus};
@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::{bus, operate};
 use crate::bus_suite::{bodies, named, next, publish, subscribed};
 
-/// With fewer new measures than the consumer has acknowledged, and with more.
+/// Tests with both fewer and more new measures than the consumer has acknowledged.
 #[tokio::test]
 async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
     for new in [&["a"][..], &["a", "b", "c"]] {
@@ -26,7 +26,7 @@ async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
         .await;
         before.close().await;
         server.stop();
-        // What a kill leaves between removing the last block of a queue and writing the next.
+        // Imitate a kill between removing the last block of a queue and writing the next one.
         let blocks = server.folder().join("data/jetstream/$G/streams/resources_measures/msgs");
         std::fs::remove_dir_all(blocks).unwrap();
         server.start_again();

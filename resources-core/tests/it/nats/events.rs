@@ -1,4 +1,4 @@
-//! Plain events are plain subjects, also for listeners with a name.
+//! Tests that plain events use plain NATS subjects, and that they reach named listeners.
 
 use futures_util::StreamExt as _;
 use resources_core::bus::{Pattern, PublishError, Source};
@@ -43,7 +43,7 @@ async fn a_listener_gets_each_message_once() {
     let mut overlapping = subscribed(&bus, unnamed(&["db.*", "#.done", "*.done"])).await;
     let mut measures = subscribed(&bus, Source::Measures).await;
     publish(&bus, "web.measure", "1").await;
-    // Its delivery is on the server's wire a second time.
+    // Delivering the measure puts it on the server's wire a second time.
     next(&mut measures).await;
     for body in ["2", "3"] {
         publish(&bus, "db.done", body).await;

@@ -1,4 +1,4 @@
-//! Passwords, tokens, certificates, and the rights of the documentation.
+//! Tests authentication with passwords, tokens and certificates, and the documented permissions.
 
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{Bus, LinkState, PublishError, Source, Start, TlsFiles};

@@ -1,4 +1,4 @@
-//! Nothing is lost when the server, a stream or a reader goes away.
+//! Tests that nothing is lost when the server, a stream or a reader goes away.
 
 use futures_util::StreamExt as _;
 use resources_core::bus::{Position, Source, Start};
@@ -74,7 +74,7 @@ async fn a_message_that_no_reader_finishes_is_rejected() {
         let mut measures = subscribed(&bus, Source::Measures).await;
         tokio::select! {
             measure = next(&mut measures) => assert_eq!(measure.redelivered, delivery > 1),
-            // On a stalled machine a message may come twice to one reader.
+            // On a stalled host one reader may get a message twice.
             () = is_rejected(&server) => assert!(delivery > 10, "after {delivery} deliveries"),
         }
         bus.close().await;

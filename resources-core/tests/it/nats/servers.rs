@@ -1,4 +1,5 @@
-//! A server that cannot keep the promises says so in one line, with the remedy.
+//! Tests that a NATS server which cannot keep our guarantees is reported in one line, with the
+//! remedy.
 
 use futures_util::StreamExt as _;
 use resources_core::bus::{PublishError, Source};

@@ -1,4 +1,5 @@
-//! Begins to receive from a source, and after a reconnect goes on where the reader was.
+//! Opens the consumers for a subscription's source, and after a reconnect resumes where the reader
+//! was.
 
 use crate::bus::nats::connection::Connection;
 use crate::bus::nats::consumers::{self, ANALYZERS, REJECTED_READERS};
@@ -15,16 +16,17 @@ use crate::bus::{ListenerName, Pattern, Position, Source, Start};
 pub(super) struct Opener {
     pub(super) source: Source,
     prefetch: usize,
-    /// Where the first session began in a stream: what came since then is not skipped by the next.
+    /// Where the first session began in a stream. Later sessions begin there too until a message is
+    /// read, so that nothing is skipped.
     first_begin: Option<Begin>,
     has_opened: bool,
 }
 
-/// What one session receives from.
+/// The sources from which one session receives.
 #[derive(Debug, Default)]
 pub(super) struct Opened {
     pub(super) pulls: Vec<Pull>,
-    /// Messages for the reader, or with a `listener` those to copy for it.
+    /// Live messages for the reader, or, if there is a `listener`, messages to copy for it.
     pub(super) live: Live,
     pub(super) listener: Option<Listener>,
 }
@@ -34,7 +36,7 @@ impl Opener {
         Self { source, prefetch, first_begin: None, has_opened: false }
     }
 
-    /// `position` is that of the last message of a stream that was read in the session before.
+    /// `position` is the last stream message that was read in the previous session.
     pub(super) async fn open(
         &mut self,
         connection: &Connection,
@@ -79,7 +81,7 @@ impl Opener {
         let now = stream::locate(connection, &name, self.source.purpose(), start).await?;
         let begin = match (start, self.first_begin, now) {
             (Start::After(_), ..) => now,
-            // The stream has become shorter: it was created again.
+            // The stream has become shorter, so it was created again.
             (_, Some(Begin::Sequence(first)), Begin::Sequence(now)) if now < first => Begin::First,
             _ => *self.first_begin.get_or_insert(now),
         };

@@ -1,4 +1,4 @@
-//! Why services would refuse the streams of a server, or fail to create them.
+//! Finds the reasons why services would refuse a NATS server's streams, or fail to create them.
 
 use serde_json::json;
 
@@ -10,7 +10,7 @@ use crate::bus::nats::declare;
 use crate::bus::nats::subjects::Stream;
 use crate::bus::session::SessionError;
 
-/// The faults of all streams, as far as this login may see them.
+/// The faults of all streams that this user may see.
 pub(super) async fn find(connection: &Connection) -> Result<Vec<Fault>, ApiError> {
     let mut faults = Vec::new();
     let mut missing_bytes = Some(0);
@@ -24,8 +24,8 @@ pub(super) async fn find(connection: &Connection) -> Result<Vec<Fault>, ApiError
     Ok(faults)
 }
 
-/// The fault of `stream`. `missing_bytes` adds up what the streams that do not exist will reserve;
-/// it is `None` once they have no room, which is reported once.
+/// The fault of `stream`. `missing_bytes` sums the space that the missing streams will reserve. It
+/// becomes `None` once they do not fit, so that this is reported only once.
 async fn reason(
     connection: &Connection,
     stream: Stream,
@@ -74,9 +74,10 @@ async fn taken_subject(
     Ok(None)
 }
 
-/// Says so if the store cannot reserve `bytes`. The server does not show its limit to clients, so this
-/// asks for a stream that is never created: it has one subject twice, which is refused after the room
-/// is checked. A cluster checks in the other order, and then nothing is found.
+/// Returns the reason if the store cannot reserve `bytes`. The server does not show its limit to
+/// clients, so this requests a stream that can never be created: it has one subject twice, which
+/// the server notices after checking the space. A cluster checks in the other order, so nothing is
+/// found there.
 async fn lack_of_room(
     connection: &Connection,
     stream: Stream,

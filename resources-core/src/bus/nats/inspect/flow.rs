@@ -1,4 +1,4 @@
-//! Whether a server accepts messages: its streams and its store may be full.
+//! Checks whether a NATS server accepts messages, or whether a stream or its store is full.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::bus::nats::store::{NotStored, Outgoing};
 use crate::bus::nats::subjects::{Stream, of_copy};
 use crate::bus::session::SessionError;
 
-/// A stream with less room than this counts as full.
+/// A stream with less free space than this counts as full.
 const FULL_WITHIN_BYTES: u64 = 8_192;
 
 /// No listener can have this name.
@@ -23,7 +23,7 @@ const NO_LISTENER: &str = "+";
 /// How long the server may take to confirm the probe message.
 const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
 
-/// Looks at the streams that refuse messages when they are full, then at the store.
+/// Checks the streams that refuse messages when they are full, and then the store.
 pub(super) async fn check(connection: &Connection) -> Result<Flow, ApiError> {
     let names = connection.names();
     let mut takes_probe = false;
@@ -49,8 +49,8 @@ fn reached_limit(StreamInfo { config, state, .. }: &StreamInfo) -> Option<&'stat
     needs.into_iter().find(is_reached).map(|(limit, _)| limit)
 }
 
-/// The server reports a full store only to publishers. So this publishes an event for a listener that
-/// does not exist, which the stream of events confirms and drops.
+/// The server reports a full store only to publishers. So this publishes an event for a listener
+/// that does not exist, which the stream of events confirms and drops.
 async fn probe(connection: &Connection) -> Result<Flow, ApiError> {
     let subject = of_copy(connection.names(), NO_LISTENER, "probe");
     let body = Bytes::from_static(b"{}");
