@@ -4,6 +4,8 @@
 mod names;
 mod title;
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use self::names::{capitalized, name_of};
@@ -97,6 +99,25 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     plain_line(&(line + &episodes.unwrap_or_default()))
 }
 
+/// What is wrong with an item, a list, a check or a database, as the words that follow its name.
+#[derive(Clone, Copy)]
+enum Predicate<'a> {
+    /// It failed. This is an event, so sentences say when it happened.
+    Failed,
+    /// A lasting state such as `is down`, so sentences say since when it has lasted.
+    State(&'a str),
+}
+
+impl fmt::Display for Predicate<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Failed => "failed",
+            Self::State(state) => state,
+        })
+    }
+}
+
+/// The phrases from which the texts about one alert are built.
 struct Words<'a> {
     alert: &'a AlertMessage,
     subject: Subject<'a>,
@@ -129,15 +150,15 @@ impl<'a> Words<'a> {
         if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
     }
 
-    /// The predicate that follows the name of an item, list, check or database, such as `is down`.
-    fn trouble(&self) -> &str {
+    fn predicate(&self) -> Predicate<'_> {
         match (self.alert.item.as_ref().and_then(|item| item.problem.as_deref()), self.subject) {
-            (Some(problem), _) => problem,
-            _ if is_warning(self.alert) => "needs attention",
-            (None, Subject::List(_)) => "has stopped reporting",
-            (None, Subject::Check(_)) => "is down",
-            (None, Subject::HubDatabase) => "is damaged",
-            (None, _) => "failed",
+            (Some("failed"), _) => Predicate::Failed,
+            (Some(problem), _) => Predicate::State(problem),
+            _ if is_warning(self.alert) => Predicate::State("needs attention"),
+            (None, Subject::List(_)) => Predicate::State("has stopped reporting"),
+            (None, Subject::Check(_)) => Predicate::State("is down"),
+            (None, Subject::HubDatabase) => Predicate::State("is damaged"),
+            (None, _) => Predicate::Failed,
         }
     }
 
@@ -160,7 +181,7 @@ impl<'a> Words<'a> {
                 | Subject::List(_)
                 | Subject::Check(_)
                 | Subject::HubDatabase => {
-                    format!("{name} {}", self.trouble())
+                    format!("{name} {}", self.predicate())
                 }
                 Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
@@ -191,11 +212,12 @@ impl<'a> Words<'a> {
                 format!("{host} keeps raising and clearing the same alert since {since}")
             }
             (AlertKind::Stopped, _) => format!("{host}: {problem} at {since}"),
-            (_, Subject::Service(_) | Subject::Item(..) | Subject::List(_)) => match self.trouble()
-            {
-                "failed" => format!("{host}: {problem} at {since}"),
-                _ => format!("{host}: {problem} (since {since})"),
-            },
+            (_, Subject::Service(_) | Subject::Item(..) | Subject::List(_)) => {
+                match self.predicate() {
+                    Predicate::Failed => format!("{host}: {problem} at {since}"),
+                    Predicate::State(_) => format!("{host}: {problem} (since {since})"),
+                }
+            }
             (AlertKind::Silent, _) => format!("{host} sends {problem} since {since}"),
             (AlertKind::Restarted, _) => format!("{host} {problem} at {since}"),
             (_, Subject::Certificate(_)) => problem,

@@ -1,7 +1,7 @@
 //! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
-use super::{Words, duration};
+use super::{Predicate, Words, duration};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertKind, AlertMessage, EndReason};
 use crate::text::plain_line;
@@ -77,9 +77,9 @@ impl<'a> Words<'a> {
             (AlertKind::Clock, _) => format!("{thing} is wrong"),
             (_, Subject::SharedName) => format!("two hosts use the name {host}"),
             (_, Subject::CutOff) => format!("{host} is cut off"),
-            (_, subject) if subject.is_of_host() => match self.trouble() {
-                "failed" => format!("{name} failed on {host}"),
-                trouble => format!("{thing} {trouble}"),
+            (_, subject) if subject.is_of_host() => match self.predicate() {
+                Predicate::Failed => format!("{name} failed on {host}"),
+                Predicate::State(state) => format!("{thing} {state}"),
             },
             _ => self.problem(""),
         }
