@@ -22,7 +22,10 @@ const MAX_CHANGES: usize = 500;
 const MAX_BYTES: usize = 2 << 20;
 
 /// The author that is recorded for manual edits of the dashboard's file.
-const BY_HAND: &str = "an edit of the file";
+const MANUAL_AUTHOR: &str = "an edit of the file";
+
+/// The author that marks manual edits in a log without `last_requested_id`. It must not change.
+const STORED_MANUAL_AUTHOR: &str = "an edit of the file";
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Log {
@@ -30,6 +33,10 @@ pub(super) struct Log {
     pub(super) changes: Vec<Change>,
     /// The dashboard's table after the last change.
     table: Map<String, Value>,
+    /// The id of the last change that was requested in the dashboard. All later changes are manual
+    /// edits. Absent in the logs of older versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    last_requested_id: Option<u64>,
 }
 
 impl Log {
@@ -52,8 +59,30 @@ impl Log {
         self.changes.last().map_or(0, |change| change.id)
     }
 
-    /// Records a change whose edits at `paths` produced the table `after`.
+    /// The id of the last change that was requested in the dashboard, or 0.
+    fn last_requested_id(&self) -> u64 {
+        self.last_requested_id.unwrap_or_else(|| {
+            let requested = self.changes.iter().rfind(|change| change.by != STORED_MANUAL_AUTHOR);
+            requested.map_or(0, |change| change.id)
+        })
+    }
+
+    /// Records a change that was requested in the dashboard. Its edits at `paths` produced the
+    /// table `after`.
     pub(super) fn add(
+        &mut self,
+        by: String,
+        undoes: Option<u64>,
+        part_of: Option<SettingsOperation>,
+        paths: Vec<Vec<String>>,
+        after: &Value,
+    ) -> Change {
+        let change = self.append(by, undoes, part_of, paths, after);
+        self.last_requested_id = Some(change.id);
+        change
+    }
+
+    fn append(
         &mut self,
         by: String,
         undoes: Option<u64>,
@@ -92,7 +121,8 @@ impl Log {
         let paths = differing(&Value::Object(self.table.clone()), page, Vec::new());
         let has_changed = !paths.is_empty();
         if has_changed {
-            self.add(BY_HAND.to_owned(), None, None, paths, page);
+            self.last_requested_id = Some(self.last_requested_id());
+            self.append(MANUAL_AUTHOR.to_owned(), None, None, paths, page);
         }
         has_changed
     }
@@ -100,11 +130,9 @@ impl Log {
     /// The latest table, followed by the table before each of the latest manual edits, newest
     /// first.
     pub(super) fn recent_tables(&self) -> impl Iterator<Item = Value> {
-        let by_hand = self.changes.iter().rev().take_while(|change| change.by == BY_HAND);
-        [u64::MAX]
-            .into_iter()
-            .chain(by_hand.map(|change| change.id))
-            .map(|id| self.table_before(id))
+        let requested_id = self.last_requested_id();
+        let manual = self.changes.iter().rev().take_while(move |change| change.id > requested_id);
+        [u64::MAX].into_iter().chain(manual.map(|change| change.id)).map(|id| self.table_before(id))
     }
 
     /// The dashboard's table before the change `id`.
@@ -186,5 +214,42 @@ fn differing(before: &Value, after: &Value, path: Vec<String>) -> Vec<Vec<String
             keys.into_iter().flat_map(below).collect()
         }
         _ => vec![path],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn cpu(value: u8) -> Value {
+        json!({ "cpu": value })
+    }
+
+    /// A log with one requested change, followed by two manual edits.
+    fn log() -> Log {
+        let mut log = Log::default();
+        log.add("ada".to_owned(), None, None, vec![vec!["cpu".to_owned()]], &cpu(1));
+        assert!(log.catch_up(&cpu(2)) && log.catch_up(&cpu(3)));
+        log
+    }
+
+    #[test]
+    fn manual_edits_are_recognised_whatever_their_author_is_called() {
+        let mut log = log();
+        log.changes.iter_mut().for_each(|change| change.by = "reworded".to_owned());
+        assert_eq!(log.recent_tables().collect::<Vec<_>>(), [cpu(3), cpu(2), cpu(1)]);
+    }
+
+    #[test]
+    fn manual_edits_in_an_older_log_are_recognised_by_their_author() {
+        let mut stored = serde_json::to_value(log()).unwrap();
+        stored.as_object_mut().unwrap().remove("last_requested_id").unwrap();
+        for manual in [1, 2] {
+            stored["changes"][manual]["by"] = "an edit of the file".into();
+        }
+        let log: Log = serde_json::from_value(stored).unwrap();
+        assert_eq!(log.recent_tables().collect::<Vec<_>>(), [cpu(3), cpu(2), cpu(1)]);
     }
 }
