@@ -109,8 +109,16 @@ fn remedy(kind: &AMQPErrorKind, words: &str) -> Option<&'static str> {
 }
 
 /// Whether a declaration failed because the broker has reached its limit of queues or exchanges.
-pub(super) fn is_limit(words: &str) -> bool {
+fn is_limit(words: &str) -> bool {
     words.contains("cannot declare") && words.contains("limit")
+}
+
+/// Whether a declaration failed because something with that name exists with other arguments.
+/// RabbitMQ uses the same error code when a limit on queues or exchanges is reached.
+pub(super) fn is_conflict(error: &lapin::Error) -> bool {
+    let ErrorKind::ProtocolError(protocol) = error.kind() else { return false };
+    matches!(protocol.kind(), AMQPErrorKind::Soft(AMQPSoftError::PRECONDITIONFAILED))
+        && !is_limit(protocol.get_message().as_str())
 }
 
 fn unreachable(step: &str, error: &dyn Display) -> SessionError {

@@ -9,11 +9,10 @@ use std::future::Future;
 use std::time::Duration;
 
 use lapin::options::{ExchangeDeclareOptions, QueueBindOptions, QueueDeclareOptions};
-use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::{AMQPValue, FieldTable, ShortString};
 use lapin::{Channel, Connection, ExchangeKind};
 
-use super::connect::{is_limit, protocol_error, reason};
+use super::connect::{is_conflict, reason};
 use crate::bus::Pattern;
 use crate::bus::session::SessionError;
 use crate::bus::topology::{
@@ -115,7 +114,6 @@ impl Declarer<'_> {
     }
 
     /// Runs one declaration. If it conflicts with an existing one, the operator's version is kept.
-    /// RabbitMQ uses the same error code for a limit on queues, which is a real error.
     async fn step<F>(
         &mut self,
         name: &str,
@@ -127,9 +125,8 @@ impl Declarer<'_> {
         let channel = self.channel().await?;
         let Err(error) = declaration(channel).await else { return Ok(()) };
         self.channel = None;
-        let reason = reason(&error);
-        let precondition_failed = AMQPErrorKind::Soft(AMQPSoftError::PRECONDITIONFAILED);
-        if protocol_error(&error) == Some(&precondition_failed) && !is_limit(&reason) {
+        if is_conflict(&error) {
+            let reason = reason(&error);
             tracing::debug!(
                 name,
                 reason,
