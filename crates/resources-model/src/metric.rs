@@ -15,7 +15,6 @@
 
 mod families;
 mod name;
-mod resource;
 mod sample;
 mod walk;
 
