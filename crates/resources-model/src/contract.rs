@@ -20,6 +20,7 @@ mod display_name;
 mod earlier;
 mod fields;
 mod figure;
+mod heartbeat;
 mod host;
 mod join;
 mod labels;
@@ -33,10 +34,10 @@ mod received;
 mod rejection;
 mod removal;
 mod report;
+mod report_message;
 mod resource_levels;
 mod routing_key;
 mod sample;
-mod sign_of_life;
 mod silence;
 mod silence_message;
 mod trace;
@@ -49,30 +50,33 @@ pub use alert_message::{AlertMessage, EndReason};
 pub use alert_progress::{AlertDelivery, AlertProgress, Recurrence};
 pub use alert_resource::{AlertResource, ResourceScope};
 pub use analysis_message::{AnalysedSample, AnalysisMessage};
-pub use coverage::{Coverage, MeasureMessage, Unreadable, UnreadableCode};
+pub use coverage::{Coverage, Unreadable, UnreadableCode};
 pub use decode::object as parse_object;
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
-pub use figure::{FailedService, Figure};
+pub use figure::Figure;
+pub use heartbeat::{CheckRule, FileMistake, SignOfLife, TargetStatus};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};
 pub use list::{Column, Item, ItemState, List};
 pub use log_lines::LogLines;
+pub use measure::MeasureMessage;
 pub use parts::{
-    BlockDevice, CpuModes, Disk, Inodes, Memory, Network, Process, System, Temperature, Usage,
+    BlockDevice, CpuModes, Disk, FailedService, Inodes, Memory, Network, Process, System,
+    Temperature, Usage,
 };
 pub use range::is_in_seconds;
 pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;
 pub use report::{Report, RuleLimit, RuleText};
+pub use report_message::ReportMessage;
 pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 #[doc(hidden)]
 pub use routing_key::last_word;
 pub use routing_key::{Kind, RoutingKey, Topic, TopicError};
 pub use sample::{Analysis, Measure};
-pub use sign_of_life::{CheckRule, FileMistake, ReportMessage, SignOfLife, TargetStatus};
 pub use silence::Silence;
 pub use silence_message::{Repeat, SilenceMessage};
 pub use trace::{TRACE_HEADER, TraceIdText, TraceParent, TraceParentError};

@@ -1,37 +1,9 @@
 //! Describes the gaps in a sample: which sources the tracker cannot read, and whether the load
-//! average belongs to another host. The measure message, which carries them, is defined here too.
+//! average belongs to another host.
 
 use serde::{Deserialize, Serialize};
 
 use super::decode::{is_false, or_false};
-use super::{List, Measure};
-
-/// A message on `<host>.measure` with one sample; [`Earlier`](super::Earlier) joins several.
-/// [`Measure`] reads the same bytes without coverage and lists.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
-pub struct MeasureMessage {
-    /// The sample.
-    #[serde(flatten)]
-    pub measure: Measure,
-    /// The time between samples in milliseconds, when `interval_ms` promises messages less often.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sample_interval_ms: Option<u64>,
-    /// The gaps in the sample.
-    #[serde(skip_serializing_if = "Coverage::is_complete")]
-    pub coverage: Coverage,
-    /// The lists that are due with this sample.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub lists: Vec<List>,
-}
-
-impl MeasureMessage {
-    /// A message with `measure` and its `coverage`, and no lists.
-    #[must_use]
-    pub const fn new(measure: Measure, coverage: Coverage) -> Self {
-        Self { measure, sample_interval_ms: None, coverage, lists: Vec::new() }
-    }
-}
 
 /// The field `coverage` of a measure and its analysis. A sample without it has no known gaps.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
-//! Defines two parts of a sample beside its resources: custom metrics, and failed services.
+//! Defines custom metrics: the numbers that a user's scripts add to a sample.
 
 use std::fmt::Display;
 
 use serde::{Deserialize, Serialize};
 
-use super::range::{check, text, time_of_host};
+use super::range::{check, text};
 use super::{MAX_INTEGER, Rejection};
 
 /// A custom metric: a number that a user's script measures.
@@ -59,51 +59,6 @@ impl Figure {
 pub(super) fn validate_unit(unit: &str, field: impl Display) -> Result<(), Rejection> {
     let is_unit = unit.chars().count() <= 16 && !unit.contains(char::is_control);
     check(is_unit, field, "this text", "a unit of at most 16 characters, in one line")
-}
-
-/// A systemd unit in the state `failed`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
-#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
-pub struct FailedService {
-    /// Its name, such as `nginx.service`; at most 256 bytes.
-    pub name: Box<str>,
-    /// When it failed, by the host's clock.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub since_ms: Option<u64>,
-}
-
-impl FailedService {
-    /// The maximum number of failed services that a tracker lists, and that raise alerts for one
-    /// host.
-    pub const MOST: usize = 32;
-
-    /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
-    /// by the dozen and must not crowd out other services.
-    #[must_use]
-    pub fn order(name: &str) -> (bool, &str) {
-        (name.contains('@'), name)
-    }
-
-    /// Whether `name` may be missing from `list` only because the list is full.
-    #[must_use]
-    pub fn is_beyond(list: &[Self], name: &str) -> bool {
-        list.get(Self::MOST - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
-    }
-
-    pub(super) fn validate(
-        &self,
-        uptime_seconds: Option<u64>,
-        field: impl Display,
-    ) -> Result<(), Rejection> {
-        text(&self.name, 256, "at most 256 bytes", format_args!("{field}.name"))?;
-        let since_boot = uptime_seconds.map(|now| 0..=now);
-        time_of_host(
-            self.since_ms.unwrap_or_default(),
-            since_boot,
-            format_args!("{field}.since_ms"),
-        )
-    }
 }
 
 #[cfg(test)]

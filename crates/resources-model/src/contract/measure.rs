@@ -1,7 +1,37 @@
-//! Builds, repairs and decodes a [`Measure`], which is a sample as a tracker publishes it.
+//! Builds, repairs and decodes a [`Measure`], which is a sample as a tracker publishes it, and
+//! defines the complete message around it.
+
+use serde::Serialize;
 
 use super::range::{integer, not_negative, percentage};
-use super::{HostName, Labels, Measure, NoLevels, ReceivedMeasure, Rejection};
+use super::{Coverage, HostName, Labels, List, Measure, NoLevels, ReceivedMeasure, Rejection};
+
+/// A message on `<host>.measure` with one sample; [`Earlier`](super::Earlier) joins several.
+/// [`Measure`] reads the same bytes without coverage and lists.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct MeasureMessage {
+    /// The sample.
+    #[serde(flatten)]
+    pub measure: Measure,
+    /// The time between samples in milliseconds, when `interval_ms` promises messages less often.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sample_interval_ms: Option<u64>,
+    /// The gaps in the sample.
+    #[serde(skip_serializing_if = "Coverage::is_complete")]
+    pub coverage: Coverage,
+    /// The lists that are due with this sample.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lists: Vec<List>,
+}
+
+impl MeasureMessage {
+    /// A message with `measure` and its `coverage`, and no lists.
+    #[must_use]
+    pub const fn new(measure: Measure, coverage: Coverage) -> Self {
+        Self { measure, sample_interval_ms: None, coverage, lists: Vec::new() }
+    }
+}
 
 impl Measure {
     /// The smallest measure: a host, a time and the CPU usage.

@@ -1,4 +1,5 @@
-//! Defines the parts of a sample: CPU, memory, disks, networks, sensors, processes and the system.
+//! Defines the parts of a sample: CPU, memory, disks, networks, sensors, processes, failed services
+//! and the system.
 
 use std::fmt::Display;
 
@@ -6,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Rejection;
 use super::decode::{is_false, or_false};
-use super::range::{at_most, celsius, integer, not_negative, percentage, text};
+use super::range::{at_most, celsius, integer, not_negative, percentage, text, time_of_host};
 
 /// How the CPU spent its time, all cores together, each 0–100. It was idle for the rest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
@@ -297,6 +298,51 @@ impl Process {
         percentage(self.cpu_percentage, format_args!("{field}.cpu_percentage"))?;
         integer(self.memory_bytes, format_args!("{field}.memory_bytes"))?;
         integer(self.pid, format_args!("{field}.pid"))
+    }
+}
+
+/// A systemd unit in the state `failed`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct FailedService {
+    /// Its name, such as `nginx.service`; at most 256 bytes.
+    pub name: Box<str>,
+    /// When it failed, by the host's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+}
+
+impl FailedService {
+    /// The maximum number of failed services that a tracker lists, and that raise alerts for one
+    /// host.
+    pub const MOST: usize = 32;
+
+    /// The sort key of a tracker's list. Instances of a template unit come last, because they fail
+    /// by the dozen and must not crowd out other services.
+    #[must_use]
+    pub fn order(name: &str) -> (bool, &str) {
+        (name.contains('@'), name)
+    }
+
+    /// Whether `name` may be missing from `list` only because the list is full.
+    #[must_use]
+    pub fn is_beyond(list: &[Self], name: &str) -> bool {
+        list.get(Self::MOST - 1).is_some_and(|last| Self::order(&last.name) < Self::order(name))
+    }
+
+    pub(super) fn validate(
+        &self,
+        uptime_seconds: Option<u64>,
+        field: impl Display,
+    ) -> Result<(), Rejection> {
+        text(&self.name, 256, "at most 256 bytes", format_args!("{field}.name"))?;
+        let since_boot = uptime_seconds.map(|now| 0..=now);
+        time_of_host(
+            self.since_ms.unwrap_or_default(),
+            since_boot,
+            format_args!("{field}.since_ms"),
+        )
     }
 }
 

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::*;
-use crate::contract::{Analysis, Level, Levels, ReceivedMeasure};
+use crate::contract::{Analysis, Level, Levels, MeasureMessage, ReceivedMeasure};
 use crate::test_support::full_measure;
 
 fn of(coverage: &serde_json::Value) -> Coverage {

@@ -1,0 +1,155 @@
+//! Defines the observer's heartbeat. It tells the dashboard that alerting works, and carries the
+//! status of the notification channels, the rules for checks, and errors in settings files.
+
+use std::num::NonZeroU16;
+
+use serde::{Deserialize, Serialize};
+
+use super::range::{integer, time};
+use super::{AlertDelivery, Rejection};
+
+/// The observer's heartbeat. It shows that samples are being evaluated and notifications sent.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SignOfLife {
+    /// The longest time until the next heartbeat.
+    pub every_ms: u64,
+    /// The status of each notification channel.
+    #[serde(default)]
+    pub targets: Vec<TargetStatus>,
+    /// The current errors in the settings files of the observer's process.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mistakes: Vec<FileMistake>,
+    /// How many locations must agree on a check's failure. The last matching rule wins.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub check_rules: Vec<CheckRule>,
+    /// The deliveries that ended since the previous heartbeat.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deliveries: Vec<AlertDelivery>,
+}
+
+impl SignOfLife {
+    /// The maximum period. A longer `every_ms` is treated as this value.
+    pub const EVERY_MS: u64 = 15_000;
+
+    /// The heartbeat of an observer that publishes one every `every_ms`.
+    #[must_use]
+    pub const fn new(every_ms: u64, targets: Vec<TargetStatus>) -> Self {
+        Self {
+            every_ms,
+            targets,
+            mistakes: Vec::new(),
+            check_rules: Vec::new(),
+            deliveries: Vec::new(),
+        }
+    }
+
+    /// How long this heartbeat is valid. If no other follows in that time, alerting counts as down.
+    #[must_use]
+    pub fn valid_for_ms(&self) -> u64 {
+        3 * self.every_ms.min(Self::EVERY_MS)
+    }
+
+    pub(super) fn validate(&self) -> Result<(), Rejection> {
+        for (i, target) in self.targets.iter().enumerate() {
+            for (name, value) in [
+                ("last_success_ms", target.last_success_ms),
+                ("last_failure_ms", target.last_failure_ms),
+                ("failing_since_ms", target.failing_since_ms),
+            ] {
+                time(value.unwrap_or_default(), format_args!("sign_of_life.targets[{i}].{name}"))?;
+            }
+        }
+        for delivery in &self.deliveries {
+            time(delivery.at_ms, "sign_of_life.deliveries.at_ms")?;
+            integer(delivery.repeat, "sign_of_life.deliveries.repeat")?;
+            let waited_ms = delivery.unacknowledged_ms.unwrap_or(0);
+            integer(waited_ms, "sign_of_life.deliveries.unacknowledged_ms")?;
+        }
+        Ok(())
+    }
+}
+
+/// A rule that says how many locations must agree that a check is down, and for how long.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CheckRule {
+    /// A pattern of check names.
+    pub checks: Box<str>,
+    /// The number of locations; absent for a majority of the locations that report.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub places: Option<NonZeroU16>,
+    /// How long a check must be down before its alert is raised; absent if earlier rules decide.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold_ms: Option<u64>,
+    /// Whether the rule sets only the hold time, so that earlier rules decide `places`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_hold: bool,
+}
+
+impl CheckRule {
+    /// The rule for the pattern `checks`.
+    #[must_use]
+    pub fn new(checks: &str, places: Option<NonZeroU16>) -> Self {
+        Self { checks: checks.into(), places, hold_ms: None, only_hold: false }
+    }
+}
+
+/// An error in a settings file. The service keeps running despite it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct FileMistake {
+    /// Which settings the file contains: `rules` or `thresholds`.
+    pub settings: Box<str>,
+    /// The file, the line and what is wrong there, without secrets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Box<str>>,
+    /// Which settings are active until the error is fixed, as a sentence without a full stop.
+    pub effect: Box<str>,
+}
+
+impl FileMistake {
+    /// The maximum length of a cause in characters, because it may quote a value of any length.
+    const MAX_CAUSE: usize = 1_000;
+
+    /// An error in the file with `settings`.
+    #[must_use]
+    pub fn new(settings: &str, cause: &str, effect: &str) -> Self {
+        let cause = Some(cause.chars().take(Self::MAX_CAUSE).collect());
+        Self { settings: settings.into(), cause, effect: effect.into() }
+    }
+}
+
+/// The delivery status of one notification channel. Times are milliseconds since the Unix epoch.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TargetStatus {
+    /// The channel's name in the rules file.
+    pub name: Box<str>,
+    /// The channel's type, such as `ntfy`.
+    pub kind: Box<str>,
+    /// When a notification was last delivered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_success_ms: Option<u64>,
+    /// When an attempt last failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_failure_ms: Option<u64>,
+    /// The cause of that failure, without secrets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_failure: Option<Box<str>>,
+    /// Since when the channel has kept failing; absent while it works, and after a transient
+    /// failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_since_ms: Option<u64>,
+}
+
+impl TargetStatus {
+    /// The status of a channel that has not sent anything yet.
+    pub fn new(name: impl Into<Box<str>>, kind: impl Into<Box<str>>) -> Self {
+        Self { name: name.into(), kind: kind.into(), ..Self::default() }
+    }
+}

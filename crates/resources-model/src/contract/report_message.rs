@@ -1,0 +1,86 @@
+//! Defines the complete report message. Beside a [`Report`] it can carry the observer's heartbeat,
+//! an alert update, an applied removal, or an analyzer's configuration errors.
+
+use serde::{Deserialize, Serialize};
+
+use super::{
+    AlertMessage, AlertState, FileMistake, Rejection, Removal, Report, SignOfLife, parse_object,
+};
+
+/// The whole message on [`Report::KEY`]. [`Report`] reads the same bytes without the other fields.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReportMessage {
+    /// The rules of some hosts. A report that carries a heartbeat has no hosts.
+    #[serde(flatten)]
+    pub report: Report,
+    /// The heartbeat, in the reports that the observer publishes regularly.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sign_of_life: Option<SignOfLife>,
+    /// The errors in an analyzer's settings files; empty once they are fixed. A report with this
+    /// field has nothing else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub analyzer_mistakes: Option<Vec<FileMistake>>,
+    /// The current state of an open alert. A report with this field has nothing else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alert_update: Option<Box<AlertMessage>>,
+    /// A removal that the observer has applied. From now on, the open alerts of a renamed host
+    /// belong to its successor. A report with this field has nothing else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub removal: Option<Removal>,
+}
+
+impl ReportMessage {
+    /// A message with `report` and, optionally, a heartbeat.
+    #[must_use]
+    pub const fn new(report: Report, sign_of_life: Option<SignOfLife>) -> Self {
+        Self { report, sign_of_life, analyzer_mistakes: None, alert_update: None, removal: None }
+    }
+
+    /// The report that carries `update`.
+    #[must_use]
+    pub fn of_update(update: AlertMessage) -> Self {
+        let empty = Self::empty(update.timestamp_ms);
+        Self { alert_update: Some(update.into()), ..empty }
+    }
+
+    /// The report that carries `removal`.
+    #[must_use]
+    pub fn of_removal(removal: Removal, timestamp_ms: u64) -> Self {
+        Self { removal: Some(removal), ..Self::empty(timestamp_ms) }
+    }
+
+    fn empty(timestamp_ms: u64) -> Self {
+        let (hosts, rules, notifications) = Default::default();
+        Self::new(Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms }, None)
+    }
+
+    /// Reads and checks a message received on [`Report::KEY`].
+    ///
+    /// # Errors
+    /// Says why the message does not follow the contract.
+    pub fn decode(body: &[u8]) -> Result<Self, Rejection> {
+        #[derive(Deserialize)]
+        struct OtherFields {
+            sign_of_life: Option<SignOfLife>,
+            analyzer_mistakes: Option<Vec<FileMistake>>,
+            alert_update: Option<serde_json::Value>,
+            removal: Option<Removal>,
+        }
+        let report = Report::decode(body)?;
+        let OtherFields { sign_of_life, analyzer_mistakes, alert_update, removal } =
+            parse_object(body)?;
+        removal.as_ref().map_or(Ok(()), Removal::validate)?;
+        sign_of_life.as_ref().map_or(Ok(()), SignOfLife::validate)?;
+        let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
+        Ok(Self { report, sign_of_life, analyzer_mistakes, alert_update, removal })
+    }
+}
+
+/// Decodes an alert update. It is validated like any alert, and can never clear one.
+fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> {
+    let key = format!("{}.alert", update["host"].as_str().unwrap_or_default());
+    let mut update = AlertMessage::decode(&key, update.to_string().as_bytes())?;
+    (update.state, update.is_update) = (AlertState::Raised, true);
+    Ok(update)
+}
