@@ -23,7 +23,6 @@ mod log;
 mod messages;
 mod secrets;
 mod tree;
-mod warnings;
 
 use std::path::PathBuf;
 

@@ -18,6 +18,14 @@ const MAX_BYTES: usize = 16 * 1024;
 pub struct Hidden(Box<str>);
 
 impl Hidden {
+    /// Reads a secret from the environment variable `name`.
+    ///
+    /// # Errors
+    /// If the variable is not set, empty or too long.
+    pub fn of_variable(name: &str) -> Result<Self, String> {
+        Origin::Env { env: name.to_owned() }.try_into()
+    }
+
     /// The secret itself, for sending it.
     #[must_use]
     pub fn reveal(&self) -> &str {
@@ -75,16 +83,6 @@ impl TryFrom<Origin> for Hidden {
             1..=MAX_BYTES => Ok(Self(value.into())),
             _ => Err(format!("{source} has more than {MAX_BYTES} bytes")),
         }
-    }
-}
-
-impl Hidden {
-    /// Reads a secret from the environment variable `name`.
-    ///
-    /// # Errors
-    /// If the variable is not set, empty or too long.
-    pub fn of_variable(name: &str) -> Result<Self, String> {
-        Origin::Env { env: name.to_owned() }.try_into()
     }
 }
 

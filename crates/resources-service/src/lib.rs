@@ -25,7 +25,6 @@ mod short_help;
 mod stop;
 #[cfg(any(test, feature = "test-support"))]
 pub mod test_support;
-mod text_file;
 #[cfg(feature = "net")]
 pub mod trust;
 mod unit;

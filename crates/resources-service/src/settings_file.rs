@@ -1,6 +1,9 @@
-//! Parses TOML settings files into typed tables, with errors that name the file and the line.
+//! Reads the files that people write, and parses TOML settings into typed tables. Each error names
+//! the file and the line.
 
 use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
 
 use globset::Glob;
 use resources_model::text;
@@ -8,7 +11,17 @@ use serde::{Deserialize, Deserializer};
 use toml::Spanned;
 
 use crate::secrets::Secrets;
-pub use crate::text_file::read_text;
+
+/// Reads a text file, and removes its byte-order mark.
+///
+/// # Errors
+/// If the file cannot be read, or is not UTF-8.
+pub fn read_text(path: &Path) -> io::Result<String> {
+    let text = text::decode(std::fs::read(path)?)
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+    // In a file without any line feed, carriage returns end the lines, as on old Macs.
+    Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
+}
 
 /// Why a settings file cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

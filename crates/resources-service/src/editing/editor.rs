@@ -1,6 +1,7 @@
 //! Runs the task that keeps the joined settings of both files active, and handles the dashboard's
 //! requests.
 
+use std::convert::Infallible;
 use std::fs::File;
 use std::future::pending;
 use std::io;
@@ -19,7 +20,7 @@ use super::log::Log;
 use super::messages::{
     Answer, Change, Edit, Refusal, RefusalKind, Request, SettingsOperation, State,
 };
-use super::{draft, secrets, tree, warnings};
+use super::{draft, secrets, tree};
 use crate::reload::Source;
 use crate::{Failure, FileChanges, Listed};
 
@@ -176,7 +177,7 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        self.warnings = warnings::all::<F>(settings, &page);
+        self.warnings = find_warnings::<F>(settings, &page);
         self.in_force = page;
     }
 
@@ -367,6 +368,32 @@ impl<F: Editable> Editor<F> {
     fn unwritable(&self, error: &io::Error) -> Refusal {
         failed(format_args!("cannot write in {}: {error}", self.folder.display()))
     }
+}
+
+/// Finds the settings that are valid but do not do what they seem to. These are the format's own
+/// warnings, and those that apply to every dashboard file.
+fn find_warnings<F: Editable>(settings: &F::Settings, page: &Value) -> Vec<String> {
+    let missing = secrets::missing::<F>(page).into_iter().map(|path| match &*path {
+        [_, name, key @ ..] => {
+            format!("{name} is off, as its {} is missing; edit it and enter that", key.join("."))
+        }
+        _ => format!("{} is missing; set it again", path.join(".")),
+    });
+    let mut warnings: Vec<_> = missing.chain(F::warnings(settings)).collect();
+    let Ok(()) =
+        tree::walk::<Infallible>(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+            if let ([.., table, name], Some(value)) = (path, value.as_str())
+                && table == "labels"
+                && value.split([',', ';', ' ']).skip(1).any(|rest| rest.contains('='))
+                && !secrets::covers::<F>(path)
+            {
+                warnings.push(format!(
+                    "the label {name} has the one value {value:?}; enter each label by itself"
+                ));
+            }
+            Ok(true)
+        });
+    warnings
 }
 
 fn failed(reason: impl ToString) -> Refusal {
