@@ -30,6 +30,7 @@ const TRIALS_AT_A_TIME: usize = 4;
 /// This file is locked during a change, because several analyzers may share a directory.
 const LOCK_FILE: &str = ".changing";
 
+/// Loads the settings of both files, and spawns the task that keeps them current.
 pub(super) fn start<F: Editable>(
     format: F,
     source: Option<Source>,
@@ -74,6 +75,16 @@ pub(super) fn start<F: Editable>(
     Ok(settings)
 }
 
+/// What replaces a dashboard file that has an error.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fallback {
+    /// The entries of that file that can be used, if any.
+    ValidEntries,
+    /// An earlier version of the whole table.
+    Previous,
+}
+
+/// The state of the task that edits one part of the settings.
 struct Editor<F> {
     format: Arc<F>,
     folder: PathBuf,
@@ -129,42 +140,56 @@ impl<F: Editable> Editor<F> {
             Ok(settings) => Ok((page, settings)),
             Err(refusal) => Err(refusal.in_file(&self.file)),
         });
-        let error = match loaded {
+        match loaded {
             Ok((page, settings)) => {
                 self.adopt(page, &settings);
                 self.mistake.set(None);
-                return Some(settings);
+                Some(settings)
             }
-            Err(error) => error,
-        };
-        let rest = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
-        let log = Log::read(&self.folder).unwrap_or_default();
-        let is_set = |page: &Value| *page != tree::empty();
-        let previous = Some(self.in_force.clone())
-            .filter(is_set)
-            .into_iter()
-            .chain(log.recent_tables().take_while(is_set));
-        let valid = rest.clone().into_iter().filter_map(|rest| self.valid_part(rest));
-        let found = (rest.into_iter().map(|page| (page, true)))
-            .chain(previous.map(|page| (page, false)))
-            .chain(valid.chain([tree::empty()]).map(|page| (page, true)))
-            .find_map(|(page, has_rest)| Some((self.join(&page).ok()?, page, has_rest)));
-        let has_rest = matches!(found, Some((.., true)));
-        let settings = found.map(|(settings, page, _)| {
+            Err(error) => self.load_fallback(&error),
+        }
+    }
+
+    /// Activates the best substitute for a dashboard file that has this `error`, and reports both.
+    fn load_fallback(&mut self, error: &str) -> Option<F::Settings> {
+        let found = self.find_fallback();
+        let fallback = found.as_ref().map(|(fallback, ..)| *fallback);
+        let settings = found.map(|(_, page, settings)| {
             self.adopt(page, &settings);
             settings
         });
         let effect = if self.in_force == tree::empty() {
             format!("The {} from the dashboard are not active", F::NAME)
-        } else if has_rest {
+        } else if fallback == Some(Fallback::ValidEntries) {
             format!("The other {} from the dashboard are active", F::NAME)
         } else {
             format!("The previous {} from the dashboard stay active", F::NAME)
         };
-        if self.mistake.set(Some(FileMistake::new(F::NAME, &error, &effect))) {
+        if self.mistake.set(Some(FileMistake::new(F::NAME, error, &effect))) {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings
+    }
+
+    /// Finds the first of these tables that is valid, and returns it with its settings:
+    ///
+    /// 1. the file without the entries that conflict with the operator's file;
+    /// 2. the active table, and the tables before the latest manual edits;
+    /// 3. the file without its invalid entries;
+    /// 4. an empty table.
+    fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
+        let without_conflicts = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
+        let log = Log::read(&self.folder).unwrap_or_default();
+        let is_set = |page: &Value| *page != tree::empty();
+        let active = Some(self.in_force.clone()).filter(is_set);
+        let previous = active.into_iter().chain(log.recent_tables().take_while(is_set));
+        let valid = without_conflicts.clone().into_iter().filter_map(|page| self.valid_part(page));
+        (without_conflicts.into_iter().map(|page| (Fallback::ValidEntries, page)))
+            .chain(previous.map(|page| (Fallback::Previous, page)))
+            .chain(valid.chain([tree::empty()]).map(|page| (Fallback::ValidEntries, page)))
+            .find_map(|(fallback, page)| {
+                self.join(&page).ok().map(|settings| (fallback, page, settings))
+            })
     }
 
     fn adopt(&mut self, page: Value, settings: &F::Settings) {
