@@ -11,17 +11,14 @@ mod listen;
 pub mod metrics;
 mod settings;
 mod span;
-mod step_error;
 
 use std::time::Duration;
 
 use resources_service::Failure;
 use tokio_util::task::AbortOnDropHandle;
 
-use export::Exporter;
 pub use settings::TelemetryArgs;
 pub use span::{MessageInfo, Span, begin_trace, next_of};
-pub use step_error::StepError;
 
 /// How long the export of the last spans may take when a program ends.
 const LAST_EXPORT_LIMIT: Duration = Duration::from_secs(2);
@@ -37,6 +34,22 @@ pub struct Exchanges {
     pub system: &'static str,
 }
 
+/// Why a step of a trace failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct StepError<'a> {
+    /// The kind of failure, from a small set of words. It becomes the attribute `error.type`.
+    pub class: &'a str,
+    /// What happened, without any secret. It becomes the description of the span's status.
+    pub cause: &'a str,
+}
+
+impl<'a> From<&'a str> for StepError<'a> {
+    /// A failure without further details.
+    fn from(class: &'a str) -> Self {
+        Self { class, cause: class }
+    }
+}
+
 /// Why telemetry cannot be started.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TelemetryError {
@@ -46,26 +59,6 @@ pub enum TelemetryError {
     /// The listen address for metrics cannot be bound.
     #[error("{0}")]
     Listen(String),
-}
-
-impl TelemetryArgs {
-    /// Starts serving metrics and exporting spans, if the settings ask for them. Call it once per
-    /// process, inside the Tokio runtime.
-    ///
-    /// # Errors
-    /// If the listen address for metrics cannot be bound, or the OTLP endpoint cannot be used.
-    pub fn start(
-        &self,
-        program: &'static str,
-        exchanges: impl Into<Exchanges>,
-    ) -> Result<Telemetry, TelemetryError> {
-        let listener = self.metrics_listen.map(listen::listen).transpose()?;
-        if let Some(endpoint) = self.endpoint()? {
-            let ratio = self.sampling_ratio();
-            Exporter::new(program, &endpoint, ratio, exchanges.into())?.start(&endpoint)?;
-        }
-        Ok(Telemetry { _listener: listener })
-    }
 }
 
 /// The listener of metrics and the exporter of spans, while they run.

@@ -9,7 +9,6 @@ mod connect;
 mod consume;
 mod declare;
 mod delivery;
-mod handover;
 mod inspect;
 mod publisher;
 mod subscription;

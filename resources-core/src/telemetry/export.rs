@@ -23,8 +23,7 @@ use url::Url;
 
 use self::client::Client;
 use super::metrics::DROPPED_SPANS;
-use super::step_error::StepError;
-use super::{Exchanges, TelemetryError};
+use super::{Exchanges, StepError, TelemetryError};
 use crate::contract::TraceParent;
 
 static EXPORTER: OnceLock<Exporter> = OnceLock::new();

@@ -1,4 +1,4 @@
-//! Defines the flags for a program's own metrics and spans.
+//! Defines the flags for a program's own metrics and spans, and starts what they ask for.
 
 use std::ffi::OsStr;
 use std::net::SocketAddr;
@@ -8,7 +8,8 @@ use clap::builder::TypedValueParser;
 use clap::error::ErrorKind;
 use url::Url;
 
-use super::TelemetryError;
+use super::export::Exporter;
+use super::{Exchanges, Telemetry, TelemetryError, listen};
 use crate::text::{clean, parse_listen_address, parse_percentage};
 
 /// OpenTelemetry's standard environment variable for the endpoint. Our own setting takes
@@ -55,8 +56,26 @@ pub struct TelemetryArgs {
 }
 
 impl TelemetryArgs {
+    /// Starts serving metrics and exporting spans, if the settings ask for them. Call it once per
+    /// process, inside the Tokio runtime.
+    ///
+    /// # Errors
+    /// If the listen address for metrics cannot be bound, or the OTLP endpoint cannot be used.
+    pub fn start(
+        &self,
+        program: &'static str,
+        exchanges: impl Into<Exchanges>,
+    ) -> Result<Telemetry, TelemetryError> {
+        let listener = self.metrics_listen.map(listen::listen).transpose()?;
+        if let Some(endpoint) = self.endpoint()? {
+            let ratio = self.sampling_ratio();
+            Exporter::new(program, &endpoint, ratio, exchanges.into())?.start(&endpoint)?;
+        }
+        Ok(Telemetry { _listener: listener })
+    }
+
     /// The collector's URL, if spans are exported.
-    pub(super) fn endpoint(&self) -> Result<Option<Url>, TelemetryError> {
+    fn endpoint(&self) -> Result<Option<Url>, TelemetryError> {
         if let Some(endpoint) = &self.otlp_endpoint {
             return Ok(Some(endpoint.clone()));
         }
@@ -66,7 +85,7 @@ impl TelemetryArgs {
         }
     }
 
-    pub(super) fn sampling_ratio(&self) -> f64 {
+    fn sampling_ratio(&self) -> f64 {
         self.otlp_sampling_ratio.unwrap_or(SAMPLING_RATIO)
     }
 }

@@ -9,9 +9,8 @@ use std::time::SystemTime;
 use opentelemetry::KeyValue;
 use opentelemetry::trace::SpanKind;
 
-use super::Exchanges;
 use super::export::{Exporter, FinishedSpan, exporter};
-use super::step_error::StepError;
+use super::{Exchanges, StepError};
 use crate::contract::{TraceParent, last_word};
 
 /// The maximum number of links of a span, as in OpenTelemetry.

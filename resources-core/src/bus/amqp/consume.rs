@@ -1,8 +1,10 @@
 //! Implements the link's side of a RabbitMQ subscription. It starts a consumer for each session,
 //! and after a reconnect resumes a stream after the last message that was read.
 
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::StreamExt as _;
 use lapin::message::Delivery as AmqpDelivery;
 use lapin::options::{
@@ -18,7 +20,6 @@ use tokio_util::sync::CancellationToken;
 use super::RabbitMq;
 use super::declare::{declare_named, table, text};
 use super::delivery::offset;
-use super::handover::{LastRead, Session};
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::topology::{PATTERNS_MAX_BYTES, PATTERNS_MAX_MESSAGES};
@@ -31,6 +32,31 @@ const REREAD_LIMIT: Duration = Duration::from_secs(10);
 /// How long the broker may take to respond to a request, or to deliver once it has responded.
 const ANSWER_LIMIT: Duration = Duration::from_secs(2);
 
+/// One session, as the link hands it to the reader.
+#[derive(Debug)]
+pub(super) struct Session {
+    pub(super) number: u64,
+    pub(super) channel: Channel,
+    pub(super) consumer: Consumer,
+    /// A delivery that the link already received while it checked where a stream resumes.
+    pub(super) first: Option<AmqpDelivery>,
+    /// Cancelled when the session ends. Its remaining messages will be delivered again.
+    pub(super) over: CancellationToken,
+    /// Reports to the link how the consumer ended; used once.
+    pub(super) broken: Option<oneshot::Sender<SessionError>>,
+    /// Deliveries up to this tag were acknowledged. Tags count from 1.
+    pub(super) acknowledged: u64,
+    /// Deliveries up to this tag are to be acknowledged.
+    pub(super) due: u64,
+    /// When the oldest unsent acknowledgement became due.
+    pub(super) due_since: Instant,
+}
+
+/// The offset and body of the last stream message that the reader took. The body is kept because
+/// its fingerprint is only needed after a reconnect.
+pub(super) type LastRead = Arc<Mutex<Option<(u64, Bytes)>>>;
+
+/// The worker of a subscription's link.
 pub(super) struct ConsumeWorker {
     pub(super) names: Names,
     /// Cancelled when the reader is gone or the bus closes.

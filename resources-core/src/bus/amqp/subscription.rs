@@ -17,9 +17,8 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::RabbitMq;
 use super::connect::reason;
-use super::consume::{ConsumeWorker, consumer_ended};
+use super::consume::{ConsumeWorker, LastRead, Session, consumer_ended};
 use super::delivery::received;
-use super::handover::{LastRead, Session};
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
