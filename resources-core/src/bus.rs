@@ -11,6 +11,7 @@
 //! Delivery is at least once. A confirmed message is in every queue that is bound to its key, and a
 //! delivery that was not acknowledged is delivered again.
 
+mod access;
 mod amqp;
 mod backoff;
 mod broker_url;
@@ -26,7 +27,6 @@ mod message;
 mod nats;
 mod pattern;
 mod publisher;
-mod reach;
 pub(crate) mod relay;
 mod remote;
 mod session;

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use resources_service::{lock, read_text};
 use tokio::task::spawn_blocking;
 
+use super::access::Access;
 use super::broker_url::{BrokerUrl, ServerUrl};
 use super::settings_error::BusSettingsError;
 use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
@@ -19,20 +20,6 @@ pub struct BusFiles {
     /// Certificate chain and private key.
     identity: Option<(PathBuf, PathBuf)>,
     last: Arc<Mutex<LastRead>>,
-}
-
-/// Everything needed to make one connection: the address, credentials, certificates and key.
-#[derive(Debug, Clone)]
-pub(super) struct Access {
-    pub(super) url: ServerUrl,
-    pub(super) tls: TlsFiles,
-}
-
-impl Access {
-    /// The TLS configuration for the broker.
-    pub(super) fn client_config(&self) -> Result<rustls::ClientConfig, String> {
-        if self.url.via.is_some() { self.tls.pinned_config() } else { self.tls.client_config() }
-    }
 }
 
 #[derive(Debug, Default)]

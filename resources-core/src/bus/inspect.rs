@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
+use super::access::Access;
 use super::broker_url::ServerUrl;
-use super::files::Access;
 use super::findings::Greeting;
 pub use super::findings::{
     Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Part, PartState, Presence, Product,

@@ -21,10 +21,9 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
+use crate::bus::access::Access;
 use crate::bus::broker_url::ServerUrl;
-use crate::bus::files::Access;
 use crate::bus::findings::{Greeting, Product};
-use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 
@@ -187,7 +186,7 @@ async fn open(
     node: &mut Option<SocketAddr>,
 ) -> Result<(AsyncTcpStream<Compat<TcpStream>>, Socket), SessionError> {
     let url = &access.url;
-    let (tcp, host) = reach(access, node).await?;
+    let (tcp, host) = access.connect_tcp(node).await?;
     let hangup = prepare(&tcp, url).map_err(|error| unreachable("cannot set up", &error))?;
 
     let stream = AsyncTcpStream::Plain(tcp.compat());

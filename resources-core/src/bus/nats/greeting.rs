@@ -11,9 +11,8 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use crate::bus::files::Access;
+use crate::bus::access::Access;
 use crate::bus::findings::{Greeting, Product};
-use crate::bus::reach::reach;
 use crate::bus::session::SessionError;
 
 /// The timeout for the greeting and the TLS handshake together.
@@ -23,7 +22,7 @@ const LIMIT: Duration = Duration::from_secs(10);
 const MAX_GREETING_BYTES: u64 = 65_536;
 
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
-    let (tcp, host) = reach(access, &mut None).await?;
+    let (tcp, host) = access.connect_tcp(&mut None).await?;
     let greeting = timeout(LIMIT, read(tcp, &host.name, access)).await;
     let greeting =
         greeting.unwrap_or_else(|_| Err(io::Error::other(format!("{LIMIT:?} are over"))));

@@ -11,8 +11,8 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use tokio::time::{sleep, timeout};
 
 use super::headers::HEADER_BYTES;
+use crate::bus::access::Access;
 use crate::bus::broker_url::ServerUrl;
-use crate::bus::files::Access;
 use crate::bus::host::Host;
 use crate::bus::relay::Tunnel;
 use crate::bus::session::SessionError;
