@@ -189,16 +189,7 @@ impl ServerUrl {
             );
         }
         let host = host.trim_start_matches('[').trim_end_matches(']');
-        let username = decode(url.username(), "user name")?;
-        let password = decode(url.password().unwrap_or_default(), "password")?;
-        let (username, password) = match (protocol, url.password()) {
-            (Protocol::Amqp, None) if username.is_empty() => {
-                ("guest".to_owned(), "guest".to_owned())
-            }
-            // As in other clients, a single word is a token.
-            (Protocol::Nats, None) => (String::new(), username),
-            _ => (username, password),
-        };
+        let (username, password) = credentials(url, protocol)?;
         // As in other clients: no path, or a bare slash, is the default virtual host.
         let vhost = match (protocol, url.path().trim_start_matches('/')) {
             (_, "") => "/".to_owned(),
@@ -223,22 +214,7 @@ impl ServerUrl {
             inbox: None,
             replicas: None,
         };
-        let mut headers_file = None;
-        for (name, value) in url.query_pairs() {
-            match (&*name, protocol) {
-                ("via", _) => this.set_via(&value)?,
-                ("via_headers", _) => headers_file = Some(value.into_owned().into()),
-                (_, Protocol::Amqp) => this.set_for_amqp(&name, &value)?,
-                (_, Protocol::Nats) => this.set_for_nats(&name, &value)?,
-            }
-        }
-        match &mut this.via {
-            Some(via) => via.headers_file = headers_file,
-            None if headers_file.is_some() => {
-                return refuse("via_headers needs via; add or remove it");
-            }
-            None => {}
-        }
+        this.set_parameters(url)?;
         // AMQP sends the virtual host as a short string, which has at most 255 bytes. The user name
         // travels with the password in a long string.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
@@ -279,6 +255,27 @@ impl ServerUrl {
             Protocol::Nats => !self.username.is_empty(),
         };
         has_user.then_some(&self.username)
+    }
+
+    /// Applies the query of `url`.
+    fn set_parameters(&mut self, url: &Url) -> Result<(), BrokerUrlError> {
+        let mut headers_file = None;
+        for (name, value) in url.query_pairs() {
+            match (&*name, self.protocol) {
+                ("via", _) => self.set_via(&value)?,
+                ("via_headers", _) => headers_file = Some(value.into_owned().into()),
+                (_, Protocol::Amqp) => self.set_for_amqp(&name, &value)?,
+                (_, Protocol::Nats) => self.set_for_nats(&name, &value)?,
+            }
+        }
+        match &mut self.via {
+            Some(via) => via.headers_file = headers_file,
+            None if headers_file.is_some() => {
+                return refuse("via_headers needs via; add or remove it");
+            }
+            None => {}
+        }
+        Ok(())
     }
 
     fn set_via(&mut self, value: &str) -> Result<(), BrokerUrlError> {
@@ -342,6 +339,18 @@ impl ServerUrl {
         }
         Ok(())
     }
+}
+
+/// The user name and the password in `url`, with the defaults of its protocol.
+fn credentials(url: &Url, protocol: Protocol) -> Result<(String, String), BrokerUrlError> {
+    let username = decode(url.username(), "user name")?;
+    let password = decode(url.password().unwrap_or_default(), "password")?;
+    Ok(match (protocol, url.password()) {
+        (Protocol::Amqp, None) if username.is_empty() => ("guest".to_owned(), "guest".to_owned()),
+        // As in other clients, a single word is a token.
+        (Protocol::Nats, None) => (String::new(), username),
+        _ => (username, password),
+    })
 }
 
 /// Splits a list such as `nats://one,nats://two?replicas=3`. The parameters at the end apply to

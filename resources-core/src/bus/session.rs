@@ -256,6 +256,23 @@ impl LinkStatus {
         tracing::info!(broker, "{purpose} link to {broker} is up");
     }
 
+    /// Logs a failure. It is a warning only if it is new in this outage, and the broker is not
+    /// just starting.
+    fn log_down(&self, reason: &str, is_refused: bool, healthy_for: Option<Duration>) {
+        let Self { purpose, broker, .. } = self;
+        let may_be_starting =
+            !is_refused && !self.ever_up.load(Ordering::Relaxed) && self.outages.is_patient();
+        if may_be_starting || !self.outages.is_new(reason, healthy_for) {
+            tracing::debug!(broker, reason, "{purpose} link is still down: {reason}");
+        } else {
+            tracing::warn!(
+                broker,
+                reason,
+                "{purpose} link to {broker} is down: {reason}; retrying until it is up"
+            );
+        }
+    }
+
     /// Logs an unconfirmed recovery once the session has lasted. This future never completes.
     async fn log_up_when_it_lasts(&self) -> Infallible {
         if self.is_in_doubt.load(Ordering::Relaxed) {
@@ -289,6 +306,7 @@ impl LinkStatus {
     }
 }
 
+/// Runs one session after another, with a backoff between them, until the link is closed.
 async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker: impl Worker<C>) {
     let mut backoff = Backoff::default();
     let mut node = None;
@@ -303,18 +321,7 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
             SessionError::Refused(reason) => (reason, true),
         };
         link.is_in_doubt.store(is_refused && up_time.is_some(), Ordering::Relaxed);
-        let LinkStatus { purpose, broker, .. } = &link;
-        let may_be_starting =
-            !is_refused && !link.ever_up.load(Ordering::Relaxed) && link.outages.is_patient();
-        if may_be_starting || !link.outages.is_new(&reason, healthy_for) {
-            tracing::debug!(broker, reason, "{purpose} link is still down: {reason}");
-        } else {
-            tracing::warn!(
-                broker,
-                reason,
-                "{purpose} link to {broker} is down: {reason}; retrying until it is up"
-            );
-        }
+        link.log_down(&reason, is_refused, healthy_for);
         if is_refused && !link.retries_refusals() {
             link.show(LinkState::Refused { reason });
             link.closing.cancelled().await;
