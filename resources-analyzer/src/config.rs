@@ -1,21 +1,18 @@
 //! Defines the analyzer's flags and settings, and validates them before anything starts.
 
-mod editing;
-
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::TypedValueParser as _;
-use resources_core::contract::Thresholds;
 use resources_core::editing::{SettingsDir, follow};
 use resources_core::service::Failure;
-use resources_core::service::reload::{Format, Source};
-use resources_core::text::parse_percentage;
-use resources_rules::levels::{Resource, ThresholdRules};
+use resources_core::service::reload::Source;
+use resources_rules::levels::ThresholdRules;
 use tokio::sync::watch;
 
 use crate::hosts::{Hosts, HostsFile};
+use crate::thresholds::ThresholdArgs;
 
 /// The package always names this file, but an older backup lacks it. That must not stop the
 /// analyzer, so this path is optional.
@@ -64,52 +61,6 @@ pub struct AnalyzerArgs {
     pub window: NonZeroU16,
 }
 
-/// From which percentage a resource counts as MEDIUM and from which as HIGH.
-#[derive(Debug, Clone, Default, Args)]
-#[command(next_help_heading = "Analysis")]
-pub struct ThresholdArgs {
-    /// A TOML file with the MEDIUM and HIGH thresholds of resources and host groups.
-    ///
-    /// An example is `[[group]] hosts = "db-*"` with `memory = { medium = 95, high = 99 }`. Flags
-    /// such as --cpu-high override its `[default]`, but not `[[group]]` or `[host.NAME]`. If a flag
-    /// crosses the other threshold of its resource, that threshold moves with it, unless it is also
-    /// set by a flag. The file is reloaded when it changes, and on SIGHUP.
-    #[arg(long = "thresholds", value_name = "FILE", env = "RESOURCES_THRESHOLDS")]
-    pub file: Option<PathBuf>,
-
-    /// CPU is MEDIUM from this percentage [default: 25]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_MEDIUM", value_parser = parse_percentage)]
-    pub cpu_medium: Option<f64>,
-
-    /// CPU is HIGH from this percentage [default: 75]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_CPU_HIGH", value_parser = parse_percentage)]
-    pub cpu_high: Option<f64>,
-
-    /// Memory is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_MEDIUM", value_parser = parse_percentage)]
-    pub memory_medium: Option<f64>,
-
-    /// Memory is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_MEMORY_HIGH", value_parser = parse_percentage)]
-    pub memory_high: Option<f64>,
-
-    /// Swap is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_MEDIUM", value_parser = parse_percentage)]
-    pub swap_medium: Option<f64>,
-
-    /// Swap is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_SWAP_HIGH", value_parser = parse_percentage)]
-    pub swap_high: Option<f64>,
-
-    /// A filesystem is MEDIUM from this percentage [default: 80]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_MEDIUM", value_parser = parse_percentage)]
-    pub disk_medium: Option<f64>,
-
-    /// A filesystem is HIGH from this percentage [default: 90]
-    #[arg(long, value_name = "PERCENT", env = "RESOURCES_DISK_HIGH", value_parser = parse_percentage)]
-    pub disk_high: Option<f64>,
-}
-
 /// The analyzer's validated settings.
 #[derive(Debug, Clone)]
 pub struct Settings {
@@ -121,6 +72,14 @@ pub struct Settings {
     pub prefetch: NonZeroU16,
     /// How many analyses may wait for the broker's confirm at the same time.
     pub window: NonZeroU16,
+}
+
+impl Settings {
+    /// These thresholds, with the default prefetch (512) and window (256).
+    #[must_use]
+    pub const fn new(rules: ThresholdRules) -> Self {
+        Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
+    }
 }
 
 impl AnalyzerArgs {
@@ -183,56 +142,3 @@ fn source(path: &Path, copy: &str) -> Source {
     source.copy = folder.map(|folder| folder.join(copy));
     source
 }
-
-impl Format for ThresholdArgs {
-    type Settings = ThresholdRules;
-    const NAME: &'static str = "thresholds";
-    const FILE: &'static str = "--thresholds";
-
-    fn parse(&self, path: &str, text: &str) -> Result<ThresholdRules, Failure> {
-        self.with_flags(ThresholdRules::parse(path, text).map_err(Failure::settings)?)
-    }
-}
-
-impl ThresholdArgs {
-    fn rules(&self) -> Result<ThresholdRules, Failure> {
-        match &self.file {
-            None => self.with_flags(ThresholdRules::default()),
-            Some(path) => Source::new(path).read(self),
-        }
-    }
-
-    fn with_flags(&self, mut rules: ThresholdRules) -> Result<ThresholdRules, Failure> {
-        let default = &mut rules.default;
-        for (flag, resource, medium, high, thresholds) in [
-            ("cpu", Resource::Cpu, self.cpu_medium, self.cpu_high, &mut default.cpu),
-            ("memory", Resource::Memory, self.memory_medium, self.memory_high, &mut default.memory),
-            ("swap", Resource::Swap, self.swap_medium, self.swap_high, &mut default.swap),
-            ("disk", Resource::Disk("/"), self.disk_medium, self.disk_high, &mut default.disk),
-        ] {
-            if medium.is_none() && high.is_none() {
-                continue;
-            }
-            let others = thresholds.unwrap_or_else(|| resource.default_thresholds());
-            let pair = Thresholds::new(
-                medium.unwrap_or_else(|| others.medium().min(high.unwrap_or(100.0))),
-                high.unwrap_or_else(|| others.high().max(medium.unwrap_or(0.0))),
-            );
-            *thresholds = Some(pair.map_err(|error| {
-                Failure::settings(format_args!("--{flag}-medium, --{flag}-high: {error}"))
-            })?);
-        }
-        Ok(rules)
-    }
-}
-
-impl Settings {
-    /// These thresholds, with the default prefetch (512) and window (256).
-    #[must_use]
-    pub const fn new(rules: ThresholdRules) -> Self {
-        Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
-    }
-}
-
-#[cfg(test)]
-mod tests;

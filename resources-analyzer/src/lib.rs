@@ -16,11 +16,13 @@ mod labelling;
 mod mistakes;
 mod pump;
 mod rises;
+mod thresholds;
 
 pub use classify::classify;
 pub use command_line::CommandLine;
-pub use config::{AnalyzerArgs, Settings, ThresholdArgs};
+pub use config::{AnalyzerArgs, Settings};
 pub use hosts::Hosts;
 pub use mistakes::report_mistakes;
 pub use pump::{run, run_batched, run_reloading};
 pub use resources_rules::levels::{HostThresholds, Resource, Table, ThresholdRules};
+pub use thresholds::ThresholdArgs;

@@ -75,3 +75,46 @@ fn a_file_that_is_not_there_is_named() {
     let error = args.rules().unwrap_err().to_string();
     assert!(error.contains("/nonexistent/t.toml"), "{error}");
 }
+
+/// The HIGH threshold of `resource` on the host web-1, which has the label role=web.
+fn high(own: &str, page: &str, resource: Resource<'_>) -> f64 {
+    let format = ThresholdArgs::default();
+    let both = format.join(own.parse().unwrap(), page.parse().unwrap()).unwrap();
+    let rules = format.parse("t.toml", &toml::to_string(&both).unwrap()).unwrap();
+    let host = HostName::new("web-1").unwrap();
+    rules.for_labelled(&host, |name, value| (name, value) == ("role", "web")).of(resource).high()
+}
+
+fn cpu(table: &str, high: u8) -> String {
+    format!("{table}\ncpu = {{ medium = 1, high = {high} }}\n")
+}
+
+#[test]
+fn the_page_wins_over_the_same_table_of_the_file_but_not_over_a_narrower_one() {
+    for (own, page, expected) in [
+        ("[default]", "[default]", 20.0),
+        ("[host.web-1]", "[default]", 10.0),
+        ("[[group]]\nhosts = 'web-*'", "[[group]]\nlabels = { role = 'web' }", 20.0),
+        ("[default]", "[[group]]\nlabels = { role = 'db' }", 10.0),
+        ("[default]", "[[group]]\nhosts = 'db-*'\nlabels = { role = 'web' }", 10.0),
+        ("[[host]]\npattern = 'web-*'", "[host.web-2]", 10.0),
+        ("[[host]]\npattern = 'web-*'", "[host.web-1]", 20.0),
+    ] {
+        assert_eq!(high(&cpu(own, 10), &cpu(page, 20), Resource::Cpu), expected, "{own} {page}");
+    }
+}
+
+#[test]
+fn the_page_wins_over_a_disk_in_the_older_notation() {
+    let own = "[default]\n'disk:/var' = { medium = 1, high = 10 }";
+    let page = "[default]\ndisks.'/var' = { medium = 1, high = 20 }";
+    assert_eq!(high(own, page, Resource::Disk("/var")), 20.0);
+}
+
+#[test]
+fn a_level_that_a_flag_would_override_is_refused() {
+    let format = ThresholdArgs { cpu_high: Some(50.0), ..ThresholdArgs::default() };
+    let join = |table| format.join(Table::new(), cpu(table, 20).parse().unwrap());
+    assert!(join("[default]").unwrap_err().reason.contains("--cpu-high"));
+    assert!(join("[host.web-1]").is_ok());
+}
