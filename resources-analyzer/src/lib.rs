@@ -14,6 +14,7 @@ mod config;
 mod hosts;
 mod labelling;
 mod mistakes;
+mod processor;
 mod pump;
 mod rises;
 mod thresholds;

@@ -1,37 +1,31 @@
-//! The pump: receives measures, publishes their analyses, acknowledges the measures. In order, with
-//! many in flight at a time.
+//! Runs the analyzer's main loop, the pump. It receives measures, publishes their analyses, and
+//! then acknowledges the measures. Many are in flight at a time, and they stay in order.
 
 use std::pin::pin;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesOrdered;
-use resources_core::bus::{
-    Bus, Delivery, Message, PublishError, Publisher, Receipt, Source, Subscription,
-};
-use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
-use resources_core::service::{self, Failure, RejectionLog, now_ms};
-use resources_core::telemetry::{Span, metrics};
-use resources_rules::levels::{HostThresholds, ThresholdRules};
+use resources_core::bus::{Bus, PublishError, Publisher, Receipt, Source, Subscription};
+use resources_core::service::{self, Failure, RejectionLog};
+use resources_core::telemetry::metrics;
+use resources_rules::levels::ThresholdRules;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
 use crate::batch::Batch;
-use crate::classify::classify_message;
 use crate::config::Settings;
-use crate::labelling::Labeller;
-use crate::rises::Rises;
+use crate::processor::{Outcome, Processor};
 
-/// How often counts are checked.
+/// How often the counts of repeated rejections are logged.
 const TICK: Duration = Duration::from_secs(10);
 
-/// Ticks between two log lines with the counts.
+/// The number of ticks between two log lines with the totals.
 const TICKS_PER_LINE: u64 = 6;
 
-/// How long a stopping analyzer waits for the last confirms. With the time the bus takes to
-/// close this stays within `service::GRACE`.
+/// How long a stopping analyzer waits for the last confirms. Together with the time for closing the
+/// bus, this stays within `service::GRACE`.
 const FINISH_LIMIT: Duration = Duration::from_secs(4);
 
 /// Analyses measures until `stop` or until the bus is closed.
@@ -47,7 +41,7 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
 }
 
 /// Like [`run`], but an analysis waits up to `batch_interval` to be published together with others.
-/// That saves a broker and the readers of its stream CPU.
+/// That saves CPU in the broker and in the readers of its stream.
 ///
 /// # Errors
 /// As [`run`].
@@ -67,35 +61,29 @@ pub async fn run_batched(
 /// As [`run`].
 pub async fn run_reloading(
     settings: Settings,
-    mut thresholds: watch::Receiver<ThresholdRules>,
+    thresholds: watch::Receiver<ThresholdRules>,
     batch_interval: Duration,
     bus: Bus,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let mut rules = settings.rules.clone();
-    let mut hosts = settings.hosts.clone();
-    let mut labeller = Labeller::new(
-        hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone()).unwrap_or_default(),
-        hosts.is_some() || thresholds.has_changed().is_ok(),
-    );
+    let mut processor = Processor::new(&settings, thresholds);
     let publisher = bus.publisher();
     let mut measures = bus.subscribe(Source::Measures, settings.prefetch);
     let window = usize::from(settings.window.get());
     let mut counts = Counts::default();
     let mut rejections = RejectionLog::default();
-    let figures = Figures::new();
-    // In the order of their receipts, so that one receipt can stand for all before it.
+    let processing_time = metrics::handler("analyse");
+    // These stay in the order of their receipts, so that one acknowledgement covers all before it.
     let mut in_flight = FuturesOrdered::new();
 
     let mut batch = Batch::new(&settings, batch_interval);
-    let mut rises = Rises::new();
     let mut stopped = pin!(stop.cancelled());
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut ticked = 0;
 
     let ended = loop {
-        // Confirmed analyses first: they make room, and their acknowledgements leave together.
+        // Handle confirms first: they free the window, and their acknowledgements leave together.
         tokio::select! {
             biased;
             () = &mut stopped => break Ok(()),
@@ -114,29 +102,21 @@ pub async fn run_reloading(
             () = batch.due() => in_flight.extend(batch.take()),
             delivery = measures.next(), if in_flight.len() + batch.len() < window => {
                 let Some(delivery) = delivery else { break Ok(()) };
-                if thresholds.has_changed().unwrap_or(false) {
-                    rules = thresholds.borrow_and_update().clone();
-                    labeller.repeat_all();
-                }
-                if let Some(hosts) = hosts.as_mut().filter(|it| it.has_changed().unwrap_or(false)) {
-                    labeller.set_hosts(hosts.borrow_and_update().clone());
-                }
+                processor.apply_reloads();
                 let mut next = Some(delivery);
                 let mut begun = Instant::now();
                 while let Some(delivery) = next {
                     let receipt = delivery.receipt;
-                    let outcome = process(
-                        delivery, &rules, &mut labeller, &mut rises, &mut rejections, &figures,
-                    );
+                    let outcome = processor.process(delivery, &mut rejections);
                     let (topic, has_risen) = outcome.topic_and_rise();
-                    // Boxed, since the set moves its futures and these are large.
+                    // Box the future, because it is large and the set moves its futures.
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));
                     batch.push(topic, publishing, has_risen);
-                    begun = figures.observe_since(begun);
+                    begun = observe_since(&processing_time, begun);
                     let has_room = !batch.is_full() && in_flight.len() + batch.len() < window;
                     next = if has_room { measures.try_next() } else { None };
                 }
-                // Over the bus inside one process nothing here waits: leave the thread to others.
+                // With the in-process bus nothing here ever waits, so yield to other tasks.
                 tokio::task::coop::consume_budget().await;
             }
         }
@@ -145,17 +125,8 @@ pub async fn run_reloading(
     let outcome = match ended {
         Ok(()) => {
             in_flight.extend(batch.take());
-            // Bounded, since the link may stay down. The broker delivers the rest again.
-            let rest = async {
-                // First, in case the wait for the last confirms reaches its limit.
-                measures.flush().await;
-                while let Some(published) = in_flight.next().await {
-                    if acknowledge(published, &mut measures, &mut counts).await.is_err() {
-                        break;
-                    }
-                }
-                measures.flush().await;
-            };
+            // This needs a timeout, as the link may stay down. The broker redelivers what is left.
+            let rest = finish(in_flight, &mut measures, &mut counts);
             service::within(FINISH_LIMIT, "waiting for the last confirms", rest).await;
             Ok(())
         }
@@ -173,51 +144,23 @@ pub async fn run_reloading(
     outcome
 }
 
-/// What to publish for one measure.
-enum Outcome {
-    Analysis {
-        message: Message,
-        has_risen: bool,
-    },
-    /// Boxed: rare, and larger than the other.
-    Rejected(Box<(Delivery, Rejection)>),
-}
-
-impl Outcome {
-    /// The topic of an analysis, and whether a resource has become HIGH.
-    fn topic_and_rise(&self) -> (Option<Topic>, bool) {
-        match self {
-            Self::Analysis { message, has_risen } => (Some(message.topic.clone()), *has_risen),
-            Self::Rejected(_) => (None, false),
+/// Waits for the remaining confirms, and acknowledges their measures.
+async fn finish(
+    mut in_flight: FuturesOrdered<impl Future<Output = Published>>,
+    measures: &mut Subscription,
+    counts: &mut Counts,
+) {
+    // Flush first, in case the wait for the confirms times out.
+    measures.flush().await;
+    while let Some(published) = in_flight.next().await {
+        if acknowledge(published, measures, counts).await.is_err() {
+            break;
         }
     }
+    measures.flush().await;
 }
 
-/// Analyses one measure, or finds out why it must be rejected.
-fn process(
-    mut delivery: Delivery,
-    rules: &ThresholdRules,
-    labeller: &mut Labeller,
-    rises: &mut Rises,
-    rejections: &mut RejectionLog,
-    figures: &Figures,
-) -> Outcome {
-    let span = Span::after(delivery.trace);
-    match analyse(&delivery, rules, labeller, rises, &span, figures) {
-        Ok(analysis) => {
-            span.end_process(&delivery, None);
-            analysis
-        }
-        Err(rejection) => {
-            span.end_process(&delivery, Some(rejection.kind().into()));
-            delivery.trace = Some(span.trace());
-            rejections.note(&mut delivery, &rejection, Instant::now());
-            Outcome::Rejected(Box::new((delivery, rejection)))
-        }
-    }
-}
-
-/// A measure whose analysis, or the measure itself as rejected, was published.
+/// The result of publishing a measure's analysis or its rejection.
 struct Published {
     receipt: Receipt,
     is_rejected: bool,
@@ -251,64 +194,14 @@ async fn acknowledge(
     Ok(())
 }
 
-/// Decodes, classifies and encodes one measure.
-fn analyse(
-    delivery: &Delivery,
-    rules: &ThresholdRules,
-    labeller: &mut Labeller,
-    rises: &mut Rises,
-    span: &Span,
-    figures: &Figures,
-) -> Result<Outcome, Rejection> {
-    let now_ms = now_ms();
-    let received = ReceivedMeasure::decode(&delivery.topic, &delivery.body, now_ms)?;
-    let measure = received.measure();
-    figures.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
-    let has_label = |name: &str, value: &str| labeller.label_of(measure, name) == Some(value);
-    let thresholds = rules.for_labelled(&measure.host, has_label);
-    // Labels never cost a sample, such as one that they take over the limit of size.
-    let labelled = labeller.label(&received, &delivery.body).and_then(|body| {
-        analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, &thresholds).ok()
-    });
-    let (levels, body) = labelled.map_or_else(|| analysis(&received, &thresholds), Ok)?;
-    let has_risen = rises.note(&measure.host, &levels, &body);
-    let message = Message {
-        topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
-        body: Bytes::from(body),
-        timestamp_ms: measure.timestamp_ms,
-        trace: span.next(),
-    };
-    Ok(Outcome::Analysis { message, has_risen })
+/// Records the time since `begun` in `histogram`, and returns the current time.
+fn observe_since(histogram: &metrics::Histogram, begun: Instant) -> Instant {
+    let now = Instant::now();
+    histogram.observe(now.duration_since(begun).as_secs_f64());
+    now
 }
 
-/// The levels of a measure, and the body of its analysis.
-fn analysis(
-    received: &ReceivedMeasure<'_>,
-    thresholds: &HostThresholds<'_>,
-) -> Result<(Levels, Vec<u8>), Rejection> {
-    let levels = classify_message(received, thresholds);
-    received.analysis(&levels).map(|body| (levels, body))
-}
-
-/// Metrics of an analyzer, besides those of the bus.
-struct Figures {
-    work: metrics::Histogram,
-    lag: metrics::Histogram,
-}
-
-impl Figures {
-    fn new() -> Self {
-        Self { work: metrics::handler("analyse"), lag: metrics::lag() }
-    }
-
-    /// Records the time since `begun` as that of one measure. Returns when it ended.
-    fn observe_since(&self, begun: Instant) -> Instant {
-        let now = Instant::now();
-        self.work.observe(now.duration_since(begun).as_secs_f64());
-        now
-    }
-}
-
+/// The totals since the start, for the log.
 #[derive(Debug, Default)]
 struct Counts {
     analysed: u64,

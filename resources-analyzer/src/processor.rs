@@ -1,0 +1,136 @@
+//! Turns one received measure into its analysis, or into a rejection. The pump does the I/O around
+//! this.
+
+use bytes::Bytes;
+use resources_core::bus::{Delivery, Message};
+use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
+use resources_core::service::{RejectionLog, now_ms};
+use resources_core::telemetry::{Span, metrics};
+use resources_rules::levels::{HostThresholds, ThresholdRules};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::classify::classify_message;
+use crate::config::Settings;
+use crate::hosts::Hosts;
+use crate::labelling::Labeller;
+use crate::rises::Rises;
+
+/// What to publish for one measure.
+pub(crate) enum Outcome {
+    Analysis {
+        message: Message,
+        /// Whether it is published without waiting for a batch.
+        has_risen: bool,
+    },
+    /// This variant is boxed because it is rare and large.
+    Rejected(Box<(Delivery, Rejection)>),
+}
+
+impl Outcome {
+    /// The topic of an analysis, and whether it is urgent.
+    pub(crate) fn topic_and_rise(&self) -> (Option<Topic>, bool) {
+        match self {
+            Self::Analysis { message, has_risen } => (Some(message.topic.clone()), *has_risen),
+            Self::Rejected(_) => (None, false),
+        }
+    }
+}
+
+/// The active settings, and the little that the analyzer remembers about hosts.
+pub(crate) struct Processor {
+    rules: ThresholdRules,
+    reloaded_rules: watch::Receiver<ThresholdRules>,
+    reloaded_hosts: Option<watch::Receiver<Hosts>>,
+    labeller: Labeller,
+    rises: Rises,
+    /// The age of samples on arrival.
+    lag: metrics::Histogram,
+}
+
+impl Processor {
+    pub(crate) fn new(
+        settings: &Settings,
+        reloaded_rules: watch::Receiver<ThresholdRules>,
+    ) -> Self {
+        let mut reloaded_hosts = settings.hosts.clone();
+        let hosts = reloaded_hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone());
+        let can_change = reloaded_hosts.is_some() || reloaded_rules.has_changed().is_ok();
+        Self {
+            rules: settings.rules.clone(),
+            reloaded_rules,
+            reloaded_hosts,
+            labeller: Labeller::new(hosts.unwrap_or_default(), can_change),
+            rises: Rises::new(),
+            lag: metrics::lag(),
+        }
+    }
+
+    /// Activates the thresholds and labels that were reloaded since the last call.
+    pub(crate) fn apply_reloads(&mut self) {
+        if self.reloaded_rules.has_changed().unwrap_or(false) {
+            self.rules = self.reloaded_rules.borrow_and_update().clone();
+            self.labeller.repeat_all();
+        }
+        if let Some(hosts) = &mut self.reloaded_hosts
+            && hosts.has_changed().unwrap_or(false)
+        {
+            self.labeller.set_hosts(hosts.borrow_and_update().clone());
+        }
+    }
+
+    /// Analyses one measure, or logs why it must be rejected.
+    pub(crate) fn process(
+        &mut self,
+        mut delivery: Delivery,
+        rejections: &mut RejectionLog,
+    ) -> Outcome {
+        let span = Span::after(delivery.trace);
+        match self.analyse(&delivery, &span) {
+            Ok(analysis) => {
+                span.end_process(&delivery, None);
+                analysis
+            }
+            Err(rejection) => {
+                span.end_process(&delivery, Some(rejection.kind().into()));
+                delivery.trace = Some(span.trace());
+                rejections.note(&mut delivery, &rejection, Instant::now());
+                Outcome::Rejected(Box::new((delivery, rejection)))
+            }
+        }
+    }
+
+    /// Decodes, labels, classifies and encodes one measure.
+    fn analyse(&mut self, delivery: &Delivery, span: &Span) -> Result<Outcome, Rejection> {
+        let now_ms = now_ms();
+        let received = ReceivedMeasure::decode(&delivery.topic, &delivery.body, now_ms)?;
+        let measure = received.measure();
+        self.lag.observe(metrics::seconds_between(measure.timestamp_ms, now_ms));
+        let has_label =
+            |name: &str, value: &str| self.labeller.label_of(measure, name) == Some(value);
+        let thresholds = self.rules.for_labelled(&measure.host, has_label);
+        // If the hub's labels make the sample invalid, for example too large, it goes without them.
+        let labelled = self.labeller.label(&received, &delivery.body).and_then(|body| {
+            analysis(&ReceivedMeasure::decode(&delivery.topic, &body, now_ms).ok()?, &thresholds)
+                .ok()
+        });
+        let (levels, body) = labelled.map_or_else(|| analysis(&received, &thresholds), Ok)?;
+        let has_risen = self.rises.note(&measure.host, &levels, &body);
+        let message = Message {
+            topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
+            body: Bytes::from(body),
+            timestamp_ms: measure.timestamp_ms,
+            trace: span.next(),
+        };
+        Ok(Outcome::Analysis { message, has_risen })
+    }
+}
+
+/// The levels of a measure, and the body of its analysis.
+fn analysis(
+    received: &ReceivedMeasure<'_>,
+    thresholds: &HostThresholds<'_>,
+) -> Result<(Levels, Vec<u8>), Rejection> {
+    let levels = classify_message(received, thresholds);
+    received.analysis(&levels).map(|body| (levels, body))
+}
