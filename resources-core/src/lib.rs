@@ -27,10 +27,9 @@ pub use resources_model::{alerts, calendar, checks, contract, glob, metric, text
 pub use {resources_model::limit, resources_service::editing, resources_service::trust};
 
 /// For fuzzing only; may change at any time.
-#[doc(hidden)]
+#[cfg(fuzzing)]
 pub mod fuzz {
     /// Masks in `text` the secrets that the setting `value` seems to contain.
-    #[must_use]
     pub fn hide_secrets(value: &str, text: &str) -> String {
         resources_service::secrets::Secrets::likely([value]).hide(text)
     }

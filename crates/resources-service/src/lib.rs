@@ -51,7 +51,9 @@ pub use resources_model::text::parse_duration;
 pub use settings_file::read_text;
 pub use short_help::ShortHelp;
 pub use stop::{stop_on_signal, survive_hangup_signal, within};
-pub use unit::{Unit, fuzz_unit_syntax};
+pub use unit::Unit;
+#[cfg(any(test, fuzzing))]
+pub use unit::fuzz_unit_syntax;
 pub use variables::with_clean_variables;
 
 /// How long a service may take to finish its work once it is asked to stop: less than the 10 s

@@ -326,7 +326,7 @@ fn matching(pattern: &Path) -> Vec<PathBuf> {
 }
 
 /// Runs every parser of systemd's syntax on `text`. For fuzzing only; may change at any time.
-#[doc(hidden)]
+#[cfg(any(test, fuzzing))]
 pub fn fuzz_unit_syntax(text: &str) {
     let variables = syntax::environment_file(text).into_iter().collect();
     syntax::add_credentials(text, &mut BTreeMap::new());

@@ -28,7 +28,7 @@ use self::proxy::Proxy;
 use super::host::reach_hosts;
 use super::session::SessionError;
 use super::tls::TlsFiles;
-use super::via::{self, Via};
+use super::via::Via;
 
 /// The timeout for each step: the proxy's response, the TLS handshake and the relay's response.
 const STEP_LIMIT: Duration = Duration::from_secs(10);
@@ -160,12 +160,13 @@ async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> Result<T, Stri
 }
 
 /// Runs every parser of this module on `bytes`. For fuzzing.
+#[cfg(any(test, fuzzing))]
 pub(crate) fn read_any(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     if let Some(answer) = http::Answer::parse(&text) {
         drop((answer.relay_problem(), answer.proxy_problem()));
     }
-    drop((Via::parse(&text), via::header_lines(&text), Proxy::parse(&text)));
+    drop((Via::parse(&text), super::via::header_lines(&text), Proxy::parse(&text)));
     for name in ["hub.example.com", "192.0.2.1", "2001:db8::1"] {
         proxy::is_exempt(&super::host::Host { name: name.to_owned(), port: 443 }, &text);
     }

@@ -6,7 +6,7 @@ use super::frames::{Received, receive};
 use super::http::Answer;
 use super::*;
 use crate::bus::host::Host;
-use crate::bus::{BrokerUrl, BusArgs};
+use crate::bus::{BrokerUrl, BusArgs, via};
 
 fn host(name: &str) -> Host {
     Host { name: name.to_owned(), port: 443 }
