@@ -12,7 +12,6 @@ use resources_rules::levels::{HostThresholds, Resource, ThresholdRules};
 /// A level is computed from the exact percentage, although `resources` has it rounded to 2
 /// decimals. A CPU with unknown usage is LOW and is not in `resources`. The result includes the
 /// thresholds only if the measure has `system`.
-#[must_use]
 pub fn classify(measure: &Measure, thresholds: &ThresholdRules) -> Levels {
     let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
     levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())

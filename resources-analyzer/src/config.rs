@@ -76,7 +76,6 @@ pub struct Settings {
 
 impl Settings {
     /// These thresholds, with the default prefetch (512) and window (256).
-    #[must_use]
     pub const fn new(rules: ThresholdRules) -> Self {
         Self { rules, hosts: None, prefetch: PREFETCH, window: WINDOW }
     }

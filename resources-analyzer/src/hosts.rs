@@ -54,7 +54,6 @@ impl Hosts {
     }
 
     /// The labels of `host`; `None` if it has none.
-    #[must_use]
     pub fn labels(&self, host: &HostName) -> Option<&Labels> {
         self.0.get(host)
     }

@@ -30,7 +30,6 @@ use crate::contract::Report;
 
 /// URL of a broker that tests share: the one in `RESOURCES_TEST_BROKER_URL`, or a node started for
 /// them. Each test uses an exchange of its own, see [`unique_exchange`].
-#[must_use]
 pub fn shared_broker() -> &'static str {
     static URL: OnceLock<String> = OnceLock::new();
     URL.get_or_init(|| {
@@ -40,14 +39,12 @@ pub fn shared_broker() -> &'static str {
 }
 
 /// Port of the [`shared_broker`].
-#[must_use]
 pub fn shared_broker_port() -> u16 {
     let (_, rest) = shared_broker().rsplit_once(':').expect("a URL with a port");
     rest.split('/').next().and_then(|port| port.parse().ok()).expect("a port")
 }
 
 /// The name of an exchange no other test uses.
-#[must_use]
 pub fn unique_exchange() -> String {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
@@ -55,7 +52,6 @@ pub fn unique_exchange() -> String {
 }
 
 /// Settings of a bus to `url` over `exchange`.
-#[must_use]
 pub fn bus_config(url: &str, exchange: &str) -> BusConfig {
     BusConfig {
         url: BrokerUrl::parse(url).expect("a broker URL"),
@@ -67,7 +63,6 @@ pub fn bus_config(url: &str, exchange: &str) -> BusConfig {
 }
 
 /// A bus to `url` over `exchange`.
-#[must_use]
 pub fn open_bus(url: &str, exchange: &str) -> Bus {
     Bus::open(bus_config(url, exchange))
 }

@@ -18,7 +18,6 @@ pub enum AlertOwner {
 
 impl AlertOwner {
     /// Decodes the `host` of a message.
-    #[must_use]
     pub fn of(host: &str) -> Self {
         match host {
             Alert::CHECKS => Self::Checks,
@@ -29,19 +28,16 @@ impl AlertOwner {
 }
 
 /// Whether an alert of this kind says that something is down, rather than a value being off.
-#[must_use]
 pub const fn is_outage(kind: AlertKind) -> bool {
     matches!(kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
 }
 
 /// The `host` of messages about checks.
-#[must_use]
 pub fn checks_host() -> HostName {
     reserved(Alert::CHECKS)
 }
 
 /// The `host` of messages about the hub.
-#[must_use]
 pub fn hub_host() -> HostName {
     reserved(Alert::PIPELINE)
 }
@@ -87,7 +83,6 @@ pub enum AlertSubject<'a> {
 
 impl<'a> AlertSubject<'a> {
     /// Decodes the fields of a message.
-    #[must_use]
     pub fn new(host: &str, kind: AlertKind, resource: Option<&'a str>) -> Self {
         let resource = match resource {
             _ if kind == AlertKind::Pipeline => return Self::Pipeline,
@@ -113,33 +108,28 @@ impl<'a> AlertSubject<'a> {
     }
 
     /// The subject of `alert`.
-    #[must_use]
     pub fn of(alert: &'a Alert) -> Self {
         Self::new(alert.host.as_str(), alert.kind, alert.resource.as_deref())
     }
 
     /// The subject of the `failed` alerts that a silence of `resource` covers.
-    #[must_use]
     pub fn of_silence(host: &str, resource: &'a str) -> Self {
         Self::new(host, AlertKind::Failed, Some(resource))
     }
 
     /// Whether an alert of `kind` about this subject means that a host or a check is down. A
     /// pipeline alert counts too, because any host may be down unnoticed.
-    #[must_use]
     pub fn is_down(self, kind: AlertKind) -> bool {
         kind.slot() == AlertKind::Silent
             || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)
     }
 
     /// The name of the check, if the subject is a check or its certificate.
-    #[must_use]
     pub const fn check(self) -> Option<&'a str> {
         if let Self::Check(name) | Self::Certificate(name) = self { Some(name) } else { None }
     }
 
     /// Whether the subject is a part of the hub.
-    #[must_use]
     pub const fn is_of_hub(self) -> bool {
         matches!(
             self,
@@ -153,7 +143,6 @@ impl<'a> AlertSubject<'a> {
     }
 
     /// Whether the alert's `host` is a real host rather than a reserved name.
-    #[must_use]
     pub const fn is_of_host(self) -> bool {
         !self.is_of_hub() && self.check().is_none()
     }

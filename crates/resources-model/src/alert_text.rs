@@ -32,7 +32,6 @@ pub struct AlertText {
 
 impl AlertText {
     /// Describes a raised `alert`.
-    #[must_use]
     pub fn of(alert: &AlertMessage) -> Self {
         let mut words = Words::of(alert);
         // Alert lists show the check's name in the host column, so the summary omits it.
@@ -317,7 +316,6 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
 }
 
 /// Formats a duration: `40 s`, `12 min`, `3 h 5 min`, `2 days`.
-#[must_use]
 pub fn duration(ms: u64) -> String {
     match (ms / MINUTE_MS / 60, ms / MINUTE_MS % 60) {
         (0, 0) => format!("{} s", ms / 1_000),

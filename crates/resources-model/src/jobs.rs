@@ -48,7 +48,6 @@ pub struct PingMessage {
 impl PingMessage {
     /// Whether the times and sizes are within their limits. Any program may publish an event, so
     /// readers must check.
-    #[must_use]
     pub fn is_valid(&self) -> bool {
         let fits = |ping: &Ping| {
             ping.run_id.as_ref().is_none_or(|id| id.len() <= MAX_RUN_ID)
@@ -116,7 +115,6 @@ pub struct JobsMessage {
 
 impl JobsMessage {
     /// The message that carries `jobs`.
-    #[must_use]
     pub fn new(jobs: JobNews, timestamp_ms: u64) -> Self {
         let (hosts, rules, notifications) = (Vec::new(), Vec::new(), Vec::new());
         Self {
@@ -176,7 +174,6 @@ pub struct JobStatus {
 
 impl JobStatus {
     /// Until when the verdict is valid without a further report.
-    #[must_use]
     pub fn valid_until_ms(&self) -> Option<u64> {
         self.due_ms.map(|due_ms| due_ms.saturating_add(6 * HEARTBEAT_MS))
     }
@@ -204,7 +201,6 @@ pub struct JobRun {
 
 impl JobRun {
     /// A run with only a time and an outcome.
-    #[must_use]
     pub const fn new(at_ms: u64, outcome: RunOutcome) -> Self {
         Self { at_ms, outcome, duration_ms: None, exit_status: None, output: None }
     }

@@ -23,7 +23,6 @@ pub struct Bound {
 
 /// The default `clear` of an upper threshold. `has_level` is true for CPU, memory, swap and disks.
 /// The result is at least halfway between the `lower` threshold's `clear` and `raise`.
-#[must_use]
 pub fn default_clear(raise: f64, has_level: bool, lower: Option<Bound>) -> f64 {
     let clear = match has_level {
         true => (raise - CLEAR_POINTS).max(raise / 2.0),
@@ -34,7 +33,6 @@ pub fn default_clear(raise: f64, has_level: bool, lower: Option<Bound>) -> f64 {
 
 /// Whether `value` is at or above `upper`, or below `lower`. If the threshold `was_exceeded`, the
 /// `clear` values apply instead of the `raise` values.
-#[must_use]
 pub fn is_exceeded(
     upper: Option<Bound>,
     lower: Option<Bound>,

@@ -7,7 +7,6 @@ use crate::text::number;
 
 /// Formats a value such as `93%`, `1,234 jobs`, `6.2 GiB` or `12.4 MB/s`. Sizes use powers of 1024,
 /// and traffic powers of 1000.
-#[must_use]
 pub fn amount(value: f64, unit: &str) -> String {
     match unit {
         _ if value < 0.0 => format!("−{}", amount(-value, unit)),
@@ -20,19 +19,16 @@ pub fn amount(value: f64, unit: &str) -> String {
 }
 
 /// Formats a size in bytes, such as `6.2 GiB`.
-#[must_use]
 pub fn size(bytes: u64) -> String {
     amount(bytes as f64, "B")
 }
 
 /// Formats a volume of traffic in powers of 1000, as providers count it.
-#[must_use]
 pub fn decimal_size(bytes: f64) -> String {
     scaled(bytes, [1000.0, 999.5], &["B", "kB", "MB", "GB", "TB"])
 }
 
 /// Formats a percentage without decimals, unless it is below 10: `39%`, `0.4%`.
-#[must_use]
 pub fn whole_percentage(value: f64) -> String {
     rounded(value, 0) + "%"
 }

@@ -9,7 +9,6 @@ use crate::contract::{
 };
 
 /// A measure of `host` with every metric set, about as large as a real host's.
-#[must_use]
 pub fn full_measure(host: &str, sequence: u64) -> Measure {
     Measure {
         levels: NoLevels,

@@ -10,7 +10,6 @@ const HOUR_MS: i64 = 60 * MINUTE_MS;
 /// Parses an ISO 8601 date or time, such as `2026-01-31T18:00:00Z`, `2026-W05-6 18:00` or
 /// `20260131T1800+0100`. A date alone means the start of that day, and a time without an offset is
 /// in UTC. Returns milliseconds since the Unix epoch.
-#[must_use]
 pub fn parse_time(text: &str) -> Option<u64> {
     let text = text.trim().to_ascii_uppercase().replace('\u{2212}', "-");
     let (day, time) = match text.split_once(['T', ' ']) {
@@ -22,7 +21,6 @@ pub fn parse_time(text: &str) -> Option<u64> {
 }
 
 /// Whether `text` is a date without a time of day.
-#[must_use]
 pub fn is_date(text: &str) -> bool {
     date(&text.trim().to_ascii_uppercase()).is_some()
 }

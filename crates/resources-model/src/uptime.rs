@@ -26,7 +26,6 @@ impl Period {
     pub const ALL: [Self; 4] = [Self::Day, Self::Week, Self::Month, Self::Year];
 
     /// The period's name in the API.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         ["24h", "7d", "30d", "365d"][self as usize]
     }

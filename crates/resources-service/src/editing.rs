@@ -54,7 +54,6 @@ pub struct SettingsDir {
 
 impl SettingsDir {
     /// The directory of the part called `name`.
-    #[must_use]
     pub fn of(&self, name: &str) -> Option<PathBuf> {
         Some(self.settings_dir.as_ref()?.join(name))
     }

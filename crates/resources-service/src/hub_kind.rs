@@ -35,7 +35,6 @@ pub enum Place {
 
 impl Place {
     /// Detects how this host's hub is installed; `None` if the host is not a hub.
-    #[must_use]
     pub fn find() -> Option<Self> {
         if std::env::var_os(COMPOSE_VARIABLE).is_some() {
             Some(Self::Compose)
@@ -47,7 +46,6 @@ impl Place {
     }
 
     /// A name for use in a sentence.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Package => "the package",
@@ -59,7 +57,6 @@ impl Place {
     /// The command that opens the hub to the network at `address`. It takes the flags of
     /// `resources setup`. The all-in-one image has no such command, and uses environment variables
     /// instead.
-    #[must_use]
     pub fn setup_command(self, address: &str) -> Option<String> {
         match self {
             Self::Package => Some(format!("sudo resources setup --address {address}")),

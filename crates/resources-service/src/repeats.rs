@@ -3,7 +3,6 @@
 
 /// The key that identifies a failure: `message` without the words that contain digits, such as
 /// times, ports and ids. A number after "status" or "error" is kept.
-#[must_use]
 pub fn failure_key(message: &str) -> String {
     let mut previous = "";
     let words = message.split(|character: char| !character.is_alphanumeric());

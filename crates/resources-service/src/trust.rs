@@ -35,13 +35,11 @@ pub struct Trust {
 
 impl Trust {
     /// Reads the certificates of the system.
-    #[must_use]
     pub fn of_system() -> Self {
         Self::new(rustls_native_certs::load_native_certs().certs)
     }
 
     /// Trusts `certificates` instead of the system's.
-    #[must_use]
     pub fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
         // A certificate that cannot be parsed is skipped.
@@ -51,19 +49,16 @@ impl Trust {
     }
 
     /// The certificates that are trusted.
-    #[must_use]
     pub fn certificates(&self) -> &[CertificateDer<'static>] {
         &self.certificates
     }
 
     /// The TLS configuration for a client without a client certificate.
-    #[must_use]
     pub fn into_client_config(self) -> ClientConfig {
         self.into_builder().with_no_client_auth()
     }
 
     /// A TLS configuration builder, to which a client certificate can be added.
-    #[must_use]
     pub fn into_builder(self) -> ConfigBuilder<ClientConfig, WantsClientCert> {
         ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()

@@ -8,7 +8,6 @@ use std::process::{Child, Command, Stdio};
 ///
 /// # Panics
 /// When it does not start, or ends before it has logged the address of its metrics.
-#[must_use]
 pub fn served_metrics(program: &str, arguments: &[&str]) -> String {
     let child = Command::new(program)
         .args(arguments)

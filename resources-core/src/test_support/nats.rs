@@ -130,37 +130,31 @@ impl Nats {
     }
 
     /// Its URL, without credentials.
-    #[must_use]
     pub fn url(&self) -> String {
         format!("nats://127.0.0.1:{}", self.port)
     }
 
     /// Its URL for a user.
-    #[must_use]
     pub fn url_of(&self, user: &str, password: &str) -> String {
         format!("nats://{user}:{password}@127.0.0.1:{}", self.port)
     }
 
     /// The port it listens on.
-    #[must_use]
     pub const fn port(&self) -> u16 {
         self.port
     }
 
     /// The directory with its data and its configuration, `nats.conf`.
-    #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 
     /// The id of its process.
-    #[must_use]
     pub fn process_id(&self) -> u32 {
         self.server.group()
     }
 
     /// What it has logged, over all its starts.
-    #[must_use]
     pub fn log(&self) -> String {
         std::fs::read_to_string(self.folder.join("out")).unwrap_or_default()
     }

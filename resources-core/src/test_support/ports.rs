@@ -48,7 +48,6 @@ fn listen(port: u16) -> Option<TcpListener> {
 ///
 /// # Panics
 /// When none is free.
-#[must_use]
 pub fn free_port() -> u16 {
     static RESERVED: Mutex<Reserved> = Mutex::new(Reserved::new());
     RESERVED.lock().unwrap_or_else(PoisonError::into_inner).next()

@@ -71,13 +71,11 @@ impl Proxy {
     }
 
     /// The port it listens on.
-    #[must_use]
     pub const fn port(&self) -> u16 {
         self.port
     }
 
     /// URL of the broker behind it; `query` such as `?heartbeat=2`.
-    #[must_use]
     pub fn url(&self, query: &str) -> String {
         format!("amqp://guest:guest@127.0.0.1:{}/%2f{query}", self.port)
     }
@@ -86,7 +84,6 @@ impl Proxy {
     ///
     /// # Panics
     /// Never: no code panics while it holds the lock.
-    #[must_use]
     pub fn accepted(&self) -> Vec<Instant> {
         self.accepted.lock().expect("no panic while it is held").clone()
     }

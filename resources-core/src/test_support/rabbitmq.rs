@@ -151,7 +151,6 @@ impl RabbitMq {
     ///
     /// # Panics
     /// When there is none.
-    #[must_use]
     pub fn attach(folder: &Path) -> Self {
         let text = std::fs::read_to_string(folder.join(PORTS_FILE)).expect("a node's folder");
         let mut ports = text.split(' ').map(|port| port.parse().expect("a port"));
@@ -168,31 +167,26 @@ impl RabbitMq {
     }
 
     /// The node's directory, with which other processes [`attach`](Self::attach).
-    #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 
     /// URL of the node, as its first user.
-    #[must_use]
     pub fn url(&self) -> String {
         self.url_of("guest", "guest")
     }
 
     /// URL of the node for another user.
-    #[must_use]
     pub fn url_of(&self, user: &str, password: &str) -> String {
         format!("amqp://{user}:{password}@127.0.0.1:{}/%2f", self.port)
     }
 
     /// URL of the node over TLS, for a node started with TLS.
-    #[must_use]
     pub fn tls_url(&self) -> String {
         format!("amqps://guest:guest@localhost:{}/%2f", self.tls_port.unwrap_or_default())
     }
 
     /// The port it listens on.
-    #[must_use]
     pub const fn port(&self) -> u16 {
         self.port
     }
@@ -201,7 +195,6 @@ impl RabbitMq {
     ///
     /// # Panics
     /// When it was never started.
-    #[must_use]
     pub fn process_id(&self) -> u32 {
         let text = std::fs::read_to_string(self.folder.join("pid")).expect("a node that runs");
         text.trim().parse().expect("a process id")
@@ -236,7 +229,6 @@ impl RabbitMq {
     }
 
     /// The number that `rabbitmqctl list_queues` shows for `queue` in `column`, if it shows one.
-    #[must_use]
     pub fn count(&self, queue: &str, column: &str) -> Option<u64> {
         let count = self.evaluate(&format!(
             "case rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, <<{queue:?}>>)) of \
@@ -314,7 +306,6 @@ impl RabbitMq {
     }
 
     /// The name of the node in its cluster.
-    #[must_use]
     pub fn node(&self) -> String {
         format!("resources-{}@localhost", self.port)
     }

@@ -28,7 +28,6 @@ pub struct VirtualHost(String);
 
 impl VirtualHost {
     /// Creates a virtual host on the shared node, with all permissions for `guest`.
-    #[must_use]
     #[expect(clippy::new_without_default, reason = "each call creates another one on the node")]
     pub fn new() -> Self {
         let name = unique_exchange();
@@ -39,20 +38,17 @@ impl VirtualHost {
     }
 
     /// Its URL for `guest`.
-    #[must_use]
     pub fn url(&self) -> String {
         self.url_of("guest", "guest")
     }
 
     /// Its URL for another user.
-    #[must_use]
     pub fn url_of(&self, user: &str, password: &str) -> String {
         format!("amqp://{user}:{password}@127.0.0.1:{}/{}", shared_node().port(), self.0)
     }
 
     /// Creates a user with a unique name, the password `secret`, and these permissions to
     /// configure, write and read. Returns the name.
-    #[must_use]
     pub fn add_user(&self, rights: [&str; 3]) -> String {
         let user = unique_exchange();
         shared_node().add_user(&user, "secret");
@@ -61,7 +57,6 @@ impl VirtualHost {
     }
 
     /// How many of its connections have a name that ends with `end`.
-    #[must_use]
     pub fn count_connections(&self, end: &str) -> u64 {
         let count = shared_node().evaluate(&format!(
             "length([Name || [{{vhost, {}}}, {{_, Properties}}] \

@@ -5,7 +5,6 @@ use crate::contract::{AlertMessage, List};
 use crate::metric::MetricName;
 
 /// The display name of the host or check that `alert` belongs to, or else its name.
-#[must_use]
 pub fn owner_name(alert: &AlertMessage) -> &str {
     let subject = Subject::of(alert);
     match &alert.display_name {
@@ -38,7 +37,6 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
 }
 
 /// The name of an item whose list has no `item_title`, such as `UPS rack`.
-#[must_use]
 pub fn item_name(kind: &str, name: &str) -> String {
     format!("{} {name}", spelled(kind))
 }

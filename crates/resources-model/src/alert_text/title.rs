@@ -7,7 +7,6 @@ use crate::contract::{AlertKind, AlertMessage, EndReason};
 use crate::text::plain_line;
 
 /// The title of `alert`, such as `nightly-backup failed on web1`.
-#[must_use]
 pub fn title(alert: &AlertMessage) -> String {
     let (words, progress) = (short_words(alert), alert.progress());
     let subject = subject_with_host(&words);
@@ -34,7 +33,6 @@ pub fn title(alert: &AlertMessage) -> String {
 }
 
 /// The title of `alert` as a recurring problem, such as `web1 keeps going offline`.
-#[must_use]
 pub fn recurring_title(alert: &AlertMessage) -> String {
     let words = short_words(alert);
     plain_line(&capitalized(format!("{} {}", subject_with_host(&words), recurring(&words)), alert))

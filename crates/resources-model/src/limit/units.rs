@@ -75,7 +75,6 @@ fn one(unit: &str) -> Option<String> {
 
 impl Unit {
     /// The unit that is written `text`.
-    #[must_use]
     pub fn new(text: &str) -> Self {
         Self { text: text.into(), scale: Scale::of_limit(text) }
     }
@@ -111,7 +110,6 @@ impl Conversion {
     }
 
     /// Converts `value`.
-    #[must_use]
     pub fn of(self, value: f64) -> f64 {
         value * self.0 / self.1
     }

@@ -70,7 +70,6 @@ impl Changes {
 }
 
 /// Whether a service is accepting requests in `folder`.
-#[must_use]
 pub fn is_attended(folder: &Path) -> bool {
     // Probe one at a time, or one caller would mistake another caller's lock for a service's.
     static ASKING: Mutex<()> = Mutex::new(());

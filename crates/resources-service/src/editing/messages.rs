@@ -33,7 +33,6 @@ impl Part {
     pub const ALL: [Self; 5] = [Self::Rules, Self::Checks, Self::Levels, Self::Hosts, Self::Status];
 
     /// The part's name in API routes, which is also the name of its directory.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Rules => "rules",
@@ -45,13 +44,11 @@ impl Part {
     }
 
     /// The name of the dashboard's file in the part's directory.
-    #[must_use]
     pub fn file_name(self) -> String {
         format!("{}.toml", self.name())
     }
 
     /// The program that applies the part.
-    #[must_use]
     pub const fn service(self) -> &'static str {
         match self {
             Self::Rules => "resources-observer",
@@ -264,7 +261,6 @@ pub struct State {
 
 impl State {
     /// The id of the last change, or 0.
-    #[must_use]
     pub fn revision(&self) -> u64 {
         self.changes.last().map_or(0, |change| change.id)
     }

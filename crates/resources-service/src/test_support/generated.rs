@@ -69,7 +69,6 @@ pub struct Page(String);
 
 impl Page {
     /// A page with nothing but its title.
-    #[must_use]
     pub fn new(title: &str) -> Self {
         Self(format!("<!-- {NOTICE} -->\n\n# {title}\n"))
     }
@@ -113,7 +112,6 @@ impl Page {
 }
 
 /// `text` as code; empty if it is empty.
-#[must_use]
 pub fn code(text: impl AsRef<str>) -> String {
     match text.as_ref() {
         "" => String::new(),
@@ -127,14 +125,12 @@ pub fn codes(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
 }
 
 /// A link to a heading on the same page, with the anchor that GitHub gives it.
-#[must_use]
 pub fn link(heading: &str) -> String {
     let kept = heading.chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
     format!("[{heading}](#{})", kept.collect::<String>().to_lowercase().replace(' ', "-"))
 }
 
 /// Escapes `<` and `*` outside of backticks, so that they stay visible in Markdown.
-#[must_use]
 pub fn escaped(text: &str) -> String {
     let parts = text.split('`').enumerate().map(|(at, part)| match at % 2 {
         0 => part.replace('<', "&lt;").replace('*', "\\*"),

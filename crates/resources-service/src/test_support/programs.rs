@@ -6,7 +6,6 @@ use super::skip;
 
 /// The path of `program`. If it is missing, the test is reported as skipped, because some systems
 /// have no package for it. On Debian and in CI the test fails instead.
-#[must_use]
 pub fn installed(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
