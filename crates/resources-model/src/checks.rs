@@ -204,14 +204,14 @@ impl Reach {
         if !list.is_whole() || list.items.iter().any(passes) || failed().count() < 2 {
             return Self::Works;
         }
-        let was_answered = |item: &Item| {
+        let has_responded = |item: &Item| {
             [Number::Connect, Number::Answer].iter().any(|number| number.of(list, item).is_some())
                 || item.text.as_deref() == Some(REFUSED)
         };
         let mut hosts = failed().map(|item| item.facts.get(TARGET).map(|it| host_of_target(it)));
         let is_one_host =
             hosts.next().flatten().is_some_and(|first| hosts.all(|host| host == Some(first)));
-        if is_one_host || failed().any(was_answered) { Self::AllFail } else { Self::CutOff }
+        if is_one_host || failed().any(has_responded) { Self::AllFail } else { Self::CutOff }
     }
 }
 

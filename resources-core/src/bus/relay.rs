@@ -126,12 +126,13 @@ async fn open_socket(
         };
         format!("no TLS to the relay at {via}: {reason}{remedy}")
     })?;
-    let answer = in_time(http::ask(&mut socket, &http::upgrade_request(via, &headers))).await;
-    let answer = answer.map_err(|reason| format!("the relay at {via}: {reason}"))?;
-    match answer.relay_problem() {
+    let response =
+        in_time(http::send_request(&mut socket, &http::upgrade_request(via, &headers))).await;
+    let response = response.map_err(|reason| format!("the relay at {via}: {reason}"))?;
+    match response.relay_problem() {
         None => Ok(socket),
         Some(problem) => {
-            Err(format!("the relay at {via} responds with {}: {problem}", answer.status))
+            Err(format!("the relay at {via} responds with {}: {problem}", response.status))
         }
     }
 }
@@ -145,10 +146,11 @@ async fn reach(via: &Via, proxy: Option<&Proxy>) -> Result<TcpStream, String> {
     let Some(proxy) = proxy else { return tcp };
     let failed = |reason: String| format!("the proxy {first} of HTTPS_PROXY: {reason}");
     let mut tcp = tcp.map_err(failed)?;
-    let answer = in_time(http::ask(&mut tcp, &proxy.request(&via.host))).await.map_err(failed)?;
-    match answer.proxy_problem() {
+    let response =
+        in_time(http::send_request(&mut tcp, &proxy.request(&via.host))).await.map_err(failed)?;
+    match response.proxy_problem() {
         None => Ok(tcp),
-        Some(problem) => Err(failed(format!("it responds with {}: {problem}", answer.status))),
+        Some(problem) => Err(failed(format!("it responds with {}: {problem}", response.status))),
     }
 }
 
@@ -163,8 +165,8 @@ async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> Result<T, Stri
 #[cfg(any(test, fuzzing))]
 pub(crate) fn read_any(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
-    if let Some(answer) = http::Answer::parse(&text) {
-        drop((answer.relay_problem(), answer.proxy_problem()));
+    if let Some(response) = http::ResponseHead::parse(&text) {
+        drop((response.relay_problem(), response.proxy_problem()));
     }
     drop((Via::parse(&text), super::via::header_lines(&text), Proxy::parse(&text)));
     for name in ["hub.example.com", "192.0.2.1", "2001:db8::1"] {

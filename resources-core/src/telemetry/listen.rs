@@ -78,21 +78,21 @@ async fn accept(listener: TcpListener) {
 async fn serve(stream: TcpStream) {
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(HEAD_LIMIT).max_buf_size(MAX_HEAD_BYTES);
-    let answer_all = service_fn(async |request| Ok::<_, Infallible>(answer(&request)));
-    let connection = http.serve_connection(TokioIo::new(stream), answer_all);
+    let service = service_fn(async |request| Ok::<_, Infallible>(handle(&request)));
+    let connection = http.serve_connection(TokioIo::new(stream), service);
     if let Ok(Err(error)) = timeout(LIFETIME, connection).await {
         tracing::debug!(%error, "a connection for metrics ended early");
     }
 }
 
-fn answer(request: &Request<Incoming>) -> Response<Full<Bytes>> {
+fn handle(request: &Request<Incoming>) -> Response<Full<Bytes>> {
     if request.uri().path() != "/metrics" {
         return respond(StatusCode::NOT_FOUND, "only /metrics exists here\n");
     }
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
-        let mut refusal = respond(StatusCode::METHOD_NOT_ALLOWED, "use GET\n");
-        refusal.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
-        return refusal;
+        let mut response = respond(StatusCode::METHOD_NOT_ALLOWED, "use GET\n");
+        response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
+        return response;
     }
     respond(StatusCode::OK, metrics::render())
 }

@@ -96,7 +96,7 @@ impl RabbitMq {
         this.ctl(&["stop_app"]);
         this.ctl(&["join_cluster", &first.node()]);
         this.ctl(&["start_app"]);
-        this.wait_until_it_answers();
+        this.wait_until_it_responds();
         this
     }
 
@@ -262,7 +262,7 @@ impl RabbitMq {
         let mut command = self.server.command(&script("rabbitmq-server"));
         self.environment(&mut command);
         self.server.start(command);
-        self.wait_until_it_answers();
+        self.wait_until_it_responds();
     }
 
     /// Runs `rabbitmqctl` on the node, and returns its output.
@@ -328,11 +328,11 @@ impl RabbitMq {
     }
 
     /// Polls the port, because nothing announces an open port to another process.
-    fn wait_until_it_answers(&self) {
+    fn wait_until_it_responds(&self) {
         let begun = Instant::now();
         // The listener for TLS starts after the plain one.
         let accepts = |port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok();
-        while !(answers(self.port) && self.tls_port.is_none_or(accepts)) {
+        while !(responds(self.port) && self.tls_port.is_none_or(accepts)) {
             assert!(
                 begun.elapsed() < START_LIMIT,
                 "RabbitMQ did not answer within {START_LIMIT:?}: {}",
@@ -345,13 +345,13 @@ impl RabbitMq {
 
 /// Whether a broker, not just a socket, listens at `port`. A broker responds to a wrong protocol
 /// header with the right one.
-fn answers(port: u16) -> bool {
+fn responds(port: u16) -> bool {
     let Ok(mut tcp) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)) else { return false };
-    let mut answer = [0; 4];
+    let mut response = [0; 4];
     tcp.set_read_timeout(Some(Duration::from_secs(5))).is_ok()
         && tcp.write_all(b"AMQP\x00\x00\x00\x00").is_ok()
-        && tcp.read_exact(&mut answer).is_ok()
-        && &answer == b"AMQP"
+        && tcp.read_exact(&mut response).is_ok()
+        && &response == b"AMQP"
 }
 
 fn script(name: &str) -> PathBuf {

@@ -18,10 +18,10 @@ fn bus(server: &Nats) -> Bus {
 /// Sends a request to JetStream as an operator would, and returns the successful response.
 async fn operate(server: &Nats, request: &str, body: Value) -> Value {
     let body = if body.is_null() { String::new() } else { body.to_string() };
-    let answer = server.client().await.request(format!("$JS.API.{request}"), body.into()).await;
-    let answer: Value = serde_json::from_slice(&answer.unwrap().payload).unwrap();
-    assert!(answer["error"].is_null(), "{request}: {answer}");
-    answer
+    let response = server.client().await.request(format!("$JS.API.{request}"), body.into()).await;
+    let response: Value = serde_json::from_slice(&response.unwrap().payload).unwrap();
+    assert!(response["error"].is_null(), "{request}: {response}");
+    response
 }
 
 /// Changes one setting of a stream.

@@ -53,13 +53,13 @@ fn a_location_may_be_cut_off_when_several_hosts_do_not_answer() {
     assert_eq!(Reach::of(&list(&[(a, Failed), (a_ssh, Failed)])), Reach::AllFail);
     assert_eq!(Reach::of(&list(&[(a, Failed), (b, Failed), (b, Ok)])), Reach::Works);
     assert_eq!(Reach::of(&list(&[(a, Failed), (b, Unknown)])), Reach::Works);
-    let mut answered = list(&[(a, Failed), (b, Failed)]);
-    answered.items[0].values = vec![Some(3.0), Some(1.0), Some(1.0)];
-    assert_eq!(Reach::of(&answered), Reach::AllFail);
-    answered.items[0] = Item::new("c0").with_state(Failed).with_text(REFUSED);
-    assert_eq!(Reach::of(&answered), Reach::AllFail);
-    answered.items[0] = Item::new("c0").with_state(Unknown).with_text(DISCONNECTED);
-    assert_eq!(Reach::of(&answered), Reach::Disconnected);
+    let mut responded = list(&[(a, Failed), (b, Failed)]);
+    responded.items[0].values = vec![Some(3.0), Some(1.0), Some(1.0)];
+    assert_eq!(Reach::of(&responded), Reach::AllFail);
+    responded.items[0] = Item::new("c0").with_state(Failed).with_text(REFUSED);
+    assert_eq!(Reach::of(&responded), Reach::AllFail);
+    responded.items[0] = Item::new("c0").with_state(Unknown).with_text(DISCONNECTED);
+    assert_eq!(Reach::of(&responded), Reach::Disconnected);
 }
 
 #[test]

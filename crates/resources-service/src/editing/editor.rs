@@ -106,7 +106,7 @@ struct Editor<F> {
 impl<F: Editable> Editor<F> {
     async fn run(mut self, mut own: watch::Receiver<Own>, settings: watch::Sender<F::Settings>) {
         loop {
-            let asked = async {
+            let next_request = async {
                 match &self.desk {
                     Some(desk) => desk.next().await,
                     None => pending().await,
@@ -125,7 +125,7 @@ impl<F: Editable> Editor<F> {
                     loaded.map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
-                (request, reply) = asked => self.answer(request, reply, &settings),
+                (request, reply) = next_request => self.handle_request(request, reply, &settings),
             }
         }
     }
@@ -273,7 +273,12 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    fn answer(&mut self, request: Request, reply: Reply, settings: &watch::Sender<F::Settings>) {
+    fn handle_request(
+        &mut self,
+        request: Request,
+        reply: Reply,
+        settings: &watch::Sender<F::Settings>,
+    ) {
         let changed = match request {
             Request::Trial { name, edits } => return self.trial(&name, &edits, reply),
             Request::Undo { by, id, part_of } => {
@@ -285,12 +290,12 @@ impl<F: Editable> Editor<F> {
                 })
             }
         };
-        let answer = changed.map_or_else(Answer::Refused, |(change, changed)| {
+        let response = changed.map_or_else(Answer::Refused, |(change, changed)| {
             settings.send_replace(changed);
             Answer::Changed(secrets::hide_in_change::<F>(&change))
         });
         self.publish();
-        reply.send(&answer);
+        reply.send(&response);
     }
 
     fn change(

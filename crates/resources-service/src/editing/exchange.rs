@@ -16,12 +16,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::Notify;
 
-use super::files::{self, read_shared, write_passing};
+use super::files::{self, read_shared, write_volatile};
 use crate::atomic_file::NEXT;
 use crate::{FileWatch, lock};
 
-const ASK: &str = ".ask-";
-const ANSWER: &str = ".answer-";
+const REQUEST_PREFIX: &str = ".ask-";
+const RESPONSE_PREFIX: &str = ".answer-";
 const DESK: &str = ".desk";
 const STATE: &str = ".state";
 
@@ -72,8 +72,8 @@ impl Changes {
 /// Whether a service is accepting requests in `folder`.
 pub fn is_attended(folder: &Path) -> bool {
     // Probe one at a time, or one caller would mistake another caller's lock for a service's.
-    static ASKING: Mutex<()> = Mutex::new(());
-    let _alone = ASKING.lock().unwrap_or_else(PoisonError::into_inner);
+    static PROBING: Mutex<()> = Mutex::new(());
+    let _alone = PROBING.lock().unwrap_or_else(PoisonError::into_inner);
     let Ok(desk) = files::open(&folder.join(DESK)) else { return false };
     let is_held = matches!(desk.try_lock(), Err(TryLockError::WouldBlock));
     // Unlock explicitly: a child process that is starting may have inherited the file and its lock.
@@ -104,18 +104,19 @@ pub async fn ask<A: DeserializeOwned>(
     }
     let changes = Changes::new(folder)?;
     let id = format!("{:016x}", fastrand::u64(..));
-    let [asked, answered] = [ASK, ANSWER].map(|kind| Removed(folder.join(format!("{kind}{id}"))));
-    write_json(&asked.0, request)?;
-    let answer = async {
+    let [request_file, response_file] =
+        [REQUEST_PREFIX, RESPONSE_PREFIX].map(|kind| Removed(folder.join(format!("{kind}{id}"))));
+    write_json(&request_file.0, request)?;
+    let response = async {
         loop {
-            match read_json(&answered.0)? {
-                Some(answer) => return Ok(answer),
+            match read_json(&response_file.0)? {
+                Some(response) => return Ok(response),
                 None => changes.next().await,
             }
         }
     };
-    tokio::time::timeout(limit, answer).await.unwrap_or_else(|_| {
-        Err(fs::remove_file(&asked.0).map_or(Unanswered::Late, |()| Unanswered::Nobody))
+    tokio::time::timeout(limit, response).await.unwrap_or_else(|_| {
+        Err(fs::remove_file(&request_file.0).map_or(Unanswered::Late, |()| Unanswered::Nobody))
     })
 }
 
@@ -180,7 +181,7 @@ impl Desk {
     /// # Errors
     /// If the file cannot be written.
     pub fn publish(&self, state: &impl Serialize) -> io::Result<()> {
-        write_passing(
+        write_volatile(
             &self.folder.join(STATE),
             lock(&self.state).insert(serde_json::to_vec(state)?),
         )
@@ -215,7 +216,7 @@ impl Desk {
     fn restore(&self) -> io::Result<()> {
         let seat = Seat::open(&self.folder)?;
         if let Some(state) = &*lock(&self.state) {
-            write_passing(&self.folder.join(STATE), state)?;
+            write_volatile(&self.folder.join(STATE), state)?;
         }
         *lock(&self.seat) = seat;
         self.attend()
@@ -226,16 +227,17 @@ impl Desk {
             let name = entry.file_name().into_string().ok()?;
             let age = entry.metadata().and_then(|found| found.modified()).ok()?.elapsed();
             if age.is_ok_and(|age| age > ABANDONED_AFTER) {
-                if [ASK, ANSWER, NEXT].iter().any(|kind| name.starts_with(kind)) {
+                if [REQUEST_PREFIX, RESPONSE_PREFIX, NEXT].iter().any(|kind| name.starts_with(kind))
+                {
                     fs::remove_file(entry.path()).ok();
                 }
                 return None;
             }
-            let id = name.strip_prefix(ASK)?;
+            let id = name.strip_prefix(REQUEST_PREFIX)?;
             let request = read_json(&entry.path());
             fs::remove_file(entry.path()).ok()?;
             let request = request.inspect_err(|error| tracing::warn!("skipped a request: {error}"));
-            Some((request.ok()??, Reply(self.folder.join(format!("{ANSWER}{id}")))))
+            Some((request.ok()??, Reply(self.folder.join(format!("{RESPONSE_PREFIX}{id}")))))
         })
     }
 }
@@ -246,8 +248,8 @@ pub struct Reply(PathBuf);
 
 impl Reply {
     /// Writes the response. A failure is only logged.
-    pub fn send(self, answer: &impl Serialize) {
-        if let Err(error) = write_json(&self.0, answer) {
+    pub fn send(self, response: &impl Serialize) {
+        if let Err(error) = write_json(&self.0, response) {
             tracing::warn!(
                 "cannot write the response for the dashboard in {}: {error}",
                 self.0.display()
@@ -257,7 +259,7 @@ impl Reply {
 }
 
 fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
-    write_passing(path, &serde_json::to_vec(value)?)
+    write_volatile(path, &serde_json::to_vec(value)?)
 }
 
 fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {

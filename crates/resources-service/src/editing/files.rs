@@ -68,6 +68,6 @@ pub fn write_shared(path: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 /// Like [`write_shared`], for a file that need not survive a power cut.
-pub(super) fn write_passing(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(super) fn write_volatile(path: &Path, bytes: &[u8]) -> io::Result<()> {
     atomic_file::write_volatile(path, bytes, MODE)
 }

@@ -355,8 +355,8 @@ async fn a_trial_stores_nothing() {
     let service = Service::start("");
     let request =
         Request::Trial { name: "a".into(), edits: vec![edit("hook.a.server", json!("s"))] };
-    let answer: Answer = exchange::ask(&service.folder(), &request, PATIENCE).await.unwrap();
-    assert_eq!(answer, Answer::Tried(Ok("s".into())));
+    let response: Answer = exchange::ask(&service.folder(), &request, PATIENCE).await.unwrap();
+    assert_eq!(response, Answer::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
     assert_eq!(service.state().page, json!({}));
 }
@@ -371,8 +371,8 @@ async fn a_request_that_nobody_takes_is_withdrawn() {
     assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::Nobody)));
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "only the desk");
     let taken = async { drop(desk.next::<String>().await) };
-    let (answer, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
-    assert!(matches!(answer, Err(Unanswered::Late)), "{answer:?}");
+    let (response, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
+    assert!(matches!(response, Err(Unanswered::Late)), "{response:?}");
 }
 
 #[test]

@@ -30,7 +30,7 @@ use crate::bus::{Names, Pattern, Position, Source, Start};
 const REREAD_LIMIT: Duration = Duration::from_secs(10);
 
 /// How long the broker may take to respond to a request, or to deliver once it has responded.
-const ANSWER_LIMIT: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// One session, as the link hands it to the reader.
 #[derive(Debug)]
@@ -195,8 +195,8 @@ impl ConsumeWorker {
         let mut delivered = timeout(REREAD_LIMIT, consumer.next()).await;
         if delivered.is_err() {
             // A dead link looks the same as an empty stream, so check that the broker responds.
-            check_that_it_answers(connection).await?;
-            delivered = timeout(ANSWER_LIMIT, consumer.next()).await;
+            check_responsive(connection).await?;
+            delivered = timeout(RESPONSE_TIMEOUT, consumer.next()).await;
         }
         let first = match delivered {
             Ok(Some(delivery)) => delivery?,
@@ -239,9 +239,9 @@ pub(super) fn consumer_ended() -> SessionError {
 }
 
 /// Checks that the broker responds, with a request that needs no permission.
-async fn check_that_it_answers(connection: &Connection) -> Result<(), SessionError> {
-    match timeout(ANSWER_LIMIT, connection.create_channel()).await {
-        Ok(answer) => answer.map(drop).map_err(SessionError::from),
+async fn check_responsive(connection: &Connection) -> Result<(), SessionError> {
+    match timeout(RESPONSE_TIMEOUT, connection.create_channel()).await {
+        Ok(response) => response.map(drop).map_err(SessionError::from),
         Err(_) => Err(SessionError::unreachable("the broker does not respond")),
     }
 }

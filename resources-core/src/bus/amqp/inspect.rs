@@ -46,7 +46,7 @@ pub(in crate::bus) struct Inspector {
 }
 
 /// The broker's response to a request that it may refuse.
-enum Answer<T> {
+enum BrokerResponse<T> {
     Done(T),
     /// Refused with this code and message. The channel is then closed.
     Refused(AMQPSoftError, String),
@@ -98,18 +98,18 @@ impl Inspector {
         queue_arguments: Option<&FieldTable>,
     ) -> Result<PartState, InspectError> {
         let presence = match self.declare(&name, queue_arguments, true).await? {
-            Answer::Done((messages, consumers)) => {
+            BrokerResponse::Done((messages, consumers)) => {
                 let declaration = match self.declare(&name, queue_arguments, false).await? {
-                    Answer::Done(_) => Declaration::Same,
-                    Answer::Refused(AMQPSoftError::ACCESSREFUSED, words) => {
+                    BrokerResponse::Done(_) => Declaration::Same,
+                    BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words) => {
                         Declaration::Forbidden(words)
                     }
-                    Answer::Refused(_, words) => Declaration::Different(words),
+                    BrokerResponse::Refused(_, words) => Declaration::Different(words),
                 };
                 Presence::There { messages, consumers, declaration }
             }
-            Answer::Refused(AMQPSoftError::NOTFOUND, _) => Presence::Missing,
-            Answer::Refused(_, words) => Presence::Hidden(words),
+            BrokerResponse::Refused(AMQPSoftError::NOTFOUND, _) => Presence::Missing,
+            BrokerResponse::Refused(_, words) => Presence::Hidden(words),
         };
         Ok(PartState { part, name, presence })
     }
@@ -121,7 +121,7 @@ impl Inspector {
         name: &str,
         queue_arguments: Option<&FieldTable>,
         passive: bool,
-    ) -> Result<Answer<(u32, u32)>, InspectError> {
+    ) -> Result<BrokerResponse<(u32, u32)>, InspectError> {
         let channel = self.channel().await?;
         let declared = if let Some(arguments) = queue_arguments {
             let options = QueueDeclareOptions { passive, durable: true, ..Default::default() };
@@ -135,21 +135,23 @@ impl Inspector {
             // A refusal closes the channel, but after a success it would stay open.
             channel.close(200, "OK".into()).await.map_err(broken)?;
         }
-        answer(declared)
+        to_response(declared)
     }
 
     pub(in crate::bus) async fn backlog(&self) -> Result<Option<Backlog>, InspectError> {
         match self.declare(&self.names.measures(), Some(&FieldTable::default()), true).await? {
-            Answer::Done((measures, consumers)) => Ok(Some(Backlog { measures, consumers })),
-            Answer::Refused(AMQPSoftError::NOTFOUND, _) => Ok(None),
-            Answer::Refused(_, words) => Err(InspectError::Refused(words)),
+            BrokerResponse::Done((measures, consumers)) => {
+                Ok(Some(Backlog { measures, consumers }))
+            }
+            BrokerResponse::Refused(AMQPSoftError::NOTFOUND, _) => Ok(None),
+            BrokerResponse::Refused(_, words) => Err(InspectError::Refused(words)),
         }
     }
 
     pub(in crate::bus) async fn rejected_count(&self) -> Result<Option<u32>, InspectError> {
         match self.declare(&self.names.rejected(), Some(&FieldTable::default()), true).await? {
-            Answer::Done((messages, _)) => Ok(Some(messages)),
-            Answer::Refused(..) => Ok(None),
+            BrokerResponse::Done((messages, _)) => Ok(Some(messages)),
+            BrokerResponse::Refused(..) => Ok(None),
         }
     }
 
@@ -167,8 +169,8 @@ impl Inspector {
             ExchangeUnbindOptions::default(),
             FieldTable::default(),
         );
-        Ok(match answer(unbound.await)? {
-            Answer::Refused(AMQPSoftError::ACCESSREFUSED, words)
+        Ok(match to_response(unbound.await)? {
+            BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words)
                 if words.contains(&format!("'{exchange}'")) =>
             {
                 Right::Denied(words)
@@ -196,10 +198,10 @@ impl Inspector {
                 );
                 confirm.await?.await
             };
-            Ok(match answer(published.await)? {
-                Answer::Done(_) => Flow::Free,
-                Answer::Refused(AMQPSoftError::ACCESSREFUSED, words) => Flow::Denied(words),
-                Answer::Refused(_, words) => return Err(InspectError::Unreachable(words)),
+            Ok(match to_response(published.await)? {
+                BrokerResponse::Done(_) => Flow::Free,
+                BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words) => Flow::Denied(words),
+                BrokerResponse::Refused(_, words) => return Err(InspectError::Unreachable(words)),
             })
         };
         let held_back = async {
@@ -235,9 +237,9 @@ impl Inspector {
             BasicConsumeOptions::default(),
             table([("x-stream-offset", text("last"))]),
         );
-        let mut consumer = match answer(consumer.await)? {
-            Answer::Done(consumer) => consumer,
-            Answer::Refused(_, words) => return Ok(Glimpse::Denied(words)),
+        let mut consumer = match to_response(consumer.await)? {
+            BrokerResponse::Done(consumer) => consumer,
+            BrokerResponse::Refused(_, words) => return Ok(Glimpse::Denied(words)),
         };
         let mut seen = Vec::new();
         while seen.len() < most
@@ -265,11 +267,13 @@ fn broken(error: lapin::Error) -> InspectError {
 }
 
 /// Separates the refusal of one request from a broken connection.
-fn answer<T>(outcome: lapin::Result<T>) -> Result<Answer<T>, InspectError> {
+fn to_response<T>(outcome: lapin::Result<T>) -> Result<BrokerResponse<T>, InspectError> {
     match outcome {
-        Ok(done) => Ok(Answer::Done(done)),
+        Ok(done) => Ok(BrokerResponse::Done(done)),
         Err(error) => match protocol_error(&error) {
-            Some(AMQPErrorKind::Soft(code)) => Ok(Answer::Refused(code.clone(), reason(&error))),
+            Some(AMQPErrorKind::Soft(code)) => {
+                Ok(BrokerResponse::Refused(code.clone(), reason(&error)))
+            }
             _ => Err(broken(error)),
         },
     }

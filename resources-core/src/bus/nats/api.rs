@@ -17,7 +17,7 @@ use super::connection::{Connection, RequestError};
 use crate::bus::session::SessionError;
 
 /// How long the server may take to reply.
-const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How often a request is sent again in a cluster, which drops requests while it elects a leader.
 const REPEAT_EVERY: Duration = Duration::from_secs(1);
@@ -45,12 +45,12 @@ pub(super) struct Failure {
 
 impl Failure {
     /// The error in the body of a reply, if it has one.
-    pub(super) fn in_answer(body: &[u8]) -> Option<Self> {
+    pub(super) fn in_reply(body: &[u8]) -> Option<Self> {
         #[derive(Deserialize)]
-        struct Answer {
+        struct ErrorReply {
             error: Option<Failure>,
         }
-        serde_json::from_slice::<Answer>(body).ok()?.error
+        serde_json::from_slice::<ErrorReply>(body).ok()?.error
     }
 }
 
@@ -141,9 +141,9 @@ pub(super) async fn call<T: DeserializeOwned>(
 ) -> Result<T, ApiError> {
     let subject = format!("$JS.API.{request}");
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
-    let answer = ask(connection, &subject, body);
+    let reply = send_until_replied(connection, &subject, body);
     let no_jetstream = || SessionError::Refused(NO_JETSTREAM.to_owned()).into();
-    let body = match timeout(ANSWER_LIMIT, answer).await {
+    let body = match timeout(REPLY_TIMEOUT, reply).await {
         Ok(Ok(body)) => body,
         Ok(Err(RequestError::Broken)) => return Err(connection.reason().into()),
         Ok(Err(RequestError::Denied)) => return Err(ApiError::Denied(connection.denial(&subject))),
@@ -154,7 +154,7 @@ pub(super) async fn call<T: DeserializeOwned>(
             return Err(SessionError::unreachable(reason).into());
         }
     };
-    match Failure::in_answer(&body) {
+    match Failure::in_reply(&body) {
         Some(failure) if NOT_ENABLED.contains(&failure.code) => Err(no_jetstream()),
         Some(failure) => Err(ApiError::Failed(request.to_owned(), failure)),
         None => serde_json::from_slice(&body).map_err(|error| unreadable(request, error)),
@@ -163,28 +163,32 @@ pub(super) async fn call<T: DeserializeOwned>(
 
 /// Sends a request and waits for the reply, without a timeout. In a cluster the request is repeated
 /// until a leader replies, which is safe because all our requests are idempotent.
-async fn ask(connection: &Connection, subject: &str, body: Bytes) -> Result<Bytes, RequestError> {
+async fn send_until_replied(
+    connection: &Connection,
+    subject: &str,
+    body: Bytes,
+) -> Result<Bytes, RequestError> {
     let once = || async {
         connection.send(subject.into(), None, body.clone(), |_| true).await?.body().await
     };
     if !connection.is_in_cluster() || !connection.has_jetstream() {
         return once().await;
     }
-    let (mut repeat, mut answers) = (interval(REPEAT_EVERY), FuturesUnordered::new());
+    let (mut repeat, mut replies) = (interval(REPEAT_EVERY), FuturesUnordered::new());
     loop {
         tokio::select! {
             biased;
-            Some(answer) = answers.next() => if !lacks_leader(&answer) {
-                return answer;
+            Some(reply) = replies.next() => if !lacks_leader(&reply) {
+                return reply;
             },
-            _ = repeat.tick() => answers.push(once()),
+            _ = repeat.tick() => replies.push(once()),
         }
     }
 }
 
-fn lacks_leader(answer: &Result<Bytes, RequestError>) -> bool {
-    match answer {
-        Ok(body) => Failure::in_answer(body).is_some_and(|failure| failure.code == NO_LEADER),
+fn lacks_leader(reply: &Result<Bytes, RequestError>) -> bool {
+    match reply {
+        Ok(body) => Failure::in_reply(body).is_some_and(|failure| failure.code == NO_LEADER),
         Err(error) => *error == RequestError::NoResponders,
     }
 }
@@ -240,8 +244,8 @@ pub(super) async fn streams_taking(
     connection: &Connection,
     subject: &str,
 ) -> Result<Vec<String>, ApiError> {
-    let answer: Value = call(connection, "STREAM.NAMES", &json!({ "subject": subject })).await?;
-    Ok(texts(&answer["streams"]).map(str::to_owned).collect())
+    let reply: Value = call(connection, "STREAM.NAMES", &json!({ "subject": subject })).await?;
+    Ok(texts(&reply["streams"]).map(str::to_owned).collect())
 }
 
 pub(super) async fn consumer(
@@ -291,9 +295,9 @@ pub(super) async fn message(
     sequence: u64,
 ) -> Result<Option<Stored>, ApiError> {
     let request = format!("STREAM.MSG.GET.{stream}");
-    let answer = find::<Value>(connection, &request, &json!({ "seq": sequence })).await?;
-    let Some(answer) = answer else { return Ok(None) };
-    let text = |field: &str| answer["message"][field].as_str().unwrap_or_default();
+    let reply = find::<Value>(connection, &request, &json!({ "seq": sequence })).await?;
+    let Some(reply) = reply else { return Ok(None) };
+    let text = |field: &str| reply["message"][field].as_str().unwrap_or_default();
     let bytes = |field| STANDARD.decode(text(field)).map_err(|error| unreadable(&request, error));
     let subject = text("subject").to_owned();
     Ok(Some(Stored { subject, headers: bytes("hdrs")?, body: bytes("data")?.into() }))

@@ -22,7 +22,7 @@ use crate::bus::session::SessionError;
 use crate::bus::{BusConfig, Names};
 
 /// The prefixes of subjects that we publish to without waiting for a reply.
-const UNANSWERED_PREFIXES: [&str; 2] = ["$JS.ACK.", "$JS.API.CONSUMER.MSG.NEXT."];
+const NO_REPLY_PREFIXES: [&str; 2] = ["$JS.ACK.", "$JS.API.CONSUMER.MSG.NEXT."];
 
 /// An authenticated connection. Clones share it, and it closes when the last one is dropped.
 #[derive(Debug, Clone)]
@@ -40,7 +40,7 @@ struct Inner {
     inbox: String,
     is_in_cluster: bool,
     state: Arc<State>,
-    _answering: AbortOnDropHandle<()>,
+    _dispatcher: AbortOnDropHandle<()>,
 }
 
 /// The state that is shared with the library's tasks.
@@ -62,12 +62,12 @@ struct Requests {
 #[derive(Debug)]
 struct Request {
     subject: Subject,
-    is_answer: IsAnswer,
+    is_reply: IsReply,
     caller: oneshot::Sender<Result<Bytes, RequestError>>,
 }
 
 /// Decides whether a body is the expected reply. Any subscriber of the subject may reply too.
-pub(super) type IsAnswer = fn(&[u8]) -> bool;
+pub(super) type IsReply = fn(&[u8]) -> bool;
 
 /// Why a request got no reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,13 +99,14 @@ impl Connection {
         let (name, noting) = (format!("{} {purpose}", config.application), Arc::clone(&state));
         let client = log_in(&access, &name, move |event| noting.note(event)).await?;
         let inbox = state.new_inbox();
-        let answers = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
-        let answering = AbortOnDropHandle::new(tokio::spawn(Arc::clone(&state).answer(answers)));
+        let replies = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
+        let dispatcher =
+            AbortOnDropHandle::new(tokio::spawn(Arc::clone(&state).dispatch_replies(replies)));
         let names = config.names.clone();
         let info = client.server_info();
         // A leaf node without a cluster reports its own name as the cluster's name.
         let is_in_cluster = info.cluster.is_some_and(|cluster| cluster != info.server_name);
-        let inner = Inner { client, names, inbox, is_in_cluster, state, _answering: answering };
+        let inner = Inner { client, names, inbox, is_in_cluster, state, _dispatcher: dispatcher };
         Ok(Self { inner: Arc::new(inner), may_declare: false })
     }
 
@@ -147,13 +148,13 @@ impl Connection {
         subject: Subject,
         headers: Option<HeaderMap>,
         payload: Bytes,
-        is_answer: IsAnswer,
-    ) -> Result<Answer<'_>, RequestError> {
+        is_reply: IsReply,
+    ) -> Result<PendingReply<'_>, RequestError> {
         let Inner { client, inbox, state, .. } = &*self.inner;
-        let answer = state.expect(subject.clone(), is_answer)?;
-        let reply = Some(format!("{inbox}.{}", answer.number).into());
+        let pending = state.expect(subject.clone(), is_reply)?;
+        let reply = Some(format!("{inbox}.{}", pending.number).into());
         match client.publish_message(OutboundMessage { subject, reply, payload, headers }).await {
-            Ok(()) => Ok(answer),
+            Ok(()) => Ok(pending),
             Err(error) => Err(match error.kind() {
                 PublishErrorKind::MaxPayloadExceeded => RequestError::TooLarge,
                 PublishErrorKind::InvalidSubject => RequestError::NoResponders,
@@ -240,7 +241,11 @@ impl State {
         format!("{}.{:016x}", self.inbox_prefix, fastrand::u64(..))
     }
 
-    fn expect(&self, subject: Subject, is_answer: IsAnswer) -> Result<Answer<'_>, RequestError> {
+    fn expect(
+        &self,
+        subject: Subject,
+        is_reply: IsReply,
+    ) -> Result<PendingReply<'_>, RequestError> {
         let mut requests = lock(&self.requests);
         if self.ended.borrow().is_some() {
             return Err(RequestError::Broken);
@@ -248,23 +253,24 @@ impl State {
         let (caller, receiver) = oneshot::channel();
         requests.sent += 1;
         let number = requests.sent;
-        requests.waiting.insert(number, Request { subject, is_answer, caller });
-        Ok(Answer { state: self, number, receiver })
+        requests.waiting.insert(number, Request { subject, is_reply, caller });
+        Ok(PendingReply { state: self, number, receiver })
     }
 
     /// Passes each reply to the caller of its request.
-    async fn answer(self: Arc<Self>, mut answers: Subscriber) {
-        while let Some(Message { subject, status, payload, .. }) = answers.next().await {
+    async fn dispatch_replies(self: Arc<Self>, mut replies: Subscriber) {
+        while let Some(Message { subject, status, payload, .. }) = replies.next().await {
             let number = subject.rsplit('.').next().and_then(|word| word.parse().ok());
-            let is_unheard = status == Some(StatusCode::NO_RESPONDERS);
+            let has_no_responders = status == Some(StatusCode::NO_RESPONDERS);
             let mut requests = lock(&self.requests);
             if let Some(Entry::Occupied(request)) =
                 number.map(|number| requests.waiting.entry(number))
-                && (is_unheard || (request.get().is_answer)(&payload))
+                && (has_no_responders || (request.get().is_reply)(&payload))
             {
-                let answer = if is_unheard { Err(RequestError::NoResponders) } else { Ok(payload) };
+                let reply =
+                    if has_no_responders { Err(RequestError::NoResponders) } else { Ok(payload) };
                 // The caller may have stopped waiting.
-                drop(request.remove().caller.send(answer));
+                drop(request.remove().caller.send(reply));
             }
         }
         self.end(connection_ended());
@@ -311,7 +317,7 @@ impl State {
     }
 
     fn deny(&self, subject: &str) {
-        if UNANSWERED_PREFIXES.iter().any(|prefix| subject.starts_with(prefix)) {
+        if NO_REPLY_PREFIXES.iter().any(|prefix| subject.starts_with(prefix)) {
             return self.end(SessionError::Refused(self.denial(subject)));
         }
         let mut requests = lock(&self.requests);
@@ -349,20 +355,20 @@ fn connection_ended() -> SessionError {
 
 /// The future reply to a request that was sent.
 #[derive(Debug)]
-pub(super) struct Answer<'a> {
+pub(super) struct PendingReply<'a> {
     state: &'a State,
     number: u64,
     receiver: oneshot::Receiver<Result<Bytes, RequestError>>,
 }
 
-impl Answer<'_> {
+impl PendingReply<'_> {
     /// Waits for the reply's body, without a timeout.
     pub(super) async fn body(mut self) -> Result<Bytes, RequestError> {
         (&mut self.receiver).await.unwrap_or(Err(RequestError::Broken))
     }
 }
 
-impl Drop for Answer<'_> {
+impl Drop for PendingReply<'_> {
     fn drop(&mut self) {
         if !self.receiver.is_terminated() {
             lock(&self.state.requests).waiting.remove(&self.number);

@@ -302,11 +302,11 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
     let subject = outgoing.subject.clone();
     let stored = outgoing.store(connection).map(move |stored| match stored {
         Ok(()) => Ok(claim),
-        Err(NotStored::Unanswered(RequestError::Broken)) => Err(connection.reason()),
-        Err(NotStored::Unanswered(RequestError::Denied)) => {
+        Err(NotStored::NoReply(RequestError::Broken)) => Err(connection.reason()),
+        Err(NotStored::NoReply(RequestError::Denied)) => {
             Err(SessionError::Refused(connection.denial(&subject)))
         }
-        Err(NotStored::Unanswered(_)) => {
+        Err(NotStored::NoReply(_)) => {
             Err(SessionError::unreachable(format_args!("no stream takes a message on `{subject}`")))
         }
         // Don't end the session: that would keep the reader from draining the full stream.

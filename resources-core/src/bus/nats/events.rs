@@ -42,7 +42,7 @@ pub(super) async fn publish(
                 event.headers.insert(COPIED, connection.names().exchange());
             }
             // Without the permission to store copies, leave that to the running listeners.
-            Err(NotStored::Unanswered(RequestError::Denied)) => {}
+            Err(NotStored::NoReply(RequestError::Denied)) => {}
             Err(error) => return Err(error),
         }
     }
@@ -68,7 +68,7 @@ pub(super) async fn publish(
         }),
     };
     match outcome {
-        Err(NotStored::Unanswered(RequestError::NoResponders)) if is_copied => Ok(()),
+        Err(NotStored::NoReply(RequestError::NoResponders)) if is_copied => Ok(()),
         outcome => outcome,
     }
 }

@@ -106,9 +106,9 @@ impl Publisher {
             // Box this future, or it would enlarge the future of every measure.
             Box::pin(events::publish(&connection, gate, outgoing)).await
         } else {
-            let answer = outgoing.send(&connection).await;
+            let reply = outgoing.send(&connection).await;
             drop(gate);
-            async { confirm(answer?).await }.await
+            async { confirm(reply?).await }.await
         };
         outcome.map_err(|error| self.failed(&connection, key, &subject, target, error))
     }
@@ -134,8 +134,8 @@ impl Publisher {
                 ));
                 PublishError::NotAccepted
             }
-            NotStored::Unanswered(RequestError::Broken) => PublishError::LinkDown,
-            NotStored::Unanswered(RequestError::TooLarge) => {
+            NotStored::NoReply(RequestError::Broken) => PublishError::LinkDown,
+            NotStored::NoReply(RequestError::TooLarge) => {
                 let max_bytes = connection.max_message_bytes();
                 let reason = format!(
                     "a message on `{subject}` has more than {max_bytes} bytes; raise the server's max_payload"
@@ -143,7 +143,7 @@ impl Publisher {
                 self.log_problem(&reason);
                 PublishError::Refused(reason)
             }
-            NotStored::Unanswered(RequestError::Denied) => {
+            NotStored::NoReply(RequestError::Denied) => {
                 let reason = match target {
                     Target::Stream => refusal_of_key(connection.user(), key, subject),
                     _ => connection.denial(subject),
@@ -155,7 +155,7 @@ impl Publisher {
                 }
             }
             // The stream may only be electing a leader. A new session waits for one.
-            NotStored::Unanswered(RequestError::NoResponders)
+            NotStored::NoReply(RequestError::NoResponders)
                 if connection.is_in_cluster() && target != Target::Subscribers =>
             {
                 let reason = format!(
@@ -165,7 +165,7 @@ impl Publisher {
                 connection.end(SessionError::unreachable(reason));
                 PublishError::LinkDown
             }
-            NotStored::Unanswered(RequestError::NoResponders) => {
+            NotStored::NoReply(RequestError::NoResponders) => {
                 // Only a tracker's measure waits for the stream. Otherwise end the session: the
                 // next one creates the stream again, or outlasts a server that is stopping.
                 let waits = target == Target::Stream

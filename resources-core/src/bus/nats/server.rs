@@ -14,7 +14,7 @@ use crate::bus::findings::InspectError;
 use crate::bus::{BusConfig, Protocol};
 
 /// A reload checks the password of every connection again, which takes seconds for each thousand.
-const ANSWER_LIMIT: Duration = Duration::from_secs(120);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The maximum number of listed connections. A server accepts 65,536 by default, but would list
 /// 1,024.
@@ -27,7 +27,7 @@ pub struct NatsServer {
 }
 
 #[derive(Debug, Deserialize)]
-struct Answer<T> {
+struct ServerReply<T> {
     data: Option<T>,
     error: Option<Failure>,
 }
@@ -107,26 +107,26 @@ impl NatsServer {
         body: &Value,
     ) -> Result<Option<T>, InspectError> {
         let subject = format!("$SYS.REQ.SERVER.{}.{name}", self.id());
-        let answer = async {
+        let reply = async {
             let sent =
                 self.connection
                     .send(subject.clone().into(), None, body.to_string().into(), |_| true);
             sent.await?.body().await
         };
-        let answer = timeout(ANSWER_LIMIT, answer).await.map_err(|_| {
-            InspectError::Unreachable(format!("no response to {name} in {ANSWER_LIMIT:?}"))
+        let reply = timeout(REPLY_TIMEOUT, reply).await.map_err(|_| {
+            InspectError::Unreachable(format!("no response to {name} in {REPLY_TIMEOUT:?}"))
         })?;
-        let answer = answer.map_err(|error| match error {
+        let reply = reply.map_err(|error| match error {
             RequestError::Denied => InspectError::Refused(self.connection.denial(&subject)),
             RequestError::NoResponders => {
                 InspectError::Refused("this user is not in the system account".to_owned())
             }
             RequestError::Broken | RequestError::TooLarge => self.connection.reason().into(),
         })?;
-        match serde_json::from_slice(&answer) {
-            Ok(Answer { error: None, data }) => Ok(data),
+        match serde_json::from_slice(&reply) {
+            Ok(ServerReply { error: None, data }) => Ok(data),
             // The description has one line for each error in a configuration.
-            Ok(Answer { error: Some(Failure { description, .. }), .. }) => Err(
+            Ok(ServerReply { error: Some(Failure { description, .. }), .. }) => Err(
                 InspectError::Refused(description.lines().next().unwrap_or_default().to_owned()),
             ),
             Err(error) => Err(InspectError::Unreachable(format!(

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use serde_json::Value;
 
 use super::api::Failure;
-use super::connection::{Answer, Connection, RequestError};
+use super::connection::{Connection, PendingReply, RequestError};
 use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
 use super::subjects::of_rejected;
 use crate::bus::Delivery;
@@ -16,14 +16,14 @@ const USUAL_CONFIRM: &[u8] = br#"{"stream":"#;
 /// Why a message is not stored.
 #[derive(Debug)]
 pub(super) enum NotStored {
-    Unanswered(RequestError),
+    NoReply(RequestError),
     /// The stream refused the message, with this reason.
     NotAccepted(String),
 }
 
 impl From<RequestError> for NotStored {
     fn from(error: RequestError) -> Self {
-        Self::Unanswered(error)
+        Self::NoReply(error)
     }
 }
 
@@ -63,7 +63,10 @@ impl Outgoing {
         this
     }
 
-    pub(super) async fn send(self, connection: &Connection) -> Result<Answer<'_>, RequestError> {
+    pub(super) async fn send(
+        self,
+        connection: &Connection,
+    ) -> Result<PendingReply<'_>, RequestError> {
         connection.send(self.subject, Some(self.headers), self.body, is_of_stream).await
     }
 
@@ -76,18 +79,18 @@ impl Outgoing {
 /// Whether a reply is a stream's confirm or refusal, rather than the reply of some subscriber.
 fn is_of_stream(body: &[u8]) -> bool {
     body.starts_with(USUAL_CONFIRM)
-        || serde_json::from_slice::<Value>(body).is_ok_and(|answer| {
-            answer["seq"].is_u64() && answer["stream"].is_string()
-                || answer["error"]["err_code"].is_u64()
+        || serde_json::from_slice::<Value>(body).is_ok_and(|reply| {
+            reply["seq"].is_u64() && reply["stream"].is_string()
+                || reply["error"]["err_code"].is_u64()
         })
 }
 
 /// Waits for the confirm of a message that was sent.
-pub(super) async fn confirm(answer: Answer<'_>) -> Result<(), NotStored> {
-    let body = answer.body().await?;
+pub(super) async fn confirm(reply: PendingReply<'_>) -> Result<(), NotStored> {
+    let body = reply.body().await?;
     if body.starts_with(USUAL_CONFIRM) {
         return Ok(());
     }
-    Failure::in_answer(&body)
+    Failure::in_reply(&body)
         .map_or(Ok(()), |failure| Err(NotStored::NotAccepted(failure.description)))
 }

@@ -26,7 +26,7 @@ impl<T: AsyncRead + AsyncWrite + Unpin + Send> Connection for T {}
 
 /// The relevant parts of a response's head.
 #[derive(Debug)]
-pub(super) struct Answer {
+pub(super) struct ResponseHead {
     pub(super) status: u16,
     location: String,
     has_retry_after: bool,
@@ -54,7 +54,10 @@ pub(super) fn upgrade_request(via: &Via, headers: &[String]) -> String {
 }
 
 /// Sends `request`, and reads the head of the response.
-pub(super) async fn ask(connection: &mut dyn Connection, request: &str) -> io::Result<Answer> {
+pub(super) async fn send_request(
+    connection: &mut dyn Connection,
+    request: &str,
+) -> io::Result<ResponseHead> {
     connection.write_all(request.as_bytes()).await?;
     connection.flush().await?;
     let no_http = || io::Error::other("it does not speak HTTP; check the port");
@@ -70,10 +73,10 @@ pub(super) async fn ask(connection: &mut dyn Connection, request: &str) -> io::R
             return Err(no_http());
         }
     }
-    Answer::parse(&String::from_utf8_lossy(&head)).ok_or_else(no_http)
+    ResponseHead::parse(&String::from_utf8_lossy(&head)).ok_or_else(no_http)
 }
 
-impl Answer {
+impl ResponseHead {
     pub(super) fn parse(head: &str) -> Option<Self> {
         let status = head.strip_prefix("HTTP/1.")?.split_whitespace().nth(1)?.parse().ok()?;
         let header = |wanted: &str| {

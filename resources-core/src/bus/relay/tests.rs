@@ -3,7 +3,7 @@ use proptest::test_runner::{Config, RngSeed};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, duplex, split};
 
 use super::frames::{Received, receive};
-use super::http::Answer;
+use super::http::ResponseHead;
 use super::*;
 use crate::bus::host::Host;
 use crate::bus::{BrokerUrl, BusArgs, via};
@@ -114,7 +114,8 @@ fn no_proxy_exempts_domains_addresses_and_networks() {
 
 #[test]
 fn each_answer_of_a_web_server_has_its_remedy() {
-    let problem = |head: &str| Answer::parse(&format!("HTTP/1.1 {head}")).unwrap().relay_problem();
+    let problem =
+        |head: &str| ResponseHead::parse(&format!("HTTP/1.1 {head}")).unwrap().relay_problem();
     assert_eq!(problem("101 Switching Protocols\r\n"), None);
     for (head, words) in [
         (
@@ -138,18 +139,18 @@ async fn the_relay_is_reached_through_a_proxy_whose_refusal_hides_the_password()
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let proxy = format!("http://anna:secret@{}", listener.local_addr().unwrap());
     let (proxy, via) = (Proxy::parse(&proxy).unwrap(), Via::parse("https://hub.invalid").unwrap());
-    let answer = async |answer: &str| {
+    let response = async |response: &str| {
         let (mut tcp, _) = listener.accept().await.unwrap();
         let mut request = vec![0; proxy.request(&via.host).len()];
         tcp.read_exact(&mut request).await.unwrap();
         assert!(request.starts_with(b"CONNECT hub.invalid:443 "));
-        tcp.write_all(answer.as_bytes()).await.unwrap();
+        tcp.write_all(response.as_bytes()).await.unwrap();
     };
-    let (tcp, ()) = tokio::join!(reach(&via, Some(&proxy)), answer("HTTP/1.0 200 OK\r\n\r\nhub"));
+    let (tcp, ()) = tokio::join!(reach(&via, Some(&proxy)), response("HTTP/1.0 200 OK\r\n\r\nhub"));
     let mut rest = String::new();
     tcp.unwrap().read_to_string(&mut rest).await.unwrap();
     assert_eq!(rest, "hub");
-    let (tcp, ()) = tokio::join!(reach(&via, Some(&proxy)), answer("HTTP/1.1 407 No\r\n\r\n"));
+    let (tcp, ()) = tokio::join!(reach(&via, Some(&proxy)), response("HTTP/1.1 407 No\r\n\r\n"));
     let error = tcp.unwrap_err();
     assert!(error.contains("needs credentials") && !error.contains("secret"), "{error}");
 }

@@ -15,7 +15,7 @@ use url::Url;
 const LIMIT: Duration = Duration::from_secs(5);
 
 /// How many bytes of the collector's response are read at most.
-const MAX_ANSWER_BYTES: u64 = 64 * 1024;
+const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
 
 #[derive(Debug)]
 pub(super) struct Client {
@@ -44,9 +44,9 @@ impl Client {
 
     fn send(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
         let (head, body) = request.into_parts();
-        let answer = self.agent.run(Request::from_parts(head, &body[..]))?;
-        let (head, mut body) = answer.into_parts();
-        let body = body.with_config().limit(MAX_ANSWER_BYTES).read_to_vec()?;
+        let response = self.agent.run(Request::from_parts(head, &body[..]))?;
+        let (head, mut body) = response.into_parts();
+        let body = body.with_config().limit(MAX_RESPONSE_BYTES).read_to_vec()?;
         Ok(Response::from_parts(head, body.into()))
     }
 
@@ -78,8 +78,8 @@ impl HttpClient for Client {
     {
         let sent = self.send(request);
         self.log(match &sent {
-            Ok(answer) if answer.status().is_success() => None,
-            Ok(answer) => Some(format!("it responds with {}", answer.status())),
+            Ok(response) if response.status().is_success() => None,
+            Ok(response) => Some(format!("it responds with {}", response.status())),
             Err(error) => Some(error.to_string()),
         });
         Box::pin(ready(sent))

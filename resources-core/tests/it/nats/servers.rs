@@ -141,7 +141,7 @@ async fn the_answer_of_a_subscriber_is_no_confirm() {
     publish(&bus, "web.measure", "1").await;
     let mut asked = client.subscribe("resources.measure.>").await.unwrap();
     client.request("$JS.API.STREAM.DELETE.resources_measures", "".into()).await.unwrap();
-    let answering = async {
+    let responder = async {
         let reply = asked.next().await.unwrap().reply.unwrap();
         client.publish(reply.clone(), "ok".into()).await.unwrap();
         client
@@ -150,7 +150,7 @@ async fn the_answer_of_a_subscriber_is_no_confirm() {
             .unwrap();
     };
     let (publisher, sent) = (bus.publisher(), message("web.measure", "2"));
-    let (outcome, ()) = tokio::join!(publisher.publish(&sent), answering);
+    let (outcome, ()) = tokio::join!(publisher.publish(&sent), responder);
     assert!(outcome.is_err());
     bus.close().await;
 }

@@ -60,10 +60,10 @@ async fn probe(connection: &Connection) -> Result<Flow, ApiError> {
         Ok(Err(NotStored::NotAccepted(words))) => {
             Ok(Flow::HeldBack(format!("its store is full or cannot be written ({words})")))
         }
-        Ok(Err(NotStored::Unanswered(RequestError::Denied))) => {
+        Ok(Err(NotStored::NoReply(RequestError::Denied))) => {
             Err(ApiError::Denied(connection.denial(&subject)))
         }
-        Ok(Err(NotStored::Unanswered(RequestError::Broken))) => Err(connection.reason().into()),
+        Ok(Err(NotStored::NoReply(RequestError::Broken))) => Err(connection.reason().into()),
         _ => Err(SessionError::unreachable("the stream of events confirms no message").into()),
     }
 }
