@@ -50,7 +50,7 @@ pub(super) fn start<F: Editable>(
             folder.display()
         );
     };
-    let desk = Desk::open(&folder).inspect_err(cannot_edit).ok();
+    let requests = Desk::open(&folder).inspect_err(cannot_edit).ok();
     let mut editor = Editor {
         format,
         file: folder.join(F::PART.file_name()),
@@ -61,7 +61,7 @@ pub(super) fn start<F: Editable>(
         changes: FileChanges::default(),
         mistake: Listed::default(),
         warnings: Vec::new(),
-        desk,
+        requests,
         trials: Arc::new(Semaphore::new(TRIALS_AT_A_TIME)),
     };
     let first = match editor.load() {
@@ -69,7 +69,7 @@ pub(super) fn start<F: Editable>(
         None => editor.format.parse(&editor.own.path, &editor.own.text)?,
     };
     editor.publish();
-    editor.desk.take_if(|desk| desk.attend().inspect_err(cannot_edit).is_err());
+    editor.requests.take_if(|requests| requests.attend().inspect_err(cannot_edit).is_err());
     let (sender, settings) = watch::channel(first);
     tokio::spawn(editor.run(own, sender));
     Ok(settings)
@@ -99,7 +99,7 @@ struct Editor<F> {
     mistake: Listed,
     warnings: Vec<String>,
     /// `None` if the directory is read-only.
-    desk: Option<Desk>,
+    requests: Option<Desk>,
     trials: Arc<Semaphore>,
 }
 
@@ -107,8 +107,8 @@ impl<F: Editable> Editor<F> {
     async fn run(mut self, mut own: watch::Receiver<Own>, settings: watch::Sender<F::Settings>) {
         loop {
             let next_request = async {
-                match &self.desk {
-                    Some(desk) => desk.next().await,
+                match &self.requests {
+                    Some(requests) => requests.next().await,
                     None => pending().await,
                 }
             };
@@ -244,7 +244,7 @@ impl<F: Editable> Editor<F> {
     }
 
     fn publish(&self) {
-        let Some(desk) = &self.desk else { return };
+        let Some(requests) = &self.requests else { return };
         let _alone = self.lock();
         let stored = draft::read(&self.file).ok();
         let log = stored.as_ref().and_then(|page| self.log(page).ok());
@@ -264,7 +264,7 @@ impl<F: Editable> Editor<F> {
             }),
             changes: log.changes.iter().map(secrets::hide_in_change::<F>).collect(),
         };
-        if let Err(error) = desk.publish(&state) {
+        if let Err(error) = requests.publish(&state) {
             tracing::warn!(
                 "the dashboard cannot show the {}: {}: {error}",
                 F::NAME,

@@ -22,8 +22,8 @@ use crate::{FileWatch, lock};
 
 const REQUEST_PREFIX: &str = ".ask-";
 const RESPONSE_PREFIX: &str = ".answer-";
-const DESK: &str = ".desk";
-const STATE: &str = ".state";
+const LOCK_FILE: &str = ".desk";
+const STATE_FILE: &str = ".state";
 
 /// No client still waits for a request or a response of this age, so its file is removed.
 const ABANDONED_AFTER: Duration = Duration::from_secs(120);
@@ -74,11 +74,11 @@ pub fn is_attended(folder: &Path) -> bool {
     // Probe one at a time, or one caller would mistake another caller's lock for a service's.
     static PROBING: Mutex<()> = Mutex::new(());
     let _alone = PROBING.lock().unwrap_or_else(PoisonError::into_inner);
-    let Ok(desk) = files::open(&folder.join(DESK)) else { return false };
-    let is_held = matches!(desk.try_lock(), Err(TryLockError::WouldBlock));
+    let Ok(lock_file) = files::open(&folder.join(LOCK_FILE)) else { return false };
+    let is_locked = matches!(lock_file.try_lock(), Err(TryLockError::WouldBlock));
     // Unlock explicitly: a child process that is starting may have inherited the file and its lock.
-    desk.unlock().ok();
-    is_held
+    lock_file.unlock().ok();
+    is_locked
 }
 
 /// The state that a service last published in `folder`. It remains after the service stops.
@@ -86,7 +86,7 @@ pub fn is_attended(folder: &Path) -> bool {
 /// # Errors
 /// If the file cannot be read.
 pub fn state<T: DeserializeOwned>(folder: &Path) -> io::Result<Option<T>> {
-    read_json(&folder.join(STATE))
+    read_json(&folder.join(STATE_FILE))
 }
 
 /// Leaves `request` in `folder`, and waits for the response. Dropping the future withdraws the
@@ -104,8 +104,8 @@ pub async fn ask<A: DeserializeOwned>(
     }
     let changes = Changes::new(folder)?;
     let id = format!("{:016x}", fastrand::u64(..));
-    let [request_file, response_file] =
-        [REQUEST_PREFIX, RESPONSE_PREFIX].map(|kind| Removed(folder.join(format!("{kind}{id}"))));
+    let [request_file, response_file] = [REQUEST_PREFIX, RESPONSE_PREFIX]
+        .map(|kind| RemoveOnDrop(folder.join(format!("{kind}{id}"))));
     write_json(&request_file.0, request)?;
     let response = async {
         loop {
@@ -121,9 +121,9 @@ pub async fn ask<A: DeserializeOwned>(
 }
 
 /// A file that is removed when this is dropped.
-struct Removed(PathBuf);
+struct RemoveOnDrop(PathBuf);
 
-impl Drop for Removed {
+impl Drop for RemoveOnDrop {
     fn drop(&mut self) {
         fs::remove_file(&self.0).ok();
     }
@@ -134,20 +134,20 @@ impl Drop for Removed {
 #[derive(Debug)]
 pub struct Desk {
     folder: PathBuf,
-    seat: Mutex<Arc<Seat>>,
+    opened: Mutex<Arc<OpenDirectory>>,
     /// The last published state, kept to restore its file.
     state: Mutex<Option<Vec<u8>>>,
 }
 
 #[derive(Debug)]
-struct Seat {
+struct OpenDirectory {
     changes: Changes,
     lock: File,
 }
 
-impl Seat {
+impl OpenDirectory {
     fn open(folder: &Path) -> io::Result<Arc<Self>> {
-        let (path, changes) = (folder.join(DESK), Changes::new(folder)?);
+        let (path, changes) = (folder.join(LOCK_FILE), Changes::new(folder)?);
         let lock = files::create(&path).or_else(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => files::open(&path),
             _ => Err(error),
@@ -164,7 +164,11 @@ impl Desk {
     /// If the directory cannot be written or watched.
     pub fn open(folder: &Path) -> io::Result<Self> {
         files::create_folder(folder)?;
-        Ok(Self { folder: folder.to_owned(), seat: Seat::open(folder)?.into(), state: None.into() })
+        Ok(Self {
+            folder: folder.to_owned(),
+            opened: OpenDirectory::open(folder)?.into(),
+            state: None.into(),
+        })
     }
 
     /// Takes the lock that tells clients that requests are accepted. It is held until `self` is
@@ -173,7 +177,7 @@ impl Desk {
     /// # Errors
     /// If the file system does not support locks.
     pub fn attend(&self) -> io::Result<()> {
-        lock(&self.seat).lock.lock_shared()
+        lock(&self.opened).lock.lock_shared()
     }
 
     /// Publishes the state that clients read with [`state`].
@@ -182,7 +186,7 @@ impl Desk {
     /// If the file cannot be written.
     pub fn publish(&self, state: &impl Serialize) -> io::Result<()> {
         write_volatile(
-            &self.folder.join(STATE),
+            &self.folder.join(STATE_FILE),
             lock(&self.state).insert(serde_json::to_vec(state)?),
         )
     }
@@ -190,10 +194,10 @@ impl Desk {
     /// Waits for the next request. This is cancel safe: no request is lost.
     pub async fn next<R: DeserializeOwned>(&self) -> (R, Reply) {
         loop {
-            let seat = Arc::clone(&lock(&self.seat));
+            let opened = Arc::clone(&lock(&self.opened));
             match self.take() {
                 Some(taken) => return taken,
-                None if self.is_intact(&seat) => seat.changes.next().await,
+                None if self.is_intact(&opened) => opened.changes.next().await,
                 None => {
                     tokio::time::sleep(RESTORE_AFTER).await;
                     self.restore().ok();
@@ -205,20 +209,20 @@ impl Desk {
     /// Whether the lock file still exists. Restoring the directory from git or with rsync removes
     /// or replaces it.
     #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix removes open files"))]
-    fn is_intact(&self, seat: &Seat) -> bool {
+    fn is_intact(&self, opened: &OpenDirectory) -> bool {
         #[cfg(unix)]
-        if seat.lock.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 0) {
+        if opened.lock.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 0) {
             return false;
         }
-        self.folder.join(DESK).exists()
+        self.folder.join(LOCK_FILE).exists()
     }
 
     fn restore(&self) -> io::Result<()> {
-        let seat = Seat::open(&self.folder)?;
+        let opened = OpenDirectory::open(&self.folder)?;
         if let Some(state) = &*lock(&self.state) {
-            write_volatile(&self.folder.join(STATE), state)?;
+            write_volatile(&self.folder.join(STATE_FILE), state)?;
         }
-        *lock(&self.seat) = seat;
+        *lock(&self.opened) = opened;
         self.attend()
     }
 

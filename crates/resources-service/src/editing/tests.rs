@@ -366,11 +366,11 @@ async fn a_request_that_nobody_takes_is_withdrawn() {
     let folder = tempfile::tempdir().unwrap();
     let ask = |limit| exchange::ask::<Value>(folder.path(), &"hello", limit);
     assert!(matches!(ask(PATIENCE).await, Err(Unanswered::Nobody)));
-    let desk = Desk::open(folder.path()).unwrap();
-    desk.attend().unwrap();
+    let requests = Desk::open(folder.path()).unwrap();
+    requests.attend().unwrap();
     assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::Nobody)));
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "only the desk");
-    let taken = async { drop(desk.next::<String>().await) };
+    let taken = async { drop(requests.next::<String>().await) };
     let (response, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
     assert!(matches!(response, Err(Unanswered::Late)), "{response:?}");
 }
