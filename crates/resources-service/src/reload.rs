@@ -107,7 +107,7 @@ impl Source {
             changes: FileChanges::default(),
             named: Vec::new(),
             watch_error: None,
-            in_force: None,
+            active: None,
             has_content: false,
             effect: String::new(),
             mistake: Listed::default(),
@@ -182,7 +182,7 @@ struct Follower<F> {
     watch_error: Option<io::Error>,
     /// The fingerprint of the active settings; `None` while they come from the copy or the
     /// defaults.
-    in_force: Option<u64>,
+    active: Option<u64>,
     /// Whether the file of the active settings had more than comments and blank lines.
     has_content: bool,
     /// A sentence that says which settings are active while the file has an error.
@@ -244,7 +244,7 @@ impl<F: Format> Follower<F> {
             }
             let (kind, name) = (F::NAME, self.source.name());
             match loaded {
-                Ok(good) if self.in_force == Some(good.fingerprint) => {
+                Ok(good) if self.active == Some(good.fingerprint) => {
                     if self.mistake.set(None) || is_asked {
                         tracing::info!("the {kind} in {name} are unchanged");
                     }
@@ -294,7 +294,7 @@ impl<F: Format> Follower<F> {
 
     fn accept(&mut self, good: Good<F::Settings>) -> F::Settings {
         self.source.write_copy(&good.text);
-        self.in_force = Some(good.fingerprint);
+        self.active = Some(good.fingerprint);
         self.has_content = has_content(&good.text);
         self.effect = previous_stay::<F>();
         self.mistake.set(None);

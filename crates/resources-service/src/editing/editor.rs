@@ -57,7 +57,7 @@ pub(super) fn start<F: Editable>(
         folder: folder.clone(),
         own_file,
         own: own.borrow_and_update().clone(),
-        in_force: tree::empty(),
+        active: tree::empty(),
         changes: FileChanges::default(),
         mistake: Listed::default(),
         warnings: Vec::new(),
@@ -94,7 +94,7 @@ struct Editor<F> {
     own: Own,
     /// The active version of the dashboard's table. It differs from the file while that has an
     /// error.
-    in_force: Value,
+    active: Value,
     changes: FileChanges,
     mistake: Listed,
     warnings: Vec<String>,
@@ -120,8 +120,8 @@ impl<F: Editable> Editor<F> {
                     self.publish();
                 }
                 () = self.changes.settled() => {
-                    let before = self.in_force.clone();
-                    let loaded = self.load().filter(|_| self.in_force != before);
+                    let before = self.active.clone();
+                    let loaded = self.load().filter(|_| self.active != before);
                     loaded.map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
@@ -158,7 +158,7 @@ impl<F: Editable> Editor<F> {
             self.adopt(page, &settings);
             settings
         });
-        let effect = if self.in_force == tree::empty() {
+        let effect = if self.active == tree::empty() {
             format!("The {} from the dashboard are not active", F::NAME)
         } else if fallback == Some(Fallback::ValidEntries) {
             format!("The other {} from the dashboard are active", F::NAME)
@@ -181,7 +181,7 @@ impl<F: Editable> Editor<F> {
         let without_conflicts = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
         let log = Log::read(&self.folder).unwrap_or_default();
         let is_set = |page: &Value| *page != tree::empty();
-        let active = Some(self.in_force.clone()).filter(is_set);
+        let active = Some(self.active.clone()).filter(is_set);
         let previous = active.into_iter().chain(log.recent_tables().take_while(is_set));
         let valid = without_conflicts.clone().into_iter().filter_map(|page| self.valid_part(page));
         (without_conflicts.into_iter().map(|page| (Fallback::ValidEntries, page)))
@@ -193,7 +193,7 @@ impl<F: Editable> Editor<F> {
     }
 
     fn adopt(&mut self, page: Value, settings: &F::Settings) {
-        if page != self.in_force {
+        if page != self.active {
             for path in secrets::missing::<F>(&page) {
                 tracing::warn!(
                     "{}: {} is missing; enter it in the dashboard",
@@ -203,7 +203,7 @@ impl<F: Editable> Editor<F> {
             }
         }
         self.warnings = find_warnings::<F>(settings, &page);
-        self.in_force = page;
+        self.active = page;
     }
 
     /// Removes invalid entries from `page` one by one until it is valid; `None` if that fails.
@@ -249,11 +249,11 @@ impl<F: Editable> Editor<F> {
         let stored = draft::read(&self.file).ok();
         let log = stored.as_ref().and_then(|page| self.log(page).ok());
         let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
-        let page = stored.unwrap_or_else(|| self.in_force.clone());
+        let page = stored.unwrap_or_else(|| self.active.clone());
         let mut own = self.own.table();
         self.format.add_flags(&mut own);
         let state = State {
-            fallback: self.mistake.get().map(|_| secrets::hide::<F>(&self.in_force, &[])),
+            fallback: self.mistake.get().map(|_| secrets::hide::<F>(&self.active, &[])),
             warnings: self.warnings.clone(),
             own_file: self.own_file.clone(),
             own: secrets::hide::<F>(&tree::from_toml(own.into()), &[]),
