@@ -125,10 +125,13 @@ impl AnalyzerArgs {
         Some(source)
     }
 
-    fn follow_hosts(&self, page: &SettingsDir) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
+    fn follow_hosts(
+        &self,
+        settings_dir: &SettingsDir,
+    ) -> Result<Option<watch::Receiver<Hosts>>, Failure> {
         let source = self.hosts_source();
-        let is_used = source.is_some() || page.settings_dir.is_some();
-        is_used.then(|| follow(HostsFile, source, page)).transpose()
+        let is_used = source.is_some() || settings_dir.settings_dir.is_some();
+        is_used.then(|| follow(HostsFile, source, settings_dir)).transpose()
     }
 }
 

@@ -89,9 +89,9 @@ impl Format for HostsFile {
 impl Editable for HostsFile {
     const PART: Part = Part::Hosts;
 
-    fn join(&self, mut own: Table, page: Table) -> Result<Table, Refusal> {
-        overlay(&mut own, page);
-        Ok(own)
+    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+        overlay(&mut operator, dashboard);
+        Ok(operator)
     }
 }
 

@@ -57,14 +57,14 @@ impl Labeller {
     /// The value of the label `name` for the host of `measure`. Most samples carry no labels, so
     /// the remembered ones are used.
     pub(crate) fn label_of<'a>(&'a self, measure: &'a Measure, name: &str) -> Option<&'a str> {
-        let own = match measure.system {
+        let tracker_labels = match measure.system {
             Some(_) => Some(&measure.labels),
             None => self.known.get(&measure.host).map(|facts| &facts.labels),
         };
         self.hosts
             .labels(&measure.host)
             .and_then(|added| added.get(name))
-            .or_else(|| own?.get(name))
+            .or_else(|| tracker_labels?.get(name))
     }
 
     /// Adds the hub's labels to `body`, from which `received` was decoded. Returns `None` if the
@@ -128,11 +128,11 @@ fn set(fields: &mut Fields, name: &str, value: &impl Serialize) -> Option<()> {
 /// Adds labels to a sample that has `system`. If its labels are invalid, it is left unchanged.
 fn add_labels(sample: &mut Fields, added: &Labels) -> Option<()> {
     sample.get("system").filter(|system| system.get() != "null")?;
-    let own = match sample.get("labels") {
-        Some(own) => serde_json::from_str(own.get()).ok()?,
+    let tracker_labels = match sample.get("labels") {
+        Some(tracker_labels) => serde_json::from_str(tracker_labels.get()).ok()?,
         None => Labels::default(),
     };
-    set(sample, "labels", &joined(added, &own))
+    set(sample, "labels", &joined(added, &tracker_labels))
 }
 
 /// Adds labels to each sample in `earlier`. An invalid entry is kept, so that readers count it.
@@ -147,11 +147,11 @@ fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>>
     Some(samples.into_iter().map(|sample| labelled(&sample).unwrap_or(sample)).collect())
 }
 
-/// Joins all labels in `added` with as many of the tracker's `own` labels as the limit allows.
-fn joined(added: &Labels, own: &Labels) -> Labels {
+/// Joins all labels in `added` with as many of the tracker's `tracker_labels` labels as the limit allows.
+fn joined(added: &Labels, tracker_labels: &Labels) -> Labels {
     let owned = |(name, value): (&str, &str)| (Box::<str>::from(name), Box::<str>::from(value));
     let mut labels = added.clone();
-    for label in own.iter().filter(|(name, _)| added.get(name).is_none()) {
+    for label in tracker_labels.iter().filter(|(name, _)| added.get(name).is_none()) {
         let more: BTreeMap<_, _> = labels.iter().chain([label]).map(owned).collect();
         let Ok(more) = Labels::try_from(more) else { break };
         labels = more;

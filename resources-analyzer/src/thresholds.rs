@@ -96,14 +96,14 @@ impl ThresholdArgs {
     }
 
     /// Rejects a `[default]` threshold that a flag overrides, because it would have no effect.
-    fn refuse_flagged(&self, page: &Table) -> Result<(), Refusal> {
+    fn refuse_flagged(&self, dashboard: &Table) -> Result<(), Refusal> {
         for (name, medium, high) in [
             ("cpu", self.cpu_medium, self.cpu_high),
             ("memory", self.memory_medium, self.memory_high),
             ("swap", self.swap_medium, self.swap_high),
             ("disk", self.disk_medium, self.disk_high),
         ] {
-            let is_set = page.get("default").and_then(|table| table.get(name)).is_some();
+            let is_set = dashboard.get("default").and_then(|table| table.get(name)).is_some();
             if is_set && medium.or(high).is_some() {
                 let level = if high.is_some() { "high" } else { "medium" };
                 let reason = format!(
@@ -130,20 +130,23 @@ impl Format for ThresholdArgs {
 impl Editable for ThresholdArgs {
     const PART: Part = Part::Levels;
 
-    fn join(&self, own: Table, page: Table) -> Result<Table, Refusal> {
-        self.refuse_flagged(&page)?;
-        join::levels(own, page)
+    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+        self.refuse_flagged(&dashboard)?;
+        join::levels(operator, dashboard)
     }
 
-    fn add_flags(&self, own: &mut Table) {
-        let Ok(written) = ThresholdRules::parse("", &own.to_string()) else { return };
+    fn add_flags(&self, operator: &mut Table) {
+        let Ok(written) = ThresholdRules::parse("", &operator.to_string()) else { return };
         let Ok(flagged) = self.with_flags(written.clone()) else { return };
         let [written, flagged] = [written.default, flagged.default].map(|it| {
             [("cpu", it.cpu), ("memory", it.memory), ("swap", it.swap), ("disk", it.disk)]
         });
         for (name, pair) in flagged.into_iter().filter(|it| !written.contains(it)) {
             let pair = pair.map(|it| json!({"medium": it.medium(), "high": it.high()}));
-            overlay(own, Table::try_from(json!({"default": {name: pair}})).unwrap_or_default());
+            overlay(
+                operator,
+                Table::try_from(json!({"default": {name: pair}})).unwrap_or_default(),
+            );
         }
     }
 }

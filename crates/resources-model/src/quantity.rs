@@ -85,9 +85,12 @@ mod tests {
         let in_settings =
             cases.ambiguous.into_iter().map(|(text, value, _)| (value, "B".into(), text));
         for (value, unit, text) in cases.read.into_iter().chain(in_settings) {
-            let (number, own) = read_amount(&text).unwrap();
+            let (number, written_unit) = read_amount(&text).unwrap();
             assert_eq!(
-                own.map_or(number, |own| own.to_metric(&unit).unwrap().of(number)),
+                written_unit.map_or(number, |written_unit| written_unit
+                    .to_metric(&unit)
+                    .unwrap()
+                    .of(number)),
                 value,
                 "{text}"
             );

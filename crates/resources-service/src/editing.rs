@@ -85,11 +85,13 @@ pub fn read<F: Editable>(
     source: Option<&Source>,
     folder: &SettingsDir,
 ) -> Result<F::Settings, Failure> {
-    let own = joined::Own::read(format, source)?;
-    let Some(folder) = folder.of(F::PART.name()) else { return format.parse(&own.path, &own.text) };
+    let operator = joined::OperatorFile::read(format, source)?;
+    let Some(folder) = folder.of(F::PART.name()) else {
+        return format.parse(&operator.path, &operator.text);
+    };
     let file = folder.join(F::PART.file_name());
-    let page = draft::read(&file).map_err(Failure::settings)?;
-    own.join(format, &page).map_err(|refusal| Failure::settings(refusal.in_file(&file)))
+    let dashboard = draft::read(&file).map_err(Failure::settings)?;
+    operator.join(format, &dashboard).map_err(|refusal| Failure::settings(refusal.in_file(&file)))
 }
 
 #[cfg(test)]

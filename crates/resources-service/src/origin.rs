@@ -81,12 +81,12 @@ impl OriginRule {
     /// server is known to be reached over HTTPS, because a reverse proxy may terminate TLS for it.
     pub fn is_of(&self, authority: &str, is_https: bool) -> bool {
         let scheme = if is_https { "https" } else { self.scheme.as_str() };
-        Self::read(&format!("{scheme}://{authority}")).is_some_and(|own| own == *self)
+        Self::read(&format!("{scheme}://{authority}")).is_some_and(|origin| origin == *self)
     }
 
     /// Whether `authority` has the same host as this origin, on any port.
     pub fn has_name_of(&self, authority: &str) -> bool {
-        Self::read(&format!("http://{authority}")).is_some_and(|own| own.host == self.host)
+        Self::read(&format!("http://{authority}")).is_some_and(|origin| origin.host == self.host)
     }
 }
 

@@ -98,18 +98,24 @@ fn verify_trusted(
 impl ServerCertVerifier for Trust {
     fn verify_server_cert(
         &self,
-        own: &CertificateDer<'_>,
+        end_entity: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        if self.certificates.iter().any(|trusted| trusted == own) {
-            verify_trusted(own, name, now)?;
+        if self.certificates.iter().any(|trusted| trusted == end_entity) {
+            verify_trusted(end_entity, name, now)?;
         } else {
-            let (own, all) = (ParsedCertificate::try_from(own)?, self.algorithms.all);
-            verify_server_cert_signed_by_trust_anchor(&own, &self.roots, intermediates, now, all)?;
-            verify_server_name(&own, name)?;
+            let (end_entity, all) = (ParsedCertificate::try_from(end_entity)?, self.algorithms.all);
+            verify_server_cert_signed_by_trust_anchor(
+                &end_entity,
+                &self.roots,
+                intermediates,
+                now,
+                all,
+            )?;
+            verify_server_name(&end_entity, name)?;
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -155,11 +161,11 @@ mod tests {
 
     fn is_accepted(
         trusted: &CertificateDer<'static>,
-        own: &CertificateDer<'_>,
+        end_entity: &CertificateDer<'_>,
         name: &str,
     ) -> bool {
         let (trust, name) = (Trust::new(vec![trusted.clone()]), name.try_into().unwrap());
-        trust.verify_server_cert(own, &[], &name, &[], UnixTime::now()).is_ok()
+        trust.verify_server_cert(end_entity, &[], &name, &[], UnixTime::now()).is_ok()
     }
 
     #[test]

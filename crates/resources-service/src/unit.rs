@@ -206,14 +206,14 @@ impl Unit {
     /// service's settings. In the new process this returns the unit. On a host without the unit it
     /// returns `None`.
     ///
-    /// Set `has_own_file` if the user named a file to check. The user's environment is then kept,
+    /// Set `has_explicit_file` if the user named a file to check. The user's environment is then kept,
     /// and the service's variables are only added to it, to supply secrets.
     ///
     /// # Errors
     /// If the service's settings are needed and cannot be read, as happens without root.
-    pub fn adopt(service: &str, has_own_file: bool) -> Result<Option<Self>, Failure> {
+    pub fn adopt(service: &str, has_explicit_file: bool) -> Result<Option<Self>, Failure> {
         let unit = match Self::read(service) {
-            Err(_) if has_own_file => None,
+            Err(_) if has_explicit_file => None,
             unit => unit?,
         };
         let Some(unit) = unit else { return Ok(None) };
@@ -222,7 +222,7 @@ impl Unit {
         }
         let mut command = Command::new(std::env::current_exe().map_err(Failure::failed)?);
         command.args(std::env::args_os().skip(1));
-        if has_own_file {
+        if has_explicit_file {
             let is_added = |name: &str| {
                 std::env::var_os(name).is_none() && !name.starts_with("RESOURCES_BROKER_")
             };

@@ -44,8 +44,9 @@ fn a_host_without_labels_keeps_its_bytes() {
 
 #[test]
 fn labels_of_the_tracker_give_way_at_the_limit() {
-    let own: Value = (10..26).map(|i| (format!("l{i}"), json!(""))).collect();
-    let labelled = label(&mut Labeller::new(hosts("z = 'last'"), false), &with_facts(1, &own));
+    let tracker_labels: Value = (10..26).map(|i| (format!("l{i}"), json!(""))).collect();
+    let labelled =
+        label(&mut Labeller::new(hosts("z = 'last'"), false), &with_facts(1, &tracker_labels));
     let labels = &labelled.unwrap()["labels"];
     assert_eq!((labels.as_object().unwrap().len(), &labels["z"]), (16, &json!("last")));
 }
@@ -53,15 +54,15 @@ fn labels_of_the_tracker_give_way_at_the_limit() {
 #[test]
 fn a_change_reaches_the_next_sample_once() {
     let mut labeller = Labeller::new(Hosts::default(), true);
-    let own = json!({"role": "web"});
-    label(&mut labeller, &with_facts(5, &own));
+    let tracker_labels = json!({"role": "web"});
+    label(&mut labeller, &with_facts(5, &tracker_labels));
     labeller.set_hosts(hosts("role = 'db'"));
     assert_eq!(label(&mut labeller, &sample(6)), Some(with_facts(6, &json!({"role": "db"}))));
     assert_eq!(label(&mut labeller, &sample(7)), None);
     labeller.set_hosts(Hosts::default());
-    assert_eq!(label(&mut labeller, &sample(8)), Some(with_facts(8, &own)));
+    assert_eq!(label(&mut labeller, &sample(8)), Some(with_facts(8, &tracker_labels)));
     labeller.repeat_all();
-    assert_eq!(label(&mut labeller, &sample(9)), Some(with_facts(9, &own)));
+    assert_eq!(label(&mut labeller, &sample(9)), Some(with_facts(9, &tracker_labels)));
 }
 
 #[test]

@@ -77,9 +77,9 @@ fn a_file_that_is_not_there_is_named() {
 }
 
 /// The HIGH threshold of `resource` on the host web-1, which has the label role=web.
-fn high(own: &str, page: &str, resource: Resource<'_>) -> f64 {
+fn high(operator: &str, dashboard: &str, resource: Resource<'_>) -> f64 {
     let format = ThresholdArgs::default();
-    let both = format.join(own.parse().unwrap(), page.parse().unwrap()).unwrap();
+    let both = format.join(operator.parse().unwrap(), dashboard.parse().unwrap()).unwrap();
     let rules = format.parse("t.toml", &toml::to_string(&both).unwrap()).unwrap();
     let host = HostName::new("web-1").unwrap();
     rules.for_labelled(&host, |name, value| (name, value) == ("role", "web")).of(resource).high()
@@ -91,7 +91,7 @@ fn cpu(table: &str, high: u8) -> String {
 
 #[test]
 fn the_page_wins_over_the_same_table_of_the_file_but_not_over_a_narrower_one() {
-    for (own, page, expected) in [
+    for (operator, dashboard, expected) in [
         ("[default]", "[default]", 20.0),
         ("[host.web-1]", "[default]", 10.0),
         ("[[group]]\nhosts = 'web-*'", "[[group]]\nlabels = { role = 'web' }", 20.0),
@@ -100,15 +100,19 @@ fn the_page_wins_over_the_same_table_of_the_file_but_not_over_a_narrower_one() {
         ("[[host]]\npattern = 'web-*'", "[host.web-2]", 10.0),
         ("[[host]]\npattern = 'web-*'", "[host.web-1]", 20.0),
     ] {
-        assert_eq!(high(&cpu(own, 10), &cpu(page, 20), Resource::Cpu), expected, "{own} {page}");
+        assert_eq!(
+            high(&cpu(operator, 10), &cpu(dashboard, 20), Resource::Cpu),
+            expected,
+            "{operator} {dashboard}"
+        );
     }
 }
 
 #[test]
 fn the_page_wins_over_a_disk_in_the_older_notation() {
-    let own = "[default]\n'disk:/var' = { medium = 1, high = 10 }";
-    let page = "[default]\ndisks.'/var' = { medium = 1, high = 20 }";
-    assert_eq!(high(own, page, Resource::Disk("/var")), 20.0);
+    let operator = "[default]\n'disk:/var' = { medium = 1, high = 10 }";
+    let dashboard = "[default]\ndisks.'/var' = { medium = 1, high = 20 }";
+    assert_eq!(high(operator, dashboard, Resource::Disk("/var")), 20.0);
 }
 
 #[test]

@@ -46,7 +46,7 @@ enum QueueId {
     /// The queue that listeners with this name share.
     Named(ListenerName),
     /// The queue of one subscription to patterns.
-    Own(u64),
+    Exclusive(u64),
 }
 
 impl Bus {

@@ -12,7 +12,7 @@ use super::host::Host;
 pub const RELAY_PATH: &str = "/relay";
 
 /// Headers that the request for a WebSocket has already, or that would give it a body.
-const OWN_HEADERS: [&str; 6] =
+const RESERVED_HEADERS: [&str; 6] =
     ["host", "upgrade", "connection", "origin", "content-length", "transfer-encoding"];
 
 /// The dashboard URL of a hub whose web server relays connections to its broker.
@@ -101,7 +101,7 @@ pub(super) fn header_lines(text: &str) -> Result<Vec<String>, String> {
                 index + 1
             ));
         }
-        if OWN_HEADERS.contains(&&*lower) || lower.starts_with("sec-websocket-") {
+        if RESERVED_HEADERS.contains(&&*lower) || lower.starts_with("sec-websocket-") {
             return Err(format!("line {}: {name} cannot be set; remove it", index + 1));
         }
         headers.push(format!("{name}: {value}"));

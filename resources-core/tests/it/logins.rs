@@ -125,11 +125,11 @@ async fn an_observer_reads_its_streams_and_publishes_alerts(url: &str) {
 }
 
 async fn the_page_reads_alerts_and_publishes_silences(url: &str) {
-    let page = open_bus(url, "resources");
-    let mut alerts = page.subscribe(Source::Alerts(Start::First), PREFETCH);
+    let web = open_bus(url, "resources");
+    let mut alerts = web.subscribe(Source::Alerts(Start::First), PREFETCH);
     assert_eq!(in_time("the alert", alerts.next()).await.unwrap().body, "web.alert");
-    publish(&page, "web.silence").await;
-    page.close().await;
+    publish(&web, "web.silence").await;
+    web.close().await;
 }
 
 async fn a_named_listener_receives_its_events(analyzer: &Bus, url: &str) {

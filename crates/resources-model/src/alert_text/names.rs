@@ -72,9 +72,10 @@ fn spelled(name: &str) -> String {
 
 /// Capitalizes the first letter of `text`, unless it begins with a name that a user chose.
 pub(super) fn capitalized(mut text: String, alert: &AlertMessage) -> String {
-    let own = alert.resource.as_deref().and_then(|it| it.split_once(':'));
-    let own = own.filter(|(kind, _)| matches!(*kind, "service" | "check" | "figure" | "event"));
-    let mut names = own
+    let user_named = alert.resource.as_deref().and_then(|it| it.split_once(':'));
+    let user_named =
+        user_named.filter(|(kind, _)| matches!(*kind, "service" | "check" | "figure" | "event"));
+    let mut names = user_named
         .map(|(_, name)| name.trim_end_matches(".service"))
         .into_iter()
         .chain([owner_name(alert)]);

@@ -134,7 +134,7 @@ impl AlertKind {
         match self {
             Self::Flapping => Self::Level,
             Self::Stopped => Self::Silent,
-            own => own,
+            other => other,
         }
     }
 }

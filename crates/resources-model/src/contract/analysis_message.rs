@@ -116,10 +116,10 @@ impl AnalysisMessage {
 
 impl AnalysedSample {
     fn new(analysis: Analysis, fields: &Fields<'_>) -> Self {
-        let longest_ms = analysis.interval_ms.filter(|ms| *ms > 0).unwrap_or(MAX_INTEGER);
-        let own_ms = fields.sample_interval_ms.value().filter(|ms| (1..=longest_ms).contains(ms));
+        let max_ms = analysis.interval_ms.filter(|ms| *ms > 0).unwrap_or(MAX_INTEGER);
+        let sample_ms = fields.sample_interval_ms.value().filter(|ms| (1..=max_ms).contains(ms));
         Self {
-            sample_interval_ms: own_ms.or(analysis.interval_ms),
+            sample_interval_ms: sample_ms.or(analysis.interval_ms),
             coverage: fields.coverage.value().map(Coverage::within_limits).unwrap_or_default(),
             lists: List::all_of_field(fields.lists),
             analysis,

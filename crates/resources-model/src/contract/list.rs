@@ -271,9 +271,9 @@ impl List {
         for (i, Column { name, unit, part_of }) in self.columns.iter().enumerate() {
             let field = format_args!("columns[{i}].name");
             word(name, field)?;
-            let is_own = self.columns[..i].iter().all(|other| other.name != *name);
+            let is_unique = self.columns[..i].iter().all(|other| other.name != *name);
             let allowed = "a name of its own, other than `state`";
-            check(is_own && &**name != Column::STATE, field, name, allowed)?;
+            check(is_unique && &**name != Column::STATE, field, name, allowed)?;
             validate_unit(unit.as_deref().unwrap_or_default(), format_args!("columns[{i}].unit"))?;
             let field = format_args!("columns[{i}].part_of");
             part_of.as_deref().map_or(Ok(()), |name| word(name, field))?;

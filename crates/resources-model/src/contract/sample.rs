@@ -20,13 +20,13 @@ use super::{
 /// To add a field to samples, declare it here, set it in `Measure::new` and `Analysis::of`, and
 /// check its range in `validate`.
 macro_rules! sample {
-    ($(#[$attribute:meta])* pub struct $name:ident { $($own:tt)* }) => {
+    ($(#[$attribute:meta])* pub struct $name:ident { $($extra_fields:tt)* }) => {
         $(#[$attribute])*
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
         #[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(optional_fields))]
         #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
         pub struct $name {
-            $($own)*
+            $($extra_fields)*
             /// The host that was sampled.
             pub host: HostName,
             /// Identifies one run of the tracker, and changes at each start. At most 64 bytes.

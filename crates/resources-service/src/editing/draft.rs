@@ -25,9 +25,9 @@ pub(super) fn read(file: &Path) -> Result<Value, String> {
     Ok(tree::from_toml(table.map_err(|error| error.to_string())?.into()))
 }
 
-/// The content of the dashboard's file for `part`, with the table `page`.
-pub(super) fn file_text(part: Part, page: &Value) -> Result<String, Refusal> {
-    let (name, service, table) = (part.name(), part.service(), text_of(page)?);
+/// The content of the dashboard's file for `part`, with the table `dashboard`.
+pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, Refusal> {
+    let (name, service, table) = (part.name(), part.service(), text_of(dashboard)?);
     if table.len() > MAX_BYTES {
         let reason =
             format!("the dashboard's {name} are limited to {MAX_BYTES} bytes; remove some");
@@ -71,17 +71,17 @@ impl Edit {
     }
 }
 
-/// The table `page` after applying `edits`.
-pub(super) fn edited<F: Editable>(page: &Value, edits: &[Edit]) -> Result<Value, Refusal> {
+/// The table `dashboard` after applying `edits`.
+pub(super) fn edited<F: Editable>(dashboard: &Value, edits: &[Edit]) -> Result<Value, Refusal> {
     // People edit the table with its secrets hidden. So apply the edits to that view, and then
     // restore each secret that is still a placeholder.
-    let mut draft = secrets::hide::<F>(page, &[]);
+    let mut draft = secrets::hide::<F>(dashboard, &[]);
     for edit in edits {
         if edit.path.split_last().is_some_and(|(_, table)| secrets::covers::<F>(table)) {
             return Err(Refusal::at(&edit.path, "a secret is replaced as a whole"));
         }
         edit.apply(&mut draft)?;
     }
-    secrets::reveal::<F>(&mut draft, page)?;
+    secrets::reveal::<F>(&mut draft, dashboard)?;
     Ok(draft)
 }

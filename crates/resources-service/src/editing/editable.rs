@@ -24,12 +24,12 @@ pub trait Editable: Format + Sync {
     /// If the dashboard's table has a forbidden setting: one that runs a program, names a file, or
     /// changes where one of the operator's secrets is sent. Secrets from environment variables and
     /// files have already been rejected.
-    fn join(&self, own: Table, page: Table) -> Result<Table, Refusal>;
+    fn join(&self, operator: Table, dashboard: Table) -> Result<Table, Refusal>;
 
     /// Removes the entries of the dashboard's table that conflict with the operator's table. An
     /// edit of the operator's file then disables only those entries, not all of the dashboard's
     /// settings.
-    fn give_way(_own: &Table, _page: &mut Table) {}
+    fn give_way(_operator: &Table, _dashboard: &mut Table) {}
 
     /// Whether the value at `path` is a secret, which is never shown. This applies to both files.
     fn is_secret(_path: &[&str]) -> bool {
@@ -49,7 +49,7 @@ pub trait Editable: Format + Sync {
 
     /// Writes the values that the service's flags override into the operator's table, so that the
     /// dashboard shows them.
-    fn add_flags(&self, _own: &mut Table) {}
+    fn add_flags(&self, _operator: &mut Table) {}
 
     /// Whether the value at `path` decides where, or how securely, the secrets in its table and its
     /// subtables are sent. When such a value changes, those secrets must be entered again.
@@ -66,18 +66,18 @@ pub trait Editable: Format + Sync {
     }
 }
 
-/// Merges `page` into `own`. Tables are merged key by key, a list of tables is appended to, and any
+/// Merges `dashboard` into `operator`. Tables are merged key by key, a list of tables is appended to, and any
 /// other value is replaced.
-pub fn overlay(own: &mut Table, page: Table) {
-    for (key, value) in page {
-        match (own.get_mut(&key), value) {
-            (Some(Value::Table(own)), Value::Table(page)) => overlay(own, page),
-            (Some(Value::Array(own)), Value::Array(page))
-                if !page.is_empty() && page.iter().all(Value::is_table) =>
+pub fn overlay(operator: &mut Table, dashboard: Table) {
+    for (key, value) in dashboard {
+        match (operator.get_mut(&key), value) {
+            (Some(Value::Table(operator)), Value::Table(dashboard)) => overlay(operator, dashboard),
+            (Some(Value::Array(operator)), Value::Array(dashboard))
+                if !dashboard.is_empty() && dashboard.iter().all(Value::is_table) =>
             {
-                own.extend(page);
+                operator.extend(dashboard);
             }
-            (_, value) => drop(own.insert(key, value)),
+            (_, value) => drop(operator.insert(key, value)),
         }
     }
 }

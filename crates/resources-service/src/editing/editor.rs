@@ -15,7 +15,7 @@ use tokio::sync::{Semaphore, watch};
 use super::editable::Editable;
 use super::exchange::{Desk, Reply};
 use super::files::{self, write_shared};
-use super::joined::{Own, OwnFormat, without};
+use super::joined::{OperatorFile, OperatorFormat, without};
 use super::log::Log;
 use super::messages::{
     Answer, Change, Edit, Refusal, RefusalKind, Request, SettingsOperation, State,
@@ -37,10 +37,10 @@ pub(super) fn start<F: Editable>(
     folder: PathBuf,
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
     let format = Arc::new(format);
-    let own_file = source.as_ref().map(|source| source.path.display().to_string());
-    let mut own = match source {
-        Some(source) => source.follow(OwnFormat(Arc::clone(&format)))?,
-        None => watch::channel(Own::read(&*format, None)?).1,
+    let operator_path = source.as_ref().map(|source| source.path.display().to_string());
+    let mut operator = match source {
+        Some(source) => source.follow(OperatorFormat(Arc::clone(&format)))?,
+        None => watch::channel(OperatorFile::read(&*format, None)?).1,
     };
     let cannot_edit = |error: &io::Error| {
         tracing::warn!(
@@ -55,8 +55,8 @@ pub(super) fn start<F: Editable>(
         format,
         file: folder.join(F::PART.file_name()),
         folder: folder.clone(),
-        own_file,
-        own: own.borrow_and_update().clone(),
+        operator_path,
+        operator: operator.borrow_and_update().clone(),
         active: tree::empty(),
         changes: FileChanges::default(),
         mistake: Listed::default(),
@@ -66,12 +66,12 @@ pub(super) fn start<F: Editable>(
     };
     let first = match editor.load() {
         Some(settings) => settings,
-        None => editor.format.parse(&editor.own.path, &editor.own.text)?,
+        None => editor.format.parse(&editor.operator.path, &editor.operator.text)?,
     };
     editor.publish();
     editor.requests.take_if(|requests| requests.attend().inspect_err(cannot_edit).is_err());
     let (sender, settings) = watch::channel(first);
-    tokio::spawn(editor.run(own, sender));
+    tokio::spawn(editor.run(operator, sender));
     Ok(settings)
 }
 
@@ -90,8 +90,8 @@ struct Editor<F> {
     folder: PathBuf,
     /// The dashboard's file.
     file: PathBuf,
-    own_file: Option<String>,
-    own: Own,
+    operator_path: Option<String>,
+    operator: OperatorFile,
     /// The active version of the dashboard's table. It differs from the file while that has an
     /// error.
     active: Value,
@@ -104,7 +104,11 @@ struct Editor<F> {
 }
 
 impl<F: Editable> Editor<F> {
-    async fn run(mut self, mut own: watch::Receiver<Own>, settings: watch::Sender<F::Settings>) {
+    async fn run(
+        mut self,
+        mut operator: watch::Receiver<OperatorFile>,
+        settings: watch::Sender<F::Settings>,
+    ) {
         loop {
             let next_request = async {
                 match &self.requests {
@@ -114,8 +118,8 @@ impl<F: Editable> Editor<F> {
             };
             tokio::select! {
                 () = settings.closed() => return,
-                Ok(()) = own.changed() => {
-                    self.own = own.borrow_and_update().clone();
+                Ok(()) = operator.changed() => {
+                    self.operator = operator.borrow_and_update().clone();
                     self.load().map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
@@ -136,13 +140,13 @@ impl<F: Editable> Editor<F> {
         if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
             tracing::debug!("cannot watch {}: {error}", self.file.display());
         }
-        let loaded = draft::read(&self.file).and_then(|page| match self.join(&page) {
-            Ok(settings) => Ok((page, settings)),
+        let loaded = draft::read(&self.file).and_then(|dashboard| match self.join(&dashboard) {
+            Ok(settings) => Ok((dashboard, settings)),
             Err(refusal) => Err(refusal.in_file(&self.file)),
         });
         match loaded {
-            Ok((page, settings)) => {
-                self.adopt(page, &settings);
+            Ok((dashboard, settings)) => {
+                self.adopt(dashboard, &settings);
                 self.mistake.set(None);
                 Some(settings)
             }
@@ -154,8 +158,8 @@ impl<F: Editable> Editor<F> {
     fn load_fallback(&mut self, error: &str) -> Option<F::Settings> {
         let found = self.find_fallback();
         let fallback = found.as_ref().map(|(fallback, ..)| *fallback);
-        let settings = found.map(|(_, page, settings)| {
-            self.adopt(page, &settings);
+        let settings = found.map(|(_, dashboard, settings)| {
+            self.adopt(dashboard, &settings);
             settings
         });
         let effect = if self.active == tree::empty() {
@@ -178,23 +182,29 @@ impl<F: Editable> Editor<F> {
     /// 3. the file without its invalid entries;
     /// 4. an empty table.
     fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
-        let without_conflicts = draft::read(&self.file).ok().and_then(|page| self.rest_of(&page));
+        let without_conflicts =
+            draft::read(&self.file).ok().and_then(|dashboard| self.rest_of(&dashboard));
         let log = Log::read(&self.folder).unwrap_or_default();
-        let is_set = |page: &Value| *page != tree::empty();
+        let is_set = |dashboard: &Value| *dashboard != tree::empty();
         let active = Some(self.active.clone()).filter(is_set);
         let previous = active.into_iter().chain(log.recent_tables().take_while(is_set));
-        let valid = without_conflicts.clone().into_iter().filter_map(|page| self.valid_part(page));
-        (without_conflicts.into_iter().map(|page| (Fallback::ValidEntries, page)))
-            .chain(previous.map(|page| (Fallback::Previous, page)))
-            .chain(valid.chain([tree::empty()]).map(|page| (Fallback::ValidEntries, page)))
-            .find_map(|(fallback, page)| {
-                self.join(&page).ok().map(|settings| (fallback, page, settings))
+        let valid = without_conflicts
+            .clone()
+            .into_iter()
+            .filter_map(|dashboard| self.valid_part(dashboard));
+        (without_conflicts.into_iter().map(|dashboard| (Fallback::ValidEntries, dashboard)))
+            .chain(previous.map(|dashboard| (Fallback::Previous, dashboard)))
+            .chain(
+                valid.chain([tree::empty()]).map(|dashboard| (Fallback::ValidEntries, dashboard)),
+            )
+            .find_map(|(fallback, dashboard)| {
+                self.join(&dashboard).ok().map(|settings| (fallback, dashboard, settings))
             })
     }
 
-    fn adopt(&mut self, page: Value, settings: &F::Settings) {
-        if page != self.active {
-            for path in secrets::missing::<F>(&page) {
+    fn adopt(&mut self, dashboard: Value, settings: &F::Settings) {
+        if dashboard != self.active {
+            for path in secrets::missing::<F>(&dashboard) {
                 tracing::warn!(
                     "{}: {} is missing; enter it in the dashboard",
                     self.file.display(),
@@ -202,63 +212,64 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        self.warnings = find_warnings::<F>(settings, &page);
-        self.active = page;
+        self.warnings = find_warnings::<F>(settings, &dashboard);
+        self.active = dashboard;
     }
 
-    /// Removes invalid entries from `page` one by one until it is valid; `None` if that fails.
-    fn valid_part(&self, mut page: Value) -> Option<Value> {
-        while let Err(refusal) = self.join(&page) {
+    /// Removes invalid entries from `dashboard` one by one until it is valid; `None` if that fails.
+    fn valid_part(&self, mut dashboard: Value) -> Option<Value> {
+        while let Err(refusal) = self.join(&dashboard) {
             let path = refusal.field;
-            if let Some(index) = self.wrong_entry(&page, &path) {
-                page[&path[0]].as_array_mut()?.remove(index);
+            if let Some(index) = self.wrong_entry(&dashboard, &path) {
+                dashboard[&path[0]].as_array_mut()?.remove(index);
                 continue;
             }
-            page = without::<F>(&page, &[path]).ok().filter(|rest| *rest != page)?;
+            dashboard = without::<F>(&dashboard, &[path]).ok().filter(|rest| *rest != dashboard)?;
         }
-        Some(page)
+        Some(dashboard)
     }
 
-    /// The index of the list entry in `page` that caused an error at `path`. The index in that path
+    /// The index of the list entry in `dashboard` that caused an error at `path`. The index in that path
     /// refers to the joined list, so it may include the operator's entries.
-    fn wrong_entry(&self, page: &Value, path: &[String]) -> Option<usize> {
+    fn wrong_entry(&self, dashboard: &Value, path: &[String]) -> Option<usize> {
         let [key, number, ..] = path else { return None };
-        let (list, number) = (page[key].as_array()?, number.parse::<usize>().ok()?);
-        let own = self.own.table().get(key).and_then(toml::Value::as_array).map_or(0, Vec::len);
-        [number.saturating_sub(own), number].into_iter().find(|index| {
-            let mut shorter = page.clone();
+        let (list, number) = (dashboard[key].as_array()?, number.parse::<usize>().ok()?);
+        let operator =
+            self.operator.table().get(key).and_then(toml::Value::as_array).map_or(0, Vec::len);
+        [number.saturating_sub(operator), number].into_iter().find(|index| {
+            let mut shorter = dashboard.clone();
             shorter[key] = list.get(..=*index).unwrap_or_default().into();
             self.join(&shorter).is_err_and(|refusal| refusal.field == path)
         })
     }
 
-    /// `page` without the entries that conflict with the operator's file.
-    fn rest_of(&self, page: &Value) -> Option<Value> {
-        let mut page = tree::to_toml(page).ok()?;
-        F::give_way(&self.own.table(), &mut page);
-        Some(tree::from_toml(page.into()))
+    /// `dashboard` without the entries that conflict with the operator's file.
+    fn rest_of(&self, dashboard: &Value) -> Option<Value> {
+        let mut dashboard = tree::to_toml(dashboard).ok()?;
+        F::give_way(&self.operator.table(), &mut dashboard);
+        Some(tree::from_toml(dashboard.into()))
     }
 
-    fn join(&self, page: &Value) -> Result<F::Settings, Refusal> {
-        self.own.join(&*self.format, page)
+    fn join(&self, dashboard: &Value) -> Result<F::Settings, Refusal> {
+        self.operator.join(&*self.format, dashboard)
     }
 
     fn publish(&self) {
         let Some(requests) = &self.requests else { return };
         let _alone = self.lock();
         let stored = draft::read(&self.file).ok();
-        let log = stored.as_ref().and_then(|page| self.log(page).ok());
+        let log = stored.as_ref().and_then(|dashboard| self.log(dashboard).ok());
         let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
-        let page = stored.unwrap_or_else(|| self.active.clone());
-        let mut own = self.own.table();
-        self.format.add_flags(&mut own);
+        let dashboard = stored.unwrap_or_else(|| self.active.clone());
+        let mut operator = self.operator.table();
+        self.format.add_flags(&mut operator);
         let state = State {
             fallback: self.mistake.get().map(|_| secrets::hide::<F>(&self.active, &[])),
             warnings: self.warnings.clone(),
-            own_file: self.own_file.clone(),
-            own: secrets::hide::<F>(&tree::from_toml(own.into()), &[]),
+            own_file: self.operator_path.clone(),
+            own: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
             page_file: self.file.display().to_string(),
-            page: secrets::hide::<F>(&page, &[]),
+            page: secrets::hide::<F>(&dashboard, &[]),
             mistake: self.mistake.get().map(|mistake| {
                 format!("{}. {}", mistake.cause.as_deref().unwrap_or_default(), mistake.effect)
             }),
@@ -282,7 +293,7 @@ impl<F: Editable> Editor<F> {
         let changed = match request {
             Request::Trial { name, edits } => return self.trial(&name, &edits, reply),
             Request::Undo { by, id, part_of } => {
-                self.change(by, Some(id), part_of, |log, page| log.undoing(id, page))
+                self.change(by, Some(id), part_of, |log, dashboard| log.undoing(id, dashboard))
             }
             Request::Change { by, seen, edits, part_of } => {
                 self.change(by, None, part_of, |log, _| {
@@ -343,32 +354,32 @@ impl<F: Editable> Editor<F> {
         })
     }
 
-    /// The entries of `page` that conflict with the operator's file, with their paths.
-    fn clashes(&self, page: &Value) -> Vec<(Vec<String>, Value)> {
-        self.rest_of(page).map(|rest| tree::lacking(page, &rest, &[])).unwrap_or_default()
+    /// The entries of `dashboard` that conflict with the operator's file, with their paths.
+    fn clashes(&self, dashboard: &Value) -> Vec<(Vec<String>, Value)> {
+        self.rest_of(dashboard).map(|rest| tree::lacking(dashboard, &rest, &[])).unwrap_or_default()
     }
 
-    /// Reads the log, and records any manual edits that led to the stored table `page`. The caller
+    /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The caller
     /// must hold the lock.
-    fn log(&self, page: &Value) -> Result<Log, Refusal> {
+    fn log(&self, dashboard: &Value) -> Result<Log, Refusal> {
         let mut log = Log::read(&self.folder).map_err(failed)?;
-        if log.catch_up(page) {
+        if log.catch_up(dashboard) {
             log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
         }
         Ok(log)
     }
 
     fn trial(&self, name: &str, edits: &[Edit], reply: Reply) {
-        let begun = self.stored().and_then(|page| {
+        let begun = self.stored().and_then(|dashboard| {
             let permit = Arc::clone(&self.trials).try_acquire_owned();
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
-            let after = draft::edited::<F>(&page, edits)?;
+            let after = draft::edited::<F>(&dashboard, edits)?;
             let gives_way = |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
             // Don't drop a conflicting entry here, or the trial would test the operator's entry of
             // the same name.
             let is_left_out = self.clashes(&after).iter().any(gives_way);
             let settings =
-                if is_left_out { self.join(&after) } else { self.join_edited(&page, &after) }?;
+                if is_left_out { self.join(&after) } else { self.join_edited(&dashboard, &after) }?;
             Ok((self.format.trial(settings, name)?, permit))
         });
         match begun {
@@ -383,8 +394,11 @@ impl<F: Editable> Editor<F> {
     /// The stored table, to which edits are applied. Fails while either file has an error that
     /// prevents editing.
     fn stored(&self) -> Result<Value, Refusal> {
-        if !self.own.is_whole {
-            return Err(failed(format_args!("{} has an error; correct it first", self.own.path)));
+        if !self.operator.is_whole {
+            return Err(failed(format_args!(
+                "{} has an error; correct it first",
+                self.operator.path
+            )));
         }
         draft::read(&self.file).map_err(|error| failed(format_args!("{error}; correct that first")))
     }
@@ -402,8 +416,8 @@ impl<F: Editable> Editor<F> {
 
 /// Finds the settings that are valid but do not do what they seem to. These are the format's own
 /// warnings, and those that apply to every dashboard file.
-fn find_warnings<F: Editable>(settings: &F::Settings, page: &Value) -> Vec<String> {
-    let missing = secrets::missing::<F>(page).into_iter().map(|path| match &*path {
+fn find_warnings<F: Editable>(settings: &F::Settings, dashboard: &Value) -> Vec<String> {
+    let missing = secrets::missing::<F>(dashboard).into_iter().map(|path| match &*path {
         [_, name, key @ ..] => {
             format!("{name} is off, as its {} is missing; edit it and enter that", key.join("."))
         }
@@ -411,7 +425,7 @@ fn find_warnings<F: Editable>(settings: &F::Settings, page: &Value) -> Vec<Strin
     });
     let mut warnings: Vec<_> = missing.chain(F::warnings(settings)).collect();
     let Ok(()) =
-        tree::walk::<Infallible>(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+        tree::walk::<Infallible>(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
             if let ([.., table, name], Some(value)) = (path, value.as_str())
                 && table == "labels"
                 && value.split([',', ';', ' ']).skip(1).any(|rest| rest.contains('='))

@@ -17,14 +17,14 @@ use crate::reload::{Format, Source};
 
 /// The operator's file, whose text is valid by itself.
 #[derive(Clone)]
-pub(super) struct Own {
+pub(super) struct OperatorFile {
     pub(super) path: String,
     pub(super) text: String,
     /// `false` while files that the text refers to are missing.
     pub(super) is_whole: bool,
 }
 
-impl Own {
+impl OperatorFile {
     /// Without a `source` the text is empty. It is still parsed, because flags may be invalid.
     pub(super) fn read<F: Editable>(format: &F, source: Option<&Source>) -> Result<Self, Failure> {
         let Some(source) = source else { return Self::checked(format, F::FILE, "") };
@@ -40,18 +40,18 @@ impl Own {
         self.text.parse().unwrap_or_default()
     }
 
-    /// The settings of this file joined with `page`. Entries that lack a secret are left out.
+    /// The settings of this file joined with `dashboard`. Entries that lack a secret are left out.
     pub(super) fn join<F: Editable>(
         &self,
         format: &F,
-        page: &Value,
+        dashboard: &Value,
     ) -> Result<F::Settings, Refusal> {
-        secrets::refuse_outside::<F>(page)?;
-        let page = &without::<F>(page, &secrets::missing::<F>(page))?;
-        let text = if *page == tree::empty() {
+        secrets::refuse_outside::<F>(dashboard)?;
+        let dashboard = &without::<F>(dashboard, &secrets::missing::<F>(dashboard))?;
+        let text = if *dashboard == tree::empty() {
             self.text.clone()
         } else {
-            let both = format.join(self.table(), tree::to_toml(page)?)?;
+            let both = format.join(self.table(), tree::to_toml(dashboard)?)?;
             toml::to_string(&both).map_err(|error| Refusal::of(RefusalKind::Wrong, error))?
         };
         format.parse(&self.path, &text).or_else(|failure| {
@@ -75,10 +75,13 @@ impl Own {
     }
 }
 
-/// `page` without the entries that contain `paths`, such as `reaction.phone`, and without the
+/// `dashboard` without the entries that contain `paths`, such as `reaction.phone`, and without the
 /// entries that depend on them.
-pub(super) fn without<F: Editable>(page: &Value, paths: &[Vec<String>]) -> Result<Value, Refusal> {
-    let (mut rest, mut removed) = (page.clone(), tree::empty());
+pub(super) fn without<F: Editable>(
+    dashboard: &Value,
+    paths: &[Vec<String>],
+) -> Result<Value, Refusal> {
+    let (mut rest, mut removed) = (dashboard.clone(), tree::empty());
     for entry in paths.iter().map(|path| &path[..path.len().min(2)]) {
         if tree::set(&mut rest, entry, Value::Null).is_some() {
             tree::set(&mut removed, entry, tree::empty());
@@ -119,24 +122,27 @@ fn path_below(
 
 /// A format that validates the operator's file as `F` does, but yields its text instead of
 /// settings.
-pub(super) struct OwnFormat<F>(pub(super) Arc<F>);
+pub(super) struct OperatorFormat<F>(pub(super) Arc<F>);
 
-impl<F: Editable> Format for OwnFormat<F> {
-    type Settings = Own;
+impl<F: Editable> Format for OperatorFormat<F> {
+    type Settings = OperatorFile;
     const NAME: &'static str = F::NAME;
     const FILE: &'static str = F::FILE;
     const PATHS_BEGIN_AT_FILE: bool = F::PATHS_BEGIN_AT_FILE;
 
-    fn parse(&self, path: &str, text: &str) -> Result<Own, Failure> {
-        Own::checked(&*self.0, path, text)
+    fn parse(&self, path: &str, text: &str) -> Result<OperatorFile, Failure> {
+        OperatorFile::checked(&*self.0, path, text)
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
         self.0.named_files(text)
     }
 
-    fn parse_part(&self, path: &str, text: &str) -> Option<(Own, &'static str)> {
+    fn parse_part(&self, path: &str, text: &str) -> Option<(OperatorFile, &'static str)> {
         let (_, effect) = self.0.parse_part(path, text)?;
-        Some((Own { path: path.to_owned(), text: text.to_owned(), is_whole: false }, effect))
+        Some((
+            OperatorFile { path: path.to_owned(), text: text.to_owned(), is_whole: false },
+            effect,
+        ))
     }
 }

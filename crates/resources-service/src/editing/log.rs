@@ -115,14 +115,14 @@ impl Log {
         change
     }
 
-    /// Records manual edits of the file, whose table is now `page`, so that an open form does not
+    /// Records manual edits of the file, whose table is now `dashboard`, so that an open form does not
     /// overwrite them. Returns whether there were any.
-    pub(super) fn catch_up(&mut self, page: &Value) -> bool {
-        let paths = differing(&Value::Object(self.table.clone()), page, Vec::new());
+    pub(super) fn catch_up(&mut self, dashboard: &Value) -> bool {
+        let paths = differing(&Value::Object(self.table.clone()), dashboard, Vec::new());
         let has_changed = !paths.is_empty();
         if has_changed {
             self.last_requested_id = Some(self.last_requested_id());
-            self.append(MANUAL_AUTHOR.to_owned(), None, None, paths, page);
+            self.append(MANUAL_AUTHOR.to_owned(), None, None, paths, dashboard);
         }
         has_changed
     }
@@ -164,13 +164,13 @@ impl Log {
         conflict.map_or(Ok(()), Err)
     }
 
-    /// The edits that undo the change `id` in `page`.
-    pub(super) fn undoing(&self, id: u64, page: &Value) -> Result<Vec<Edit>, Refusal> {
+    /// The edits that undo the change `id` in `dashboard`.
+    pub(super) fn undoing(&self, id: u64, dashboard: &Value) -> Result<Vec<Edit>, Refusal> {
         let change = self.changes.iter().find(|change| change.id == id).ok_or_else(|| {
             Refusal::of(RefusalKind::Wrong, format_args!("the log has no change {id}"))
         })?;
         let undo = |Changed { path, before, after }: &Changed| {
-            let now = get(page, path);
+            let now = get(dashboard, path);
             let former =
                 if now == after { Some(before.clone()) } else { lists::undone(now, before, after) };
             if let Some(value) = former {

@@ -57,11 +57,11 @@ pub fn fill_in_hints(table: &mut Value) {
     });
 }
 
-/// The paths at which the stored table `page` has a placeholder instead of a secret, as a
+/// The paths at which the stored table `dashboard` has a placeholder instead of a secret, as a
 /// downloaded copy of the file does.
-pub(super) fn missing<F: Editable>(page: &Value) -> Vec<Vec<String>> {
+pub(super) fn missing<F: Editable>(dashboard: &Value) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
-    let Ok(()) = walk::<Infallible>(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+    let Ok(()) = walk::<Infallible>(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
         paths.extend((is_stand_in(value) && covers::<F>(path)).then(|| path.to_vec()));
         Ok(true)
     });
@@ -103,14 +103,14 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
     Ok(())
 }
 
-/// Checks that the secrets which an undo's `edits` restore in `page` have the same addresses as in
+/// Checks that the secrets which an undo's `edits` restore in `dashboard` have the same addresses as in
 /// the earlier table `then`.
 pub(super) fn check_restored<F: Editable>(
-    page: &Value,
+    dashboard: &Value,
     edits: &[Edit],
     then: &Value,
 ) -> Result<(), Refusal> {
-    let mut draft = page.clone();
+    let mut draft = dashboard.clone();
     for Edit { path, value, .. } in edits {
         set(&mut draft, path, hide::<F>(value, path));
     }
@@ -127,8 +127,8 @@ fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) 
 
 /// Rejects `{ env = … }` and `{ file = … }`. With them, a dashboard user could send anything that
 /// the service can read to any address.
-pub(super) fn refuse_outside<F: Editable>(page: &Value) -> Result<(), Refusal> {
-    walk(&mut page.clone(), &mut Vec::new(), &mut |value, path| {
+pub(super) fn refuse_outside<F: Editable>(dashboard: &Value) -> Result<(), Refusal> {
+    walk(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
         let has_free_names = path.last().is_some_and(|key| FREE_NAMES.contains(&key.as_str()));
         let names_one = value["env"].is_string() || value["file"].is_string();
         if names_one && (covers::<F>(path) || !has_free_names) {

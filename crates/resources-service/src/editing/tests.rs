@@ -53,19 +53,25 @@ impl Format for HooksFile {
 impl Editable for HooksFile {
     const PART: Part = Part::Rules;
 
-    fn join(&self, mut own: toml::Table, page: toml::Table) -> Result<toml::Table, Refusal> {
-        let mut rest = page.clone();
-        Self::give_way(&own, &mut rest);
-        if rest != page {
+    fn join(
+        &self,
+        mut operator: toml::Table,
+        dashboard: toml::Table,
+    ) -> Result<toml::Table, Refusal> {
+        let mut rest = dashboard.clone();
+        Self::give_way(&operator, &mut rest);
+        if rest != dashboard {
             return Err(Refusal::at(&["hook"], "the name is taken"));
         }
-        overlay(&mut own, page);
-        Ok(own)
+        overlay(&mut operator, dashboard);
+        Ok(operator)
     }
 
-    fn give_way(own: &toml::Table, page: &mut toml::Table) {
-        if let Some(toml::Value::Table(hooks)) = page.get_mut("hook") {
-            hooks.retain(|name, _| own.get("hook").is_none_or(|own| own.get(name).is_none()));
+    fn give_way(operator: &toml::Table, dashboard: &mut toml::Table) {
+        if let Some(toml::Value::Table(hooks)) = dashboard.get_mut("hook") {
+            hooks.retain(|name, _| {
+                operator.get("hook").is_none_or(|operator| operator.get(name).is_none())
+            });
         }
     }
 
@@ -98,9 +104,9 @@ fn follow_in(root: &Path) -> watch::Receiver<Hooks> {
 }
 
 impl Service {
-    fn start(own: &str) -> Self {
+    fn start(operator: &str) -> Self {
         let root = tempfile::tempdir().unwrap();
-        fs::write(root.path().join("own.toml"), own).unwrap();
+        fs::write(root.path().join("own.toml"), operator).unwrap();
         Self { settings: follow_in(root.path()), root }
     }
 
@@ -154,12 +160,12 @@ impl Service {
 
 #[tokio::test]
 async fn a_change_is_in_force_with_its_answer_and_leaves_the_operators_file_alone() {
-    let own = "# Mine.\nlimit = { cpu = 90, disk = 80 }\n";
-    let service = Service::start(own);
+    let operator = "# Mine.\nlimit = { cpu = 90, disk = 80 }\n";
+    let service = Service::start(operator);
     let change = service.set("limit.cpu", json!(70)).await.unwrap();
     assert_eq!((change.id, &*change.by), (1, "ada"));
     assert_eq!([service.limit("cpu"), service.limit("disk")], [Some(70), Some(80)]);
-    assert_eq!(fs::read_to_string(service.root.path().join("own.toml")).unwrap(), own);
+    assert_eq!(fs::read_to_string(service.root.path().join("own.toml")).unwrap(), operator);
     let state = service.state();
     assert_eq!(state.own, json!({"limit": {"cpu": 90, "disk": 80}}));
     assert_eq!(state.page, json!({"limit": {"cpu": 70}}));
@@ -288,8 +294,8 @@ async fn a_value_is_logged_once_however_often_a_change_names_it() {
 async fn names_that_the_operator_took_later_block_no_other_change() {
     let mut service = Service::start("");
     service.set("hook", json!({"a": {"server": "s"}, "b": {"server": "s"}})).await.unwrap();
-    let own = "hook = { a.server = 'own', b.server = 'own', c.server = 'own' }";
-    fs::write(service.root.path().join("own.toml"), own).unwrap();
+    let operator = "hook = { a.server = 'own', b.server = 'own', c.server = 'own' }";
+    fs::write(service.root.path().join("own.toml"), operator).unwrap();
     service.settings.wait_for(|hooks| hooks.hook.contains_key("c")).await.unwrap();
     service.set("limit.cpu", json!(1)).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(1));
@@ -324,16 +330,16 @@ async fn of_two_changes_of_one_key_the_second_is_told_of_the_first() {
 #[tokio::test]
 async fn each_file_is_followed_while_the_other_has_a_mistake() {
     let mut service = Service::start("limit.disk = 80");
-    let own = service.root.path().join("own.toml");
+    let operator = service.root.path().join("own.toml");
     service.set("limit.cpu", json!(70)).await.unwrap();
     fs::write(service.folder().join("rules.toml"), "limit.cpu = ").unwrap();
-    fs::write(&own, "limit.disk = 81").unwrap();
+    fs::write(&operator, "limit.disk = 81").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["disk"] == 81).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(70));
     assert!(service.state().mistake.unwrap().contains("rules.toml, line 1"));
     assert_eq!(service.set("limit.cpu", json!(1)).await.unwrap_err().kind, RefusalKind::Failed);
 
-    fs::write(&own, "limit.disk = ").unwrap();
+    fs::write(&operator, "limit.disk = ").unwrap();
     fs::write(service.folder().join("rules.toml"), "limit.cpu = 60").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["cpu"] == 60).await.unwrap();
     assert_eq!((service.limit("disk"), service.state().mistake), (Some(81), None));
@@ -400,8 +406,8 @@ proptest! {
             json!([{"hidden": true}]), hook,
         ];
         let edits: Vec<_> = edits.iter().map(|(at, value)| edit(paths[*at], values[*value].clone())).collect();
-        let page = json!({"hook": {"a": {"server": "s", "token": "hunter2"}}});
-        if let Ok(after) = draft::edited::<HooksFile>(&page, &edits) {
+        let dashboard = json!({"hook": {"a": {"server": "s", "token": "hunter2"}}});
+        if let Ok(after) = draft::edited::<HooksFile>(&dashboard, &edits) {
             let has_secret = after.to_string().contains("hunter2");
             prop_assert!(!has_secret || after["hook"]["a"]["server"] == "s", "{after}");
             prop_assert!(!secrets::hide::<HooksFile>(&after, &[]).to_string().contains("hunter2"));
@@ -409,10 +415,10 @@ proptest! {
     }
 }
 
-/// Starts a service with `page` as the text of the dashboard's file.
-fn restarted(root: TempDir, page: &str) -> Service {
+/// Starts a service with `dashboard` as the text of the dashboard's file.
+fn restarted(root: TempDir, dashboard: &str) -> Service {
     fs::create_dir_all(root.path().join("settings/rules")).unwrap();
-    fs::write(root.path().join("settings/rules/rules.toml"), page).unwrap();
+    fs::write(root.path().join("settings/rules/rules.toml"), dashboard).unwrap();
     fs::write(root.path().join("own.toml"), "").unwrap();
     Service { settings: follow_in(root.path()), root }
 }

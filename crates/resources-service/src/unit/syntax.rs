@@ -124,7 +124,8 @@ pub(super) fn flags_as_variables(line: &[String]) -> BTreeMap<String, String> {
         let text = words.join(" ");
         let Some(flag) = text.strip_prefix("--") else { continue };
         let (flag, value) = flag.split_once(['=', ' ']).unwrap_or((flag, "true"));
-        let name = OTHER_NAMES.iter().find(|(own, _)| *own == flag).map_or(flag, |(_, name)| name);
+        let name =
+            OTHER_NAMES.iter().find(|(known, _)| *known == flag).map_or(flag, |(_, name)| name);
         let name = format!("RESOURCES_{}", name.replace('-', "_").to_ascii_uppercase());
         variables
             .entry(name)

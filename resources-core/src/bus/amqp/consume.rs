@@ -161,7 +161,7 @@ impl ConsumeWorker {
             Source::Rejected => names.rejected(),
             Source::Named { name, .. } => names.on(name),
             Source::Patterns(patterns) => {
-                declare_own_queue(&channel, names.exchange(), patterns).await?
+                declare_exclusive_queue(&channel, names.exchange(), patterns).await?
             }
         };
         let start = last.map(Start::After).or(self.source.start());
@@ -247,7 +247,7 @@ async fn check_responsive(connection: &Connection) -> Result<(), SessionError> {
 }
 
 /// Declares an exclusive queue that is bound to `patterns`. It is deleted with the connection.
-async fn declare_own_queue(
+async fn declare_exclusive_queue(
     channel: &Channel,
     exchange: &str,
     patterns: &[Pattern],

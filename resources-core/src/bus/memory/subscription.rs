@@ -35,10 +35,10 @@ impl Subscription {
             Source::Named { name, patterns } => (QueueId::Named(name), patterns),
             Source::Patterns(patterns) => {
                 let number = match queues.last_key_value() {
-                    Some((QueueId::Own(last), _)) => last + 1,
+                    Some((QueueId::Exclusive(last), _)) => last + 1,
                     _ => 0,
                 };
-                (QueueId::Own(number), patterns)
+                (QueueId::Exclusive(number), patterns)
             }
         };
         let queue = queues.entry(id.clone()).or_default();
@@ -120,7 +120,7 @@ impl Subscription {
 impl Drop for Subscription {
     fn drop(&mut self) {
         let mut queues = self.bus.queues();
-        if matches!(self.queue, QueueId::Own(_)) {
+        if matches!(self.queue, QueueId::Exclusive(_)) {
             queues.remove(&self.queue);
         } else if self.next_offset.is_none()
             && let Some(queue) = queues.get_mut(&self.queue)
