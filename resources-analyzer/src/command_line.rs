@@ -34,7 +34,7 @@ pub struct CommandLine {
     pub analyzer: AnalyzerArgs,
 
     #[command(flatten)]
-    pub folder: SettingsDir,
+    pub settings_dir: SettingsDir,
 
     /// How long an analysis may wait to be published in a batch, at most 50ms. Batching saves CPU
     /// in the broker and all readers; 0ms disables it.

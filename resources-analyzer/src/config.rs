@@ -104,18 +104,18 @@ impl AnalyzerArgs {
     }
 
     /// Like [`reloading`](Self::reloading), but joins the files with the dashboard's settings in
-    /// `folder`.
+    /// `settings_dir`.
     ///
     /// # Errors
     /// As [`reloading`](Self::reloading).
     pub fn editable(
         &self,
-        folder: &SettingsDir,
+        settings_dir: &SettingsDir,
     ) -> Result<(Settings, watch::Receiver<ThresholdRules>), Failure> {
         let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
-        let mut thresholds = follow(self.thresholds.clone(), source, folder)?;
+        let mut thresholds = follow(self.thresholds.clone(), source, settings_dir)?;
         let rules = thresholds.borrow_and_update().clone();
-        let hosts = self.follow_hosts(folder)?;
+        let hosts = self.follow_hosts(settings_dir)?;
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
     }
 
@@ -138,9 +138,9 @@ impl AnalyzerArgs {
 /// The source for the file `path`. Its last good text is stored under the name `copy` in systemd's
 /// state directory.
 fn source(path: &Path, copy: &str) -> Source {
-    let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-    let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+    let state_dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+    let state_dir = state_dirs.and_then(|list| std::env::split_paths(&list).next());
     let mut source = Source::new(path);
-    source.copy = folder.map(|folder| folder.join(copy));
+    source.copy = state_dir.map(|state_dir| state_dir.join(copy));
     source
 }

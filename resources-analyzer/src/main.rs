@@ -27,7 +27,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         return check(args);
     }
     args.service.run(NAME, || {
-        let (settings, thresholds) = args.analyzer.editable(&args.folder)?;
+        let (settings, thresholds) = args.analyzer.editable(&args.settings_dir)?;
         tracing::info!(
             prefetch = settings.prefetch,
             window = settings.window,
@@ -54,7 +54,7 @@ fn check(args: &CommandLine) -> Result<(), Failure> {
     let unit = Unit::adopt(NAME, file.is_some() || args.service.bus.broker_url_file.is_some())?;
     args.service.log.init()?;
     args.analyzer.settings()?;
-    editing::read(&args.analyzer.thresholds, file.map(Source::new).as_ref(), &args.folder)?;
+    editing::read(&args.analyzer.thresholds, file.map(Source::new).as_ref(), &args.settings_dir)?;
     args.service.bus.config(NAME).map_err(Failure::settings)?;
     let used =
         unit.as_ref().and_then(|unit| unit.path("RESOURCES_THRESHOLDS")?.canonicalize().ok());

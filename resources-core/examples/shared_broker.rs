@@ -3,11 +3,11 @@
 
 use std::io::{self, Write as _};
 
-use resources_core::test_support::{EXCLUSIVE_BROKER_DIRECTORY, RabbitMq, SHARED_BROKER_FOLDER};
+use resources_core::test_support::{EXCLUSIVE_BROKER_DIRECTORY, RabbitMq, SHARED_BROKER_DIRECTORY};
 
 fn main() -> io::Result<()> {
     let nodes =
-        [SHARED_BROKER_FOLDER, EXCLUSIVE_BROKER_DIRECTORY].map(|name| (name, RabbitMq::start()));
+        [SHARED_BROKER_DIRECTORY, EXCLUSIVE_BROKER_DIRECTORY].map(|name| (name, RabbitMq::start()));
     for (variable, node) in &nodes {
         writeln!(io::stdout(), "{variable}={}", node.folder().display())?;
     }

@@ -23,7 +23,7 @@ pub use proxy::{Mode, Proxy};
 pub use rabbitmq::{RabbitMq, ServerTls};
 pub use resources_model::test_support::full_measure;
 pub use resources_service::test_support::{eventually, in_time, skip};
-pub use virtual_host::{SHARED_BROKER_FOLDER, VirtualHost};
+pub use virtual_host::{SHARED_BROKER_DIRECTORY, VirtualHost};
 
 use crate::bus::{BrokerUrl, Bus, BusConfig, BusFiles, Delivery, Names, Subscription, TlsFiles};
 use crate::contract::Report;

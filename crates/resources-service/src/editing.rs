@@ -60,17 +60,17 @@ impl SettingsDir {
 }
 
 /// Watches the operator's file `source` as [`Source::follow`] does, joins it with the dashboard's
-/// settings in `folder`, and applies changes from the dashboard. Needs a Tokio runtime.
+/// settings in `settings_dir`, and applies changes from the dashboard. Needs a Tokio runtime.
 ///
 /// # Errors
 /// As for [`Source::follow`]. An error in the dashboard's file is reported, but stops nothing.
 pub fn follow<F: Editable>(
     format: F,
     source: Option<Source>,
-    folder: &SettingsDir,
+    settings_dir: &SettingsDir,
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
-    match (folder.of(F::PART.name()), source) {
-        (Some(folder), source) => editor::start(format, source, folder),
+    match (settings_dir.of(F::PART.name()), source) {
+        (Some(dir), source) => editor::start(format, source, dir),
         (None, Some(source)) => source.follow(format),
         (None, None) => Ok(watch::channel(format.parse(F::FILE, "")?).1),
     }
@@ -83,13 +83,13 @@ pub fn follow<F: Editable>(
 pub fn read<F: Editable>(
     format: &F,
     source: Option<&Source>,
-    folder: &SettingsDir,
+    settings_dir: &SettingsDir,
 ) -> Result<F::Settings, Failure> {
     let operator = joined::OperatorFile::read(format, source)?;
-    let Some(folder) = folder.of(F::PART.name()) else {
+    let Some(dir) = settings_dir.of(F::PART.name()) else {
         return format.parse(&operator.path, &operator.text);
     };
-    let file = folder.join(F::PART.file_name());
+    let file = dir.join(F::PART.file_name());
     let dashboard = draft::read(&file).map_err(Failure::settings)?;
     operator.join(format, &dashboard).map_err(|refusal| Failure::settings(refusal.in_file(&file)))
 }

@@ -37,8 +37,8 @@ mod tests {
 
     #[test]
     fn a_lock_ends_although_another_process_has_the_file_open() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("lock");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("lock");
         let lock = FileLock::take(&path).unwrap();
         assert!(matches!(FileLock::take(&path), Err(TryLockError::WouldBlock)));
         // A child process would inherit the file in the same way.

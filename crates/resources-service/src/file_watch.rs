@@ -73,11 +73,11 @@ impl FileChanges {
     /// If a component of a path cannot be watched. The other components still are.
     pub fn watch(&mut self, files: &[PathBuf]) -> std::io::Result<()> {
         let names: BTreeSet<PathBuf> = files.iter().flat_map(|file| way_to(file)).collect();
-        let folders = names.iter().filter_map(|name| name.parent());
+        let dirs = names.iter().filter_map(|name| name.parent());
         // Watch the file too: its directory gets no events if the file is bind-mounted alone, as
         // into a container.
         let existing = names.iter().map(PathBuf::as_path).filter(|name| name.is_file());
-        let watched: BTreeSet<PathBuf> = folders.chain(existing).map(Path::to_owned).collect();
+        let watched: BTreeSet<PathBuf> = dirs.chain(existing).map(Path::to_owned).collect();
         let relevant: BTreeSet<PathBuf> = names.union(&watched).cloned().collect();
         self.seen.get_or_insert_with(|| self.unfinished.subscribe());
         let unfinished = self.unfinished.clone();

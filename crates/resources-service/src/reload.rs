@@ -270,8 +270,8 @@ impl<F: Format> Follower<F> {
         }
         let text = self.source.text::<F>()?;
         let mut named = self.format.named_files(&text);
-        if let Some(folder) = self.source.path.parent().filter(|_| F::PATHS_BEGIN_AT_FILE) {
-            named = named.iter().map(|file| folder.join(file)).collect();
+        if let Some(dir) = self.source.path.parent().filter(|_| F::PATHS_BEGIN_AT_FILE) {
+            named = named.iter().map(|file| dir.join(file)).collect();
         }
         if named != self.named {
             self.named = named;

@@ -314,10 +314,10 @@ fn read_file(path: &Path) -> Result<Option<String>, Failure> {
 fn matching(pattern: &Path) -> Vec<PathBuf> {
     let name = pattern.file_name().unwrap_or_default().to_string_lossy();
     let glob = name.contains(['*', '?', '[']).then(|| Glob::new(&name).ok()).flatten();
-    let (Some(glob), Some(folder)) = (glob, pattern.parent()) else {
+    let (Some(glob), Some(dir)) = (glob, pattern.parent()) else {
         return vec![pattern.to_owned()];
     };
-    let entries = fs::read_dir(folder).into_iter().flatten();
+    let entries = fs::read_dir(dir).into_iter().flatten();
     let entries =
         entries.flatten().filter(|entry| glob.matches(&entry.file_name().to_string_lossy()));
     let mut files: Vec<_> = entries.map(|entry| entry.path()).collect();

@@ -53,13 +53,13 @@ fn an_error_in_the_thresholds_file_names_file_and_line() {
 #[cfg(unix)]
 #[tokio::test]
 async fn a_mistake_in_the_thresholds_stops_no_analyzer_that_had_good_ones() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let [file, health] = ["file", "health"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().expect("a directory");
+    let [file, health] = ["file", "health"].map(|name| dir.path().join(name));
     let path = file.to_str().expect("UTF-8");
     let start = || {
         let mut command = tokio::process::Command::new(env!("CARGO_BIN_EXE_resources-analyzer"));
         command.args(["--broker-url", "memory:", "--log", "off", "--thresholds", path]);
-        command.env_clear().env("STATE_DIRECTORY", folder.path());
+        command.env_clear().env("STATE_DIRECTORY", dir.path());
         command.arg("--health-file").arg(&health).kill_on_drop(true).spawn().expect("it starts")
     };
     let is_listed = async || {
@@ -109,8 +109,8 @@ fn a_refused_login_ends_the_program_with_one_line() {
 
 #[tokio::test]
 async fn the_health_check_passes_while_it_runs_and_sigterm_ends_it() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("health");
+    let dir = tempfile::tempdir().expect("a directory");
+    let file = dir.path().join("health");
     let path = file.to_str().expect("UTF-8");
     let check = || analyzer(&["--health-check", "--health-file", path]).status.code();
     assert_eq!(check(), Some(1), "nothing runs");

@@ -140,11 +140,11 @@ mod tests {
     #[cfg(target_os = "linux")]
     #[tokio::test]
     async fn a_full_disk_does_not_end_the_start_and_a_wrong_path_does() {
-        let folder = tempfile::tempdir().unwrap();
-        std::os::unix::fs::symlink("/dev/full", folder.path().join("health.next")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink("/dev/full", dir.path().join("health.next")).unwrap();
         let link = watch::Sender::new(Link::since_now(crate::bus::LinkState::Up));
         let keep =
-            |name| keep_file(&folder.path().join(name), link.subscribe(), CancellationToken::new());
+            |name| keep_file(&dir.path().join(name), link.subscribe(), CancellationToken::new());
         keep("health").unwrap().abort();
         assert!(matches!(keep("missing/health"), Err(Failure::Settings(_))));
     }

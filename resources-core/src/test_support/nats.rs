@@ -19,7 +19,7 @@ const JETSTREAM: &str = "jetstream { store_dir: data, max_file_store: 100G, sync
 /// because plain events have the same subjects for every exchange.
 #[derive(Debug)]
 pub struct Nats {
-    folder: PathBuf,
+    dir: PathBuf,
     port: u16,
     /// The configuration lines that [`configure`](Self::configure) does not replace.
     base_config: String,
@@ -56,11 +56,14 @@ impl Nats {
     }
 
     fn start_from(jetstream: &str, more_config: &str) -> Self {
-        let folder =
-            tempfile::Builder::new().prefix("resources-nats-").tempdir().expect("a folder").keep();
+        let dir = tempfile::Builder::new()
+            .prefix("resources-nats-")
+            .tempdir()
+            .expect("a directory")
+            .keep();
         let port = free_port();
         let base_config = format!("listen: 127.0.0.1:{port}\n{jetstream}\n");
-        let mut this = Self { server: Server::new(&folder), folder, port, base_config };
+        let mut this = Self { server: Server::new(&dir), dir, port, base_config };
         this.configure(more_config);
         this.start_again();
         this
@@ -72,7 +75,7 @@ impl Nats {
     /// When the file cannot be written.
     pub fn configure(&self, more_config: &str) {
         let config = format!("{}{more_config}\n", self.base_config);
-        std::fs::write(self.folder.join("nats.conf"), config).expect("the configuration");
+        std::fs::write(self.dir.join("nats.conf"), config).expect("the configuration");
     }
 
     /// Restarts a server that has ended, on the same data, and waits until it is ready.
@@ -83,7 +86,7 @@ impl Nats {
         const READY: &str = "Server is ready";
         let before = self.log().matches(READY).count();
         let mut command = self.server.command(&program());
-        command.arg("--config").arg(self.folder.join("nats.conf"));
+        command.arg("--config").arg(self.dir.join("nats.conf"));
         self.server.start(command);
         self.wait_until("starts", || self.log().matches(READY).count() > before);
     }
@@ -146,7 +149,7 @@ impl Nats {
 
     /// The directory with its data and its configuration, `nats.conf`.
     pub fn folder(&self) -> &Path {
-        &self.folder
+        &self.dir
     }
 
     /// The id of its process.
@@ -156,7 +159,7 @@ impl Nats {
 
     /// What it has logged, over all its starts.
     pub fn log(&self) -> String {
-        std::fs::read_to_string(self.folder.join("out")).unwrap_or_default()
+        std::fs::read_to_string(self.dir.join("out")).unwrap_or_default()
     }
 
     /// A plain NATS client, without credentials.
@@ -186,7 +189,7 @@ fn program() -> PathBuf {
         return program.into();
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let folders = ["/usr/local/bin".into()].into_iter().chain(std::env::split_paths(&path));
-    let mut programs = folders.chain(["/usr/sbin".into()]).map(|folder| folder.join("nats-server"));
+    let dirs = ["/usr/local/bin".into()].into_iter().chain(std::env::split_paths(&path));
+    let mut programs = dirs.chain(["/usr/sbin".into()]).map(|dir| dir.join("nats-server"));
     programs.find(|program| program.exists()).expect("nats-server 2.10 or newer: run `make setup`")
 }

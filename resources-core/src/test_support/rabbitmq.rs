@@ -14,7 +14,7 @@ use super::server::Server;
 
 /// The directories of the plain scripts. Those on Debian's `PATH` are wrappers that change the user
 /// and ignore the settings for the data directory.
-const SCRIPT_FOLDERS: [&str; 2] = ["/usr/lib/rabbitmq/bin", "/opt/rabbitmq/sbin"];
+const SCRIPT_DIRS: [&str; 2] = ["/usr/lib/rabbitmq/bin", "/opt/rabbitmq/sbin"];
 
 /// The environment variable that names a directory with the scripts of another RabbitMQ version.
 const OTHER_SCRIPTS: &str = "RESOURCES_TEST_RABBITMQ";
@@ -47,7 +47,7 @@ const PORTS_FILE: &str = "ports";
 /// A running broker. Dropping it ends the node and removes its data.
 #[derive(Debug)]
 pub struct RabbitMq {
-    folder: PathBuf,
+    dir: PathBuf,
     port: u16,
     dist_port: u16,
     tls_port: Option<u16>,
@@ -90,7 +90,7 @@ impl RabbitMq {
     /// Starts another node in the cluster of `first`.
     fn join(first: &Self) -> Self {
         let mut this = Self::prepare(None);
-        let cookie = [first, &this].map(|node| node.folder.join(COOKIE_FILE));
+        let cookie = [first, &this].map(|node| node.dir.join(COOKIE_FILE));
         std::fs::copy(&cookie[0], &cookie[1]).expect("the first node has a cookie");
         this.start_again();
         this.ctl(&["stop_app"]);
@@ -114,10 +114,10 @@ impl RabbitMq {
 
     /// A node that is not started yet.
     fn prepare(tls: Option<&ServerTls>) -> Self {
-        let folder = tempfile::Builder::new()
+        let dir = tempfile::Builder::new()
             .prefix("resources-rabbitmq-")
             .tempdir()
-            .expect("a folder")
+            .expect("a directory")
             .keep();
         let [port, dist_port, tls_port] = [free_port(), free_port(), free_port()];
         let mut config = String::new();
@@ -134,41 +134,41 @@ impl RabbitMq {
             for (name, pem) in
                 [("cacertfile", &tls.authority), ("certfile", &tls.chain), ("keyfile", &tls.key)]
             {
-                let file = folder.join(name);
+                let file = dir.join(name);
                 std::fs::write(&file, pem).expect("a PEM file");
                 writeln!(config, "ssl_options.{name} = {}", file.display()).expect("a string");
             }
         }
-        std::fs::write(folder.join("rabbitmq.conf"), config).expect("the configuration");
-        std::fs::write(folder.join("enabled_plugins"), "[].\n").expect("the list of plugins");
-        std::fs::write(folder.join("env.conf"), "").expect("the environment file");
-        std::fs::write(folder.join(PORTS_FILE), format!("{port} {dist_port}")).expect("the ports");
+        std::fs::write(dir.join("rabbitmq.conf"), config).expect("the configuration");
+        std::fs::write(dir.join("enabled_plugins"), "[].\n").expect("the list of plugins");
+        std::fs::write(dir.join("env.conf"), "").expect("the environment file");
+        std::fs::write(dir.join(PORTS_FILE), format!("{port} {dist_port}")).expect("the ports");
         let tls_port = tls.map(|_| tls_port);
-        Self { server: Server::new(&folder), folder, port, dist_port, tls_port }
+        Self { server: Server::new(&dir), dir, port, dist_port, tls_port }
     }
 
-    /// The node that another process started in `folder`.
+    /// The node that another process started in `dir`.
     ///
     /// # Panics
     /// When there is none.
-    pub fn attach(folder: &Path) -> Self {
-        let text = std::fs::read_to_string(folder.join(PORTS_FILE)).expect("a node's folder");
+    pub fn attach(dir: &Path) -> Self {
+        let text = std::fs::read_to_string(dir.join(PORTS_FILE)).expect("a node's directory");
         let mut ports = text.split(' ').map(|port| port.parse().expect("a port"));
         let mut next = || ports.next().expect("two ports");
         let [port, dist_port] = [next(), next()];
-        let folder = folder.to_owned();
-        Self { server: Server::attached(&folder), folder, port, dist_port, tls_port: None }
+        let dir = dir.to_owned();
+        Self { server: Server::attached(&dir), dir, port, dist_port, tls_port: None }
     }
 
     /// Attaches to the node in the directory that the environment `variable` names, or else starts
     /// one.
     pub(super) fn attach_or_start(variable: &str) -> Self {
-        std::env::var_os(variable).map_or_else(Self::start, |folder| Self::attach(folder.as_ref()))
+        std::env::var_os(variable).map_or_else(Self::start, |dir| Self::attach(dir.as_ref()))
     }
 
     /// The node's directory, with which other processes [`attach`](Self::attach).
     pub fn folder(&self) -> &Path {
-        &self.folder
+        &self.dir
     }
 
     /// URL of the node, as its first user.
@@ -196,7 +196,7 @@ impl RabbitMq {
     /// # Panics
     /// When it was never started.
     pub fn process_id(&self) -> u32 {
-        let text = std::fs::read_to_string(self.folder.join("pid")).expect("a node that runs");
+        let text = std::fs::read_to_string(self.dir.join("pid")).expect("a node that runs");
         text.trim().parse().expect("a process id")
     }
 
@@ -295,7 +295,7 @@ impl RabbitMq {
         static CALLS: AtomicU32 = AtomicU32::new(0);
         let name = format!("call-{}-{}", std::process::id(), CALLS.fetch_add(1, Ordering::Relaxed));
         let mut command = Command::new("erl_call");
-        command.args(["-sname", &self.node(), "-h", &name, "-e"]).env("HOME", &self.folder);
+        command.args(["-sname", &self.node(), "-h", &name, "-e"]).env("HOME", &self.dir);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut call = command.spawn().expect("erl_call of RabbitMQ's Erlang is on the PATH");
         writeln!(call.stdin.take().expect("its input"), "{expressions}.").expect("erl_call reads");
@@ -312,9 +312,9 @@ impl RabbitMq {
 
     /// Sets the variables with which RabbitMQ's scripts find this node.
     pub fn environment(&self, command: &mut Command) {
-        let file = |name: &str| self.folder.join(name);
+        let file = |name: &str| self.dir.join(name);
         command
-            .env("HOME", &self.folder)
+            .env("HOME", &self.dir)
             .env("RABBITMQ_NODENAME", self.node())
             .env("RABBITMQ_DIST_PORT", self.dist_port.to_string())
             .env("ERL_AFLAGS", ERLANG_FLAGS)
@@ -336,7 +336,7 @@ impl RabbitMq {
             assert!(
                 begun.elapsed() < START_LIMIT,
                 "RabbitMQ did not answer within {START_LIMIT:?}: {}",
-                std::fs::read_to_string(self.folder.join("out")).unwrap_or_default()
+                std::fs::read_to_string(self.dir.join("out")).unwrap_or_default()
             );
             std::thread::sleep(Duration::from_millis(50));
         }
@@ -355,14 +355,14 @@ fn responds(port: u16) -> bool {
 }
 
 fn script(name: &str) -> PathBuf {
-    if let Some(folder) = std::env::var_os(OTHER_SCRIPTS) {
-        return Path::new(&folder).join(name);
+    if let Some(dir) = std::env::var_os(OTHER_SCRIPTS) {
+        return Path::new(&dir).join(name);
     }
     let on_path = || {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        std::env::split_paths(&path).map(|folder| folder.join(name)).find(|path| path.exists())
+        std::env::split_paths(&path).map(|dir| dir.join(name)).find(|path| path.exists())
     };
-    let plain = SCRIPT_FOLDERS.iter().map(|folder| Path::new(folder).join(name));
+    let plain = SCRIPT_DIRS.iter().map(|dir| Path::new(dir).join(name));
     plain.into_iter().find(|path| path.exists()).or_else(on_path).unwrap_or_else(|| {
         panic!("no `{name}` on this machine: install rabbitmq-server (or run `make setup`)")
     })

@@ -9,36 +9,36 @@ use std::process::{Child, Command, Stdio};
 /// server responds.
 const GUARD: &str = r#"
 trap '' INT TERM HUP
-folder=$1; shift
-setsid sh -c 'echo $$ >"$0/group"; exec "$@"' "$folder" "$@" >>"$folder/out" 2>&1 </dev/null &
+dir=$1; shift
+setsid sh -c 'echo $$ >"$0/group"; exec "$@"' "$dir" "$@" >>"$dir/out" 2>&1 </dev/null &
 cat >/dev/null
 kill -KILL "-$!"
-rm -rf "$folder"
+rm -rf "$dir"
 "#;
 
 /// A server process. Dropping it ends the server and removes its directory.
 #[derive(Debug)]
 pub(super) struct Server {
-    folder: PathBuf,
+    dir: PathBuf,
     guard: Option<Child>,
     /// Another process started the server, and ends it.
     is_attached: bool,
 }
 
 impl Server {
-    pub(super) fn new(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), guard: None, is_attached: false }
+    pub(super) fn new(dir: &Path) -> Self {
+        Self { dir: dir.to_owned(), guard: None, is_attached: false }
     }
 
-    pub(super) fn attached(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), guard: None, is_attached: true }
+    pub(super) fn attached(dir: &Path) -> Self {
+        Self { dir: dir.to_owned(), guard: None, is_attached: true }
     }
 
     /// The command that runs `program` in the server's directory, for [`start`](Self::start).
     pub(super) fn command(&self, program: &Path) -> Command {
         let mut command = Command::new("sh");
-        command.args(["-c", GUARD, "guard"]).arg(&self.folder).arg(program);
-        command.current_dir(&self.folder).stdin(Stdio::piped());
+        command.args(["-c", GUARD, "guard"]).arg(&self.dir).arg(program);
+        command.current_dir(&self.dir).stdin(Stdio::piped());
         command
     }
 
@@ -62,7 +62,7 @@ impl Server {
 
     /// The id of its first process, and of its group.
     pub(super) fn group(&self) -> u32 {
-        let text = std::fs::read_to_string(self.folder.join("group")).expect("the group's id");
+        let text = std::fs::read_to_string(self.dir.join("group")).expect("the group's id");
         text.trim().parse().expect("a process id")
     }
 
@@ -84,7 +84,7 @@ impl Drop for Server {
             }
             None if self.is_attached => {}
             None => {
-                std::fs::remove_dir_all(&self.folder).ok();
+                std::fs::remove_dir_all(&self.dir).ok();
             }
         }
     }

@@ -6,7 +6,7 @@ use super::{RabbitMq, unique_exchange};
 
 /// The environment variable with the directory of the node that all test processes share. The
 /// example `shared_broker` prints it.
-pub const SHARED_BROKER_FOLDER: &str = "RESOURCES_TEST_BROKER_FOLDER";
+pub const SHARED_BROKER_DIRECTORY: &str = "RESOURCES_TEST_BROKER_FOLDER";
 
 /// RabbitMQ's module for users and permissions.
 const LOGINS: &str = "rabbit_auth_backend_internal";
@@ -15,10 +15,10 @@ const LOGINS: &str = "rabbit_auth_backend_internal";
 const ACTOR: &str = r#"<<"test">>"#;
 
 /// The node that the tests of this process share, and those of other processes when
-/// [`SHARED_BROKER_FOLDER`] is set.
+/// [`SHARED_BROKER_DIRECTORY`] is set.
 pub(super) fn shared_node() -> &'static RabbitMq {
     static NODE: OnceLock<RabbitMq> = OnceLock::new();
-    NODE.get_or_init(|| RabbitMq::attach_or_start(SHARED_BROKER_FOLDER))
+    NODE.get_or_init(|| RabbitMq::attach_or_start(SHARED_BROKER_DIRECTORY))
 }
 
 /// A virtual host with its own queues, users and permissions. It is for tests that need more than

@@ -261,8 +261,8 @@ async fn a_link_that_the_broker_closes_comes_back(broker: &RabbitMq) {
 async fn a_new_password_needs_no_restart(broker: &RabbitMq) {
     broker.add_user("anna", "old");
     broker.ctl(&["set_permissions", "anna", ".*", ".*", ".*"]);
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("broker-url");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("broker-url");
     std::fs::write(&file, broker.url_of("anna", "old")).unwrap();
     let args = BusArgs {
         broker_url: String::new(),

@@ -14,10 +14,10 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
 }
 
-/// Every text file below `folder`, with its text.
-fn texts(folder: &Path) -> Vec<(PathBuf, String)> {
+/// Every text file below `dir`, with its text.
+fn texts(dir: &Path) -> Vec<(PathBuf, String)> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+    for entry in fs::read_dir(dir).unwrap().map(Result::unwrap) {
         if NOT_OURS.iter().any(|name| entry.file_name() == *name) {
             continue;
         }
@@ -79,7 +79,7 @@ fn every_link_and_every_mention_of_a_page_has_a_target() {
     let (mut count, mut broken) = (0, Vec::new());
     for (path, text) in texts(root()) {
         let is_page = path.extension().is_some_and(|extension| extension == "md");
-        let is_template = TEMPLATES.iter().any(|folder| path.starts_with(root().join(folder)));
+        let is_template = TEMPLATES.iter().any(|dir| path.starts_with(root().join(dir)));
         let links = if is_page && !is_template { links(&text) } else { Vec::new() };
         let links = links.into_iter().map(|target| (&path, target));
         for (from, target) in links.chain(mentions(&text).into_iter().map(|path| (&readme, path))) {

@@ -75,8 +75,8 @@ async fn a_broker_is_trusted_by_its_authority_only() {
 }
 
 async fn a_new_authority_needs_no_restart(broker: &RabbitMq, pem: &str) {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("authority.pem");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("authority.pem");
     std::fs::write(&file, authority().pem()).unwrap();
     let args = BusArgs {
         broker_url: broker.tls_url(),

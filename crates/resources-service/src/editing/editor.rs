@@ -34,7 +34,7 @@ const LOCK_FILE: &str = ".changing";
 pub(super) fn start<F: Editable>(
     format: F,
     source: Option<Source>,
-    folder: PathBuf,
+    dir: PathBuf,
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
     let format = Arc::new(format);
     let operator_path = source.as_ref().map(|source| source.path.display().to_string());
@@ -47,14 +47,14 @@ pub(super) fn start<F: Editable>(
             "the dashboard cannot change the {}: {}: {error}; give this service write access, or \
              omit --settings-dir",
             F::NAME,
-            folder.display()
+            dir.display()
         );
     };
-    let requests = Desk::open(&folder).inspect_err(cannot_edit).ok();
+    let requests = Desk::open(&dir).inspect_err(cannot_edit).ok();
     let mut editor = Editor {
         format,
-        file: folder.join(F::PART.file_name()),
-        folder: folder.clone(),
+        file: dir.join(F::PART.file_name()),
+        dir: dir.clone(),
         operator_path,
         operator: operator.borrow_and_update().clone(),
         active: tree::empty(),
@@ -87,7 +87,7 @@ enum Fallback {
 /// The state of the task that edits one part of the settings.
 struct Editor<F> {
     format: Arc<F>,
-    folder: PathBuf,
+    dir: PathBuf,
     /// The dashboard's file.
     file: PathBuf,
     operator_path: Option<String>,
@@ -184,7 +184,7 @@ impl<F: Editable> Editor<F> {
     fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
         let without_conflicts =
             draft::read(&self.file).ok().and_then(|dashboard| self.rest_of(&dashboard));
-        let log = Log::read(&self.folder).unwrap_or_default();
+        let log = Log::read(&self.dir).unwrap_or_default();
         let is_set = |dashboard: &Value| *dashboard != tree::empty();
         let active = Some(self.active.clone()).filter(is_set);
         let previous = active.into_iter().chain(log.recent_tables().take_while(is_set));
@@ -259,7 +259,7 @@ impl<F: Editable> Editor<F> {
         let _alone = self.lock();
         let stored = draft::read(&self.file).ok();
         let log = stored.as_ref().and_then(|dashboard| self.log(dashboard).ok());
-        let log = log.or_else(|| Log::read(&self.folder).ok()).unwrap_or_default();
+        let log = log.or_else(|| Log::read(&self.dir).ok()).unwrap_or_default();
         let dashboard = stored.unwrap_or_else(|| self.active.clone());
         let mut operator = self.operator.table();
         self.format.add_flags(&mut operator);
@@ -279,7 +279,7 @@ impl<F: Editable> Editor<F> {
             tracing::warn!(
                 "the dashboard cannot show the {}: {}: {error}",
                 F::NAME,
-                self.folder.display()
+                self.dir.display()
             );
         }
     }
@@ -330,9 +330,9 @@ impl<F: Editable> Editor<F> {
         let change =
             log.add(by, undoes, part_of, edits.into_iter().map(|edit| edit.path).collect(), &after);
         // Write the log first, so that it lacks no change after a crash.
-        log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
+        log.write(&self.dir).map_err(|error| self.unwritable(&error))?;
         if let Err(error) = write_shared(&self.file, text.as_bytes()) {
-            former.write(&self.folder).ok();
+            former.write(&self.dir).ok();
             return Err(self.unwritable(&error));
         }
         let keys: Vec<String> = change.edits.iter().map(|edit| edit.path.join(".")).collect();
@@ -362,9 +362,9 @@ impl<F: Editable> Editor<F> {
     /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The caller
     /// must hold the lock.
     fn log(&self, dashboard: &Value) -> Result<Log, Refusal> {
-        let mut log = Log::read(&self.folder).map_err(failed)?;
+        let mut log = Log::read(&self.dir).map_err(failed)?;
         if log.catch_up(dashboard) {
-            log.write(&self.folder).map_err(|error| self.unwritable(&error))?;
+            log.write(&self.dir).map_err(|error| self.unwritable(&error))?;
         }
         Ok(log)
     }
@@ -404,13 +404,13 @@ impl<F: Editable> Editor<F> {
     }
 
     fn lock(&self) -> Result<File, Refusal> {
-        let path = self.folder.join(LOCK_FILE);
+        let path = self.dir.join(LOCK_FILE);
         let file = files::create(&path).or_else(|error| files::open(&path).map_err(|_| error));
         file.and_then(|file| file.lock().map(|()| file)).map_err(|error| self.unwritable(&error))
     }
 
     fn unwritable(&self, error: &io::Error) -> Refusal {
-        failed(format_args!("cannot write in {}: {error}", self.folder.display()))
+        failed(format_args!("cannot write in {}: {error}", self.dir.display()))
     }
 }
 

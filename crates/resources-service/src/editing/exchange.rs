@@ -53,14 +53,14 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Starts watching `folder`.
+    /// Starts watching `dir`.
     ///
     /// # Errors
     /// If the system cannot watch the directory.
-    pub fn new(folder: &Path) -> io::Result<Self> {
+    pub fn new(dir: &Path) -> io::Result<Self> {
         let changed = Arc::new(Notify::new());
         let notified = Arc::clone(&changed);
-        Ok(Self { changed, _watch: FileWatch::new(&[folder], move || notified.notify_one())? })
+        Ok(Self { changed, _watch: FileWatch::new(&[dir], move || notified.notify_one())? })
     }
 
     /// Returns when a file has changed since the last call.
@@ -69,43 +69,43 @@ impl Changes {
     }
 }
 
-/// Whether a service is accepting requests in `folder`.
-pub fn is_attended(folder: &Path) -> bool {
+/// Whether a service is accepting requests in `dir`.
+pub fn is_attended(dir: &Path) -> bool {
     // Probe one at a time, or one caller would mistake another caller's lock for a service's.
     static PROBING: Mutex<()> = Mutex::new(());
     let _alone = PROBING.lock().unwrap_or_else(PoisonError::into_inner);
-    let Ok(lock_file) = files::open(&folder.join(LOCK_FILE)) else { return false };
+    let Ok(lock_file) = files::open(&dir.join(LOCK_FILE)) else { return false };
     let is_locked = matches!(lock_file.try_lock(), Err(TryLockError::WouldBlock));
     // Unlock explicitly: a child process that is starting may have inherited the file and its lock.
     lock_file.unlock().ok();
     is_locked
 }
 
-/// The state that a service last published in `folder`. It remains after the service stops.
+/// The state that a service last published in `dir`. It remains after the service stops.
 ///
 /// # Errors
 /// If the file cannot be read.
-pub fn state<T: DeserializeOwned>(folder: &Path) -> io::Result<Option<T>> {
-    read_json(&folder.join(STATE_FILE))
+pub fn state<T: DeserializeOwned>(dir: &Path) -> io::Result<Option<T>> {
+    read_json(&dir.join(STATE_FILE))
 }
 
-/// Leaves `request` in `folder`, and waits for the response. Dropping the future withdraws the
+/// Leaves `request` in `dir`, and waits for the response. Dropping the future withdraws the
 /// request, unless a service has already accepted it.
 ///
 /// # Errors
 /// If there is no response within `limit`, or immediately if no service is listening.
 pub async fn ask<A: DeserializeOwned>(
-    folder: &Path,
+    dir: &Path,
     request: &(impl Serialize + Sync),
     limit: Duration,
 ) -> Result<A, Unanswered> {
-    if !is_attended(folder) {
+    if !is_attended(dir) {
         return Err(Unanswered::Nobody);
     }
-    let changes = Changes::new(folder)?;
+    let changes = Changes::new(dir)?;
     let id = format!("{:016x}", fastrand::u64(..));
-    let [request_file, response_file] = [REQUEST_PREFIX, RESPONSE_PREFIX]
-        .map(|kind| RemoveOnDrop(folder.join(format!("{kind}{id}"))));
+    let [request_file, response_file] =
+        [REQUEST_PREFIX, RESPONSE_PREFIX].map(|kind| RemoveOnDrop(dir.join(format!("{kind}{id}"))));
     write_json(&request_file.0, request)?;
     let response = async {
         loop {
@@ -133,7 +133,7 @@ impl Drop for RemoveOnDrop {
 /// goes to one of them.
 #[derive(Debug)]
 pub struct Desk {
-    folder: PathBuf,
+    dir: PathBuf,
     opened: Mutex<Arc<OpenDirectory>>,
     /// The last published state, kept to restore its file.
     state: Mutex<Option<Vec<u8>>>,
@@ -146,8 +146,8 @@ struct OpenDirectory {
 }
 
 impl OpenDirectory {
-    fn open(folder: &Path) -> io::Result<Arc<Self>> {
-        let (path, changes) = (folder.join(LOCK_FILE), Changes::new(folder)?);
+    fn open(dir: &Path) -> io::Result<Arc<Self>> {
+        let (path, changes) = (dir.join(LOCK_FILE), Changes::new(dir)?);
         let lock = files::create(&path).or_else(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => files::open(&path),
             _ => Err(error),
@@ -157,16 +157,16 @@ impl OpenDirectory {
 }
 
 impl Desk {
-    /// Opens `folder` for requests, and creates it if it is missing. Clients notice the service
+    /// Opens `dir` for requests, and creates it if it is missing. Clients notice the service
     /// only after [`attend`](Self::attend), so it can publish its state first.
     ///
     /// # Errors
     /// If the directory cannot be written or watched.
-    pub fn open(folder: &Path) -> io::Result<Self> {
-        files::create_folder(folder)?;
+    pub fn open(dir: &Path) -> io::Result<Self> {
+        files::create_dir(dir)?;
         Ok(Self {
-            folder: folder.to_owned(),
-            opened: OpenDirectory::open(folder)?.into(),
+            dir: dir.to_owned(),
+            opened: OpenDirectory::open(dir)?.into(),
             state: None.into(),
         })
     }
@@ -186,7 +186,7 @@ impl Desk {
     /// If the file cannot be written.
     pub fn publish(&self, state: &impl Serialize) -> io::Result<()> {
         write_volatile(
-            &self.folder.join(STATE_FILE),
+            &self.dir.join(STATE_FILE),
             lock(&self.state).insert(serde_json::to_vec(state)?),
         )
     }
@@ -214,20 +214,20 @@ impl Desk {
         if opened.lock.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 0) {
             return false;
         }
-        self.folder.join(LOCK_FILE).exists()
+        self.dir.join(LOCK_FILE).exists()
     }
 
     fn restore(&self) -> io::Result<()> {
-        let opened = OpenDirectory::open(&self.folder)?;
+        let opened = OpenDirectory::open(&self.dir)?;
         if let Some(state) = &*lock(&self.state) {
-            write_volatile(&self.folder.join(STATE_FILE), state)?;
+            write_volatile(&self.dir.join(STATE_FILE), state)?;
         }
         *lock(&self.opened) = opened;
         self.attend()
     }
 
     fn take<R: DeserializeOwned>(&self) -> Option<(R, Reply)> {
-        fs::read_dir(&self.folder).ok()?.flatten().find_map(|entry| {
+        fs::read_dir(&self.dir).ok()?.flatten().find_map(|entry| {
             let name = entry.file_name().into_string().ok()?;
             let age = entry.metadata().and_then(|found| found.modified()).ok()?.elapsed();
             if age.is_ok_and(|age| age > ABANDONED_AFTER) {
@@ -241,7 +241,7 @@ impl Desk {
             let request = read_json(&entry.path());
             fs::remove_file(entry.path()).ok()?;
             let request = request.inspect_err(|error| tracing::warn!("skipped a request: {error}"));
-            Some((request.ok()??, Reply(self.folder.join(format!("{RESPONSE_PREFIX}{id}")))))
+            Some((request.ok()??, Reply(self.dir.join(format!("{RESPONSE_PREFIX}{id}")))))
         })
     }
 }

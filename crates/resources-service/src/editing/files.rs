@@ -36,7 +36,7 @@ pub(super) fn create(path: &Path) -> io::Result<File> {
 
 /// Creates the directory of a part, accessible only to this user, unless an installer has created
 /// it.
-pub(super) fn create_folder(path: &Path) -> io::Result<()> {
+pub(super) fn create_dir(path: &Path) -> io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     #[cfg(unix)]
     std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);

@@ -40,8 +40,8 @@ pub(super) struct Log {
 }
 
 impl Log {
-    pub(super) fn read(folder: &Path) -> Result<Self, String> {
-        let file = folder.join(LOG_FILE);
+    pub(super) fn read(dir: &Path) -> Result<Self, String> {
+        let file = dir.join(LOG_FILE);
         let name = file.display();
         match read_shared(&file).map_err(|error| format!("{name}: {error}"))? {
             None => Ok(Self::default()),
@@ -51,8 +51,8 @@ impl Log {
         }
     }
 
-    pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
-        write_shared(&folder.join(LOG_FILE), &serde_json::to_vec(self)?)
+    pub(super) fn write(&self, dir: &Path) -> io::Result<()> {
+        write_shared(&dir.join(LOG_FILE), &serde_json::to_vec(self)?)
     }
 
     pub(super) fn revision(&self) -> u64 {

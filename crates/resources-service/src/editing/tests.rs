@@ -99,8 +99,8 @@ fn edit(path: &str, value: Value) -> Edit {
 }
 
 fn follow_in(root: &Path) -> watch::Receiver<Hooks> {
-    let folder = SettingsDir { settings_dir: Some(root.join("settings")) };
-    follow(HooksFile, Some(Source::new(root.join("own.toml"))), &folder).unwrap()
+    let dir = SettingsDir { settings_dir: Some(root.join("settings")) };
+    follow(HooksFile, Some(Source::new(root.join("own.toml"))), &dir).unwrap()
 }
 
 impl Service {
@@ -110,16 +110,16 @@ impl Service {
         Self { settings: follow_in(root.path()), root }
     }
 
-    fn folder(&self) -> PathBuf {
+    fn dir(&self) -> PathBuf {
         self.root.path().join("settings/rules")
     }
 
     fn state(&self) -> State {
-        exchange::state(&self.folder()).unwrap().unwrap()
+        exchange::state(&self.dir()).unwrap().unwrap()
     }
 
     async fn ask(&self, request: Request) -> Result<Change, Refusal> {
-        match exchange::ask(&self.folder(), &request, PATIENCE).await.unwrap() {
+        match exchange::ask(&self.dir(), &request, PATIENCE).await.unwrap() {
             Answer::Changed(change) => Ok(change),
             Answer::Refused(refusal) => Err(refusal),
             Answer::Tried(result) => panic!("{result:?}"),
@@ -190,7 +190,7 @@ async fn a_refusal_names_the_field_and_changes_nothing() {
         assert_eq!(service.set(path, value).await.unwrap_err().field.join("."), field);
     }
     assert_eq!(service.state().revision(), 0);
-    assert!(!service.folder().join("rules.toml").exists());
+    assert!(!service.dir().join("rules.toml").exists());
 }
 
 #[tokio::test]
@@ -267,7 +267,7 @@ async fn undoing_does_not_bring_a_secret_back_to_a_later_address() {
 async fn an_edit_of_the_pages_file_is_logged_and_not_overwritten() {
     let service = Service::start("");
     service.set("limit.cpu", json!(1)).await.unwrap();
-    fs::write(service.folder().join("rules.toml"), "limit.cpu = 2").unwrap();
+    fs::write(service.dir().join("rules.toml"), "limit.cpu = 2").unwrap();
     let refusal = service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap_err();
     assert!(refusal.reason.starts_with("an edit of the file changed this"), "{refusal:?}");
     assert_eq!(service.state().revision(), 2);
@@ -332,7 +332,7 @@ async fn each_file_is_followed_while_the_other_has_a_mistake() {
     let mut service = Service::start("limit.disk = 80");
     let operator = service.root.path().join("own.toml");
     service.set("limit.cpu", json!(70)).await.unwrap();
-    fs::write(service.folder().join("rules.toml"), "limit.cpu = ").unwrap();
+    fs::write(service.dir().join("rules.toml"), "limit.cpu = ").unwrap();
     fs::write(&operator, "limit.disk = 81").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["disk"] == 81).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(70));
@@ -340,7 +340,7 @@ async fn each_file_is_followed_while_the_other_has_a_mistake() {
     assert_eq!(service.set("limit.cpu", json!(1)).await.unwrap_err().kind, RefusalKind::Failed);
 
     fs::write(&operator, "limit.disk = ").unwrap();
-    fs::write(service.folder().join("rules.toml"), "limit.cpu = 60").unwrap();
+    fs::write(service.dir().join("rules.toml"), "limit.cpu = 60").unwrap();
     service.settings.wait_for(|hooks| hooks.limit["cpu"] == 60).await.unwrap();
     assert_eq!((service.limit("disk"), service.state().mistake), (Some(81), None));
 }
@@ -361,7 +361,7 @@ async fn a_trial_stores_nothing() {
     let service = Service::start("");
     let request =
         Request::Trial { name: "a".into(), edits: vec![edit("hook.a.server", json!("s"))] };
-    let response: Answer = exchange::ask(&service.folder(), &request, PATIENCE).await.unwrap();
+    let response: Answer = exchange::ask(&service.dir(), &request, PATIENCE).await.unwrap();
     assert_eq!(response, Answer::Tried(Ok("s".into())));
     assert!(service.settings.borrow().hook.is_empty());
     assert_eq!(service.state().page, json!({}));
@@ -369,13 +369,13 @@ async fn a_trial_stores_nothing() {
 
 #[tokio::test]
 async fn a_request_that_nobody_takes_is_withdrawn() {
-    let folder = tempfile::tempdir().unwrap();
-    let ask = |limit| exchange::ask::<Value>(folder.path(), &"hello", limit);
+    let dir = tempfile::tempdir().unwrap();
+    let ask = |limit| exchange::ask::<Value>(dir.path(), &"hello", limit);
     assert!(matches!(ask(PATIENCE).await, Err(Unanswered::Nobody)));
-    let requests = Desk::open(folder.path()).unwrap();
+    let requests = Desk::open(dir.path()).unwrap();
     requests.attend().unwrap();
     assert!(matches!(ask(Duration::ZERO).await, Err(Unanswered::Nobody)));
-    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "only the desk");
+    assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "only the desk");
     let taken = async { drop(requests.next::<String>().await) };
     let (response, ()) = tokio::join!(biased; ask(Duration::from_millis(1)), taken);
     assert!(matches!(response, Err(Unanswered::Late)), "{response:?}");
@@ -383,8 +383,8 @@ async fn a_request_that_nobody_takes_is_withdrawn() {
 
 #[test]
 fn no_link_in_a_shared_folder_is_followed() {
-    let folder = tempfile::tempdir().unwrap();
-    let [target, link] = ["target", "link"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    let [target, link] = ["target", "link"].map(|name| dir.path().join(name));
     fs::write(&target, "mine").unwrap();
     std::os::unix::fs::symlink(&target, &link).unwrap();
     assert!(read_shared(&link).is_err());
@@ -461,10 +461,10 @@ async fn a_typo_ends_no_other_setting_after_a_restart() {
 #[tokio::test]
 async fn saving_works_after_the_directory_was_emptied() {
     let service = Service::start("");
-    for file in fs::read_dir(service.folder()).unwrap() {
+    for file in fs::read_dir(service.dir()).unwrap() {
         fs::remove_file(file.unwrap().path()).unwrap();
     }
-    eventually("the service is back", async || exchange::is_attended(&service.folder())).await;
+    eventually("the service is back", async || exchange::is_attended(&service.dir())).await;
     service.set("limit.cpu", json!(5)).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(5));
 }

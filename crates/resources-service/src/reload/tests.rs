@@ -48,8 +48,8 @@ async fn mistake_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
 
 #[tokio::test]
 async fn a_file_is_reloaded_however_it_is_replaced() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = |name: &str| folder.path().join(name);
+    let dir = tempfile::tempdir().unwrap();
+    let path = |name: &str| dir.path().join(name);
     let file = path("later/file");
     let source = Source { is_optional: true, ..Source::new(&file) };
     let mut settings = source.follow(Number).unwrap();
@@ -100,8 +100,8 @@ async fn a_half_written_file_is_not_read() {
 
 #[tokio::test]
 async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_corrected() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("file");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("file");
     fs::write(&file, "1").unwrap();
     let settings = Source { is_optional: true, ..Source::new(&file) }.follow(Number).unwrap();
     fs::write(&file, "one").unwrap();
@@ -116,8 +116,8 @@ async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_c
 
 #[tokio::test]
 async fn a_start_with_a_mistake_uses_the_last_good_text_of_the_same_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let [file, other, copy] = ["file", "other", "copy"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    let [file, other, copy] = ["file", "other", "copy"].map(|name| dir.path().join(name));
     let start = |path: &Path, is_optional| {
         let source = Source { path: path.to_owned(), is_optional, copy: Some(copy.clone()) };
         source.follow(Number)

@@ -27,7 +27,8 @@ pub fn keep_current(path: &str, text: &str) {
     let found = fs::read_to_string(&file).unwrap_or_default();
     let Some(difference) = difference(&found, text) else { return };
     assert!(is_rewriting(), "{path} is outdated: run `make reference`\n{difference}");
-    fs::create_dir_all(file.parent().expect("a folder")).expect("a folder that can be written");
+    fs::create_dir_all(file.parent().expect("a directory"))
+        .expect("a directory that can be written");
     fs::write(&file, text).expect("a file that can be written");
 }
 
@@ -35,15 +36,15 @@ pub fn keep_current(path: &str, text: &str) {
 ///
 /// # Panics
 /// When a file is outdated, or is no longer generated.
-pub fn keep_directory_current(folder: &str, files: &BTreeMap<String, String>) {
+pub fn keep_directory_current(dir: &str, files: &BTreeMap<String, String>) {
     for (name, text) in files {
-        keep_current(&format!("{folder}/{name}"), text);
+        keep_current(&format!("{dir}/{name}"), text);
     }
-    for entry in fs::read_dir(in_repository(folder)).expect("a folder") {
+    for entry in fs::read_dir(in_repository(dir)).expect("a directory") {
         let entry = entry.expect("an entry");
         let name = entry.file_name().to_string_lossy().into_owned();
         if !files.contains_key(&name) {
-            assert!(is_rewriting(), "{folder}/{name} is left over: run `make reference`");
+            assert!(is_rewriting(), "{dir}/{name} is left over: run `make reference`");
             fs::remove_file(entry.path()).expect("a file that can be removed");
         }
     }

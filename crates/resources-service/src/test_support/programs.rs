@@ -8,8 +8,8 @@ use super::skip;
 /// have no package for it. On Debian and in CI the test fails instead.
 pub fn installed(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
-    let found = folders.find_map(|f| Some(f.join(program)).filter(|file| file.is_file()));
+    let mut dirs = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
+    let found = dirs.find_map(|f| Some(f.join(program)).filter(|file| file.is_file()));
     if found.is_none() {
         let missing = format!("no {program} on this machine: run `make setup`, or install it");
         let system = std::fs::read_to_string("/etc/os-release").unwrap_or_default();

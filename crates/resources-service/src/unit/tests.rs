@@ -3,13 +3,13 @@ use super::*;
 /// Builds the unit `resources-web` with `files` in a temporary directory. In `shown`, `@` stands
 /// for that directory.
 fn unit(files: &[(&str, &str)], shown: &str) -> (Unit, tempfile::TempDir) {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     for (name, text) in files {
-        fs::write(folder.path().join(name), text).unwrap();
+        fs::write(dir.path().join(name), text).unwrap();
     }
     let shown = format!("LoadState=loaded\nFragmentPath=@/unit\n{shown}");
-    let shown = shown.replace('@', folder.path().to_str().unwrap());
-    (Unit::from_properties("resources-web.service", &shown).unwrap().unwrap(), folder)
+    let shown = shown.replace('@', dir.path().to_str().unwrap());
+    (Unit::from_properties("resources-web.service", &shown).unwrap().unwrap(), dir)
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn a_flag_counts_before_a_file_and_a_file_before_the_unit() {
         UnsetEnvironment=GONE\n\
         ExecStart={ path=/usr/bin/nice ; argv[]=/usr/bin/nice /opt/resources-web --c a b $MORE \
         --state=/${RESOURCES_B}/x --label a=1 --label b=2 ; ignore_errors=no ; pid=0 }";
-    let (unit, folder) = unit(&files, shown);
+    let (unit, dir) = unit(&files, shown);
     for (name, value) in [
         ("RESOURCES_A", Some("the \"unit\"!")),
         ("RESOURCES_B", Some("file")),
@@ -50,10 +50,7 @@ fn a_flag_counts_before_a_file_and_a_file_before_the_unit() {
         assert_eq!(unit.variable(name), value, "{name}");
     }
     assert_eq!(unit.program(), Path::new("/opt/resources-web"));
-    assert_eq!(
-        unit.files(),
-        ["unit", "web.env", "1.more", "2.more"].map(|f| folder.path().join(f))
-    );
+    assert_eq!(unit.files(), ["unit", "web.env", "1.more", "2.more"].map(|f| dir.path().join(f)));
     assert!(!format!("{unit:?}").contains("second"));
 }
 
@@ -63,7 +60,7 @@ fn the_path_of_a_credential_is_the_file_that_is_copied() {
         [("unit", "LoadCredential=url:/etc/old\n"), ("a b", "LoadCredential=url:/etc/new\n")];
     let shown = "DropInPaths=\"@/a b\"\n\
         Environment=URL=/run/credentials/resources-web.service/url OTHER=etc/other";
-    let (unit, _folder) = unit(&files, shown);
+    let (unit, _dir) = unit(&files, shown);
     assert_eq!(unit.path("URL").unwrap(), Path::new("/etc/new"));
     assert_eq!(unit.path("OTHER").unwrap(), Path::new("/etc/other"));
 }
@@ -81,7 +78,7 @@ fn a_setting_that_was_edited_after_the_start_is_found() {
     let mut process = command.env_clear().envs(variables).spawn().unwrap();
     process.stdout.take().unwrap().read_exact(&mut [0]).unwrap();
     let shown = format!("MainPID={}\nEnvironment=RESOURCES_A=1 RESOURCES_B=2", process.id());
-    let (unit, _folder) = unit(&[], &shown);
+    let (unit, _dir) = unit(&[], &shown);
     assert_eq!(unit.running().unwrap().variable("RESOURCES_B"), Some("1"));
     assert_eq!(unit.changed_since_start(), ["RESOURCES_B", "RESOURCES_C"]);
     process.wait().unwrap();

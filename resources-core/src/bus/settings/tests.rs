@@ -29,9 +29,9 @@ fn a_missing_file_is_named() {
 
 #[test]
 fn files_that_cannot_be_parsed_are_named_and_never_quoted() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let file = |name: &str, text: &str| {
-        let path = folder.path().join(name);
+        let path = dir.path().join(name);
         std::fs::write(&path, text).unwrap();
         Some(path)
     };
@@ -65,8 +65,8 @@ fn files_that_cannot_be_parsed_are_named_and_never_quoted() {
 
 #[tokio::test]
 async fn files_are_read_again_and_one_that_cannot_be_used_changes_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let (url_file, ca_file) = (folder.path().join("url"), folder.path().join("ca"));
+    let dir = tempfile::tempdir().unwrap();
+    let (url_file, ca_file) = (dir.path().join("url"), dir.path().join("ca"));
     let write = |path: &Path, text: &str| std::fs::write(path, text).unwrap();
     let authority =
         |body| format!("-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n");
@@ -95,6 +95,6 @@ async fn files_are_read_again_and_one_that_cannot_be_used_changes_nothing() {
         assert_eq!(access.url.password, password, "{url_text}");
         assert_eq!(access.tls.authorities, Some(authority(expected_body)), "{body}");
     }
-    drop(folder);
+    drop(dir);
     assert_eq!(config.files.access(url, &config.tls).await.url.password, "third");
 }

@@ -110,11 +110,11 @@ async fn a_token_logs_in_and_a_wrong_one_is_not_shown() {
 
 #[tokio::test]
 async fn tls_needs_a_trusted_server_and_logs_in_by_certificate() {
-    let (authority, folder) = (authority(), tempfile::tempdir().unwrap());
+    let (authority, dir) = (authority(), tempfile::tempdir().unwrap());
     let (chain, key) = signed(&authority, "localhost");
     let files = [("ca_file", authority.pem()), ("cert_file", chain), ("key_file", key)].map(
         |(name, pem)| {
-            let file = folder.path().join(name);
+            let file = dir.path().join(name);
             std::fs::write(&file, pem).unwrap();
             format!("{name}: {file:?}\n")
         },
