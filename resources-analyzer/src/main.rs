@@ -4,7 +4,7 @@
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use resources_analyzer::{CommandLine, report_mistakes, run_reloading};
+use resources_analyzer::{CommandLine, report_config_errors, run_reloading};
 use resources_core::bus::Bus;
 use resources_core::editing;
 use resources_core::service::reload::Source;
@@ -37,7 +37,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         );
         Ok(async |bus: Bus, stop: CancellationToken| {
             service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
-            let reports = report_mistakes(service::mistakes(), || bus.isolated_publisher());
+            let reports = report_config_errors(service::mistakes(), || bus.isolated_publisher());
             let work = run_reloading(settings, thresholds, args.batch_interval, bus.clone(), stop);
             tokio::select! {
                 ended = work => ended,

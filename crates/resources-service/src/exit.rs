@@ -75,9 +75,9 @@ pub fn parse<T: Parser>() -> T {
         let checked = check_options(&T::command(), &matches);
         T::from_arg_matches_mut(&mut matches).map(|parsed| checked.map(|()| parsed))
     });
-    let mistake = match parsed {
+    let message = match parsed {
         Ok(Ok(parsed)) => return parsed,
-        Ok(Err(mistake)) => mistake,
+        Ok(Err(message)) => message,
         Err(error) => {
             // Running the program without arguments shows its help too.
             let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
@@ -94,7 +94,7 @@ pub fn parse<T: Parser>() -> T {
             one_line(&Secrets::likely(values).hide(&error.to_string()))
         }
     };
-    report(T::command().get_name(), Err(Failure::Settings(mistake)));
+    report(T::command().get_name(), Err(Failure::Settings(message)));
     std::process::exit(2);
 }
 

@@ -4,6 +4,7 @@
 //! Internal to Resources: this interface may change in any release.
 
 pub mod atomic_file;
+mod config_errors;
 pub mod editing;
 mod exit;
 mod file_lock;
@@ -13,7 +14,6 @@ pub mod hub_kind;
 mod journal;
 mod logs;
 pub mod lookup;
-mod mistakes;
 #[cfg(feature = "net")]
 pub mod origin;
 mod parts;
@@ -36,14 +36,14 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use resources_model::text::Word;
 
+pub(crate) use config_errors::ListedError;
+pub use config_errors::mistakes;
 pub use exit::{EXIT_CODES, Failure, parse, report};
 pub use file_lock::FileLock;
 pub use file_watch::{FileChanges, FileWatch};
 pub use hidden::Hidden;
 pub use journal::is_journal;
 pub use logs::{LogArgs, LogFormat};
-pub(crate) use mistakes::Listed;
-pub use mistakes::mistakes;
 pub use parts::{PartHealth, problems};
 pub use repeats::failure_key;
 pub use resources_model::clock::now_ms;

@@ -13,7 +13,7 @@ use resources_model::fingerprint;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use super::mistakes::Listed;
+use super::config_errors::ListedError;
 use super::stop::Hangups;
 use super::{Failure, FileChanges, read_text};
 
@@ -110,7 +110,7 @@ impl Source {
             active: None,
             has_content: false,
             effect: String::new(),
-            mistake: Listed::default(),
+            listed_error: ListedError::default(),
         };
         let (sender, settings) = watch::channel(follower.start()?);
         tokio::spawn(follower.run(sender, hangups));
@@ -187,7 +187,7 @@ struct Follower<F> {
     has_content: bool,
     /// A sentence that says which settings are active while the file has an error.
     effect: String,
-    mistake: Listed,
+    listed_error: ListedError,
 }
 
 impl<F: Format> Follower<F> {
@@ -229,7 +229,7 @@ impl<F: Format> Follower<F> {
                     self.source.name()
                 );
             }
-            let is_retried = self.mistake.get().is_some() || self.watch_error.is_some();
+            let is_retried = self.listed_error.get().is_some() || self.watch_error.is_some();
             let is_asked = tokio::select! {
                 () = settings.closed() => return,
                 () = hangups.next() => true,
@@ -245,7 +245,7 @@ impl<F: Format> Follower<F> {
             let (kind, name) = (F::NAME, self.source.name());
             match loaded {
                 Ok(good) if self.active == Some(good.fingerprint) => {
-                    if self.mistake.set(None) || is_asked {
+                    if self.listed_error.set(None) || is_asked {
                         tracing::info!("the {kind} in {name} are unchanged");
                     }
                 }
@@ -297,12 +297,16 @@ impl<F: Format> Follower<F> {
         self.active = Some(good.fingerprint);
         self.has_content = has_content(&good.text);
         self.effect = previous_stay::<F>();
-        self.mistake.set(None);
+        self.listed_error.set(None);
         good.settings
     }
 
     fn refuse(&mut self, failure: &Failure) {
-        if self.mistake.set(Some(FileMistake::new(F::NAME, &failure.to_string(), &self.effect))) {
+        if self.listed_error.set(Some(FileMistake::new(
+            F::NAME,
+            &failure.to_string(),
+            &self.effect,
+        ))) {
             tracing::error!("{failure}. {} until this is corrected", self.effect);
         }
     }

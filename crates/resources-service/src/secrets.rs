@@ -195,10 +195,10 @@ pub(crate) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(
         let values: Vec<_> = values.map(|value| value.to_string_lossy()).collect();
         let source = matches.value_source(id);
         if source != Some(ValueSource::DefaultValue)
-            && let Some(mistake) = mistake(argument, &values.join(","))
+            && let Some(reason) = misplaced_secret(argument, &values.join(","))
         {
             let variable = argument.get_env().map(|name| format!(" ({})", name.display()));
-            return Err(format!("--{name}{} {mistake}", variable.unwrap_or_default()));
+            return Err(format!("--{name}{} {reason}", variable.unwrap_or_default()));
         }
     }
     let inner = matches.subcommand();
@@ -206,7 +206,7 @@ pub(crate) fn check_options(command: &Command, matches: &ArgMatches) -> Result<(
     inner.map_or(Ok(()), |(command, matches)| check_options(command, matches))
 }
 
-fn mistake(argument: &Arg, value: &str) -> Option<&'static str> {
+fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
     let name = argument.get_long().unwrap_or_default();
     let kind = argument.get_value_names().and_then(<[_]>::first).map_or("", |kind| kind.as_str());
     let url = value.split_once("://").filter(|(scheme, _)| {

@@ -63,7 +63,7 @@ async fn a_mistake_in_the_thresholds_stops_no_analyzer_that_had_good_ones() {
         command.arg("--health-file").arg(&health).kill_on_drop(true).spawn().expect("it starts")
     };
     let is_listed = async || {
-        let cause = read_mistakes(&health).pop().and_then(|mistake| mistake.cause);
+        let cause = read_mistakes(&health).pop().and_then(|error| error.cause);
         cause.is_some_and(|cause| cause.contains("line 2")) && check_health(&health).is_ok()
     };
     std::fs::write(&file, "").expect("written");

@@ -58,14 +58,14 @@ pub(super) fn keep_file(
             return Err(wrong);
         }
     }
-    let mut mistakes = mistakes();
+    let mut config_errors = mistakes();
     Ok(tokio::spawn(async move {
         let mut was_written = true;
         loop {
             tokio::select! {
                 () = stop.cancelled() => break,
                 changed = link.changed() => if changed.is_err() { break },
-                Ok(()) = mistakes.changed() => {}
+                Ok(()) = config_errors.changed() => {}
                 () = tokio::time::sleep(REFRESH) => {}
             }
             // Clone the state, so that no state change waits for the disk.
@@ -85,9 +85,9 @@ pub(super) fn keep_file(
 /// Replaces the file in one step, so that no reader sees half of it.
 fn write(path: &Path, link: &Link) -> std::io::Result<()> {
     let problems = problems();
-    let mistakes = mistakes().borrow().clone();
+    let config_errors = mistakes().borrow().clone();
     let health = serde_json::json!({
-        "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": mistakes,
+        "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": config_errors,
     });
     atomic_file::write_volatile(path, health.to_string().as_bytes(), None)
 }

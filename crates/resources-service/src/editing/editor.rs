@@ -22,7 +22,7 @@ use super::messages::{
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
-use crate::{Failure, FileChanges, Listed};
+use crate::{Failure, FileChanges, ListedError};
 
 /// The maximum number of concurrent trials. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
@@ -59,7 +59,7 @@ pub(super) fn start<F: Editable>(
         operator: operator.borrow_and_update().clone(),
         active: tree::empty(),
         changes: FileChanges::default(),
-        mistake: Listed::default(),
+        listed_error: ListedError::default(),
         warnings: Vec::new(),
         requests,
         trials: Arc::new(Semaphore::new(TRIALS_AT_A_TIME)),
@@ -96,7 +96,7 @@ struct Editor<F> {
     /// error.
     active: Value,
     changes: FileChanges,
-    mistake: Listed,
+    listed_error: ListedError,
     warnings: Vec<String>,
     /// `None` if the directory is read-only.
     requests: Option<Desk>,
@@ -147,7 +147,7 @@ impl<F: Editable> Editor<F> {
         match loaded {
             Ok((dashboard, settings)) => {
                 self.adopt(dashboard, &settings);
-                self.mistake.set(None);
+                self.listed_error.set(None);
                 Some(settings)
             }
             Err(error) => self.load_fallback(&error),
@@ -169,7 +169,7 @@ impl<F: Editable> Editor<F> {
         } else {
             format!("The previous {} from the dashboard stay active", F::NAME)
         };
-        if self.mistake.set(Some(FileMistake::new(F::NAME, error, &effect))) {
+        if self.listed_error.set(Some(FileMistake::new(F::NAME, error, &effect))) {
             tracing::error!("{error}. {effect} until this is corrected");
         }
         settings
@@ -264,14 +264,14 @@ impl<F: Editable> Editor<F> {
         let mut operator = self.operator.table();
         self.format.add_flags(&mut operator);
         let state = State {
-            fallback: self.mistake.get().map(|_| secrets::hide::<F>(&self.active, &[])),
+            fallback: self.listed_error.get().map(|_| secrets::hide::<F>(&self.active, &[])),
             warnings: self.warnings.clone(),
             own_file: self.operator_path.clone(),
             own: secrets::hide::<F>(&tree::from_toml(operator.into()), &[]),
             page_file: self.file.display().to_string(),
             page: secrets::hide::<F>(&dashboard, &[]),
-            mistake: self.mistake.get().map(|mistake| {
-                format!("{}. {}", mistake.cause.as_deref().unwrap_or_default(), mistake.effect)
+            mistake: self.listed_error.get().map(|error| {
+                format!("{}. {}", error.cause.as_deref().unwrap_or_default(), error.effect)
             }),
             changes: log.changes.iter().map(secrets::hide_in_change::<F>).collect(),
         };

@@ -33,7 +33,7 @@ async fn becomes(settings: &mut watch::Receiver<u32>, number: u32) {
 }
 
 /// Waits until `path` has an error that contains `words`, or has no error if `words` is `None`.
-async fn mistake_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
+async fn error_of(path: &Path, words: Option<&str>) -> Option<FileMistake> {
     let find = |all: &[FileMistake]| {
         let is_own = |cause: &str| cause.contains(path.to_str().unwrap());
         all.iter().find(|one| one.cause.as_deref().is_some_and(is_own)).cloned()
@@ -105,12 +105,12 @@ async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_c
     fs::write(&file, "1").unwrap();
     let settings = Source { is_optional: true, ..Source::new(&file) }.follow(Number).unwrap();
     fs::write(&file, "one").unwrap();
-    let mistake = mistake_of(&file, Some("line 1")).await.unwrap();
-    assert_eq!(&*mistake.effect, "The previous numbers stay active");
+    let error = error_of(&file, Some("line 1")).await.unwrap();
+    assert_eq!(&*error.effect, "The previous numbers stay active");
     fs::remove_file(&file).unwrap();
-    mistake_of(&file, Some("no longer exists")).await;
+    error_of(&file, Some("no longer exists")).await;
     fs::write(&file, "1").unwrap();
-    mistake_of(&file, None).await;
+    error_of(&file, None).await;
     assert!(!settings.has_changed().unwrap());
 }
 
@@ -131,12 +131,12 @@ async fn a_start_with_a_mistake_uses_the_last_good_text_of_the_same_file() {
     fs::write(&other, "two").unwrap();
     assert!(start(&other, false).unwrap_err().to_string().contains("other, line 1"));
     let defaults = start(&other, true).unwrap();
-    let mistake = mistake_of(&other, Some("line 1")).await.unwrap();
-    assert_eq!((*defaults.borrow(), &*mistake.effect), (0, "The default numbers are active"));
+    let error = error_of(&other, Some("line 1")).await.unwrap();
+    assert_eq!((*defaults.borrow(), &*error.effect), (0, "The default numbers are active"));
 
     let mut settings = start(&file, false).unwrap();
     assert_eq!(*settings.borrow(), 1);
-    mistake_of(&file, Some("line 1")).await;
+    error_of(&file, Some("line 1")).await;
     fs::write(&file, "2").unwrap();
     becomes(&mut settings, 2).await;
 }

@@ -11,19 +11,19 @@ use tokio::time::timeout;
 
 const EVERY: Duration = Duration::from_millis(SignOfLife::EVERY_MS);
 
-/// Publishes `mistakes` regularly while there are any, and an empty list once they are fixed. This
+/// Publishes `errors` regularly while there are any, and an empty list once they are fixed. This
 /// future never completes.
 ///
 /// `publisher` must create isolated publishers, so that credentials without permission to publish
 /// reports can still publish analyses.
-pub async fn report_mistakes(
-    mut mistakes: watch::Receiver<Vec<FileMistake>>,
+pub async fn report_config_errors(
+    mut errors: watch::Receiver<Vec<FileMistake>>,
     publisher: impl Fn() -> Publisher,
 ) {
     // Open the extra connection only while there is an error to report.
     let mut open = None;
     loop {
-        let now = mistakes.borrow_and_update().clone();
+        let now = errors.borrow_and_update().clone();
         let has_any = !now.is_empty();
         if has_any || open.is_some() {
             let publisher = open.take().unwrap_or_else(&publisher);
@@ -35,18 +35,18 @@ pub async fn report_mistakes(
             open = has_any.then_some(publisher);
         }
         tokio::select! {
-            Ok(()) = mistakes.changed() => {}
+            Ok(()) = errors.changed() => {}
             () = tokio::time::sleep(EVERY), if has_any => {}
             else => return std::future::pending().await,
         }
     }
 }
 
-fn message(mistakes: Vec<FileMistake>) -> Option<Message> {
+fn message(errors: Vec<FileMistake>) -> Option<Message> {
     let ((hosts, rules, notifications), timestamp_ms) = (Default::default(), now_ms());
     let report = Report { hosts, rules, notifications, known_since_ms: 0, timestamp_ms };
     let mut body = ReportMessage::new(report, None);
-    body.analyzer_mistakes = Some(mistakes);
+    body.analyzer_mistakes = Some(errors);
     Message::json(Topic::new(Report::KEY).ok()?, &body, timestamp_ms, begin_trace()).ok()
 }
 
@@ -62,21 +62,21 @@ mod tests {
     async fn a_mistake_and_its_correction_are_published() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let mut reports = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
-        let mistake = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
-        let (sender, mistakes) = watch::channel(mistake.clone());
+        let error = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];
+        let (sender, errors) = watch::channel(error.clone());
         let mut next = async || {
             let report = ReportMessage::decode(&reports.next().await.unwrap().body).unwrap();
             assert_eq!(report.sign_of_life, None, "only the observer says that alerting is on");
             report.analyzer_mistakes.unwrap()
         };
         let checks = async {
-            assert_eq!(next().await, mistake);
+            assert_eq!(next().await, error);
             sender.send_replace(Vec::new());
             while !next().await.is_empty() {}
         };
         tokio::select! {
             () = checks => {}
-            () = report_mistakes(mistakes, || bus.isolated_publisher()) => panic!("it ended"),
+            () = report_config_errors(errors, || bus.isolated_publisher()) => panic!("it ended"),
         }
     }
 }

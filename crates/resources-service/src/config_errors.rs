@@ -9,40 +9,40 @@ use std::sync::LazyLock;
 use resources_model::contract::FileMistake;
 use tokio::sync::watch;
 
-static MISTAKES: LazyLock<watch::Sender<Vec<FileMistake>>> = LazyLock::new(watch::Sender::default);
+static ERRORS: LazyLock<watch::Sender<Vec<FileMistake>>> = LazyLock::new(watch::Sender::default);
 
 /// Subscribes to the current errors in the settings files that this process reloads.
 #[must_use]
 pub fn mistakes() -> watch::Receiver<Vec<FileMistake>> {
-    MISTAKES.subscribe()
+    ERRORS.subscribe()
 }
 
 /// Holds the current error of one file, if any, and keeps it in the process's list until dropped.
 #[derive(Debug, Default)]
-pub(crate) struct Listed(Option<FileMistake>);
+pub(crate) struct ListedError(Option<FileMistake>);
 
-impl Listed {
+impl ListedError {
     pub(crate) const fn get(&self) -> Option<&FileMistake> {
         self.0.as_ref()
     }
 
     /// Replaces the file's error. Returns whether it changed.
-    pub(crate) fn set(&mut self, mistake: Option<FileMistake>) -> bool {
-        if self.0 == mistake {
+    pub(crate) fn set(&mut self, error: Option<FileMistake>) -> bool {
+        if self.0 == error {
             return false;
         }
-        MISTAKES.send_modify(|all| {
+        ERRORS.send_modify(|all| {
             if let Some(at) = all.iter().position(|one| Some(one) == self.0.as_ref()) {
                 all.remove(at);
             }
-            all.extend(mistake.clone());
+            all.extend(error.clone());
         });
-        self.0 = mistake;
+        self.0 = error;
         true
     }
 }
 
-impl Drop for Listed {
+impl Drop for ListedError {
     fn drop(&mut self) {
         self.set(None);
     }
