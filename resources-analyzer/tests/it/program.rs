@@ -145,9 +145,9 @@ fn help_names_every_setting_with_its_default() {
 #[test]
 fn metrics_are_served_at_the_given_address() {
     let program = env!("CARGO_BIN_EXE_resources-analyzer");
-    let figures = served_metrics(program, &["--broker-url", "memory:"]);
+    let metrics = served_metrics(program, &["--broker-url", "memory:"]);
     for name in ["resources_handler_seconds_count{handler=\"analyse\"}", "process_threads"] {
-        assert!(figures.contains(&format!("\n{name} ")), "{name} in {figures}");
+        assert!(metrics.contains(&format!("\n{name} ")), "{name} in {metrics}");
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::figure::validate_unit;
+use super::custom_metric::validate_unit;
 use super::range::{PERCENTAGE, integer, percentage, snap_to_bounds, text, time};
 use super::{HostName, Kind, Level, Process, Rejection, decode};
 

@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 pub use self::item::{Item, ItemState};
+use super::custom_metric::validate_unit;
 use super::decode::{is_false, object, or_false};
 use super::fields::{Field, WithFields};
-use super::figure::validate_unit;
 use super::range::check;
 use super::{Figure, Rejection};
 

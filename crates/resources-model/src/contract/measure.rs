@@ -125,7 +125,7 @@ impl Measure {
         uptime_seconds.take_if(|uptime| !is_valid(integer(*uptime, "uptime_seconds")));
         processes.retain(|process| is_valid(process.validate("processes")));
         failed_services.retain(|unit| is_valid(unit.validate(*uptime_seconds, "failed_services")));
-        figures.retain(|figure| is_valid(figure.validate("figures")));
+        figures.retain(|metric| is_valid(metric.validate("figures")));
         system.take_if(|system| !is_valid(system.validate("system")));
         reasons
     }

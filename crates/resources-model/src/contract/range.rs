@@ -19,14 +19,14 @@ pub(super) const NOT_NEGATIVE: RangeInclusive<f64> = 0.0..=f64::INFINITY;
 /// Clamps each value that exceeds `bounds` only by a rounding error. Returns whether any value
 /// changed.
 pub(super) fn snap_to_bounds<'a>(
-    figures: impl IntoIterator<Item = &'a mut f64>,
+    values: impl IntoIterator<Item = &'a mut f64>,
     bounds: RangeInclusive<f64>,
 ) -> bool {
     let mut has_changed = false;
-    figures.into_iter().filter(|figure| !bounds.contains(&**figure)).for_each(|figure| {
-        let bound = figure.clamp(*bounds.start(), *bounds.end());
-        if (*figure - bound).abs() <= ROUNDING_ERROR {
-            *figure = bound;
+    values.into_iter().filter(|value| !bounds.contains(&**value)).for_each(|value| {
+        let bound = value.clamp(*bounds.start(), *bounds.end());
+        if (*value - bound).abs() <= ROUNDING_ERROR {
+            *value = bound;
             has_changed = true;
         }
     });

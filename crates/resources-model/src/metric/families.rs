@@ -281,7 +281,7 @@ impl Family {
             "name",
             "",
             "A custom metric that a script sent, in its own unit",
-            figures,
+            custom_metrics,
         )
         .with_history(),
         Self::many("failed", "unit", "", "1 while a systemd unit is failed", |sample, each| {
@@ -445,8 +445,8 @@ fn processes<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&Process) ->
     }
 }
 
-fn figures<'a>(sample: &Sample<'a>, each: Each<'_, 'a>) {
-    for figure in sample.figures {
-        each(Reading { unit: figure.unit.as_deref(), ..Reading::of(&figure.name, figure.value) });
+fn custom_metrics<'a>(sample: &Sample<'a>, each: Each<'_, 'a>) {
+    for metric in sample.custom_metrics {
+        each(Reading { unit: metric.unit.as_deref(), ..Reading::of(&metric.name, metric.value) });
     }
 }

@@ -25,7 +25,7 @@ pub struct Sample<'a> {
     pub(super) uptime_seconds: Option<u64>,
     pub(super) processes: &'a [Process],
     pub(super) failed_services: &'a [FailedService],
-    pub(super) figures: &'a [Figure],
+    pub(super) custom_metrics: &'a [Figure],
     pub(super) lists: &'a [List],
 }
 
@@ -64,7 +64,7 @@ macro_rules! sample_of {
             uptime_seconds: $message.uptime_seconds,
             processes: &$message.processes,
             failed_services: &$message.failed_services,
-            figures: &$message.figures,
+            custom_metrics: &$message.figures,
             lists: &[],
         }
     }};

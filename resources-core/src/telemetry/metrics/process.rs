@@ -5,8 +5,8 @@ use std::fmt::Display;
 
 /// Adds the metrics of this process, under the names every Prometheus client uses.
 pub(super) fn write(text: &mut String) {
-    let Some(figures) = Figures::read() else { return };
-    let Figures { cpu_seconds, resident_bytes, threads, open_files } = figures;
+    let Some(stats) = ProcessStats::read() else { return };
+    let ProcessStats { cpu_seconds, resident_bytes, threads, open_files } = stats;
     let mut add = |name: &str, kind: &str, help: &str, value: &dyn Display| {
         text.push_str(&format!("# HELP {name} {help}\n# TYPE {name} {kind}\n{name} {value}\n"));
     };
@@ -18,14 +18,14 @@ pub(super) fn write(text: &mut String) {
     add("process_open_fds", "gauge", "Open files of this process", &open_files);
 }
 
-struct Figures {
+struct ProcessStats {
     cpu_seconds: f64,
     resident_bytes: u64,
     threads: u64,
     open_files: usize,
 }
 
-impl Figures {
+impl ProcessStats {
     #[cfg(target_os = "linux")]
     fn read() -> Option<Self> {
         let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
@@ -61,10 +61,10 @@ mod tests {
     #[test]
     fn a_name_with_parentheses_does_not_shift_the_fields() {
         let stat = "7 (a) b) S 1 7 7 0 -1 4194560 9 0 0 0 150 50 0 0 20 0 4 0 99 1000 25 0";
-        let figures = Figures::of(stat, 4096, 100, 9).unwrap();
-        assert!((figures.cpu_seconds - 2.0).abs() < f64::EPSILON);
-        assert_eq!((figures.resident_bytes, figures.threads), (25 * 4096, 4));
-        assert!(Figures::of("7 (a", 4096, 100, 9).is_none());
-        assert!(Figures::of("7 (a) S 1", 4096, 100, 9).is_none());
+        let stats = ProcessStats::of(stat, 4096, 100, 9).unwrap();
+        assert!((stats.cpu_seconds - 2.0).abs() < f64::EPSILON);
+        assert_eq!((stats.resident_bytes, stats.threads), (25 * 4096, 4));
+        assert!(ProcessStats::of("7 (a", 4096, 100, 9).is_none());
+        assert!(ProcessStats::of("7 (a) S 1", 4096, 100, 9).is_none());
     }
 }

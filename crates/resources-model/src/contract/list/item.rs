@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{is_zero, line, one_line, word};
+use crate::contract::custom_metric::validate_unit;
 use crate::contract::decode::{is_false, or_default};
-use crate::contract::figure::validate_unit;
 use crate::contract::range::{check, time};
 use crate::contract::{LogLines, MAX_INTEGER, Rejection};
 

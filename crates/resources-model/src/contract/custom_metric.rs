@@ -45,13 +45,13 @@ impl Figure {
         unit.as_deref().map_or(Ok(()), |unit| validate_unit(unit, format_args!("{field}.unit")))
     }
 
-    pub(super) fn validate_all(figures: &[Self]) -> Result<(), Rejection> {
-        let count = format_args!("a list of {}", figures.len());
-        check(figures.len() <= Self::MOST, "figures", count, "a list of at most 64")?;
-        figures.iter().enumerate().try_for_each(|(i, figure)| {
-            figure.validate(format_args!("figures[{i}]"))?;
-            let is_first = figures[..i].iter().all(|other| other.name != figure.name);
-            check(is_first, format_args!("figures[{i}].name"), &figure.name, "a name of its own")
+    pub(super) fn validate_all(metrics: &[Self]) -> Result<(), Rejection> {
+        let count = format_args!("a list of {}", metrics.len());
+        check(metrics.len() <= Self::MOST, "figures", count, "a list of at most 64")?;
+        metrics.iter().enumerate().try_for_each(|(i, metric)| {
+            metric.validate(format_args!("figures[{i}]"))?;
+            let is_first = metrics[..i].iter().all(|other| other.name != metric.name);
+            check(is_first, format_args!("figures[{i}].name"), &metric.name, "a name of its own")
         })
     }
 }
@@ -65,8 +65,8 @@ pub(super) fn validate_unit(unit: &str, field: impl Display) -> Result<(), Rejec
 mod tests {
     use crate::contract::Measure;
 
-    fn decode(figures: &str) -> Result<Measure, String> {
-        let body = format!(r#"{{"figures": [{figures}]}}"#);
+    fn decode(metrics: &str) -> Result<Measure, String> {
+        let body = format!(r#"{{"figures": [{metrics}]}}"#);
         Measure::decode("db-1.measure", body.as_bytes(), 7).map_err(|error| error.to_string())
     }
 
@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn a_wrong_figure_is_rejected_with_its_field() {
         let many: Vec<_> = (0..65).map(|i| format!(r#"{{"name": "a{i}", "value": 1}}"#)).collect();
-        for (figures, words) in [
+        for (metrics, words) in [
             ("", "missing field `cpu_percentage`"),
             (r#"{"name": "a b", "value": 1}"#, "figures[0].name"),
             (r#"{"name": "a", "value": "1"}"#, "figures[0].value"),
@@ -95,8 +95,8 @@ mod tests {
             (r#"{"name": "a", "value": 1}, {"name": "a", "value": 2}"#, "figures[1].name"),
             (&many.join(","), "at most 64"),
         ] {
-            let error = decode(figures).unwrap_err();
-            assert!(error.contains(words), "{figures}: {error}");
+            let error = decode(metrics).unwrap_err();
+            assert!(error.contains(words), "{metrics}: {error}");
         }
     }
 }
