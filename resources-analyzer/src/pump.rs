@@ -113,8 +113,8 @@ pub async fn run_reloading(
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));
                     batch.push(topic, publishing, has_risen);
                     begun = observe_since(&processing_time, begun);
-                    let has_room = !batch.is_full() && in_flight.len() + batch.len() < window;
-                    next = if has_room { measures.try_next() } else { None };
+                    let has_capacity = !batch.is_full() && in_flight.len() + batch.len() < window;
+                    next = if has_capacity { measures.try_next() } else { None };
                 }
                 // With the in-process bus nothing here ever waits, so yield to other tasks.
                 tokio::task::coop::consume_budget().await;

@@ -163,9 +163,9 @@ fn a_measure_cannot_bring_levels_of_its_own() {
 #[test]
 fn an_analysis_over_the_limit_is_rejected() {
     let limit = resources_core::contract::MAX_BODY_BYTES;
-    let body = |room: usize| {
+    let body = |bytes: usize| {
         let start = r#"{"cpu_percentage":1,"more":""#;
-        format!("{start}{}\"}}", "x".repeat(room - start.len() - 2))
+        format!("{start}{}\"}}", "x".repeat(bytes - start.len() - 2))
     };
     let rules = ThresholdRules::default();
     assert!(analysed("web.measure", &body(limit - 512), &rules).is_ok());

@@ -131,11 +131,12 @@ impl Exporter {
             .with_attribute(KeyValue::new("service.version", env!("CARGO_PKG_VERSION")))
             .build();
         processor.set_resource(&resource);
-        let room = std::env::var("OTEL_BSP_MAX_QUEUE_SIZE").ok().and_then(|text| text.parse().ok());
+        let capacity =
+            std::env::var("OTEL_BSP_MAX_QUEUE_SIZE").ok().and_then(|text| text.parse().ok());
         Ok(Self {
             processor,
             waiting,
-            max_waiting: room.unwrap_or(MAX_WAITING),
+            max_waiting: capacity.unwrap_or(MAX_WAITING),
             scope: InstrumentationScope::builder("resources").build(),
             ratio,
             exchanges,
@@ -232,8 +233,8 @@ mod tests {
             system: "rabbitmq",
         };
         let exporter = Exporter::new("test", &endpoint, 1.0, exchanges).unwrap();
-        let offered = 3 * MAX_WAITING as u64;
-        for _ in 0..offered {
+        let exported = 3 * MAX_WAITING as u64;
+        for _ in 0..exported {
             exporter.export(FinishedSpan {
                 trace: TraceParent::begin_sampled(),
                 kind: SpanKind::Client,
@@ -245,11 +246,11 @@ mod tests {
             });
         }
         let at_once = DROPPED_SPANS.get();
-        assert!((1..offered).contains(&at_once), "{at_once} of {offered}");
+        assert!((1..exported).contains(&at_once), "{at_once} of {exported}");
         assert!(exporter.waiting.load(Ordering::Relaxed) <= MAX_WAITING);
         // Now connections are refused at once.
         drop(silent);
-        eventually("the batches are counted as well", async || DROPPED_SPANS.get() == offered)
+        eventually("the batches are counted as well", async || DROPPED_SPANS.get() == exported)
             .await;
     }
 

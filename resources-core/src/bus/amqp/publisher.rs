@@ -141,10 +141,11 @@ impl Publisher {
 
     /// Sends a message that takes `permits` of the window. With the whole window it is alone in
     /// flight.
-    async fn attempt(&self, room: u32, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
+    async fn attempt(&self, permits: u32, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
         // Ignore the scheduler's budget, so that the first caller is also queued first.
         let gate = unconstrained(self.inner.gate.lock()).await;
-        let _room = self.inner.window.acquire_many(room).await.map_err(|_| PublishError::Closed)?;
+        let _permits =
+            self.inner.window.acquire_many(permits).await.map_err(|_| PublishError::Closed)?;
         let channel = self.channel().await?;
         let topic = outgoing.topic;
         match channel.publish(gate, outgoing).await.map_err(SessionError::from) {

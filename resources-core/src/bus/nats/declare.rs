@@ -19,7 +19,7 @@ use crate::bus::topology::{
 
 /// The server's codes for a stream whose `max_bytes` do not fit into the store, the account or the
 /// cluster, and for a stream whose subjects another stream has.
-const NO_ROOM: [u32; 3] = [10002, 10005, 10047];
+const NO_SPACE: [u32; 3] = [10002, 10005, 10047];
 const SUBJECTS_TAKEN: u32 = 10065;
 
 /// The server's codes for more replicas than nodes with space, and for replicas without a cluster.
@@ -127,7 +127,7 @@ pub(super) async fn create(
 ) -> Result<(), ApiError> {
     let name = stream.name(connection.names());
     match api::run(connection, &format!("STREAM.CREATE.{name}"), config).await {
-        Err(ApiError::Failed(_, failure)) if NO_ROOM.contains(&failure.code) => {
+        Err(ApiError::Failed(_, failure)) if NO_SPACE.contains(&failure.code) => {
             let mib = |stream| max_bytes(stream) >> 20;
             let (one, all) = (mib(stream), Stream::ALL.into_iter().map(mib).sum::<i64>());
             Err(SessionError::unreachable(format_args!(

@@ -98,7 +98,7 @@ impl Publisher {
     ) -> Result<(), PublishError> {
         // Ignore the scheduler's budget, so that the first caller is also queued first.
         let gate = unconstrained(self.inner.gate.lock()).await;
-        let _room = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
+        let _permits = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
         let connection = self.connection().await?;
         let outgoing = outgoing(&connection);
         let subject = outgoing.subject.clone();

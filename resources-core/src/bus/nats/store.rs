@@ -54,10 +54,10 @@ impl Outgoing {
     pub(super) fn rejected(connection: &Connection, delivery: &Delivery, reason: &str) -> Self {
         let mut this = Self::again(of_rejected(connection.names(), &delivery.topic), delivery);
         let mut reason: String = reason.chars().take(MAX_REASON_CHARS).collect();
-        let room = connection.max_message_bytes().saturating_sub(HEADER_BYTES);
-        if this.body.len() > room {
-            this.body.truncate(room);
-            reason += &format!("; only its first {room} bytes are kept");
+        let max_bytes = connection.max_message_bytes().saturating_sub(HEADER_BYTES);
+        if this.body.len() > max_bytes {
+            this.body.truncate(max_bytes);
+            reason += &format!("; only its first {max_bytes} bytes are kept");
         }
         this.headers.insert(REJECTION, reason);
         this

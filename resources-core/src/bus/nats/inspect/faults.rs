@@ -39,7 +39,7 @@ async fn reason(
         }
         let Some(before) = *missing_bytes else { return Ok(None) };
         let bytes = before + declare::max_bytes(stream);
-        let lack = lack_of_room(connection, stream, bytes).await?;
+        let lack = lack_of_space(connection, stream, bytes).await?;
         *missing_bytes = lack.is_none().then_some(bytes);
         return Ok(lack);
     };
@@ -78,7 +78,7 @@ async fn taken_subject(
 /// clients, so this requests a stream that can never be created: it has one subject twice, which
 /// the server notices after checking the space. A cluster checks in the other order, so nothing is
 /// found there.
-async fn lack_of_room(
+async fn lack_of_space(
     connection: &Connection,
     stream: Stream,
     bytes: i64,
