@@ -78,7 +78,7 @@ fn the_host_of_a_target_has_no_port() {
 fn the_last_matching_rule_says_how_many_places_are_needed() {
     let rules = [("*", 2), ("shop-*", 1), ("shop-old", 0), ("[", 9)];
     let quorums =
-        Quorums::new(&rules.map(|(it, places)| CheckRule::new(it, NonZeroU16::new(places))));
+        Quorums::new(&rules.map(|(it, locations)| CheckRule::new(it, NonZeroU16::new(locations))));
     let needed = ["mail", "shop-eu", "shop-old"].map(|it| quorums.needed(it).map(NonZeroU16::get));
     assert_eq!(needed, [Some(2), Some(1), None]);
 }

@@ -90,8 +90,8 @@ pub struct CheckRule {
 impl CheckRule {
     /// The rule for the pattern `checks`.
     #[must_use]
-    pub fn new(checks: &str, places: Option<NonZeroU16>) -> Self {
-        Self { checks: checks.into(), places, hold_ms: None, only_hold: false }
+    pub fn new(checks: &str, locations: Option<NonZeroU16>) -> Self {
+        Self { checks: checks.into(), places: locations, hold_ms: None, only_hold: false }
     }
 }
 

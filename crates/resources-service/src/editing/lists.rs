@@ -25,12 +25,12 @@ pub(super) fn has(list: &Value, entry: &Value) -> bool {
 /// `entry` appends. Returns `None` if the list lacks the entry.
 pub(super) fn replaced(list: &Value, entry: &Value, value: &Value) -> Option<Value> {
     let mut entries = entries(list)?;
-    let place = if *entry == empty() {
+    let range = if *entry == empty() {
         entries.len()..entries.len()
     } else {
         position(&entries, entry).map(|at| at..at + 1)?
     };
-    entries.splice(place, (!value.is_null()).then(|| value.clone()));
+    entries.splice(range, (!value.is_null()).then(|| value.clone()));
     Some(list_of(entries))
 }
 

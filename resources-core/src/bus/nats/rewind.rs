@@ -21,13 +21,13 @@ const CONFIRM_AFTER: Duration = Duration::from_secs(1);
 #[derive(Debug, Deserialize)]
 struct Consumer {
     config: Value,
-    delivered: Place,
+    delivered: SequenceInfo,
     /// All messages up to here are acknowledged.
-    ack_floor: Place,
+    ack_floor: SequenceInfo,
 }
 
 #[derive(Debug, Deserialize)]
-struct Place {
+struct SequenceInfo {
     stream_seq: u64,
 }
 
