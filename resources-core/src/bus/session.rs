@@ -192,7 +192,7 @@ impl<C: Connector> Links<C> {
             bus_was_up,
             ever_up: AtomicBool::new(false),
             up_since: Mutex::new(None),
-            is_in_doubt: AtomicBool::new(false),
+            is_unconfirmed: AtomicBool::new(false),
         };
         let (connector, board) = (Arc::clone(&self.connector), Arc::clone(&self.board));
         let bus_closing = self.closing.clone();
@@ -235,7 +235,7 @@ pub(super) struct LinkStatus {
     up_since: Mutex<Option<Instant>>,
     /// Whether the previous session broke because a message was refused. The current one may break
     /// at the same message, so its recovery is not logged until it has lasted.
-    is_in_doubt: AtomicBool,
+    is_unconfirmed: AtomicBool,
 }
 
 impl LinkStatus {
@@ -246,7 +246,7 @@ impl LinkStatus {
         }
         *lock(&self.up_since) = Some(Instant::now());
         self.show(LinkState::Up);
-        if !self.is_in_doubt.load(Ordering::Relaxed) {
+        if !self.is_unconfirmed.load(Ordering::Relaxed) {
             self.log_up();
         }
     }
@@ -275,9 +275,9 @@ impl LinkStatus {
 
     /// Logs an unconfirmed recovery once the session has lasted. This future never completes.
     async fn log_up_when_it_lasts(&self) -> Infallible {
-        if self.is_in_doubt.load(Ordering::Relaxed) {
+        if self.is_unconfirmed.load(Ordering::Relaxed) {
             sleep(HEALTHY_AFTER).await;
-            self.is_in_doubt.store(false, Ordering::Relaxed);
+            self.is_unconfirmed.store(false, Ordering::Relaxed);
             let is_up = lock(&self.up_since).is_some();
             if is_up {
                 self.log_up();
@@ -320,7 +320,7 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
             SessionError::Unreachable(reason) => (reason, false),
             SessionError::Refused(reason) => (reason, true),
         };
-        link.is_in_doubt.store(is_refused && up_time.is_some(), Ordering::Relaxed);
+        link.is_unconfirmed.store(is_refused && up_time.is_some(), Ordering::Relaxed);
         link.log_down(&reason, is_refused, healthy_for);
         if is_refused && !link.retries_refusals() {
             link.show(LinkState::Refused { reason });
