@@ -99,7 +99,7 @@ fn write(path: &Path, link: &Link) -> std::io::Result<()> {
 pub fn check_health(path: &Path) -> Result<(), Failure> {
     let text = std::fs::read_to_string(path)
         .map_err(|error| Failure::failed(format!("{}: {error}", path.display())))?;
-    judge(&text, now_ms()).map_err(Failure::failed)
+    check_content(&text, now_ms()).map_err(Failure::failed)
 }
 
 /// Reads the errors in a running service's settings files from its health file.
@@ -113,7 +113,7 @@ pub fn read_mistakes(path: &Path) -> Vec<FileMistake> {
     read().unwrap_or_default()
 }
 
-fn judge(text: &str, now_ms: u64) -> Result<(), String> {
+fn check_content(text: &str, now_ms: u64) -> Result<(), String> {
     let health: serde_json::Value =
         serde_json::from_str(text).map_err(|error| format!("not a health file: {error}"))?;
     let written_ms = health["written_ms"].as_u64().ok_or("not a health file")?;
@@ -152,17 +152,17 @@ mod tests {
     #[test]
     fn a_service_is_healthy_while_its_file_is_fresh_and_its_link_up() {
         let file = |state: &str| format!(r#"{{"written_ms":1000,"link":{{"state":"{state}"}}}}"#);
-        assert_eq!(judge(&file("up"), 2_000), Ok(()));
-        assert!(judge(&file("down"), 2_000).unwrap_err().contains("down"));
-        assert!(judge(&file("up"), 60_000).unwrap_err().contains("59 s"));
+        assert_eq!(check_content(&file("up"), 2_000), Ok(()));
+        assert!(check_content(&file("down"), 2_000).unwrap_err().contains("down"));
+        assert!(check_content(&file("up"), 60_000).unwrap_err().contains("59 s"));
         let with_problems =
             r#"{"written_ms":1,"link":{"state":"up"},"troubles":["a: full","b: hangs"]}"#;
-        assert_eq!(judge(with_problems, 1), Err("a: full; b: hangs".to_owned()));
+        assert_eq!(check_content(with_problems, 1), Err("a: full; b: hangs".to_owned()));
         let with_both = with_problems.replace(r#""up""#, r#""down","reason":"gone""#);
         let expected = "a: full; b: hangs; the link to the broker is down: gone";
-        assert_eq!(judge(&with_both, 1), Err(expected.to_owned()));
+        assert_eq!(check_content(&with_both, 1), Err(expected.to_owned()));
         for text in ["", "{}", "[]", r#"{"written_ms":1}"#] {
-            assert!(judge(text, 1).is_err(), "{text:?}");
+            assert!(check_content(text, 1).is_err(), "{text:?}");
         }
     }
 }
