@@ -96,7 +96,7 @@ impl ThresholdArgs {
     }
 
     /// Rejects a `[default]` threshold that a flag overrides, because it would have no effect.
-    fn refuse_flagged(&self, dashboard: &Table) -> Result<(), Refusal> {
+    fn reject_overridden(&self, dashboard: &Table) -> Result<(), Refusal> {
         for (name, medium, high) in [
             ("cpu", self.cpu_medium, self.cpu_high),
             ("memory", self.memory_medium, self.memory_high),
@@ -131,7 +131,7 @@ impl Editable for ThresholdArgs {
     const PART: Part = Part::Levels;
 
     fn join(&self, operator: Table, dashboard: Table) -> Result<Table, Refusal> {
-        self.refuse_flagged(&dashboard)?;
+        self.reject_overridden(&dashboard)?;
         join::levels(operator, dashboard)
     }
 

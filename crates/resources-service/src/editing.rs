@@ -91,7 +91,7 @@ pub fn read<F: Editable>(
     };
     let file = dir.join(F::PART.file_name());
     let dashboard = draft::read(&file).map_err(Failure::settings)?;
-    operator.join(format, &dashboard).map_err(|refusal| Failure::settings(refusal.in_file(&file)))
+    operator.join(format, &dashboard).map_err(|error| Failure::settings(error.in_file(&file)))
 }
 
 #[cfg(test)]

@@ -214,7 +214,7 @@ impl<F: Format> Follower<F> {
             }
             None => return Err(failure),
         };
-        self.refuse(&failure);
+        self.report_error(&failure);
         Ok(settings)
     }
 
@@ -253,7 +253,7 @@ impl<F: Format> Follower<F> {
                     settings.send_replace(self.accept(good));
                     tracing::info!("reloaded the {kind} from {name}");
                 }
-                Err(failure) => self.refuse(&failure),
+                Err(failure) => self.report_error(&failure),
             }
         }
     }
@@ -301,7 +301,7 @@ impl<F: Format> Follower<F> {
         good.settings
     }
 
-    fn refuse(&mut self, failure: &Failure) {
+    fn report_error(&mut self, failure: &Failure) {
         if self.listed_error.set(Some(FileMistake::new(
             F::NAME,
             &failure.to_string(),

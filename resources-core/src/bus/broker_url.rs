@@ -86,7 +86,7 @@ fn malformed(problem: impl fmt::Display) -> BrokerUrlError {
     ))
 }
 
-fn refuse<T>(problem: impl Into<String>) -> Result<T, BrokerUrlError> {
+fn invalid<T>(problem: impl Into<String>) -> Result<T, BrokerUrlError> {
     Err(BrokerUrlError(problem.into()))
 }
 
@@ -99,7 +99,7 @@ impl BrokerUrl {
         let text = clean(text);
         // The parser would remove line breaks and read two URLs as one.
         if text.contains(char::is_control) {
-            return refuse("it holds a line break or another control character; write one line");
+            return invalid("it holds a line break or another control character; write one line");
         }
         let mut whole: Option<ServerUrl> = None;
         for one_url in one_url_each(text) {
@@ -125,7 +125,7 @@ impl BrokerUrl {
             "memory" => Ok(Self::Memory),
             // `user:secret@host` parses with the user as scheme.
             _ if !text.contains("://") => Err(malformed("it has no scheme")),
-            other => refuse(format!(
+            other => invalid(format!(
                 "unknown scheme {other:?}; use amqp://, amqps://, nats://, tls:// or memory:"
             )),
         }
@@ -183,7 +183,7 @@ impl ServerUrl {
         let host = host.ok_or_else(|| malformed("it names no host"))?;
         let behind_host = [Some(url.path()), url.query(), url.fragment()];
         if behind_host.into_iter().flatten().any(|part| part.contains('@')) {
-            return refuse(
+            return invalid(
                 "there is an '@' behind its host; in user name, password and virtual host write \
                  '/' as %2f, '?' as %3f, '#' as %23 and '@' as %40",
             );
@@ -195,7 +195,7 @@ impl ServerUrl {
             (_, "") => "/".to_owned(),
             (Protocol::Amqp, path) => decode(path, "virtual host")?,
             (Protocol::Nats, _) => {
-                return refuse("NATS has no virtual hosts; end the URL behind its port");
+                return invalid("NATS has no virtual hosts; end the URL behind its port");
             }
         };
         let name = decode(host, "host")?;
@@ -219,7 +219,7 @@ impl ServerUrl {
         // travels with the password in a long string.
         for (part, text) in [("virtual host", &this.vhost), ("user name", &this.username)] {
             if text.len() > 255 {
-                return refuse(format!("its {part} is longer than 255 bytes"));
+                return invalid(format!("its {part} is longer than 255 bytes"));
             }
         }
         Ok(this)
@@ -228,13 +228,13 @@ impl ServerUrl {
     /// Adds the hosts of another URL of the same cluster.
     fn add_hosts(&mut self, mut other: Self) -> Result<(), BrokerUrlError> {
         if self.via.is_some() {
-            return refuse(
+            return invalid(
                 "via: a relay leads to one broker; name one host, as in its certificate",
             );
         }
         let hosts = std::mem::replace(&mut other.hosts, self.hosts.clone());
         if *self != other {
-            return refuse(
+            return invalid(
                 "its URLs differ in scheme, credentials, virtual host or parameters; write them \
                  alike, or name all hosts in one: …://user:password@host-1,host-2",
             );
@@ -271,7 +271,7 @@ impl ServerUrl {
         match &mut self.via {
             Some(via) => via.headers_file = headers_file,
             None if headers_file.is_some() => {
-                return refuse("via_headers needs via; add or remove it");
+                return invalid("via_headers needs via; add or remove it");
             }
             None => {}
         }
@@ -280,9 +280,9 @@ impl ServerUrl {
 
     fn set_via(&mut self, value: &str) -> Result<(), BrokerUrlError> {
         if !self.tls {
-            return refuse("via: a proxy could read the password; write amqps:// or tls://");
+            return invalid("via: a proxy could read the password; write amqps:// or tls://");
         }
-        let via = Via::parse(value).or_else(|remedy| refuse(format!("via: {remedy}")))?;
+        let via = Via::parse(value).or_else(|remedy| invalid(format!("via: {remedy}")))?;
         self.via = Some(Box::new(via));
         Ok(())
     }
@@ -297,14 +297,14 @@ impl ServerUrl {
                 self.inbox = Some(value.to_owned());
             }
             "inbox" => {
-                return refuse("inbox: give a subject that begins with _INBOX, without wildcards");
+                return invalid("inbox: give a subject that begins with _INBOX, without wildcards");
             }
             "replicas" => match value.parse() {
                 Ok(replicas @ 1..=5) => self.replicas = Some(replicas),
-                _ => return refuse("replicas: give a number from 1 to 5"),
+                _ => return invalid("replicas: give a number from 1 to 5"),
             },
             _ => {
-                return refuse(
+                return invalid(
                     "it has an unknown parameter; known are inbox, replicas, via and via_headers",
                 );
             }
@@ -316,22 +316,22 @@ impl ServerUrl {
         match name {
             "heartbeat" => match value.parse() {
                 Ok(seconds @ 1..=3600) => self.heartbeat_seconds = seconds,
-                _ => return refuse("heartbeat: give seconds from 1 to 3600"),
+                _ => return invalid("heartbeat: give seconds from 1 to 3600"),
             },
             "frame_max" => match value.parse() {
                 // Accept 4096, which was the minimum before RabbitMQ 4.1 and may be in older URLs.
                 Ok(bytes @ 4096..=1_048_576) => {
                     self.frame_max_bytes = MIN_FRAME_MAX_BYTES.max(bytes);
                 }
-                _ => return refuse("frame_max: give bytes from 8192 to 1048576"),
+                _ => return invalid("frame_max: give bytes from 8192 to 1048576"),
             },
             "auth_mechanism" => match value.to_ascii_lowercase().as_str() {
                 "plain" => self.external_login = false,
                 "external" => self.external_login = true,
-                _ => return refuse("auth_mechanism: use plain or external"),
+                _ => return invalid("auth_mechanism: use plain or external"),
             },
             _ => {
-                return refuse(
+                return invalid(
                     "it has an unknown parameter; known are heartbeat, frame_max, auth_mechanism, \
                      via and via_headers",
                 );
@@ -376,7 +376,7 @@ fn one_url_each(text: &str) -> Vec<String> {
 fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
     let Some(start) = text.find("://").map(|at| at + 3) else { return Ok(vec![text.to_owned()]) };
     if SCHEMES.iter().any(|(scheme, ..)| text[start..].contains(&format!("{scheme}://"))) {
-        return refuse("it holds several URLs; write commas between them");
+        return invalid("it holds several URLs; write commas between them");
     }
     // Find the hosts as the URL parser does: a user name or password may contain commas and '@'.
     let end = text[start..].find(['/', '?', '#']).map_or(text.len(), |at| start + at);
@@ -388,7 +388,7 @@ fn one_host_each(text: &str) -> Result<Vec<String>, BrokerUrlError> {
 /// Decodes percent escapes such as `%2f`. A `%` without two hexadecimal digits is kept.
 fn decode(text: &str, part: &'static str) -> Result<String, BrokerUrlError> {
     let decoded = percent_decode_str(text).decode_utf8().map(Cow::into_owned);
-    decoded.or_else(|_| refuse(format!("its {part} is not percent-encoded UTF-8")))
+    decoded.or_else(|_| invalid(format!("its {part} is not percent-encoded UTF-8")))
 }
 
 impl fmt::Display for ServerUrl {

@@ -62,7 +62,7 @@ impl LinkState {
     pub fn refused_key(&self) -> Option<(&str, &str)> {
         let Self::Down { reason } = self else { return None };
         // RabbitMQ writes: access to topic '…' in exchange '…' in vhost '…' refused for user '…'.
-        // `refusal_of_key` writes the like for NATS.
+        // `refused_key_reason` writes the like for NATS.
         let (_, rest) = reason.split_once("access to topic '")?;
         let (key, rest) = rest.split_once("' ")?;
         let (_, rest) = rest.split_once("refused for user '")?;
@@ -72,7 +72,7 @@ impl LinkState {
 }
 
 /// The reason for a key that NATS refused, in the form that [`LinkState::refused_key`] parses.
-pub(super) fn refusal_of_key(user: Option<&str>, key: &str, subject: &str) -> String {
+pub(super) fn refused_key_reason(user: Option<&str>, key: &str, subject: &str) -> String {
     let user = user.map(|user| format!(" for user '{user}'")).unwrap_or_default();
     format!("access to topic '{key}' refused{user}; allow this user to publish to `{subject}`")
 }
@@ -230,7 +230,7 @@ mod tests {
             ));
             assert_eq!(link.refused_key(), Some(("db.measure", "tracker-web")));
         }
-        let nats = refusal_of_key(Some("tracker-web"), "db.measure", "resources.measure.db");
+        let nats = refused_key_reason(Some("tracker-web"), "db.measure", "resources.measure.db");
         assert_eq!(down(&nats).refused_key(), Some(("db.measure", "tracker-web")));
         let exchange = "ACCESS_REFUSED - access to exchange 'resources' in vhost '/' refused for \
                         user 'tracker-web'";

@@ -23,15 +23,15 @@ impl Pattern {
     /// # Errors
     /// Says which rule the text breaks.
     pub fn new(text: &str) -> Result<Self, PatternError> {
-        let refuse = |reason| Err(PatternError { text: text.chars().take(300).collect(), reason });
+        let invalid = |reason| Err(PatternError { text: text.chars().take(300).collect(), reason });
         match text {
-            "" => refuse("it is empty; `#` takes everything"),
-            _ if text.len() > 255 => refuse("it has more than 255 bytes"),
+            "" => invalid("it is empty; `#` takes everything"),
+            _ if text.len() > 255 => invalid("it has more than 255 bytes"),
             _ if text.contains(|c: char| c.is_whitespace() || c.is_control()) => {
-                refuse("it holds white space or control characters")
+                invalid("it holds white space or control characters")
             }
             _ if text.split('.').any(|word| word.len() > 1 && word.contains(['*', '#'])) => {
-                refuse("`*` and `#` stand for whole words, as in `*.measure` or `#.measure`")
+                invalid("`*` and `#` stand for whole words, as in `*.measure` or `#.measure`")
             }
             _ => Ok(Self(text.into())),
         }

@@ -121,7 +121,7 @@ pub(super) trait Worker<C: Connector>: Send + 'static {
     ) -> impl Future<Output = SessionError> + Send;
 
     /// Whether the session goes on when the broker refuses a request.
-    fn outlives_refusals(&self) -> bool {
+    fn survives_refused_requests(&self) -> bool {
         false
     }
 
@@ -301,7 +301,7 @@ impl LinkStatus {
 
     /// Whether a refusal is worth retrying, because these settings have worked before. The cause
     /// may then be temporary, such as a connection limit or an operator's error.
-    fn retries_refusals(&self) -> bool {
+    fn retries_when_refused(&self) -> bool {
         self.bus_was_up || self.ever_up.load(Ordering::Relaxed)
     }
 }
@@ -322,7 +322,7 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
         };
         link.is_unconfirmed.store(is_refused && up_time.is_some(), Ordering::Relaxed);
         link.log_down(&reason, is_refused, healthy_for);
-        if is_refused && !link.retries_refusals() {
+        if is_refused && !link.retries_when_refused() {
             link.show(LinkState::Refused { reason });
             link.closing.cancelled().await;
             break;
@@ -355,11 +355,11 @@ async fn run_session<C: Connector>(
         Ok(connection) => connection,
         Err(error) => return Some(error),
     };
-    let outlives_refusals = worker.outlives_refusals();
+    let survives_refused_requests = worker.survives_refused_requests();
     let error = tokio::select! {
         biased;
         () = link.closing.cancelled() => None,
-        error = follow_events(C::events(&connection), link, outlives_refusals) => Some(error),
+        error = follow_events(C::events(&connection), link, survives_refused_requests) => Some(error),
         error = worker.run(&connection, link) => Some(error),
         never = link.log_up_when_it_lasts() => match never {},
     };
@@ -377,7 +377,7 @@ async fn run_session<C: Connector>(
 async fn follow_events(
     events: impl Stream<Item = Event>,
     link: &LinkStatus,
-    outlives_refusals: bool,
+    survives_refused_requests: bool,
 ) -> SessionError {
     let mut events = pin!(events);
     while let Some(event) = events.next().await {
@@ -390,7 +390,7 @@ async fn follow_events(
                 tracing::info!("the broker accepts messages again");
                 link.show(LinkState::Up);
             }
-            Event::Refused(_) if outlives_refusals => {}
+            Event::Refused(_) if survives_refused_requests => {}
             Event::Refused(reason) => return SessionError::Refused(reason),
             Event::Broken(error) => return error,
         }

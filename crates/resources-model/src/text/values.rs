@@ -22,7 +22,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     }
     humantime::parse_duration(&words.to_lowercase()).map_err(|error| match error {
         humantime::DurationError::NumberOverflow => format!("{text:?} is too long or too exact"),
-        _ => refusal(text, "duration", "500ms, 2s, 1m 30s, 1h or 30d"),
+        _ => invalid_value(text, "duration", "500ms, 2s, 1m 30s, 1h or 30d"),
     })
 }
 
@@ -49,7 +49,8 @@ pub fn parse_size(text: &str) -> Result<u64, String> {
         // Larger numbers are not exact.
         Some((number * factor?).round()).filter(|bytes| *bytes < 2_f64.powi(53))
     });
-    let bytes = bytes.ok_or_else(|| refusal(text, "size", "67108864, 512KiB, 64MiB or 0.5GiB"))?;
+    let bytes =
+        bytes.ok_or_else(|| invalid_value(text, "size", "67108864, 512KiB, 64MiB or 0.5GiB"))?;
     Ok(bytes as u64)
 }
 
@@ -77,7 +78,7 @@ pub fn parse_traffic(text: &str) -> Result<f64, String> {
         Some(number * factor(prefix)? * bits / 8.0).filter(|bytes| bytes.is_finite())
     });
     let examples = "bytes as in \"100MB/s\", or bits as in \"800Mbit/s\"";
-    bytes.ok_or_else(|| refusal(text, "traffic", examples))
+    bytes.ok_or_else(|| invalid_value(text, "traffic", examples))
 }
 
 /// The factor of a prefix in lower case: 1000 for `k`, 1024 for `ki`.
@@ -98,7 +99,7 @@ pub fn parse_percentage(text: &str) -> Result<f64, String> {
     let number =
         with_unit(text).filter(|(number, unit)| *number <= 100.0 && ["", "%"].contains(unit));
     let examples = "a percentage from 0 to 100, such as 75";
-    number.map(|(number, _)| number).ok_or_else(|| refusal(text, "percentage", examples))
+    number.map(|(number, _)| number).ok_or_else(|| invalid_value(text, "percentage", examples))
 }
 
 /// Splits `text` into a finite number of at least 0 and the unit after it.
@@ -145,7 +146,7 @@ pub fn parse_listen_address(text: &str, usual_port: u16) -> Result<SocketAddr, S
 
 /// The error message for a `text` that is not a valid `thing`. A comma in a number gets its own
 /// message, because `1,500` could be 1.5 or 1500.
-fn refusal(text: &str, thing: &str, examples: &str) -> String {
+fn invalid_value(text: &str, thing: &str, examples: &str) -> String {
     let is_in_number = |three: &[u8]| matches!(three, [b'0'..=b'9', b',', b'0'..=b'9']);
     if text.as_bytes().windows(3).any(is_in_number) {
         return format!("{text:?} has a comma; write decimals with a point, and thousands without");

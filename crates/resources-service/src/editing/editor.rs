@@ -142,7 +142,7 @@ impl<F: Editable> Editor<F> {
         }
         let loaded = draft::read(&self.file).and_then(|dashboard| match self.join(&dashboard) {
             Ok(settings) => Ok((dashboard, settings)),
-            Err(refusal) => Err(refusal.in_file(&self.file)),
+            Err(error) => Err(error.in_file(&self.file)),
         });
         match loaded {
             Ok((dashboard, settings)) => {
@@ -218,8 +218,8 @@ impl<F: Editable> Editor<F> {
 
     /// Removes invalid entries from `dashboard` one by one until it is valid; `None` if that fails.
     fn valid_part(&self, mut dashboard: Value) -> Option<Value> {
-        while let Err(refusal) = self.join(&dashboard) {
-            let path = refusal.field;
+        while let Err(error) = self.join(&dashboard) {
+            let path = error.field;
             if let Some(index) = self.wrong_entry(&dashboard, &path) {
                 dashboard[&path[0]].as_array_mut()?.remove(index);
                 continue;
@@ -239,7 +239,7 @@ impl<F: Editable> Editor<F> {
         [number.saturating_sub(operator), number].into_iter().find(|index| {
             let mut shorter = dashboard.clone();
             shorter[key] = list.get(..=*index).unwrap_or_default().into();
-            self.join(&shorter).is_err_and(|refusal| refusal.field == path)
+            self.join(&shorter).is_err_and(|error| error.field == path)
         })
     }
 
@@ -347,10 +347,10 @@ impl<F: Editable> Editor<F> {
     /// already existed in `before` are tolerated. Otherwise two conflicts could only be fixed in
     /// one change.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
-        self.join(after).or_else(|refusal| {
+        self.join(after).or_else(|error| {
             let former = self.clashes(before);
             let is_no_worse = self.clashes(after).iter().all(|clash| former.contains(clash));
-            self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(refusal)?)
+            self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(error)?)
         })
     }
 
@@ -387,7 +387,7 @@ impl<F: Editable> Editor<F> {
                 reply.send(&Answer::Tried(trial.await));
                 drop(permit);
             })),
-            Err(refusal) => reply.send(&Answer::Refused(refusal)),
+            Err(error) => reply.send(&Answer::Refused(error)),
         }
     }
 

@@ -46,7 +46,7 @@ impl OperatorFile {
         format: &F,
         dashboard: &Value,
     ) -> Result<F::Settings, Refusal> {
-        secrets::refuse_outside::<F>(dashboard)?;
+        secrets::reject_external_references::<F>(dashboard)?;
         let dashboard = &without::<F>(dashboard, &secrets::missing::<F>(dashboard))?;
         let text = if *dashboard == tree::empty() {
             self.text.clone()
@@ -56,22 +56,22 @@ impl OperatorFile {
         };
         format.parse(&self.path, &text).or_else(|failure| {
             let part = if self.is_whole { None } else { format.parse_part(&self.path, &text) };
-            part.map(|(settings, _)| settings).ok_or_else(|| self.refusal(&failure, &text))
+            part.map(|(settings, _)| settings).ok_or_else(|| self.locate_error(&failure, &text))
         })
     }
 
     /// Converts a parse failure into an edit error. No user has seen the joined `text`, so the line
     /// number is translated to the path of a key.
-    fn refusal(&self, failure: &Failure, text: &str) -> Refusal {
-        let sentence = failure.to_string();
+    fn locate_error(&self, failure: &Failure, text: &str) -> Refusal {
+        let message = failure.to_string();
         let located = || {
-            let rest = sentence.split_once(&format!("{}, line ", self.path))?.1;
+            let rest = message.split_once(&format!("{}, line ", self.path))?.1;
             let (line, reason) = rest.split_once(": ")?;
             let (line, table) = (line.parse::<usize>().ok()?, DeTable::parse(text).ok()?);
             let is_on_line = |byte| line_at(text.as_bytes(), byte) == line;
             Some(Refusal::at(&path_in(table.get_ref(), &is_on_line).unwrap_or_default(), reason))
         };
-        located().unwrap_or_else(|| Refusal::of(RefusalKind::Wrong, &sentence))
+        located().unwrap_or_else(|| Refusal::of(RefusalKind::Wrong, &message))
     }
 }
 

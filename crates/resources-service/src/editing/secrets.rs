@@ -127,7 +127,7 @@ fn changed_address<F: Editable>(path: &[String], before: &Value, after: &Value) 
 
 /// Rejects `{ env = … }` and `{ file = … }`. With them, a dashboard user could send anything that
 /// the service can read to any address.
-pub(super) fn refuse_outside<F: Editable>(dashboard: &Value) -> Result<(), Refusal> {
+pub(super) fn reject_external_references<F: Editable>(dashboard: &Value) -> Result<(), Refusal> {
     walk(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
         let has_free_names = path.last().is_some_and(|key| FREE_NAMES.contains(&key.as_str()));
         let names_one = value["env"].is_string() || value["file"].is_string();

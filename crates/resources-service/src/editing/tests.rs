@@ -121,7 +121,7 @@ impl Service {
     async fn ask(&self, request: Request) -> Result<Change, Refusal> {
         match exchange::ask(&self.dir(), &request, PATIENCE).await.unwrap() {
             Answer::Changed(change) => Ok(change),
-            Answer::Refused(refusal) => Err(refusal),
+            Answer::Refused(error) => Err(error),
             Answer::Tried(result) => panic!("{result:?}"),
         }
     }
@@ -268,8 +268,8 @@ async fn an_edit_of_the_pages_file_is_logged_and_not_overwritten() {
     let service = Service::start("");
     service.set("limit.cpu", json!(1)).await.unwrap();
     fs::write(service.dir().join("rules.toml"), "limit.cpu = 2").unwrap();
-    let refusal = service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap_err();
-    assert!(refusal.reason.starts_with("an edit of the file changed this"), "{refusal:?}");
+    let error = service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap_err();
+    assert!(error.reason.starts_with("an edit of the file changed this"), "{error:?}");
     assert_eq!(service.state().revision(), 2);
     service.undo(2).await.unwrap();
     assert_eq!(service.limit("cpu"), Some(1));
@@ -314,8 +314,8 @@ async fn of_two_changes_of_one_key_the_second_is_told_of_the_first() {
     service.set_after(Some(0), "limit.cpu", json!(1)).await.unwrap();
     service.set_after(Some(0), "limit.disk", json!(2)).await.unwrap();
     for (seen, path) in [(0, "limit.cpu"), (1, "limit"), (3, "labels")] {
-        let refusal = service.set_after(Some(seen), path, Value::Null).await.unwrap_err();
-        assert_eq!(refusal.kind, RefusalKind::Conflict, "{path}");
+        let error = service.set_after(Some(seen), path, Value::Null).await.unwrap_err();
+        assert_eq!(error.kind, RefusalKind::Conflict, "{path}");
     }
     service.set_after(Some(1), "limit.cpu", json!(3)).await.unwrap();
     assert_eq!(

@@ -35,7 +35,7 @@ pub(super) struct ConfirmChannel {
     pub(super) broken: CancellationToken,
     reason: StdMutex<Option<SessionError>>,
     /// Cancelled at the first negative confirm (nack).
-    pub(super) refusing: CancellationToken,
+    pub(super) nacked: CancellationToken,
     published: AtomicU64,
     settled: AtomicU64,
     returned: Returned,
@@ -67,7 +67,7 @@ impl ConfirmChannel {
             channel,
             broken: CancellationToken::new(),
             reason: StdMutex::new(None),
-            refusing: CancellationToken::new(),
+            nacked: CancellationToken::new(),
             published: AtomicU64::new(0),
             settled: AtomicU64::new(0),
             returned: Returned::default(),
@@ -118,7 +118,7 @@ impl ConfirmChannel {
         };
         Ok(match confirm.await? {
             Confirmation::Nack(carried) => {
-                self.refusing.cancel();
+                self.nacked.cancel();
                 self.returned.outcome_of(id, carried.as_ref().map(id_of));
                 Outcome::NotAccepted
             }

@@ -28,11 +28,11 @@ use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
 /// How long after its first nack a channel is replaced. A quorum queue whose node was lost gets a
 /// new leader within about 0.3 s. But RabbitMQ keeps nacking on each channel that began to publish
 /// before that, until the lost node is back.
-const FIRST_REFUSALS_LIMIT: Duration = Duration::from_millis(300);
+const MIN_REPLACE_DELAY: Duration = Duration::from_millis(300);
 
 /// The maximum of that delay, reached when channel after channel nacks, as they do while a queue is
 /// full. It is far below the 15 s after which a host counts as offline.
-const LONGEST_REFUSALS_LIMIT: Duration = Duration::from_secs(5);
+const MAX_REPLACE_DELAY: Duration = Duration::from_secs(5);
 
 /// How long the event that reports a closed connection may take to arrive.
 const EVENT_LIMIT: Duration = Duration::from_secs(1);
@@ -75,7 +75,7 @@ impl Publisher {
             rejected: config.names.rejected().as_str().into(),
             application: config.application.as_str().into(),
         };
-        let worker = PublishWorker { sender, window, outlives_refusals: reports_refusals };
+        let worker = PublishWorker { sender, window, survives_refused_requests: reports_refusals };
         let link = links.start(links.closing.clone(), worker);
         Self { inner: Arc::new(inner), link }
     }
@@ -184,11 +184,11 @@ fn trace_headers(trace: Option<TraceParent>) -> FieldTable {
 
 /// How long after its first nack a channel is replaced. `age` is the channel's age at that nack,
 /// and `before` is the delay of the previous channel.
-fn refusals_limit(before: Duration, age: Duration) -> Duration {
-    if age >= LONGEST_REFUSALS_LIMIT {
-        FIRST_REFUSALS_LIMIT
+fn replace_delay(before: Duration, age: Duration) -> Duration {
+    if age >= MAX_REPLACE_DELAY {
+        MIN_REPLACE_DELAY
     } else {
-        (before * 2).clamp(FIRST_REFUSALS_LIMIT, LONGEST_REFUSALS_LIMIT)
+        (before * 2).clamp(MIN_REPLACE_DELAY, MAX_REPLACE_DELAY)
     }
 }
 
@@ -198,7 +198,7 @@ struct PublishWorker {
     /// The publisher's window of unconfirmed messages.
     window: Arc<Semaphore>,
     /// Whether a refused message ends only the channel, not the session.
-    outlives_refusals: bool,
+    survives_refused_requests: bool,
 }
 
 impl Worker<RabbitMq> for PublishWorker {
@@ -208,7 +208,7 @@ impl Worker<RabbitMq> for PublishWorker {
 
     async fn run(&mut self, connection: &Connection, link: &LinkStatus) -> SessionError {
         let mut is_up = false;
-        let mut limit = Duration::ZERO;
+        let mut delay = Duration::ZERO;
         // Holding the whole window blocks new messages while a nacking channel is replaced.
         let mut whole_window = None;
         loop {
@@ -222,16 +222,16 @@ impl Worker<RabbitMq> for PublishWorker {
             if !std::mem::replace(&mut is_up, true) {
                 link.up();
             }
-            let refusing = async {
-                channel.refusing.cancelled().await;
-                limit = refusals_limit(limit, opened.elapsed());
-                sleep(limit).await;
+            let nacked = async {
+                channel.nacked.cancelled().await;
+                delay = replace_delay(delay, opened.elapsed());
+                sleep(delay).await;
                 // Wait until nothing is in flight, so that messages stay in order.
                 Arc::clone(&self.window).acquire_many_owned(WINDOW).await
             };
             let error = tokio::select! {
                 error = channel.failed(connection) => error,
-                window = refusing => {
+                window = nacked => {
                     tracing::debug!("the broker refuses messages on this channel; opening another");
                     whole_window = window.ok();
                     continue;
@@ -239,7 +239,7 @@ impl Worker<RabbitMq> for PublishWorker {
             };
             // If more than a refusal ended the channel, a connection event ends the session too.
             let is_refusal = matches!(error, None | Some(SessionError::Refused(_)));
-            if !(is_refusal && self.outlives_refusals) {
+            if !(is_refusal && self.survives_refused_requests) {
                 return error.unwrap_or_else(|| SessionError::unreachable("the channel broke"));
             }
             if !connection.status().connected() {
@@ -250,8 +250,8 @@ impl Worker<RabbitMq> for PublishWorker {
         }
     }
 
-    fn outlives_refusals(&self) -> bool {
-        self.outlives_refusals
+    fn survives_refused_requests(&self) -> bool {
+        self.survives_refused_requests
     }
 
     fn ended(&mut self) {
@@ -268,15 +268,15 @@ mod tests {
     #[test]
     fn a_full_queue_costs_few_channels_and_a_lost_leader_no_time() {
         let hour = Duration::from_secs(3600);
-        let (mut limit, mut passed, mut channels) = (Duration::ZERO, Duration::ZERO, 0);
+        let (mut delay, mut passed, mut channels) = (Duration::ZERO, Duration::ZERO, 0);
         while passed < hour {
-            limit = refusals_limit(limit, Duration::ZERO);
-            passed += limit;
+            delay = replace_delay(delay, Duration::ZERO);
+            passed += delay;
             channels += 1;
         }
         assert!(channels < 800, "{channels} in an hour");
-        for before in [Duration::ZERO, limit] {
-            assert_eq!(refusals_limit(before, hour), FIRST_REFUSALS_LIMIT);
+        for before in [Duration::ZERO, delay] {
+            assert_eq!(replace_delay(before, hour), MIN_REPLACE_DELAY);
         }
     }
 }

@@ -63,9 +63,9 @@ async fn declare_one(
     wanted["num_replicas"] = replicas(connection, of_url).into();
     loop {
         if let Some(found) = api::stream(connection, &name).await? {
-            let refusal = |fault| SessionError::Refused(format!("the stream `{name}` {fault}"));
+            let refused = |fault| SessionError::Refused(format!("the stream `{name}` {fault}"));
             return fault(&wanted, &found.config)
-                .map_or(Ok(()), |fault| Err(refusal(fault).into()));
+                .map_or(Ok(()), |fault| Err(refused(fault).into()));
         }
         if of_url.is_some() || !connection.is_in_cluster() {
             let mut created = create(connection, stream, &wanted).await;

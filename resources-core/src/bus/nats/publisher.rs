@@ -15,7 +15,7 @@ use super::store::{NotStored, Outgoing, confirm};
 use super::subjects::{is_plain, subject_of};
 use super::{Nats, events, headers};
 use crate::bus::confirm::WINDOW;
-use crate::bus::link::refusal_of_key;
+use crate::bus::link::refused_key_reason;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, Names, PublishError};
 use crate::contract::{Kind, Topic};
@@ -145,7 +145,7 @@ impl Publisher {
             }
             NotStored::NoReply(RequestError::Denied) => {
                 let reason = match target {
-                    Target::Stream => refusal_of_key(connection.user(), key, subject),
+                    Target::Stream => refused_key_reason(connection.user(), key, subject),
                     _ => connection.denial(subject),
                 };
                 if self.inner.reports_refusals {
