@@ -26,7 +26,7 @@ const TICKS_PER_LINE: u64 = 6;
 
 /// How long a stopping analyzer waits for the last confirms. Together with the time for closing the
 /// bus, this stays within `service::GRACE`.
-const FINISH_LIMIT: Duration = Duration::from_secs(4);
+const FINISH_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Analyses measures until `stop` or until the bus is closed.
 ///
@@ -127,7 +127,7 @@ pub async fn run_reloading(
             in_flight.extend(batch.take());
             // This needs a timeout, as the link may stay down. The broker redelivers what is left.
             let rest = finish(in_flight, &mut measures, &mut counts);
-            service::within(FINISH_LIMIT, "waiting for the last confirms", rest).await;
+            service::within(FINISH_TIMEOUT, "waiting for the last confirms", rest).await;
             Ok(())
         }
         Err(PublishError::Closed) => Ok(()),

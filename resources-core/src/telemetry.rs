@@ -21,7 +21,7 @@ pub use settings::TelemetryArgs;
 pub use span::{MessageInfo, Span, begin_trace, next_of};
 
 /// How long the export of the last spans may take when a program ends.
-const LAST_EXPORT_LIMIT: Duration = Duration::from_secs(2);
+const LAST_EXPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The names of the exchanges, for the attributes of spans.
 #[derive(Debug, Clone)]
@@ -71,9 +71,9 @@ pub struct Telemetry {
 impl Telemetry {
     /// Exports the queued spans, with a timeout, and closes the listener.
     pub async fn finish(self) {
-        let flushed = tokio::task::spawn_blocking(|| export::flush(LAST_EXPORT_LIMIT));
-        if tokio::time::timeout(LAST_EXPORT_LIMIT, flushed).await.is_err() {
-            tracing::warn!("the last spans were not sent within {LAST_EXPORT_LIMIT:?}");
+        let flushed = tokio::task::spawn_blocking(|| export::flush(LAST_EXPORT_TIMEOUT));
+        if tokio::time::timeout(LAST_EXPORT_TIMEOUT, flushed).await.is_err() {
+            tracing::warn!("the last spans were not sent within {LAST_EXPORT_TIMEOUT:?}");
         }
     }
 }

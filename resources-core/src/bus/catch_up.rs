@@ -11,7 +11,7 @@ use super::Delivery;
 const QUIET: Duration = Duration::from_secs(1);
 
 /// The maximum time for catching up.
-const TIME_LIMIT: Duration = Duration::from_secs(30);
+const MAX_DURATION: Duration = Duration::from_secs(30);
 
 /// A message published at most this long before the start, in milliseconds, counts as new.
 const NEW_MS: u64 = 2_000;
@@ -39,7 +39,7 @@ impl CatchUp {
             started_ms: now_ms(),
             quiet_time: QUIET,
             quiet_at: now + QUIET,
-            times_out_at: now + TIME_LIMIT,
+            times_out_at: now + MAX_DURATION,
         }
     }
 
@@ -119,7 +119,7 @@ mod tests {
         assert_eq!(started.elapsed(), QUIET * 4);
 
         let mut catch_up = CatchUp::start();
-        tokio::time::advance(TIME_LIMIT).await;
+        tokio::time::advance(MAX_DURATION).await;
         assert!(catch_up.ends_with(&old));
         assert!(catch_up.timed_out());
         bus.close().await;

@@ -11,7 +11,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// The timeout for resolving the broker's name, and for connecting to each of its addresses.
-const TCP_LIMIT: Duration = Duration::from_secs(3);
+const TCP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// One host of a URL.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl Host {
     /// lookup fails it gets the name, and reports the error itself.
     pub(super) async fn for_library(&self) -> Vec<String> {
         if cfg!(target_env = "musl")
-            && let Ok(Ok(addresses)) = timeout(TCP_LIMIT, self.addresses()).await
+            && let Ok(Ok(addresses)) = timeout(TCP_TIMEOUT, self.addresses()).await
         {
             return addresses.iter().map(ToString::to_string).collect();
         }
@@ -58,17 +58,17 @@ pub(super) async fn reach_hosts<'a>(
     hosts: &'a [Host],
     node: &mut Option<SocketAddr>,
 ) -> Result<(TcpStream, &'a Host), String> {
-    let silent = || format!("no response in {TCP_LIMIT:?}");
+    let timed_out = || format!("no response in {TCP_TIMEOUT:?}");
     let mut reasons = BTreeSet::new();
     let mut nodes = Vec::new();
     for host in hosts {
-        match timeout(TCP_LIMIT, host.addresses()).await {
+        match timeout(TCP_TIMEOUT, host.addresses()).await {
             Ok(Ok(addresses)) => nodes.extend(addresses.into_iter().map(|address| (host, address))),
             Ok(Err(error)) => {
                 reasons.insert(error.to_string());
             }
             Err(_) => {
-                reasons.insert(silent());
+                reasons.insert(timed_out());
             }
         }
     }
@@ -77,7 +77,7 @@ pub(super) async fn reach_hosts<'a>(
     let first = if hosts.len() > 1 { fastrand::usize(..) } else { 0 };
     nodes.rotate_left(next_node(&addresses, *node, first));
     for (host, address) in nodes {
-        match timeout(TCP_LIMIT, TcpStream::connect(address)).await {
+        match timeout(TCP_TIMEOUT, TcpStream::connect(address)).await {
             Ok(Ok(tcp)) => {
                 *node = Some(address);
                 return Ok((tcp, host));
@@ -86,7 +86,7 @@ pub(super) async fn reach_hosts<'a>(
                 reasons.insert(error.to_string());
             }
             Err(_) => {
-                reasons.insert(silent());
+                reasons.insert(timed_out());
             }
         }
     }

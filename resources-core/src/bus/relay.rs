@@ -31,7 +31,7 @@ use super::tls::TlsFiles;
 use super::via::Via;
 
 /// The timeout for each step: the proxy's response, the TLS handshake and the relay's response.
-const STEP_LIMIT: Duration = Duration::from_secs(10);
+const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An open WebSocket to the relay, and the port on loopback that leads into it.
 pub(super) struct Tunnel {
@@ -155,9 +155,9 @@ async fn reach(via: &Via, proxy: Option<&Proxy>) -> Result<TcpStream, String> {
 }
 
 async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> Result<T, String> {
-    match timeout(STEP_LIMIT, step).await {
+    match timeout(STEP_TIMEOUT, step).await {
         Ok(outcome) => outcome.map_err(|error| error.to_string()),
-        Err(_) => Err(format!("no response in {STEP_LIMIT:?}")),
+        Err(_) => Err(format!("no response in {STEP_TIMEOUT:?}")),
     }
 }
 

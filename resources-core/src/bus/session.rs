@@ -40,10 +40,10 @@ const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 const MAX_WAIT_REFUSED: Duration = Duration::from_secs(30);
 
 /// How long closing one connection may take.
-const CONNECTION_CLOSE_LIMIT: Duration = Duration::from_secs(2);
+const CONNECTION_CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long closing all links may take together.
-const CLOSE_LIMIT: Duration = Duration::from_secs(4);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Why a session ended or could not begin.
 #[derive(Debug, Clone)]
@@ -209,8 +209,8 @@ impl<C: Connector> Links<C> {
     pub(super) async fn close(&self) {
         self.closing.cancel();
         self.tasks.close();
-        if timeout(CLOSE_LIMIT, self.tasks.wait()).await.is_err() {
-            tracing::warn!("the broker did not respond within {CLOSE_LIMIT:?}; links are cut");
+        if timeout(CLOSE_TIMEOUT, self.tasks.wait()).await.is_err() {
+            tracing::warn!("the broker did not respond within {CLOSE_TIMEOUT:?}; links are cut");
         }
         self.board.close();
     }
@@ -363,11 +363,11 @@ async fn run_session<C: Connector>(
         error = worker.run(&connection, link) => Some(error),
         never = link.log_up_when_it_lasts() => match never {},
     };
-    if timeout(CONNECTION_CLOSE_LIMIT, worker.finish(&connection)).await.is_err() {
+    if timeout(CONNECTION_CLOSE_TIMEOUT, worker.finish(&connection)).await.is_err() {
         tracing::debug!("the broker did not answer the end of a session");
     }
     worker.ended();
-    if timeout(CONNECTION_CLOSE_LIMIT, C::close(&connection)).await.is_err() {
+    if timeout(CONNECTION_CLOSE_TIMEOUT, C::close(&connection)).await.is_err() {
         tracing::debug!("the broker did not answer the close of a connection");
     }
     error

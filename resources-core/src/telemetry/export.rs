@@ -90,10 +90,10 @@ fn traces_url(endpoint: &Url) -> Url {
     url
 }
 
-/// Exports the queued spans and accepts no more. Blocks for at most `limit`.
-pub(super) fn flush(limit: Duration) {
+/// Exports the queued spans and accepts no more. Blocks for at most `timeout`.
+pub(super) fn flush(timeout: Duration) {
     if let Some(exporter) = exporter()
-        && let Err(error) = exporter.processor.shutdown_with_timeout(limit)
+        && let Err(error) = exporter.processor.shutdown_with_timeout(timeout)
     {
         tracing::debug!(%error, "the last spans were not exported");
     }

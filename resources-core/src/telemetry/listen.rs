@@ -24,7 +24,7 @@ use super::{TelemetryError, metrics};
 const MAX_CONNECTIONS: usize = 8;
 
 /// How long a client may take to send the head of a request.
-const HEAD_LIMIT: Duration = Duration::from_secs(10);
+const HEAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The maximum size of a request's head. hyper allows no smaller limit.
 const MAX_HEAD_BYTES: usize = 8 * 1024;
@@ -77,7 +77,7 @@ async fn accept(listener: TcpListener) {
 
 async fn serve(stream: TcpStream) {
     let mut http = http1::Builder::new();
-    http.timer(TokioTimer::new()).header_read_timeout(HEAD_LIMIT).max_buf_size(MAX_HEAD_BYTES);
+    http.timer(TokioTimer::new()).header_read_timeout(HEAD_TIMEOUT).max_buf_size(MAX_HEAD_BYTES);
     let service = service_fn(async |request| Ok::<_, Infallible>(handle(&request)));
     let connection = http.serve_connection(TokioIo::new(stream), service);
     if let Ok(Err(error)) = timeout(LIFETIME, connection).await {

@@ -20,7 +20,7 @@ const SCRIPT_DIRS: [&str; 2] = ["/usr/lib/rabbitmq/bin", "/opt/rabbitmq/sbin"];
 const OTHER_SCRIPTS: &str = "RESOURCES_TEST_RABBITMQ";
 
 /// The timeout for a node to start.
-const START_LIMIT: Duration = Duration::from_secs(180);
+const START_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Turns off the busy waiting of Erlang's schedulers, with which `rabbitmqctl` takes several times
 /// as long on a busy host. There, connecting to the node may also exceed the default timeout of 7
@@ -334,8 +334,8 @@ impl RabbitMq {
         let accepts = |port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok();
         while !(responds(self.port) && self.tls_port.is_none_or(accepts)) {
             assert!(
-                begun.elapsed() < START_LIMIT,
-                "RabbitMQ did not answer within {START_LIMIT:?}: {}",
+                begun.elapsed() < START_TIMEOUT,
+                "RabbitMQ did not answer within {START_TIMEOUT:?}: {}",
                 std::fs::read_to_string(self.dir.join("out")).unwrap_or_default()
             );
             std::thread::sleep(Duration::from_millis(50));

@@ -49,7 +49,7 @@ impl Scale {
 
     /// The scale of a threshold's unit, which may also be a short spelling that other keys of the
     /// rules file accept.
-    fn of_limit(unit: &str) -> Option<Self> {
+    fn of_threshold(unit: &str) -> Option<Self> {
         let unit = match unit {
             "m" => "min",
             "w" => "week",
@@ -76,7 +76,7 @@ fn one(unit: &str) -> Option<String> {
 impl Unit {
     /// The unit that is written `text`.
     pub fn new(text: &str) -> Self {
-        Self { text: text.into(), scale: Scale::of_limit(text) }
+        Self { text: text.into(), scale: Scale::of_threshold(text) }
     }
 
     /// The conversion from this unit to the unit `metric`; `None` if they are incompatible.
@@ -141,14 +141,14 @@ mod tests {
 
     use super::*;
 
-    fn converted(limit: &str, metric: &str) -> Option<f64> {
-        let (value, unit) = read_amount(limit)?;
+    fn converted(threshold: &str, metric: &str) -> Option<f64> {
+        let (value, unit) = read_amount(threshold)?;
         unit.map_or(Some(value), |unit| Some(unit.to_metric(metric)?.of(value)))
     }
 
     #[test]
     fn a_limit_is_converted_into_the_unit_of_its_metric() {
-        for (limit, metric, expected) in [
+        for (threshold, metric, expected) in [
             ("2GiB", "B", 2_147_483_648.0),
             ("2 G", "MiB", 2_048.0),
             ("1.5GB", "MB", 1_500.0),
@@ -166,13 +166,13 @@ mod tests {
             ("2 m3", "m3", 2.0),
             ("7", "jobs", 7.0),
         ] {
-            assert_eq!(converted(limit, metric), Some(expected), "{limit} in {metric}");
+            assert_eq!(converted(threshold, metric), Some(expected), "{threshold} in {metric}");
         }
     }
 
     #[test]
     fn a_limit_is_never_read_in_a_unit_that_does_not_fit() {
-        for (limit, metric) in [
+        for (threshold, metric) in [
             ("2GiB", "%"),
             ("2GiB", ""),
             ("2GiB", "B/s"),
@@ -187,7 +187,7 @@ mod tests {
             ("nan", ""),
             ("1e999B", "B"),
         ] {
-            assert_eq!(converted(limit, metric), None, "{limit} in {metric}");
+            assert_eq!(converted(threshold, metric), None, "{threshold} in {metric}");
         }
     }
 

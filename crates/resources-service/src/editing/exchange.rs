@@ -93,11 +93,11 @@ pub fn state<T: DeserializeOwned>(dir: &Path) -> io::Result<Option<T>> {
 /// request, unless a service has already accepted it.
 ///
 /// # Errors
-/// If there is no response within `limit`, or immediately if no service is listening.
+/// If there is no response within `timeout`, or immediately if no service is listening.
 pub async fn ask<A: DeserializeOwned>(
     dir: &Path,
     request: &(impl Serialize + Sync),
-    limit: Duration,
+    timeout: Duration,
 ) -> Result<A, Unanswered> {
     if !is_attended(dir) {
         return Err(Unanswered::Nobody);
@@ -115,7 +115,7 @@ pub async fn ask<A: DeserializeOwned>(
             }
         }
     };
-    tokio::time::timeout(limit, response).await.unwrap_or_else(|_| {
+    tokio::time::timeout(timeout, response).await.unwrap_or_else(|_| {
         Err(fs::remove_file(&request_file.0).map_or(Unanswered::Late, |()| Unanswered::Nobody))
     })
 }

@@ -24,7 +24,7 @@ use crate::bus::session::SessionError;
 
 /// A connected broker without an alarm that confirms nothing for this long counts as broken. A
 /// quorum queue that has lost its majority behaves like that.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(30);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// One channel in confirm mode.
 #[derive(Debug)]
@@ -140,7 +140,7 @@ impl ConfirmChannel {
         let mut settled_before = self.settled.load(Ordering::Relaxed);
         let mut idle_since = Instant::now();
         loop {
-            tokio::time::sleep(CONFIRM_LIMIT / 6).await;
+            tokio::time::sleep(CONFIRM_TIMEOUT / 6).await;
             let status = connection.status();
             if !status.connected() {
                 return SessionError::unreachable("the connection ended");
@@ -149,9 +149,9 @@ impl ConfirmChannel {
             let waiting = self.published.load(Ordering::Relaxed) > settled;
             if !waiting || status.blocked() || settled != settled_before {
                 (settled_before, idle_since) = (settled, Instant::now());
-            } else if idle_since.elapsed() >= CONFIRM_LIMIT {
+            } else if idle_since.elapsed() >= CONFIRM_TIMEOUT {
                 return SessionError::unreachable(format_args!(
-                    "the broker confirmed nothing for {CONFIRM_LIMIT:?}; most nodes of its \
+                    "the broker confirmed nothing for {CONFIRM_TIMEOUT:?}; most nodes of its \
                      cluster may be down"
                 ));
             }

@@ -29,7 +29,7 @@ use crate::bus::settings::BusConfig;
 
 /// The timeout for the TLS handshake, and for the AMQP handshake. They are slow while a broker is
 /// starting or under load.
-const HANDSHAKE_LIMIT: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The first bytes that an AMQP 0-9-1 client sends. The broker responds with its greeting.
 const PROTOCOL_HEADER: &[u8] = b"AMQP\x00\x00\x09\x01";
@@ -150,9 +150,9 @@ pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionEr
 async fn read_product(
     stream: AsyncTcpStream<Compat<TcpStream>>,
 ) -> Result<Option<Product>, SessionError> {
-    let greeting = timeout(HANDSHAKE_LIMIT, read_greeting(stream.compat()))
+    let greeting = timeout(HANDSHAKE_TIMEOUT, read_greeting(stream.compat()))
         .await
-        .map_err(|_| unreachable("no greeting", &format!("{HANDSHAKE_LIMIT:?} are over")))?
+        .map_err(|_| unreachable("no greeting", &format!("{HANDSHAKE_TIMEOUT:?} are over")))?
         .map_err(|error| unreachable("no greeting", &error))?;
     // The greeting begins with four bytes for its class and method.
     let Ok((_, start)) = parse_start(greeting.get(4..).unwrap_or_default()) else {
@@ -193,9 +193,11 @@ async fn open(
     let stream = if url.tls {
         // Don't use `into_tls`, which fails on a system without CA certificates.
         let tls = access.client_config().map_err(|reason| unreachable("TLS", &reason))?;
-        timeout(HANDSHAKE_LIMIT, stream.into_rustls(&tls.into(), &host.name))
+        timeout(HANDSHAKE_TIMEOUT, stream.into_rustls(&tls.into(), &host.name))
             .await
-            .map_err(|_| unreachable("no TLS handshake", &format!("{HANDSHAKE_LIMIT:?} are over")))?
+            .map_err(|_| {
+                unreachable("no TLS handshake", &format!("{HANDSHAKE_TIMEOUT:?} are over"))
+            })?
             .map_err(|error| unreachable("TLS", &explain_tls(&error.to_string())))?
     } else {
         stream
@@ -226,9 +228,9 @@ pub(super) async fn connect(
         ConnectionProperties::default()
             .with_connection_name(format!("{} {purpose}", config.application).into()),
     );
-    let connected = match timeout(HANDSHAKE_LIMIT, handshake).await {
+    let connected = match timeout(HANDSHAKE_TIMEOUT, handshake).await {
         Ok(connected) => connected.map_err(SessionError::from),
-        Err(_) => Err(unreachable("no AMQP handshake", &format!("{HANDSHAKE_LIMIT:?} are over"))),
+        Err(_) => Err(unreachable("no AMQP handshake", &format!("{HANDSHAKE_TIMEOUT:?} are over"))),
     };
     // An abandoned handshake continues in lapin's thread until its socket is closed.
     if connected.is_err()

@@ -27,7 +27,7 @@ use crate::bus::{Names, Pattern, Position, Source, Start};
 
 /// The timeout for reading the last message again. If the stream delivers nothing in this time, it
 /// was deleted and declared again.
-const REREAD_LIMIT: Duration = Duration::from_secs(10);
+const REREAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long the broker may take to respond to a request, or to deliver once it has responded.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -192,7 +192,7 @@ impl ConsumeWorker {
         consumer: &mut Consumer,
         last: Position,
     ) -> Result<Option<AmqpDelivery>, SessionError> {
-        let mut delivered = timeout(REREAD_LIMIT, consumer.next()).await;
+        let mut delivered = timeout(REREAD_TIMEOUT, consumer.next()).await;
         if delivered.is_err() {
             // A dead link looks the same as an empty stream, so check that the broker responds.
             check_responsive(connection).await?;

@@ -36,7 +36,7 @@ const PROBE_EXCHANGE: &str = "amq.direct";
 const PROBE_KEY: &str = "resources.probe";
 
 /// How long closing the connection may take.
-const CLOSE_LIMIT: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A connection that is only used for inspection.
 #[derive(Debug)]
@@ -251,7 +251,7 @@ impl Inspector {
     }
 
     pub(in crate::bus) async fn close(self) {
-        if timeout(CLOSE_LIMIT, self.connection.close(200, "OK".into())).await.is_err() {
+        if timeout(CLOSE_TIMEOUT, self.connection.close(200, "OK".into())).await.is_err() {
             tracing::debug!("the broker did not answer the close");
         }
     }

@@ -35,7 +35,7 @@ const MIN_REPLACE_DELAY: Duration = Duration::from_millis(300);
 const MAX_REPLACE_DELAY: Duration = Duration::from_secs(5);
 
 /// How long the event that reports a closed connection may take to arrive.
-const EVENT_LIMIT: Duration = Duration::from_secs(1);
+const EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Persistent: the broker writes it to disk.
 const DELIVERY_MODE_PERSISTENT: u8 = 2;
@@ -244,7 +244,7 @@ impl Worker<RabbitMq> for PublishWorker {
             }
             if !connection.status().connected() {
                 // Wait for the connection event, which has the reason and ends the session.
-                sleep(EVENT_LIMIT).await;
+                sleep(EVENT_TIMEOUT).await;
                 return SessionError::unreachable("the connection ended");
             }
         }

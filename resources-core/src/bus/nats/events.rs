@@ -17,7 +17,7 @@ use super::subjects::{Stream, of_copy};
 use super::wildcards::overlap;
 
 /// How long to wait for a possible confirm if the user may not inspect the stream of events.
-const UNKNOWN_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+const UNKNOWN_CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Publishes `event`, and releases `gate` as soon as its position in the order is fixed. Succeeds
 /// when a stream has stored the event, or else when the server has passed it to a subscriber.
@@ -52,7 +52,7 @@ pub(super) async fn publish(
     drop(gate);
     let passed_on = async {
         if is_stored.is_none() {
-            sleep(UNKNOWN_CONFIRM_LIMIT).await;
+            sleep(UNKNOWN_CONFIRM_TIMEOUT).await;
         }
         // Two round trips: the library reports a missing permission from a separate task, which the
         // first reply can overtake.

@@ -16,16 +16,16 @@ use crate::bus::findings::{Greeting, Product};
 use crate::bus::session::SessionError;
 
 /// The timeout for the greeting and the TLS handshake together.
-const LIMIT: Duration = Duration::from_secs(10);
+const GREETING_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The maximum size of a greeting. A typical one has about 400 bytes.
 const MAX_GREETING_BYTES: u64 = 65_536;
 
 pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionError> {
     let (tcp, host) = access.connect_tcp(&mut None).await?;
-    let greeting = timeout(LIMIT, read(tcp, &host.name, access)).await;
-    let greeting =
-        greeting.unwrap_or_else(|_| Err(io::Error::other(format!("{LIMIT:?} are over"))));
+    let greeting = timeout(GREETING_TIMEOUT, read(tcp, &host.name, access)).await;
+    let greeting = greeting
+        .unwrap_or_else(|_| Err(io::Error::other(format!("{GREETING_TIMEOUT:?} are over"))));
     greeting.map_err(|error| SessionError::unreachable(format_args!("no greeting: {error}")))
 }
 

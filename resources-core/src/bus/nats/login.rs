@@ -19,10 +19,10 @@ use crate::bus::session::SessionError;
 use crate::contract::MAX_BODY_BYTES;
 
 /// The timeout for connecting to one address, including TLS and the login.
-const ADDRESS_LIMIT: Duration = Duration::from_secs(5);
+const ADDRESS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The timeout for one host, including the lookup of its name.
-const HOST_LIMIT: Duration = Duration::from_secs(15);
+const HOST_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The third unanswered ping ends a connection. That takes at most 20 s, as over AMQP.
 const PING_INTERVAL: Duration = Duration::from_millis(6_500);
@@ -90,7 +90,8 @@ pub(super) async fn log_in(
             None if node == host.to_string() => (options, node.clone(), None),
             None => (options.tls_server_name(&host.name), node.clone(), None),
         };
-        let reason = match timeout(HOST_LIMIT, options.connect(format!("nats://{address}"))).await {
+        let reason = match timeout(HOST_TIMEOUT, options.connect(format!("nats://{address}"))).await
+        {
             Ok(Ok(client)) => {
                 // From now on the tunnel ends with the client's connection.
                 if let Some(tunnel) = tunnel {
@@ -111,11 +112,11 @@ pub(super) async fn log_in(
                     return Err(refused_login());
                 }
                 ConnectErrorKind::TimedOut => {
-                    format!("no response in {ADDRESS_LIMIT:?}; {IS_IT_NATS}")
+                    format!("no response in {ADDRESS_TIMEOUT:?}; {IS_IT_NATS}")
                 }
                 _ => explain(&error.source().map_or(error.to_string(), ToString::to_string)),
             },
-            Err(_) => format!("no response in {HOST_LIMIT:?}"),
+            Err(_) => format!("no response in {HOST_TIMEOUT:?}"),
         };
         reasons.insert(reason);
     }
@@ -161,7 +162,7 @@ fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
     let options = ConnectOptions::with_auth_callback(log_in_once)
         .max_reconnects(1)
         .ignore_discovered_servers()
-        .connection_timeout(ADDRESS_LIMIT)
+        .connection_timeout(ADDRESS_TIMEOUT)
         .ping_interval(PING_INTERVAL);
     if !url.tls && tls.authorities.is_none() && tls.identity.is_none() {
         return Ok(options);

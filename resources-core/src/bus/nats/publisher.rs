@@ -21,10 +21,10 @@ use crate::bus::{Delivery, Link, Message, Names, PublishError};
 use crate::contract::{Kind, Topic};
 
 /// A message that is unconfirmed for this long, or at most twice as long, ends the session.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The shorter timeout in a cluster, where a message is lost with the node that leads its stream.
-const CLUSTER_CONFIRM_LIMIT: Duration = Duration::from_secs(2);
+const CLUSTER_CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often a problem that lasts is logged.
 const LOG_EVERY: Duration = Duration::from_secs(600);
@@ -239,15 +239,16 @@ impl Worker<Nats> for PublishWorker {
         self.sender.send_replace(Some(connection.clone()));
         link.up();
         let mut oldest_before = None;
-        let limit = if connection.is_in_cluster() { CLUSTER_CONFIRM_LIMIT } else { CONFIRM_LIMIT };
+        let timeout =
+            if connection.is_in_cluster() { CLUSTER_CONFIRM_TIMEOUT } else { CONFIRM_TIMEOUT };
         loop {
-            sleep(limit).await;
+            sleep(timeout).await;
             match connection.oldest_request() {
                 // The server reports a missing stream only while nobody else subscribes to the
                 // subject.
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
-                        "`{subject}` was not confirmed for {limit:?}: the server is stalled, or \
+                        "`{subject}` was not confirmed for {timeout:?}: the server is stalled, or \
                          its stream is missing or without a leader; if its disk was full, free it and \
                          restart the server"
                     ));

@@ -13,17 +13,17 @@ use crate::bus::session::SessionError;
 
 /// How long a pull request stays open. Its expiry shows that the consumer is alive. It is short
 /// because, while somebody subscribes to `>`, the server also serves the requests of a dead reader.
-const REQUEST_LIFE: Duration = Duration::from_secs(5);
+const REQUEST_EXPIRY: Duration = Duration::from_secs(5);
 
 /// If neither a message nor an expiry arrives for this long, the requests count as lost.
-const SILENCE_LIMIT: Duration = Duration::from_secs(18);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 
 /// The heartbeat interval of a consumer in a cluster, where its node may die unnoticed.
 pub(super) const HEARTBEAT: Duration = Duration::from_secs(1);
 
-/// Replaces [`SILENCE_LIMIT`] when there are heartbeats. Even with an election after it, it stays
+/// Replaces [`IDLE_TIMEOUT`] when there are heartbeats. Even with an election after it, it stays
 /// below the 15 s after which the observer raises an alert.
-const HEARTBEAT_LIMIT: Duration = Duration::from_secs(3);
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The maximum number of messages in transit. The server disconnects a client that is 64 MiB
 /// behind, and a body may have 256 KiB.
@@ -45,7 +45,7 @@ pub(super) struct Pull {
     /// Messages that have arrived and are not released.
     held: usize,
     has_heartbeats: bool,
-    silent_for: Duration,
+    idle_for: Duration,
 }
 
 /// A message of a consumer.
@@ -79,7 +79,7 @@ impl Pull {
             requested: 0,
             held: 0,
             has_heartbeats: connection.is_in_cluster(),
-            silent_for: Duration::ZERO,
+            idle_for: Duration::ZERO,
         })
     }
 
@@ -92,7 +92,7 @@ impl Pull {
             return Ok(());
         }
         self.requested += batch;
-        let expires = nanoseconds(REQUEST_LIFE);
+        let expires = nanoseconds(REQUEST_EXPIRY);
         let heartbeat = if self.has_heartbeats { nanoseconds(HEARTBEAT) } else { 0 };
         let body =
             format!(r#"{{"batch":{batch},"expires":{expires},"idle_heartbeat":{heartbeat}}}"#);
@@ -115,7 +115,7 @@ impl Pull {
         self.messages.poll_next_unpin(context).map(|message| {
             let mut message =
                 message.ok_or_else(|| SessionError::unreachable("the connection ended"))?;
-            self.silent_for = Duration::ZERO;
+            self.idle_for = Duration::ZERO;
             // Only real messages have a reply subject. The status cannot tell, because a sender can
             // set one.
             let Some(reply) = message.reply.take() else {
@@ -142,14 +142,14 @@ impl Pull {
 
     /// Advances the consumer's timeout by `time`, and fails if it has expired.
     pub(super) fn pass(&mut self, time: Duration) -> Result<(), SessionError> {
-        self.silent_for = if self.requested == 0 { Duration::ZERO } else { self.silent_for + time };
-        let limit = if self.has_heartbeats { HEARTBEAT_LIMIT } else { SILENCE_LIMIT };
-        if self.silent_for > limit { Err(self.ended("it does not respond")) } else { Ok(()) }
+        self.idle_for = if self.requested == 0 { Duration::ZERO } else { self.idle_for + time };
+        let timeout = if self.has_heartbeats { HEARTBEAT_TIMEOUT } else { IDLE_TIMEOUT };
+        if self.idle_for > timeout { Err(self.ended("it does not respond")) } else { Ok(()) }
     }
 
     /// Whether the consumer has stopped responding, so that no request to it is worth waiting for.
     pub(super) fn is_lost(&self) -> bool {
-        self.has_heartbeats && self.silent_for > HEARTBEAT_LIMIT
+        self.has_heartbeats && self.idle_for > HEARTBEAT_TIMEOUT
     }
 
     fn ended(&self, words: &str) -> SessionError {

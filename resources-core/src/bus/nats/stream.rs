@@ -14,11 +14,11 @@ use crate::bus::source::{log_missed, log_recreated};
 use crate::bus::{Position, Start};
 
 /// The server deletes a consumer that gets no requests for this long.
-const UNUSED_LIMIT: Duration = Duration::from_secs(120);
+const INACTIVE_THRESHOLD: Duration = Duration::from_secs(120);
 
 /// A cluster may place a new consumer on a node that has just died, and then never replies. After
 /// this time another consumer is requested, up to [`PLACEMENTS`] times.
-const PLACEMENT_LIMIT: Duration = Duration::from_secs(1);
+const PLACEMENT_TIMEOUT: Duration = Duration::from_secs(1);
 const PLACEMENTS: u32 = 15;
 
 /// Where a reader begins.
@@ -73,7 +73,7 @@ pub(super) async fn open(
 ) -> Result<Pull, SessionError> {
     let mut config = json!({
         "ack_policy": "none",
-        "inactive_threshold": nanoseconds(UNUSED_LIMIT),
+        "inactive_threshold": nanoseconds(INACTIVE_THRESHOLD),
         "mem_storage": true,
         "num_replicas": 1,
     });
@@ -94,7 +94,7 @@ pub(super) async fn open(
     loop {
         let consumer = format!("reader_{:016x}", fastrand::u64(..));
         config["name"] = consumer.as_str().into();
-        let limit = if attempts_left > 0 { PLACEMENT_LIMIT } else { Duration::MAX };
+        let limit = if attempts_left > 0 { PLACEMENT_TIMEOUT } else { Duration::MAX };
         if let Ok(put) =
             timeout(limit, api::put_consumer(connection, &name, &consumer, &config)).await
         {

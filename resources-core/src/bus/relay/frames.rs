@@ -33,7 +33,7 @@ const LENGTH_IN_8: u8 = 127;
 const CHUNK_BYTES: usize = 4096;
 
 /// The relay pings every 20 s. After this time without a frame it is gone.
-const SILENCE_LIMIT: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 type Reader<'a> = &'a mut (dyn AsyncRead + Unpin + Send);
 type Writer<'a> = &'a mut (dyn AsyncWrite + Unpin + Send);
@@ -73,7 +73,7 @@ pub(super) async fn carry(
     };
     let inward = async {
         loop {
-            match timeout(SILENCE_LIMIT, receive(from_relay, to_client)).await?? {
+            match timeout(IDLE_TIMEOUT, receive(from_relay, to_client)).await?? {
                 Received::Other => {}
                 Received::Ping(payload) => {
                     *lock(&last_ping) = payload;

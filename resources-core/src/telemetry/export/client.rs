@@ -12,7 +12,7 @@ use ureq::tls::{RootCerts, TlsConfig};
 use url::Url;
 
 /// How long a collector may take to accept a batch.
-const LIMIT: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How many bytes of the collector's response are read at most.
 const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
@@ -33,7 +33,7 @@ impl Client {
             .unversioned_rustls_crypto_provider(provider)
             .build();
         let config = Agent::config_builder()
-            .timeout_global(Some(LIMIT))
+            .timeout_global(Some(REQUEST_TIMEOUT))
             .http_status_as_error(false)
             .max_redirects(0)
             .tls_config(tls)

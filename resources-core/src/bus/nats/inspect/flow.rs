@@ -21,7 +21,7 @@ const FULL_WITHIN_BYTES: u64 = 8_192;
 const NO_LISTENER: &str = "+";
 
 /// How long the server may take to confirm the probe message.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(10);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Checks the streams that refuse messages when they are full, and then the store.
 pub(super) async fn check(connection: &Connection) -> Result<Flow, ApiError> {
@@ -55,7 +55,7 @@ async fn probe(connection: &Connection) -> Result<Flow, ApiError> {
     let subject = of_copy(connection.names(), NO_LISTENER, "probe");
     let body = Bytes::from_static(b"{}");
     let probe = Outgoing { subject: subject.as_str().into(), headers: HeaderMap::new(), body };
-    match timeout(CONFIRM_LIMIT, probe.store(connection)).await {
+    match timeout(CONFIRM_TIMEOUT, probe.store(connection)).await {
         Ok(Ok(())) => Ok(Flow::Free),
         Ok(Err(NotStored::NotAccepted(words))) => {
             Ok(Flow::HeldBack(format!("its store is full or cannot be written ({words})")))
