@@ -14,7 +14,7 @@ use crate::hosts::Hosts;
 
 /// The maximum number of hosts whose facts are remembered. One more host clears the table, which
 /// fills again within a minute.
-const MOST_HOSTS: usize = 20_000;
+const MAX_HOSTS: usize = 20_000;
 
 /// A JSON object whose values are not parsed.
 type Fields = BTreeMap<String, Box<RawValue>>;
@@ -107,7 +107,7 @@ impl Labeller {
         match self.known.get(host) {
             // Ignore the facts of a late sample, as readers do.
             Some(facts) if facts.timestamp_ms > *timestamp_ms => return false,
-            None if self.known.len() == MOST_HOSTS => {
+            None if self.known.len() == MAX_HOSTS => {
                 self.known.clear();
                 self.outdated.clear();
             }

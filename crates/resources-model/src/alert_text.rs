@@ -304,13 +304,15 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
         false => whole_percentage(process.cpu_percentage),
     };
     // A process that uses less than a fifth of the host's CPU usage does not explain it.
-    let least = alert
+    let min_percentage = alert
         .percentage
         .or(details.value.filter(|_| alert.resource.as_deref() == Some("cpu")))
         .unwrap_or(100.0)
         / 5.0;
-    let named =
-        details.processes.iter().filter(|one| is_memory || one.cpu_percentage > least.max(0.5));
+    let named = details
+        .processes
+        .iter()
+        .filter(|one| is_memory || one.cpu_percentage > min_percentage.max(0.5));
     causes.extend(named.map(|process| format!("{} {}", process.name, used(process))));
     causes
 }

@@ -71,10 +71,10 @@ impl Expiry {
 
     /// The remaining lifetime divided by its threshold. Below 1 the certificate needs renewal.
     #[must_use]
-    pub fn margin(&self, least_percent: f64) -> f64 {
+    pub fn margin(&self, threshold_percent: f64) -> f64 {
         match self.days_left.zip(self.renew_days) {
-            Some((left, least)) => left / least,
-            None => self.percent_left / least_percent.max(f64::EPSILON),
+            Some((left, threshold)) => left / threshold,
+            None => self.percent_left / threshold_percent.max(f64::EPSILON),
         }
     }
 }

@@ -88,9 +88,9 @@ fn clock_ms(text: &str) -> Option<i64> {
     let digits = whole.replace(':', "");
     let (mut time_ms, mut last_unit_ms) = (0, 0);
     // The second 60 is a leap second.
-    for (at, unit_ms, most) in [(0, HOUR_MS, 24), (2, MINUTE_MS, 59), (4, 1_000, 60)] {
+    for (at, unit_ms, max) in [(0, HOUR_MS, 24), (2, MINUTE_MS, 59), (4, 1_000, 60)] {
         let Some(part) = digits.get(at..at + 2) else { break };
-        time_ms += unit_ms * part.parse::<i64>().ok().filter(|part| *part <= most)?;
+        time_ms += unit_ms * part.parse::<i64>().ok().filter(|part| *part <= max)?;
         last_unit_ms = unit_ms;
     }
     let fraction = fraction.get(..9).unwrap_or(fraction);

@@ -14,9 +14,9 @@ pub const HOUR_MS: u64 = 3_600_000;
 /// The latest hours are excluded, because a slow drift would otherwise widen its own range.
 const LAG_HOURS: u64 = 6;
 /// The minimum age of the first value. Together with [`LAG_HOURS`] it is two days.
-const LEAST_SPAN_HOURS: u64 = 42;
+const MIN_SPAN_HOURS: u64 = 42;
 /// The minimum number of hours with a value. It is low because a script may send one value a day.
-const LEAST_HOURS: usize = 14;
+const MIN_HOURS: usize = 14;
 /// How many hours back [`band`] looks at most.
 pub const HOURS_BACK: u64 = 28 * 24 + 1;
 
@@ -30,7 +30,7 @@ pub const fn learned_hours(hour: u64) -> Range<u64> {
 /// first of them is `span` hours before their end.
 #[must_use]
 pub const fn is_learned(hours: usize, span: u64) -> bool {
-    hours >= LEAST_HOURS && span >= LEAST_SPAN_HOURS
+    hours >= MIN_HOURS && span >= MIN_SPAN_HOURS
 }
 
 /// The usual range of the hourly average of the metric `name` in `hour`; `None` until the metric
@@ -72,21 +72,21 @@ impl Timescale {
     #[must_use]
     pub fn band(self, name: &str, seen: RangeInclusive<f64>) -> RangeInclusive<f64> {
         let (low, high) = seen.into_inner();
-        let (of_width, of_scale) = match self {
+        let (width_share, scale_share) = match self {
             Self::Minutes => (0.05, 0.2),
             Self::Hour => (0.3, 0.01),
         };
         // Only a metric with a natural scale has a minimum margin. Others may have any unit and
         // sign.
-        let (scale, least, most) =
+        let (scale, min, max) =
             match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
                 Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),
                 // A process on two cores is at 200 %.
                 Some((kind, "%")) => (100.0, 0.0, if kind == "process" { f64::MAX } else { 100.0 }),
                 _ => (0.0, f64::MIN, f64::MAX),
             };
-        let margin = ((high - low) * of_width).max(scale * of_scale);
-        (low - margin).max(least)..=(high + margin).min(most)
+        let margin = ((high - low) * width_share).max(scale * scale_share);
+        (low - margin).max(min)..=(high + margin).min(max)
     }
 }
 

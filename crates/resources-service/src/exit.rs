@@ -122,10 +122,10 @@ const NUMBER_ERRORS: [(&str, &str); 4] = [
 /// Rewords Rust's messages about integers and their ranges.
 fn in_plain_words(message: &str) -> String {
     let range = message.rsplit_once(" is not in ").and_then(|(start, range)| {
-        let (least, most) = range.split_once("..")?;
-        Some(match most.strip_prefix('=') {
-            Some(most) => format!("{start} is not from {least} to {most}"),
-            None => format!("{start} is not {least} or more"),
+        let (min, max) = range.split_once("..")?;
+        Some(match max.strip_prefix('=') {
+            Some(max) => format!("{start} is not from {min} to {max}"),
+            None => format!("{start} is not {min} or more"),
         })
     });
     let plain = |message: String, (rust, plain): (&str, &str)| message.replace(rust, plain);

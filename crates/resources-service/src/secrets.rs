@@ -13,12 +13,12 @@ use clap::{Arg, ArgMatches, Command};
 const MASK: &str = "***";
 
 /// The shortest piece of a secret that is hidden when an error quotes it alone.
-const SHORTEST_PIECE: usize = 4;
+const MIN_PIECE_BYTES: usize = 4;
 
-const SHORTEST_PASSWORD: usize = 8;
+const MIN_PASSWORD_BYTES: usize = 8;
 
 /// The shortest run of letters and digits that counts as a token.
-const SHORTEST_TOKEN: usize = 20;
+const MIN_TOKEN_BYTES: usize = 20;
 
 const BROKER_SCHEMES: [&str; 4] = ["amqp", "amqps", "nats", "tls"];
 
@@ -52,14 +52,14 @@ impl Secrets {
         for secret in &self.0 {
             let escaped = format!("{secret:?}");
             // Match short credentials only before an `@`, or they would match inside other words.
-            let end = if secret.len() < SHORTEST_PASSWORD { "@" } else { "" };
+            let end = if secret.len() < MIN_PASSWORD_BYTES { "@" } else { "" };
             for form in [secret, &escaped[1..escaped.len() - 1]] {
                 text = text.replace(&format!("{form}{end}"), &format!("{MASK}{end}"));
             }
             // Don't mask the user name by itself: it is an ordinary word.
             let password = secret.split_once(':').map_or(&**secret, |(_, password)| password);
             let pieces: Vec<&str> =
-                words(password).filter(|piece| piece.len() >= SHORTEST_PIECE).collect();
+                words(password).filter(|piece| piece.len() >= MIN_PIECE_BYTES).collect();
             let hidden = text.split_inclusive(ends_word).map(|part| {
                 let word = part.trim_end_matches(ends_word);
                 if pieces.iter().any(|piece| piece.eq_ignore_ascii_case(word)) {
@@ -121,7 +121,7 @@ fn is_like_token(word: &str) -> bool {
     let has = |kind: fn(&u8) -> bool| word.as_bytes().iter().any(kind);
     let is_mixed = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
     // A name consists of short words with separators. A UUID does too, but has only hex digits.
-    let is_random = words(word).any(|run| run.len() >= SHORTEST_TOKEN)
+    let is_random = words(word).any(|run| run.len() >= MIN_TOKEN_BYTES)
         || (word.len() >= 32
             && (is_mixed || word.chars().all(|c| c == '-' || c.is_ascii_hexdigit())));
     is_random && has(u8::is_ascii_alphabetic) && (has(u8::is_ascii_digit) || is_mixed)
@@ -130,7 +130,7 @@ fn is_like_token(word: &str) -> bool {
 fn is_like_password(value: &str) -> bool {
     let count = |kind: fn(&u8) -> bool| value.bytes().filter(kind).count();
     let kinds = [u8::is_ascii_uppercase, u8::is_ascii_lowercase, u8::is_ascii_digit];
-    value.len() >= SHORTEST_PASSWORD
+    value.len() >= MIN_PASSWORD_BYTES
         && kinds.into_iter().all(|kind| count(kind) > 0)
         && count(u8::is_ascii_alphabetic) * 2 >= value.len()
         && !value.trim_end_matches('=').contains([' ', '=', '/', ':', '"'])

@@ -149,13 +149,17 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.flow().await)
     }
 
-    /// Reads the last analyses of the stream and those that arrive within `time`, up to `most` in
+    /// Reads the last analyses of the stream and those that arrive within `time`, up to `max_count` in
     /// all.
     ///
     /// # Errors
     /// When the connection breaks.
-    pub async fn glimpse(&mut self, time: Duration, most: usize) -> Result<Glimpse, InspectError> {
-        over_client!(&self.0, inspector => inspector.read_end(Queue::Analyses, time, most).await)
+    pub async fn glimpse(
+        &mut self,
+        time: Duration,
+        max_count: usize,
+    ) -> Result<Glimpse, InspectError> {
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Analyses, time, max_count).await)
     }
 
     /// Like [`glimpse`](Self::glimpse), for the stream of alerts.
@@ -165,9 +169,9 @@ impl Inspector {
     pub async fn glimpse_alerts(
         &mut self,
         time: Duration,
-        most: usize,
+        max_count: usize,
     ) -> Result<Glimpse, InspectError> {
-        over_client!(&self.0, inspector => inspector.read_end(Queue::Alerts, time, most).await)
+        over_client!(&self.0, inspector => inspector.read_end(Queue::Alerts, time, max_count).await)
     }
 
     /// Closes the connection, within a time limit.

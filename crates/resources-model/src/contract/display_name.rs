@@ -27,7 +27,7 @@ impl DisplayName {
     /// If the name is blank or too long, or has a character that could forge a line or reverse the
     /// direction of other text.
     pub fn new(text: &str) -> Result<Self, DisplayNameError> {
-        let (text, most) = (text.trim(), Self::MAX_CHARACTERS);
+        let (text, max_chars) = (text.trim(), Self::MAX_CHARACTERS);
         let is_forbidden = |it: &char| {
             it.is_control() || is_direction_mark(*it) || matches!(it, '\u{2028}' | '\u{2029}')
         };
@@ -38,7 +38,9 @@ impl DisplayName {
         let count = text.chars().count();
         let reason = match text.chars().find(is_forbidden) {
             Some(it) => format!("the name contains the control character {it:?}; remove it"),
-            None if count > most => format!("the name has {count} characters; use at most {most}"),
+            None if count > max_chars => {
+                format!("the name has {count} characters; use at most {max_chars}")
+            }
             None if text.chars().all(is_blank) => {
                 "the name is empty; enter one, or remove it".into()
             }

@@ -326,9 +326,9 @@ const MAX_ERROR: usize = 512;
 /// The `every_ms` of the list that replaces an invalid one.
 const INVALID_PERIOD_MS: u64 = 60_000;
 
-/// Truncates `text` to `most` characters, and replaces control characters with spaces.
-fn line(text: &str, most: usize) -> Box<str> {
-    let characters = text.chars().take(most).map(|c| if c.is_control() { ' ' } else { c });
+/// Truncates `text` to `max_chars` characters, and replaces control characters with spaces.
+fn line(text: &str, max_chars: usize) -> Box<str> {
+    let characters = text.chars().take(max_chars).map(|c| if c.is_control() { ' ' } else { c });
     characters.collect::<String>().into()
 }
 
@@ -338,11 +338,12 @@ fn word(text: &str, field: impl Display) -> Result<(), Rejection> {
 
 fn one_line(
     text: Option<&str>,
-    most: usize,
+    max_chars: usize,
     field: impl Display,
     allowed: &'static str,
 ) -> Result<(), Rejection> {
-    let is_line = |text: &str| text.chars().count() <= most && !text.contains(char::is_control);
+    let is_line =
+        |text: &str| text.chars().count() <= max_chars && !text.contains(char::is_control);
     check(text.is_none_or(is_line), field, "this text", allowed)
 }
 

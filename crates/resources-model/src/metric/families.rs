@@ -409,10 +409,10 @@ fn inodes<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(Inodes) -> f64)
 
 fn cores<'a>(sample: &Sample<'a>, each: Each<'_, 'a>) {
     /// The largest number of cores that Linux supports.
-    const MOST: usize = 8192;
+    const MAX_CORES: usize = 8192;
     static NUMBERS: LazyLock<Vec<Box<str>>> =
-        LazyLock::new(|| (0..MOST).map(|core| core.to_string().into()).collect());
-    for (core, percentage) in sample.cores_percentage.iter().take(MOST).enumerate() {
+        LazyLock::new(|| (0..MAX_CORES).map(|core| core.to_string().into()).collect());
+    for (core, percentage) in sample.cores_percentage.iter().take(MAX_CORES).enumerate() {
         each(Reading::of(&NUMBERS[core], *percentage));
     }
 }
@@ -435,8 +435,8 @@ fn networks<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&Network) -> 
 /// Sums the processes that have the same name, because a pid does not survive a restart.
 fn processes<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&Process) -> f64) {
     /// This is more than a tracker lists, and bounds the quadratic search for equal names.
-    const MOST: usize = 64;
-    let all = &sample.processes[..sample.processes.len().min(MOST)];
+    const MAX_PROCESSES: usize = 64;
+    let all = &sample.processes[..sample.processes.len().min(MAX_PROCESSES)];
     for (at, process) in all.iter().enumerate() {
         let is_same = |other: &&Process| other.name == process.name;
         if !all[..at].iter().any(|other| is_same(&other)) {

@@ -222,14 +222,14 @@ impl Inspector {
         &self,
         queue: Queue,
         time: Duration,
-        most: usize,
+        max_count: usize,
     ) -> Result<Glimpse, InspectError> {
         let stream =
             if queue == Queue::Alerts { self.names.alerts() } else { self.names.analyses() };
         let deadline = Instant::now() + time;
         let channel = self.channel().await?;
         // Nothing is acknowledged, so the broker sends no more than this.
-        let prefetch = u16::try_from(most).unwrap_or(u16::MAX);
+        let prefetch = u16::try_from(max_count).unwrap_or(u16::MAX);
         channel.basic_qos(prefetch, BasicQosOptions::default()).await.map_err(broken)?;
         let consumer = channel.basic_consume(
             stream.as_str().into(),
@@ -242,7 +242,7 @@ impl Inspector {
             BrokerResponse::Refused(_, words) => return Ok(Glimpse::Denied(words)),
         };
         let mut seen = Vec::new();
-        while seen.len() < most
+        while seen.len() < max_count
             && let Ok(Some(Ok(delivery))) = timeout_at(deadline, consumer.next()).await
         {
             seen.push((now_ms(), received(0, delivery)));

@@ -175,15 +175,15 @@ impl Inspector {
         &self,
         queue: Queue,
         time: Duration,
-        most: usize,
+        max_count: usize,
     ) -> Result<Glimpse, InspectError> {
         let (deadline, names) = (Instant::now() + time, self.connection.names());
         let name = Stream::Common(queue).name(names);
         let read = async {
             api::existing_stream(&self.connection, &name).await?;
-            let mut pull = stream::open(&self.connection, name, Begin::Last, most).await?;
+            let mut pull = stream::open(&self.connection, name, Begin::Last, max_count).await?;
             let mut seen = Vec::new();
-            while seen.len() < most {
+            while seen.len() < max_count {
                 pull.request(&self.connection).await?;
                 let next = poll_fn(|context| pull.poll_next(context));
                 let Ok(pulled) = timeout_at(deadline, next).await else { break };
