@@ -33,18 +33,18 @@ pub struct AlertText {
 impl AlertText {
     /// Describes a raised `alert`.
     pub fn of(alert: &AlertMessage) -> Self {
-        let mut words = Words::of(alert);
+        let mut phrases = Phrases::of(alert);
         // Alert lists show the check's name in the host column, so the summary omits it.
-        match words.subject {
+        match phrases.subject {
             Subject::Check(name) if name.starts_with(crate::jobs::PREFIX) => {
-                words.name = "job".to_owned();
+                phrases.name = "job".to_owned();
             }
-            Subject::Check(_) => words.name = "check".to_owned(),
-            Subject::Certificate(_) => words.name = "certificate".to_owned(),
+            Subject::Check(_) => phrases.name = "check".to_owned(),
+            Subject::Certificate(_) => phrases.name = "certificate".to_owned(),
             _ => {}
         }
-        let summary = capitalized(words.problem(&words.at), alert);
-        let causes = [alert.note.as_deref().unwrap_or_default(), &words.causes];
+        let summary = capitalized(phrases.problem(&phrases.at), alert);
+        let causes = [alert.note.as_deref().unwrap_or_default(), &phrases.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
         Self { summary: summary.into(), cause: causes.join("; ").into() }
     }
@@ -52,8 +52,8 @@ impl AlertText {
 
 /// Describes a raised or cleared `alert` in one line. `time` formats a timestamp.
 pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
-    let words = Words::of(alert);
-    let Words { subject, name, at, causes, .. } = &words;
+    let phrases = Phrases::of(alert);
+    let Phrases { subject, name, at, causes, .. } = &phrases;
     let progress = alert.progress();
     let ended_ms = alert.end_ms();
     let (since, ended) = (time(alert.episode_ms()), time(ended_ms));
@@ -64,29 +64,29 @@ pub fn sentence(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
         _ if alert.repeat.is_some() && !progress.is_worse() => "reminder: ",
         _ => "",
     };
-    let (host, is_check) = (words.host(), matches!(subject, Subject::Check(_)));
+    let (host, is_check) = (phrases.host(), matches!(subject, Subject::Check(_)));
     let line = match alert.end_reason() {
         None | Some(EndReason::Recovered) if progress.is_dormant() => {
             format!("{}; the last episode ended at {ended}", title(alert))
         }
         Some(EndReason::Improved) => format!("{}{note}", title(alert)),
         // The cause comes before the time, because a phone shows only the beginning.
-        None if is_check => format!("{reminder}{}{note} (since {since})", words.problem("")),
-        None if causes.is_empty() => format!("{reminder}{}{note}", words.raised(&since)),
+        None if is_check => format!("{reminder}{}{note} (since {since})", phrases.problem("")),
+        None if causes.is_empty() => format!("{reminder}{}{note}", phrases.raised(&since)),
         // After a list of processes, a colon would tie the note to the last process.
         None => {
-            format!("{reminder}{}, {causes}{}", words.raised(&since), note.replacen(':', ";", 1))
+            format!("{reminder}{}, {causes}{}", phrases.raised(&since), note.replacen(':', ";", 1))
         }
-        Some(EndReason::Recovered) if is_check => format!("{} after {lasted}", words.recovered()),
+        Some(EndReason::Recovered) if is_check => format!("{} after {lasted}", phrases.recovered()),
         // The value may still be beyond its threshold. The note says why that is harmless.
         Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
             format!("{host}{name}{at} is harmless since {ended}, after {lasted}{note}")
         }
         Some(EndReason::Recovered) => {
-            format!("{} since {ended}, after {lasted}", words.recovered())
+            format!("{} since {ended}, after {lasted}", phrases.recovered())
         }
         Some(reason) => {
-            let (why, problem) = (why_ended(reason, alert, name), words.problem(""));
+            let (why, problem) = (why_ended(reason, alert, name), phrases.problem(""));
             format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
         }
     };
@@ -117,7 +117,7 @@ impl fmt::Display for Predicate<'_> {
 }
 
 /// The phrases from which the texts about one alert are built.
-struct Words<'a> {
+struct Phrases<'a> {
     alert: &'a AlertMessage,
     subject: Subject<'a>,
     /// The display name of the host or check.
@@ -128,7 +128,7 @@ struct Words<'a> {
     causes: String,
 }
 
-impl<'a> Words<'a> {
+impl<'a> Phrases<'a> {
     fn of(alert: &'a AlertMessage) -> Self {
         let details = alert.details.as_deref().cloned().unwrap_or_default();
         let subject = Subject::of(alert);

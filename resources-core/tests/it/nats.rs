@@ -32,24 +32,24 @@ async fn edit_stream(server: &Nats, name: &str, setting: &str, value: Value) {
     operate(server, &format!("STREAM.UPDATE.{name}"), config).await;
 }
 
-/// Waits until the link of `bus` is refused or down, with a one-line reason that contains `words`.
-async fn failure(bus: &Bus, words: &str) -> LinkState {
+/// Waits until the link of `bus` is refused or down, with a one-line reason that contains `expected_text`.
+async fn failure(bus: &Bus, expected_text: &str) -> LinkState {
     let _publisher = bus.publisher();
     let mut link = bus.link();
     let failed = link.wait_for(|link| match &link.state {
-        LinkState::Down { reason } => reason.contains(words) && !reason.contains('\n'),
+        LinkState::Down { reason } => reason.contains(expected_text) && !reason.contains('\n'),
         LinkState::Refused { reason } => {
-            assert!(reason.contains(words) && !reason.contains('\n'), "{reason}");
+            assert!(reason.contains(expected_text) && !reason.contains('\n'), "{reason}");
             true
         }
         _ => false,
     });
-    in_time(words, failed).await.unwrap().state.clone()
+    in_time(expected_text, failed).await.unwrap().state.clone()
 }
 
-/// Waits until a new bus is refused, and returns the reason, which must contain `words`.
-async fn refusal(bus: Bus, words: &str) -> String {
-    let state = failure(&bus, words).await;
+/// Waits until a new bus is refused, and returns the reason, which must contain `expected_text`.
+async fn refusal(bus: Bus, expected_text: &str) -> String {
+    let state = failure(&bus, expected_text).await;
     bus.close().await;
     let LinkState::Refused { reason } = state else { panic!("it is retried: {state:?}") };
     reason

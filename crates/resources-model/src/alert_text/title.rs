@@ -1,31 +1,31 @@
 //! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
-use super::{Predicate, Words, duration};
+use super::{Phrases, Predicate, duration};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertKind, AlertMessage, EndReason};
 use crate::text::plain_line;
 
 /// The title of `alert`, such as `nightly-backup failed on web1`.
 pub fn title(alert: &AlertMessage) -> String {
-    let (words, progress) = (short_words(alert), alert.progress());
-    let subject = subject_with_host(&words);
+    let (phrases, progress) = (short_phrases(alert), alert.progress());
+    let subject = subject_with_host(&phrases);
     let title = match (alert.end_reason(), progress.lasted_ms) {
         (None, Some(ms)) if progress.is_worse() => {
-            format!("{} ({} so far)", headline(&words), duration(ms))
+            format!("{} ({} so far)", headline(&phrases), duration(ms))
         }
         (None, None) if progress.recurrence.is_some() && !progress.is_worse() => {
             recurring_title(alert)
         }
-        (None, _) => headline(&words),
+        (None, _) => headline(&phrases),
         (Some(EndReason::Recovered), _) if progress.is_dormant() => {
             format!("{subject} is stable again")
         }
-        (Some(EndReason::Recovered), _) => all_clear(&words),
+        (Some(EndReason::Recovered), _) => all_clear(&phrases),
         (Some(EndReason::Improved), _) => format!("{subject} still needs attention"),
         (Some(EndReason::Replaced), _) => format!("{subject}: replaced by another alert"),
         (Some(EndReason::Gone), _) => format!("{subject} is no longer reported"),
-        (Some(_), _) if progress.paused => format!("{} is paused", words.owner),
+        (Some(_), _) if progress.paused => format!("{} is paused", phrases.owner),
         (Some(EndReason::Unknown), _) => format!("{subject}: state unknown"),
         (Some(_), _) => format!("{subject}: no longer watched"),
     };
@@ -34,39 +34,42 @@ pub fn title(alert: &AlertMessage) -> String {
 
 /// The title of `alert` as a recurring problem, such as `web1 keeps going offline`.
 pub fn recurring_title(alert: &AlertMessage) -> String {
-    let words = short_words(alert);
-    plain_line(&capitalized(format!("{} {}", subject_with_host(&words), recurring(&words)), alert))
+    let phrases = short_phrases(alert);
+    plain_line(&capitalized(
+        format!("{} {}", subject_with_host(&phrases), recurring(&phrases)),
+        alert,
+    ))
 }
 
 /// The phrases for a title, in which a service has no `.service`.
-fn short_words(alert: &AlertMessage) -> Words<'_> {
-    let mut words = Words::of(alert);
-    if matches!(words.subject, Subject::Service(_)) {
-        words.name = words.name.trim_end_matches(".service").to_owned();
+fn short_phrases(alert: &AlertMessage) -> Phrases<'_> {
+    let mut phrases = Phrases::of(alert);
+    if matches!(phrases.subject, Subject::Service(_)) {
+        phrases.name = phrases.name.trim_end_matches(".service").to_owned();
     }
-    words
+    phrases
 }
 
 /// The subject with its host, such as `disk /var on web1`, `web1` or `shop`.
-fn subject_with_host(words: &Words<'_>) -> String {
-    let host = words.owner;
-    match words.subject {
-        Subject::Host if words.alert.kind == AlertKind::Clock => format!("the clock of {host}"),
+fn subject_with_host(phrases: &Phrases<'_>) -> String {
+    let host = phrases.owner;
+    match phrases.subject {
+        Subject::Host if phrases.alert.kind == AlertKind::Clock => format!("the clock of {host}"),
         Subject::Host | Subject::SharedName | Subject::CutOff => host.to_owned(),
         Subject::Pipeline => "monitoring".to_owned(),
-        subject if subject.is_of_host() => format!("{} on {host}", words.name),
-        _ => words.name.clone(),
+        subject if subject.is_of_host() => format!("{} on {host}", phrases.name),
+        _ => phrases.name.clone(),
     }
 }
 
 /// The title of a raised alert.
-fn headline(words: &Words<'_>) -> String {
-    let Words { alert, name, at, .. } = words;
-    let (host, subject) = (words.owner, subject_with_host(words));
-    match (alert.kind, words.subject) {
+fn headline(phrases: &Phrases<'_>) -> String {
+    let Phrases { alert, name, at, .. } = phrases;
+    let (host, subject) = (phrases.owner, subject_with_host(phrases));
+    match (alert.kind, phrases.subject) {
         (AlertKind::Level, _) if at.is_empty() => format!("{subject} is at its threshold"),
         (AlertKind::Level, _) => format!("{subject} is{at}"),
-        (AlertKind::Flapping, _) => format!("{subject} {}", recurring(words)),
+        (AlertKind::Flapping, _) => format!("{subject} {}", recurring(phrases)),
         (AlertKind::Filling, _) => format!("{subject} is filling up"),
         (AlertKind::Unusual, _) => format!("{subject} is unusual{at}"),
         (AlertKind::Missing, _) => format!("{subject} is overdue"),
@@ -76,17 +79,17 @@ fn headline(words: &Words<'_>) -> String {
         (AlertKind::Clock, _) => format!("{subject} is wrong"),
         (_, Subject::SharedName) => format!("two hosts use the name {host}"),
         (_, Subject::CutOff) => format!("{host} is cut off"),
-        _ if words.subject.is_of_host() => match words.predicate() {
+        _ if phrases.subject.is_of_host() => match phrases.predicate() {
             Predicate::Failed => format!("{name} failed on {host}"),
             Predicate::State(state) => format!("{subject} {state}"),
         },
-        _ => words.problem(""),
+        _ => phrases.problem(""),
     }
 }
 
 /// The predicate for a problem that keeps returning.
-const fn recurring(words: &Words<'_>) -> &'static str {
-    match (words.alert.alert.kind, words.subject) {
+const fn recurring(phrases: &Phrases<'_>) -> &'static str {
+    match (phrases.alert.alert.kind, phrases.subject) {
         (AlertKind::Level | AlertKind::Flapping, _) => "keeps crossing its threshold",
         (AlertKind::Silent | AlertKind::Stopped, _) => "keeps going offline",
         (AlertKind::Restarted, _) => "keeps restarting",
@@ -100,9 +103,9 @@ const fn recurring(words: &Words<'_>) -> &'static str {
 }
 
 /// The title of an alert that has recovered.
-fn all_clear(words: &Words<'_>) -> String {
-    let subject = subject_with_host(words);
-    match (words.alert.kind, words.subject) {
+fn all_clear(phrases: &Phrases<'_>) -> String {
+    let subject = subject_with_host(phrases);
+    match (phrases.alert.kind, phrases.subject) {
         (AlertKind::Silent | AlertKind::Stopped, _) => format!("{subject} is back online"),
         (AlertKind::Filling, _) => format!("{subject} is no longer filling fast"),
         (AlertKind::Unusual, _) => format!("{subject} is no longer unusual"),
@@ -113,6 +116,6 @@ fn all_clear(words: &Words<'_>) -> String {
         (_, Subject::Metric(_) | Subject::Service(_) | Subject::Item(..)) => {
             format!("{subject} is back to normal")
         }
-        _ => words.recovered(),
+        _ => phrases.recovered(),
     }
 }

@@ -125,7 +125,7 @@ impl Unreadable {
     /// Describes what the samples lack, and why.
     #[must_use]
     pub fn problem(&self) -> String {
-        let (subject, rest, _) = self.code.words();
+        let (subject, rest, _) = self.code.texts();
         match &self.name {
             // Quote and escape the name, because the host chose it.
             Some(name) => format!("{subject} {name:?} {rest}"),
@@ -136,13 +136,13 @@ impl Unreadable {
     /// Describes how to fix the problem on that host.
     #[must_use]
     pub const fn remedy(&self) -> &'static str {
-        self.code.words().2
+        self.code.texts().2
     }
 }
 
 impl UnreadableCode {
     /// The subject of the sentence about the problem, the rest of that sentence, and the remedy.
-    const fn words(self) -> (&'static str, &'static str, &'static str) {
+    const fn texts(self) -> (&'static str, &'static str, &'static str) {
         match self {
             Self::DbusAbsent => (
                 "failed services",

@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn a_wrong_figure_is_rejected_with_its_field() {
         let many: Vec<_> = (0..65).map(|i| format!(r#"{{"name": "a{i}", "value": 1}}"#)).collect();
-        for (metrics, words) in [
+        for (metrics, expected_text) in [
             ("", "missing field `cpu_percentage`"),
             (r#"{"name": "a b", "value": 1}"#, "figures[0].name"),
             (r#"{"name": "a", "value": "1"}"#, "figures[0].value"),
@@ -96,7 +96,7 @@ mod tests {
             (&many.join(","), "at most 64"),
         ] {
             let error = decode(metrics).unwrap_err();
-            assert!(error.contains(words), "{metrics}: {error}");
+            assert!(error.contains(expected_text), "{metrics}: {error}");
         }
     }
 }

@@ -15,12 +15,12 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     if let Some(seconds) = seconds.filter(|seconds| seconds.is_finite() && *seconds >= 0.0) {
         return Duration::try_from_secs_f64(seconds).map_err(|_| format!("{text:?} is too long"));
     }
-    let words = from_iso(text.trim()).unwrap_or_else(|| text.replace(", ", " "));
+    let normalized = from_iso(text.trim()).unwrap_or_else(|| text.replace(", ", " "));
     // `M` is a month in some programs and a minute in others.
-    if words.split(|c: char| !c.is_alphabetic()).any(|unit| unit == "M") {
+    if normalized.split(|c: char| !c.is_alphabetic()).any(|unit| unit == "M") {
         return Err(format!("{text:?} has the unknown unit M; a minute is 1m, a month 30d"));
     }
-    humantime::parse_duration(&words.to_lowercase()).map_err(|error| match error {
+    humantime::parse_duration(&normalized.to_lowercase()).map_err(|error| match error {
         humantime::DurationError::NumberOverflow => format!("{text:?} is too long or too exact"),
         _ => invalid_value(text, "duration", "500ms, 2s, 1m 30s, 1h or 30d"),
     })

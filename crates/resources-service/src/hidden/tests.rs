@@ -23,7 +23,7 @@ fn a_secret_is_read_and_never_shown() {
     let as_written = read("value = ' \"s3cret\"'").unwrap();
     assert_eq!(as_written.reveal(), " \"s3cret\"", "a text is what it is");
     assert!(read("value = { env = \"PATH\" }").is_ok());
-    for (text, words) in [
+    for (text, expected_text) in [
         ("value = { env = \"NO_SUCH_VARIABLE\" }", "NO_SUCH_VARIABLE is not set"),
         ("value = { file = \"/no/such\" }", "file /no/such: "),
         ("value = { vault = \"x\" }", "{ env = \"NAME\" }"),
@@ -31,7 +31,7 @@ fn a_secret_is_read_and_never_shown() {
         ("value = \"\"", "is empty"),
     ] {
         let error = read(text).unwrap_err();
-        assert!(error.contains(words), "{text}: {error}");
+        assert!(error.contains(expected_text), "{text}: {error}");
     }
 }
 

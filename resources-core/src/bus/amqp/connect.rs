@@ -73,10 +73,10 @@ pub(super) fn protocol_error(error: &lapin::Error) -> Option<&AMQPErrorKind> {
 pub(super) fn reason(error: &lapin::Error) -> String {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => {
-            let words = protocol.get_message().to_string();
-            match remedy(protocol.kind(), &words) {
-                Some(remedy) => format!("{words}; {remedy}"),
-                None => words,
+            let message = protocol.get_message().to_string();
+            match remedy(protocol.kind(), &message) {
+                Some(remedy) => format!("{message}; {remedy}"),
+                None => message,
             }
         }
         ErrorKind::IOError(io) => io.to_string(),
@@ -86,18 +86,18 @@ pub(super) fn reason(error: &lapin::Error) -> String {
 }
 
 /// The remedy for a broker error. This needs the message too, because each code has several causes.
-fn remedy(kind: &AMQPErrorKind, words: &str) -> Option<&'static str> {
+fn remedy(kind: &AMQPErrorKind, message: &str) -> Option<&'static str> {
     match kind {
-        _ if is_limit(words) && words.contains("limit in vhost") => {
+        _ if is_limit(message) && message.contains("limit in vhost") => {
             Some("raise the limit: rabbitmqctl set_vhost_limits")
         }
-        _ if is_limit(words) => {
+        _ if is_limit(message) => {
             Some("raise cluster_queue_limit or cluster_exchange_limit in rabbitmq.conf")
         }
-        _ if words.contains("does not have a") && words.contains("replica") => {
+        _ if message.contains("does not have a") && message.contains("replica") => {
             Some("use a node that has one, or add one to this node: rabbitmq-streams add_replica")
         }
-        AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) if words.contains("home node") => {
+        AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) if message.contains("home node") => {
             Some("start that node of the broker")
         }
         AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) => {
@@ -108,8 +108,8 @@ fn remedy(kind: &AMQPErrorKind, words: &str) -> Option<&'static str> {
 }
 
 /// Whether a declaration failed because the broker has reached its limit of queues or exchanges.
-fn is_limit(words: &str) -> bool {
-    words.contains("cannot declare") && words.contains("limit")
+fn is_limit(message: &str) -> bool {
+    message.contains("cannot declare") && message.contains("limit")
 }
 
 /// Whether a declaration failed because something with that name exists with other arguments.
@@ -125,12 +125,12 @@ fn unreachable(step: &str, error: &dyn Display) -> SessionError {
 }
 
 /// Replaces the TLS library's message if it only means that the server does not speak TLS.
-fn explain_tls(words: &str) -> &str {
-    if words.contains("corrupt message") {
+fn explain_tls(message: &str) -> &str {
+    if message.contains("corrupt message") {
         "the server does not speak TLS; check the port (RabbitMQ has 5671 for TLS), or write \
          amqp://. For NATS write tls://"
     } else {
-        words
+        message
     }
 }
 
@@ -290,7 +290,7 @@ mod tests {
         let not_found = AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND);
         let failed = AMQPErrorKind::Soft(AMQPSoftError::PRECONDITIONFAILED);
         let closed = AMQPErrorKind::Hard(AMQPHardError::RESOURCEERROR);
-        for (kind, words, expected) in [
+        for (kind, message, expected) in [
             (&not_found, "no exchange 'resources' in vhost '/'", "start an analyzer"),
             (
                 &not_found,
@@ -319,8 +319,8 @@ mod tests {
                 "cluster_queue_limit",
             ),
         ] {
-            let remedy = remedy(kind, words).unwrap_or_default();
-            assert!(remedy.contains(expected), "{words}: {remedy}");
+            let remedy = remedy(kind, message).unwrap_or_default();
+            assert!(remedy.contains(expected), "{message}: {remedy}");
         }
         assert_eq!(remedy(&failed, "inequivalent arg 'x-max-length-bytes'"), None);
     }

@@ -101,15 +101,15 @@ impl Inspector {
             BrokerResponse::Done((messages, consumers)) => {
                 let declaration = match self.declare(&name, queue_arguments, false).await? {
                     BrokerResponse::Done(_) => Declaration::Same,
-                    BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words) => {
-                        Declaration::Forbidden(words)
+                    BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, reason) => {
+                        Declaration::Forbidden(reason)
                     }
-                    BrokerResponse::Refused(_, words) => Declaration::Different(words),
+                    BrokerResponse::Refused(_, reason) => Declaration::Different(reason),
                 };
                 Presence::There { messages, consumers, declaration }
             }
             BrokerResponse::Refused(AMQPSoftError::NOTFOUND, _) => Presence::Missing,
-            BrokerResponse::Refused(_, words) => Presence::Hidden(words),
+            BrokerResponse::Refused(_, reason) => Presence::Hidden(reason),
         };
         Ok(PartState { part, name, presence })
     }
@@ -144,7 +144,7 @@ impl Inspector {
                 Ok(Some(Backlog { measures, consumers }))
             }
             BrokerResponse::Refused(AMQPSoftError::NOTFOUND, _) => Ok(None),
-            BrokerResponse::Refused(_, words) => Err(InspectError::Refused(words)),
+            BrokerResponse::Refused(_, reason) => Err(InspectError::Refused(reason)),
         }
     }
 
@@ -170,10 +170,10 @@ impl Inspector {
             FieldTable::default(),
         );
         Ok(match to_response(unbound.await)? {
-            BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words)
-                if words.contains(&format!("'{exchange}'")) =>
+            BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, reason)
+                if reason.contains(&format!("'{exchange}'")) =>
             {
-                Right::Denied(words)
+                Right::Denied(reason)
             }
             _ => Right::Granted,
         })
@@ -200,21 +200,25 @@ impl Inspector {
             };
             Ok(match to_response(published.await)? {
                 BrokerResponse::Done(_) => Flow::Free,
-                BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, words) => Flow::Denied(words),
-                BrokerResponse::Refused(_, words) => return Err(InspectError::Unreachable(words)),
+                BrokerResponse::Refused(AMQPSoftError::ACCESSREFUSED, reason) => {
+                    Flow::Denied(reason)
+                }
+                BrokerResponse::Refused(_, reason) => {
+                    return Err(InspectError::Unreachable(reason));
+                }
             })
         };
         let held_back = async {
             while let Some(event) = events.next().await {
-                if let Event::ConnectionBlocked(words) = event {
-                    return words;
+                if let Event::ConnectionBlocked(reason) = event {
+                    return reason;
                 }
             }
             std::future::pending().await
         };
         tokio::select! {
             flow = publishing => flow,
-            words = held_back => Ok(Flow::HeldBack(words)),
+            reason = held_back => Ok(Flow::HeldBack(reason)),
         }
     }
 
@@ -239,7 +243,7 @@ impl Inspector {
         );
         let mut consumer = match to_response(consumer.await)? {
             BrokerResponse::Done(consumer) => consumer,
-            BrokerResponse::Refused(_, words) => return Ok(Glimpse::Denied(words)),
+            BrokerResponse::Refused(_, reason) => return Ok(Glimpse::Denied(reason)),
         };
         let mut seen = Vec::new();
         while seen.len() < max_count

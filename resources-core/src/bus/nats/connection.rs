@@ -280,7 +280,7 @@ impl State {
         match event {
             Event::Disconnected | Event::Closed => self.end(connection_ended()),
             Event::ServerError(ServerError::AuthorizationViolation) => self.end(refused_login()),
-            Event::ServerError(ServerError::Other(words)) => self.note_error(&words),
+            Event::ServerError(ServerError::Other(message)) => self.note_error(&message),
             Event::SlowConsumer(_) => {
                 self.end(SessionError::unreachable("messages arrived faster than they were read"));
             }
@@ -290,9 +290,9 @@ impl State {
 
     /// Handles an error message from the server. After a permission violation the server keeps the
     /// connection open, and names only the subject.
-    fn note_error(&self, words: &str) {
+    fn note_error(&self, message: &str) {
         let subject_after = |start: &str| {
-            let rest = words.strip_prefix("Permissions Violation for ")?.strip_prefix(start)?;
+            let rest = message.strip_prefix("Permissions Violation for ")?.strip_prefix(start)?;
             rest.strip_prefix(" to \"")?.split_once('"').map(|(subject, _)| subject)
         };
         if let Some(subject) = subject_after("Publish") {
@@ -312,7 +312,7 @@ impl State {
                 )
             }));
         } else {
-            self.end(SessionError::unreachable(format_args!("the server reports: {words}")));
+            self.end(SessionError::unreachable(format_args!("the server reports: {message}")));
         }
     }
 

@@ -310,21 +310,21 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
             Err(SessionError::unreachable(format_args!("no stream takes a message on `{subject}`")))
         }
         // Don't end the session: that would keep the reader from draining the full stream.
-        Err(NotStored::NotAccepted(words)) if claim.is_none() => {
+        Err(NotStored::NotAccepted(description)) if claim.is_none() => {
             static LOSSES: AtomicU64 = AtomicU64::new(0);
             let count = LOSSES.fetch_add(1, Ordering::Relaxed) + 1;
             // Log ever more rarely, because this may happen for every measure.
             if count.is_power_of_two() {
                 tracing::warn!(
                     count,
-                    "{count} events are lost, the last on `{subject}` ({words}); start the named \
+                    "{count} events are lost, the last on `{subject}` ({description}); start the named \
                      listeners that are down, or raise max_bytes of the stream of events"
                 );
             }
             Ok(None)
         }
-        Err(NotStored::NotAccepted(words)) => Err(SessionError::unreachable(format_args!(
-            "the stream of rejected messages does not accept one ({words}); check the free disk \
+        Err(NotStored::NotAccepted(description)) => Err(SessionError::unreachable(format_args!(
+            "the stream of rejected messages does not accept one ({description}); check the free disk \
              space"
         ))),
     });

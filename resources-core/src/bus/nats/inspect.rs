@@ -166,7 +166,7 @@ impl Inspector {
 
     pub(in crate::bus) async fn flow(&self) -> Result<Flow, InspectError> {
         match flow::check(&self.connection).await {
-            Err(ApiError::Denied(words)) => Ok(Flow::Denied(without_remedy(words))),
+            Err(ApiError::Denied(reason)) => Ok(Flow::Denied(without_remedy(reason))),
             flow => Ok(flow?),
         }
     }
@@ -200,8 +200,8 @@ impl Inspector {
             Ok(seen) if !self.connection.has_ended() => Ok(Glimpse::Seen(seen)),
             Ok(_) => Err(self.connection.reason().into()),
             Err(error) if self.connection.has_ended() => Err(InspectError::from(error)),
-            Err(SessionError::Refused(words) | SessionError::Unreachable(words)) => {
-                Ok(Glimpse::Denied(without_remedy(words)))
+            Err(SessionError::Refused(reason) | SessionError::Unreachable(reason)) => {
+                Ok(Glimpse::Denied(without_remedy(reason)))
             }
         }
     }
@@ -212,7 +212,7 @@ impl Inspector {
 
 fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, InspectError> {
     match presence {
-        Err(ApiError::Denied(words)) => Ok(Presence::Hidden(without_remedy(words))),
+        Err(ApiError::Denied(reason)) => Ok(Presence::Hidden(without_remedy(reason))),
         presence => Ok(presence?),
     }
 }

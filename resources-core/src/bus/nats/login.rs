@@ -131,15 +131,15 @@ pub(super) fn refused_login() -> SessionError {
 }
 
 /// Rewords the library's error for users, and removes its advice for programmers.
-fn explain(words: &str) -> String {
-    if words.contains("does not offer it") {
+fn explain(message: &str) -> String {
+    if message.contains("does not offer it") {
         "the server does not offer TLS; give it a certificate, or write nats://".to_owned()
-    } else if words.contains("expected INFO, got nothing") {
+    } else if message.contains("expected INFO, got nothing") {
         "the server closed the connection before its greeting".to_owned()
-    } else if words.contains("expected INFO") || words.contains("invalid server operation") {
+    } else if message.contains("expected INFO") || message.contains("invalid server operation") {
         format!("the server does not greet as NATS does; {IS_IT_NATS}")
     } else {
-        words.split_once("; tls_").map_or(words, |(cause, _)| cause).to_owned()
+        message.split_once("; tls_").map_or(message, |(cause, _)| cause).to_owned()
     }
 }
 

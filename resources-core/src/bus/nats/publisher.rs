@@ -127,9 +127,9 @@ impl Publisher {
             PublishError::LinkDown
         };
         match error {
-            NotStored::NotAccepted(words) => {
+            NotStored::NotAccepted(description) => {
                 self.log_problem(&format!(
-                    "the stream of `{subject}` does not accept messages ({words}); if it is full, \
+                    "the stream of `{subject}` does not accept messages ({description}); if it is full, \
                      start its readers or raise its max_bytes, and check the free disk space"
                 ));
                 PublishError::NotAccepted

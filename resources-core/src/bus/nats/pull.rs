@@ -152,8 +152,8 @@ impl Pull {
         self.has_heartbeats && self.idle_for > HEARTBEAT_TIMEOUT
     }
 
-    fn ended(&self, words: &str) -> SessionError {
-        SessionError::unreachable(format_args!("the consumer of `{}` ended: {words}", self.stream))
+    fn ended(&self, cause: &str) -> SessionError {
+        SessionError::unreachable(format_args!("the consumer of `{}` ended: {cause}", self.stream))
     }
 
     /// Asks the server to send no more. Messages that are on their way still arrive.

@@ -117,7 +117,7 @@ fn each_answer_of_a_web_server_has_its_remedy() {
     let problem =
         |head: &str| ResponseHead::parse(&format!("HTTP/1.1 {head}")).unwrap().relay_problem();
     assert_eq!(problem("101 Switching Protocols\r\n"), None);
-    for (head, words) in [
+    for (head, expected_text) in [
         (
             "302 Found\r\nLocation: https://sso/in?token=1",
             "to https://sso/in, probably a login page",
@@ -130,7 +130,7 @@ fn each_answer_of_a_web_server_has_its_remedy() {
         ("503 Unavailable", "is down"),
         ("200 OK", "Upgrade"),
     ] {
-        assert!(problem(head).unwrap().contains(words), "{head}: {:?}", problem(head));
+        assert!(problem(head).unwrap().contains(expected_text), "{head}: {:?}", problem(head));
     }
 }
 

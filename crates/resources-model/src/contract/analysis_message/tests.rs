@@ -56,7 +56,7 @@ fn the_golden_measure_is_joined_from_its_samples_and_read_into_them() {
 
 #[test]
 fn a_wrong_earlier_sample_is_named_and_costs_no_other() {
-    for (wrong, words) in [
+    for (wrong, expected_text) in [
         ("7", "earlier[1]: it is not a JSON object"),
         ("[]", "earlier[1]: it is not a JSON object"),
         (r#"{"cpu_percentage":1}"#, "missing field `timestamp_ms`"),
@@ -70,7 +70,7 @@ fn a_wrong_earlier_sample_is_named_and_costs_no_other() {
         let message = with_earlier(&format!("[ {} , {wrong},{} ]", sample(1), sample(3)));
         assert_eq!(times(&message), [1, 3, 9], "{wrong}");
         let Skipped { count, reason } = message.skipped.unwrap();
-        assert!(count == 1 && reason.to_string().contains(words), "{wrong}: {reason}");
+        assert!(count == 1 && reason.to_string().contains(expected_text), "{wrong}: {reason}");
     }
     for wrong in ["{}", r#"[],"earlier":[]"#] {
         assert!(with_earlier(wrong).skipped.unwrap().reason.to_string().contains("not one array"));

@@ -31,7 +31,7 @@ fn a_state_of_a_newer_version_is_unknown() {
 
 #[test]
 fn a_wrong_list_has_an_error_and_costs_no_other() {
-    for (field, value, words) in [
+    for (field, value, expected_text) in [
         ("/every_ms", json!(0), "every_ms"),
         ("/every_ms", json!("10s"), "every_ms"),
         ("/title", json!("a\nb"), "title"),
@@ -49,7 +49,7 @@ fn a_wrong_list_has_an_error_and_costs_no_other() {
         let lists = read(&json!([wrong, {"kind": "fan", "every_ms": 5}]));
         assert_eq!((&*lists[0].kind, lists[0].items.len()), ("container", 0));
         let error = lists[0].error.as_deref().unwrap();
-        assert!(error.contains(words), "{field}: {error}");
+        assert!(error.contains(expected_text), "{field}: {error}");
         assert_eq!(lists[1], List::new("fan", 5));
     }
 }

@@ -98,7 +98,7 @@ fn a_wrong_repeat_is_rejected_and_a_foreign_field_is_not() {
     let decode = |length_ms, repeat: &Value| {
         SilenceMessage::decode::<Zone>("web.silence", &body("2027-01-01T10:00Z", length_ms, repeat))
     };
-    for (length_ms, repeat, words) in [
+    for (length_ms, repeat, expected_text) in [
         (DAY_MS, json!({"days": ["sun", "mon"], "zone": "UTC"}), "one occurrence to the next"),
         (28 * DAY_MS, json!({"day_of_month": 1, "zone": "UTC"}), "one occurrence to the next"),
         (1, json!({"days": [], "zone": "UTC"}), "repeat.days"),
@@ -111,7 +111,7 @@ fn a_wrong_repeat_is_rejected_and_a_foreign_field_is_not() {
         (1, json!({"days": ["mon"], "zone": "UTC", "until_ms": 1_800_000_000}), "seconds"),
     ] {
         let error = decode(length_ms, &repeat).unwrap_err().to_string();
-        assert!(error.contains(words), "{error}");
+        assert!(error.contains(expected_text), "{error}");
     }
     assert!(decode(3 * DAY_MS - 1, &json!({"days": ["mon", "fri"], "zone": "UTC"})).is_ok());
     assert_eq!(decode(1, &json!(3)).unwrap().repeat, None);

@@ -52,7 +52,9 @@ async fn reason(
         _ => return Ok(None),
     };
     let found = api::consumer(connection, &name, consumer).await?;
-    Ok(found.and_then(|found| consumers::check(&name, consumer, &found.config).err()).map(words))
+    Ok(found
+        .and_then(|found| consumers::check(&name, consumer, &found.config).err())
+        .map(into_reason))
 }
 
 /// Names another stream that takes a subject of the missing `stream`.
@@ -88,12 +90,12 @@ async fn lack_of_space(
     (invalid["subjects"], invalid["max_bytes"]) = (json!([subject, subject]), bytes.into());
     match declare::create(connection, stream, &invalid).await {
         Ok(()) | Err(ApiError::Failed(..)) => Ok(None),
-        Err(ApiError::Session(error)) if !connection.has_ended() => Ok(Some(words(error))),
+        Err(ApiError::Session(error)) if !connection.has_ended() => Ok(Some(into_reason(error))),
         Err(error) => Err(error),
     }
 }
 
-fn words(error: SessionError) -> String {
-    let (SessionError::Refused(words) | SessionError::Unreachable(words)) = error;
-    words
+fn into_reason(error: SessionError) -> String {
+    let (SessionError::Refused(reason) | SessionError::Unreachable(reason)) = error;
+    reason
 }

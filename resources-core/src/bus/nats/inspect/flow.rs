@@ -57,8 +57,8 @@ async fn probe(connection: &Connection) -> Result<Flow, ApiError> {
     let probe = Outgoing { subject: subject.as_str().into(), headers: HeaderMap::new(), body };
     match timeout(CONFIRM_TIMEOUT, probe.store(connection)).await {
         Ok(Ok(())) => Ok(Flow::Free),
-        Ok(Err(NotStored::NotAccepted(words))) => {
-            Ok(Flow::HeldBack(format!("its store is full or cannot be written ({words})")))
+        Ok(Err(NotStored::NotAccepted(description))) => {
+            Ok(Flow::HeldBack(format!("its store is full or cannot be written ({description})")))
         }
         Ok(Err(NotStored::NoReply(RequestError::Denied))) => {
             Err(ApiError::Denied(connection.denial(&subject)))
