@@ -115,7 +115,7 @@ impl AnalyzerArgs {
         let source = self.thresholds.file.as_deref().map(|path| source(path, "thresholds.toml"));
         let mut thresholds = follow(self.thresholds.clone(), source, settings_dir)?;
         let rules = thresholds.borrow_and_update().clone();
-        let hosts = self.follow_hosts(settings_dir)?;
+        let hosts = self.watch_hosts(settings_dir)?;
         Ok((Settings { rules, hosts, prefetch: self.prefetch, window: self.window }, thresholds))
     }
 
@@ -125,7 +125,7 @@ impl AnalyzerArgs {
         Some(source)
     }
 
-    fn follow_hosts(
+    fn watch_hosts(
         &self,
         settings_dir: &SettingsDir,
     ) -> Result<Option<watch::Receiver<Hosts>>, Failure> {

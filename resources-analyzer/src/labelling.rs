@@ -71,7 +71,7 @@ impl Labeller {
     /// body needs no change.
     pub(crate) fn label(&mut self, received: &ReceivedMeasure<'_>, body: &[u8]) -> Option<Vec<u8>> {
         let measure = received.measure();
-        let is_repeated = self.note(measure);
+        let is_repeated = self.remember_facts(measure);
         let added = self.hosts.labels(&measure.host);
         // An earlier sample may have `system` too. Without the hub's labels it would remove them.
         let has_earlier = added.is_some() && received.has_earlier();
@@ -95,7 +95,7 @@ impl Labeller {
 
     /// Remembers the facts of `measure`. Returns whether the measure has none and must repeat the
     /// remembered ones.
-    fn note(&mut self, measure: &Measure) -> bool {
+    fn remember_facts(&mut self, measure: &Measure) -> bool {
         let Measure { host, run, timestamp_ms, .. } = measure;
         let Some(system) = measure.system.as_ref().filter(|_| self.can_change) else {
             // The facts do not apply to a script's sample, or to another run of the tracker.

@@ -16,8 +16,8 @@ mod hosts;
 mod labelling;
 mod processor;
 mod pump;
-mod rises;
 mod thresholds;
+mod urgency;
 
 pub use classify::classify;
 pub use command_line::CommandLine;

@@ -14,14 +14,14 @@ use crate::classify::classify_message;
 use crate::config::Settings;
 use crate::hosts::Hosts;
 use crate::labelling::Labeller;
-use crate::rises::Rises;
+use crate::urgency::UrgencyDetector;
 
 /// What to publish for one measure.
 pub(crate) enum Outcome {
     Analysis {
         message: Message,
         /// Whether it is published without waiting for a batch.
-        has_risen: bool,
+        is_urgent: bool,
     },
     /// This variant is boxed because it is rare and large.
     Rejected(Box<(Delivery, Rejection)>),
@@ -29,9 +29,9 @@ pub(crate) enum Outcome {
 
 impl Outcome {
     /// The topic of an analysis, and whether it is urgent.
-    pub(crate) fn topic_and_rise(&self) -> (Option<Topic>, bool) {
+    pub(crate) fn topic_and_urgency(&self) -> (Option<Topic>, bool) {
         match self {
-            Self::Analysis { message, has_risen } => (Some(message.topic.clone()), *has_risen),
+            Self::Analysis { message, is_urgent } => (Some(message.topic.clone()), *is_urgent),
             Self::Rejected(_) => (None, false),
         }
     }
@@ -43,7 +43,7 @@ pub(crate) struct Processor {
     reloaded_rules: watch::Receiver<ThresholdRules>,
     reloaded_hosts: Option<watch::Receiver<Hosts>>,
     labeller: Labeller,
-    rises: Rises,
+    urgency: UrgencyDetector,
     /// The age of samples on arrival.
     lag: metrics::Histogram,
 }
@@ -61,7 +61,7 @@ impl Processor {
             reloaded_rules,
             reloaded_hosts,
             labeller: Labeller::new(hosts.unwrap_or_default(), can_change),
-            rises: Rises::new(),
+            urgency: UrgencyDetector::new(),
             lag: metrics::lag(),
         }
     }
@@ -115,14 +115,14 @@ impl Processor {
                 .ok()
         });
         let (levels, body) = labelled.map_or_else(|| analysis(&received, &thresholds), Ok)?;
-        let has_risen = self.rises.note(&measure.host, &levels, &body);
+        let is_urgent = self.urgency.record(&measure.host, &levels, &body);
         let message = Message {
             topic: Topic::from(RoutingKey::new(measure.host.clone(), Kind::Analysis)),
             body: Bytes::from(body),
             timestamp_ms: measure.timestamp_ms,
             trace: span.next(),
         };
-        Ok(Outcome::Analysis { message, has_risen })
+        Ok(Outcome::Analysis { message, is_urgent })
     }
 }
 

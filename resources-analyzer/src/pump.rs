@@ -108,10 +108,10 @@ pub async fn run_reloading(
                 while let Some(delivery) = next {
                     let receipt = delivery.receipt;
                     let outcome = processor.process(delivery, &mut rejections);
-                    let (topic, has_risen) = outcome.topic_and_rise();
+                    let (topic, is_urgent) = outcome.topic_and_urgency();
                     // Box the future, because it is large and the set moves its futures.
                     let publishing = Box::pin(publish(&publisher, outcome, receipt));
-                    batch.push(topic, publishing, has_risen);
+                    batch.push(topic, publishing, is_urgent);
                     begun = observe_since(&processing_time, begun);
                     let has_capacity = !batch.is_full() && in_flight.len() + batch.len() < window;
                     next = if has_capacity { measures.try_next() } else { None };

@@ -72,7 +72,8 @@ impl FileChanges {
     /// # Errors
     /// If a component of a path cannot be watched. The other components still are.
     pub fn watch(&mut self, files: &[PathBuf]) -> std::io::Result<()> {
-        let names: BTreeSet<PathBuf> = files.iter().flat_map(|file| way_to(file)).collect();
+        let names: BTreeSet<PathBuf> =
+            files.iter().flat_map(|file| resolution_path(file)).collect();
         let dirs = names.iter().filter_map(|name| name.parent());
         // Watch the file too: its directory gets no events if the file is bind-mounted alone, as
         // into a container.
@@ -82,7 +83,7 @@ impl FileChanges {
         self.seen.get_or_insert_with(|| self.unfinished.subscribe());
         let unfinished = self.unfinished.clone();
         let mut watch = FileWatch::with_events(move |event| {
-            unfinished.send_if_modified(|unfinished| note(event, &relevant, unfinished));
+            unfinished.send_if_modified(|unfinished| record_event(event, &relevant, unfinished));
         })?;
         let failures: Vec<_> = watched.iter().filter_map(|path| watch.add(path).err()).collect();
         self.watch = Some(watch);
@@ -118,7 +119,7 @@ impl FileChanges {
 }
 
 /// Updates `unfinished`, the files that are being written. Returns whether `event` is a change.
-fn note(
+fn record_event(
     event: Option<Event>,
     relevant: &BTreeSet<PathBuf>,
     unfinished: &mut BTreeSet<PathBuf>,
@@ -144,10 +145,10 @@ fn note(
 
 /// The paths that determine what `file` resolves to: each symbolic link along the way, and then the
 /// file itself or the first component that does not exist.
-fn way_to(file: &Path) -> Vec<PathBuf> {
+fn resolution_path(file: &Path) -> Vec<PathBuf> {
     let mut rest = std::path::absolute(file).unwrap_or_else(|_| file.to_owned());
-    let (mut way, mut reached) = (Vec::new(), PathBuf::new());
-    while way.len() < MAX_LINKS {
+    let (mut path_names, mut reached) = (Vec::new(), PathBuf::new());
+    while path_names.len() < MAX_LINKS {
         let mut components = rest.components();
         match components.next() {
             None => break,
@@ -157,13 +158,13 @@ fn way_to(file: &Path) -> Vec<PathBuf> {
         }
         rest = components.as_path().to_owned();
         if let Ok(target) = reached.read_link() {
-            way.push(reached.clone());
+            path_names.push(reached.clone());
             reached.pop();
             rest = target.join(rest);
         } else if !reached.exists() {
             break;
         }
     }
-    way.push(reached);
-    way
+    path_names.push(reached);
+    path_names
 }

@@ -101,7 +101,7 @@ impl Source {
         if self.path.metadata().is_ok_and(|found| !found.is_file()) {
             return Ok(watch::channel(self.read(&format)?).1);
         }
-        let mut follower = Follower {
+        let mut reloader = Reloader {
             source: self,
             format,
             changes: FileChanges::default(),
@@ -112,8 +112,8 @@ impl Source {
             effect: String::new(),
             listed_error: ListedError::default(),
         };
-        let (sender, settings) = watch::channel(follower.start()?);
-        tokio::spawn(follower.run(sender, hangups));
+        let (sender, settings) = watch::channel(reloader.start()?);
+        tokio::spawn(reloader.run(sender, hangups));
         Ok(settings)
     }
 
@@ -166,14 +166,14 @@ fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
 }
 
 /// A file that was loaded without an error.
-struct Good<T> {
+struct Loaded<T> {
     settings: T,
     text: String,
     /// The hash of the text and of the files that it names.
     fingerprint: u64,
 }
 
-struct Follower<F> {
+struct Reloader<F> {
     source: Source,
     format: F,
     changes: FileChanges,
@@ -190,13 +190,13 @@ struct Follower<F> {
     listed_error: ListedError,
 }
 
-impl<F: Format> Follower<F> {
+impl<F: Format> Reloader<F> {
     fn start(&mut self) -> Result<F::Settings, Failure> {
         let copy = self.source.read_copy();
         // A deleted file must not reset the settings to their defaults at a restart.
         self.has_content = copy.as_deref().is_some_and(has_content);
         let failure = match self.load() {
-            Ok(good) => return Ok(self.accept(good)),
+            Ok(loaded_file) => return Ok(self.accept(loaded_file)),
             Err(failure) => failure,
         };
         let name = self.source.name();
@@ -244,13 +244,13 @@ impl<F: Format> Follower<F> {
             }
             let (kind, name) = (F::NAME, self.source.name());
             match loaded {
-                Ok(good) if self.active == Some(good.fingerprint) => {
+                Ok(loaded_file) if self.active == Some(loaded_file.fingerprint) => {
                     if self.listed_error.set(None) || is_asked {
                         tracing::info!("the {kind} in {name} are unchanged");
                     }
                 }
-                Ok(good) => {
-                    settings.send_replace(self.accept(good));
+                Ok(loaded_file) => {
+                    settings.send_replace(self.accept(loaded_file));
                     tracing::info!("reloaded the {kind} from {name}");
                 }
                 Err(failure) => self.report_error(&failure),
@@ -259,7 +259,7 @@ impl<F: Format> Follower<F> {
     }
 
     /// Watches before reading, so that no change is missed.
-    fn load(&mut self) -> Result<Good<F::Settings>, Failure> {
+    fn load(&mut self) -> Result<Loaded<F::Settings>, Failure> {
         self.watch();
         if self.has_content && self.source.is_absent() {
             return Err(Failure::settings(format_args!(
@@ -284,7 +284,7 @@ impl<F: Format> Follower<F> {
             bytes.extend(std::fs::read(file).unwrap_or_default());
         }
         let settings = self.format.parse(&self.source.name(), &text)?;
-        Ok(Good { settings, text, fingerprint: fingerprint(&bytes) })
+        Ok(Loaded { settings, text, fingerprint: fingerprint(&bytes) })
     }
 
     fn watch(&mut self) {
@@ -292,13 +292,13 @@ impl<F: Format> Follower<F> {
         self.watch_error = self.changes.watch(&files).err();
     }
 
-    fn accept(&mut self, good: Good<F::Settings>) -> F::Settings {
-        self.source.write_copy(&good.text);
-        self.active = Some(good.fingerprint);
-        self.has_content = has_content(&good.text);
+    fn accept(&mut self, loaded_file: Loaded<F::Settings>) -> F::Settings {
+        self.source.write_copy(&loaded_file.text);
+        self.active = Some(loaded_file.fingerprint);
+        self.has_content = has_content(&loaded_file.text);
         self.effect = previous_stay::<F>();
         self.listed_error.set(None);
-        good.settings
+        loaded_file.settings
     }
 
     fn report_error(&mut self, failure: &Failure) {

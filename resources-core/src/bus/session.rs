@@ -359,7 +359,7 @@ async fn run_session<C: Connector>(
     let error = tokio::select! {
         biased;
         () = link.closing.cancelled() => None,
-        error = follow_events(C::events(&connection), link, survives_refused_requests) => Some(error),
+        error = watch_events(C::events(&connection), link, survives_refused_requests) => Some(error),
         error = worker.run(&connection, link) => Some(error),
         never = link.log_up_when_it_lasts() => match never {},
     };
@@ -374,7 +374,7 @@ async fn run_session<C: Connector>(
 }
 
 /// Updates the link's state from the broker's events, and returns why the connection broke.
-async fn follow_events(
+async fn watch_events(
     events: impl Stream<Item = Event>,
     link: &LinkStatus,
     survives_refused_requests: bool,

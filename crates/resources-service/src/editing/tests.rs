@@ -98,7 +98,7 @@ fn edit(path: &str, value: Value) -> Edit {
     Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }
 }
 
-fn follow_in(root: &Path) -> watch::Receiver<Hooks> {
+fn watch_in(root: &Path) -> watch::Receiver<Hooks> {
     let dir = SettingsDir { settings_dir: Some(root.join("settings")) };
     follow(HooksFile, Some(Source::new(root.join("own.toml"))), &dir).unwrap()
 }
@@ -107,7 +107,7 @@ impl Service {
     fn start(operator: &str) -> Self {
         let root = tempfile::tempdir().unwrap();
         fs::write(root.path().join("own.toml"), operator).unwrap();
-        Self { settings: follow_in(root.path()), root }
+        Self { settings: watch_in(root.path()), root }
     }
 
     fn dir(&self) -> PathBuf {
@@ -174,7 +174,7 @@ async fn a_change_is_in_force_with_its_answer_and_leaves_the_operators_file_alon
     assert_eq!((service.limit("cpu"), service.state().page), (Some(90), json!({})));
 
     service.undo(2).await.unwrap();
-    assert_eq!(follow_in(service.root.path()).borrow().limit["cpu"], 70, "after a restart");
+    assert_eq!(watch_in(service.root.path()).borrow().limit["cpu"], 70, "after a restart");
 }
 
 #[tokio::test]
@@ -348,7 +348,7 @@ async fn each_file_is_followed_while_the_other_has_a_mistake() {
 #[tokio::test]
 async fn services_that_share_a_folder_make_a_change_once_and_all_follow_it() {
     let mut service = Service::start("");
-    let mut second = follow_in(service.root.path());
+    let mut second = watch_in(service.root.path());
     service.set("limit.cpu", json!(70)).await.unwrap();
     for settings in [&mut service.settings, &mut second] {
         settings.wait_for(|hooks| hooks.limit.contains_key("cpu")).await.unwrap();
@@ -420,7 +420,7 @@ fn restarted(root: TempDir, dashboard: &str) -> Service {
     fs::create_dir_all(root.path().join("settings/rules")).unwrap();
     fs::write(root.path().join("settings/rules/rules.toml"), dashboard).unwrap();
     fs::write(root.path().join("own.toml"), "").unwrap();
-    Service { settings: follow_in(root.path()), root }
+    Service { settings: watch_in(root.path()), root }
 }
 
 #[tokio::test]

@@ -96,8 +96,9 @@ impl Connection {
             requests: Mutex::default(),
             ended: watch::Sender::new(None),
         });
-        let (name, noting) = (format!("{} {purpose}", config.application), Arc::clone(&state));
-        let client = log_in(&access, &name, move |event| noting.note(event)).await?;
+        let (name, shared_state) =
+            (format!("{} {purpose}", config.application), Arc::clone(&state));
+        let client = log_in(&access, &name, move |event| shared_state.handle_event(event)).await?;
         let inbox = state.new_inbox();
         let replies = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
         let dispatcher =
@@ -276,11 +277,11 @@ impl State {
         self.end(connection_ended());
     }
 
-    fn note(&self, event: Event) {
+    fn handle_event(&self, event: Event) {
         match event {
             Event::Disconnected | Event::Closed => self.end(connection_ended()),
             Event::ServerError(ServerError::AuthorizationViolation) => self.end(refused_login()),
-            Event::ServerError(ServerError::Other(message)) => self.note_error(&message),
+            Event::ServerError(ServerError::Other(message)) => self.handle_server_error(&message),
             Event::SlowConsumer(_) => {
                 self.end(SessionError::unreachable("messages arrived faster than they were read"));
             }
@@ -290,7 +291,7 @@ impl State {
 
     /// Handles an error message from the server. After a permission violation the server keeps the
     /// connection open, and names only the subject.
-    fn note_error(&self, message: &str) {
+    fn handle_server_error(&self, message: &str) {
         let subject_after = |start: &str| {
             let rest = message.strip_prefix("Permissions Violation for ")?.strip_prefix(start)?;
             rest.strip_prefix(" to \"")?.split_once('"').map(|(subject, _)| subject)

@@ -227,7 +227,7 @@ impl ConsumeWorker {
     fn tick(&mut self, period: Duration) -> Result<(), SessionError> {
         let buffer = self.shared.buffer();
         self.replies.extend(buffer.unacknowledged().map(|reply| (reply.clone(), IN_PROGRESS)));
-        self.pulls.iter_mut().try_for_each(|pull| pull.pass(period))
+        self.pulls.iter_mut().try_for_each(|pull| pull.advance(period))
     }
 
     async fn send_due(&mut self, connection: &Connection) -> Result<(), SessionError> {

@@ -43,7 +43,7 @@ pub(super) struct Pull {
     /// Messages that were asked for and have not arrived.
     requested: usize,
     /// Messages that have arrived and are not released.
-    held: usize,
+    unreleased: usize,
     has_heartbeats: bool,
     idle_for: Duration,
 }
@@ -77,7 +77,7 @@ impl Pull {
             messages,
             prefetch,
             requested: 0,
-            held: 0,
+            unreleased: 0,
             has_heartbeats: connection.is_in_cluster(),
             idle_for: Duration::ZERO,
         })
@@ -86,7 +86,7 @@ impl Pull {
     /// Requests more messages once an eighth of the window is free, or as soon as any of it is free
     /// if no request is open.
     pub(super) async fn request(&mut self, connection: &Connection) -> Result<(), SessionError> {
-        let window = self.prefetch.saturating_sub(self.held).min(MAX_REQUESTED);
+        let window = self.prefetch.saturating_sub(self.unreleased).min(MAX_REQUESTED);
         let batch = window.saturating_sub(self.requested);
         if batch == 0 || (self.requested > 0 && batch < self.prefetch.min(MAX_REQUESTED) / 8) {
             return Ok(());
@@ -103,7 +103,7 @@ impl Pull {
 
     /// Frees the share of one message in the prefetch.
     pub(super) const fn release(&mut self) {
-        self.held = self.held.saturating_sub(1);
+        self.unreleased = self.unreleased.saturating_sub(1);
     }
 
     /// Polls for the next message. `None` means a status message, after which a new request may be
@@ -119,29 +119,33 @@ impl Pull {
             // Only real messages have a reply subject. The status cannot tell, because a sender can
             // set one.
             let Some(reply) = message.reply.take() else {
-                return self.note(&message).map(|()| None);
+                return self.handle_status(&message).map(|()| None);
             };
             let Some((deliveries, sequence)) = numbers(&reply) else { return Ok(None) };
             self.requested = self.requested.saturating_sub(1);
-            self.held += 1;
+            self.unreleased += 1;
             Ok(Some(Pulled { message, reply, deliveries, sequence }))
         })
     }
 
-    fn note(&mut self, news: &Message) -> Result<(), SessionError> {
-        let undelivered = headers::get(news, UNDELIVERED).and_then(|text| text.parse().ok());
-        match (news.status, undelivered) {
+    fn handle_status(&mut self, status_message: &Message) -> Result<(), SessionError> {
+        let undelivered =
+            headers::get(status_message, UNDELIVERED).and_then(|text| text.parse().ok());
+        match (status_message.status, undelivered) {
             (None | Some(StatusCode::IDLE_HEARTBEAT), _) => Ok(()),
             (Some(StatusCode::TIMEOUT), Some(undelivered)) => {
                 self.requested = self.requested.saturating_sub(undelivered);
                 Ok(())
             }
-            _ => Err(self.ended(news.description.as_deref().unwrap_or("it does not exist"))),
+            _ => {
+                Err(self
+                    .ended(status_message.description.as_deref().unwrap_or("it does not exist")))
+            }
         }
     }
 
     /// Advances the consumer's timeout by `time`, and fails if it has expired.
-    pub(super) fn pass(&mut self, time: Duration) -> Result<(), SessionError> {
+    pub(super) fn advance(&mut self, time: Duration) -> Result<(), SessionError> {
         self.idle_for = if self.requested == 0 { Duration::ZERO } else { self.idle_for + time };
         let timeout = if self.has_heartbeats { HEARTBEAT_TIMEOUT } else { IDLE_TIMEOUT };
         if self.idle_for > timeout { Err(self.ended("it does not respond")) } else { Ok(()) }

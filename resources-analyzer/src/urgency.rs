@@ -9,21 +9,21 @@ use resources_core::contract::{HostName, Level, Levels};
 const SLOTS: usize = 1 << 16;
 
 #[derive(Debug)]
-pub(crate) struct Rises {
+pub(crate) struct UrgencyDetector {
     /// For each slot, how many resources were HIGH in the host's last analysis.
     high: Box<[u8]>,
     /// For each slot, a fingerprint of the states in the host's last list of checks.
     checks: Box<[u32]>,
 }
 
-impl Rises {
+impl UrgencyDetector {
     pub(crate) fn new() -> Self {
         Self { high: vec![0; SLOTS].into(), checks: vec![0; SLOTS].into() }
     }
 
     /// Records the `levels` and the `body` of an analysis. Returns whether more resources are HIGH
     /// than before, or a check has changed its state.
-    pub(crate) fn note(&mut self, host: &HostName, levels: &Levels, body: &[u8]) -> bool {
+    pub(crate) fn record(&mut self, host: &HostName, levels: &Levels, body: &[u8]) -> bool {
         let high = levels.resources.iter().filter(|resource| resource.level == Level::High);
         let high = u8::try_from(high.count()).unwrap_or(u8::MAX);
         let [low, next, ..] = fingerprint(host.as_str().as_bytes()).to_le_bytes();
@@ -57,18 +57,19 @@ mod tests {
 
     #[test]
     fn only_the_first_high_analysis_of_a_host_is_a_rise() {
-        let mut rises = Rises::new();
+        let mut urgency = UrgencyDetector::new();
         let samples = [("a", 5.0), ("a", 99.0), ("a", 99.0), ("b", 99.0), ("a", 5.0), ("a", 80.0)];
-        let noted = samples.map(|(host, cpu)| {
+        let urgent = samples.map(|(host, cpu)| {
             let measure = Measure::new(host.parse().unwrap(), 0, cpu);
-            rises.note(&measure.host, &classify(&measure, &ThresholdRules::default()), b"{}")
+            urgency.record(&measure.host, &classify(&measure, &ThresholdRules::default()), b"{}")
         });
-        assert_eq!(noted, [false, true, false, true, false, true]);
+        assert_eq!(urgent, [false, true, false, true, false, true]);
     }
 
     #[test]
     fn a_check_that_changes_its_state_is_a_rise() {
-        let (mut rises, measure) = (Rises::new(), Measure::new("a".parse().unwrap(), 0, 1.0));
+        let (mut urgency, measure) =
+            (UrgencyDetector::new(), Measure::new("a".parse().unwrap(), 0, 1.0));
         let levels = classify(&measure, &ThresholdRules::default());
         let samples = [
             ("check", "ok"),
@@ -77,11 +78,11 @@ mod tests {
             ("check", "ok"),
             ("check", "failed"),
         ];
-        let noted = samples.map(|(kind, state)| {
+        let urgent = samples.map(|(kind, state)| {
             let mut list = List::new(kind, 1_000);
             list.items.push(serde_json::from_value(json!({"name": "a", "state": state})).unwrap());
-            rises.note(&measure.host, &levels, &serde_json::to_vec(&[list]).unwrap())
+            urgency.record(&measure.host, &levels, &serde_json::to_vec(&[list]).unwrap())
         });
-        assert_eq!(noted, [true, false, false, false, true]);
+        assert_eq!(urgent, [true, false, false, false, true]);
     }
 }
