@@ -91,7 +91,7 @@ fn secrets_in(value: &str) -> Vec<&str> {
     if value.starts_with(['{', '[']) || (is_like_path(value) && value.starts_with(['/', '.'])) {
         return Vec::new();
     }
-    let mut secrets: Vec<&str> = login(value).into_iter().collect();
+    let mut secrets: Vec<&str> = credentials(value).into_iter().collect();
     if let Some((_, address)) = value.split_once("://") {
         // The path and the query of a webhook URL are its password.
         let host_on = address.rsplit('@').next().unwrap_or(address);
@@ -104,17 +104,18 @@ fn secrets_in(value: &str) -> Vec<&str> {
 }
 
 /// The credentials in a URL, even in one that lacks its scheme. An email address has none.
-fn login(value: &str) -> Option<&str> {
+fn credentials(value: &str) -> Option<&str> {
     let (before, host) = value.rsplit_once('@')?;
-    let login = match before.split_once("://") {
-        Some((_, login)) => login,
+    let credentials = match before.split_once("://") {
+        Some((_, credentials)) => credentials,
         None => {
             let user = before.split(':').next().unwrap_or(before);
-            let is_login = !user.contains('=') && (before.contains(':') || host.contains(':'));
-            is_login.then_some(before)?
+            let are_credentials =
+                !user.contains('=') && (before.contains(':') || host.contains(':'));
+            are_credentials.then_some(before)?
         }
     };
-    Some(login).filter(|login| !login.is_empty())
+    Some(credentials).filter(|credentials| !credentials.is_empty())
 }
 
 fn is_like_token(word: &str) -> bool {
@@ -216,9 +217,9 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
     let is_broker = BROKER_SCHEMES.contains(&scheme);
     // A broker's password may contain an unescaped slash.
     let authority = if is_broker { address } else { address.split('/').next().unwrap_or(address) };
-    let has_login = authority.contains('@');
+    let has_credentials = authority.contains('@');
     if !["FILE", "PATH", "DIR", "FOLDER"].iter().any(|path| kind.contains(path)) {
-        let is_misplaced = has_login && !TAKES_URL.contains(&kind);
+        let is_misplaced = has_credentials && !TAKES_URL.contains(&kind);
         return is_misplaced.then_some(
             "has a URL with a secret, which is not shown; the broker URL belongs in --broker-url \
              (RESOURCES_BROKER_URL), and a notification URL in the rules file",
@@ -228,9 +229,9 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
     if Path::new(value).try_exists().unwrap_or_else(|_| is_like_path(value)) {
         return None;
     }
-    let lacks_only_scheme =
-        !value.contains(['/', '\\']) && login(value).is_some_and(|login| login.contains(':'));
-    if has_login || lacks_only_scheme || !matches!(scheme, "" | "file") {
+    let lacks_only_scheme = !value.contains(['/', '\\'])
+        && credentials(value).is_some_and(|credentials| credentials.contains(':'));
+    if has_credentials || lacks_only_scheme || !matches!(scheme, "" | "file") {
         return Some(
             "takes a path, but has a URL, which is not shown; give the path of a file, or move \
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
@@ -242,7 +243,7 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
         // People mistake `--users` for the flag that takes a user's token.
         || name == "users" && !value.contains(['/', '\\', '.']) && is_like_token(value)
         || holds_secret
-            && (!is_like_path(value) || login(value).is_some() && !value.starts_with('/'));
+            && (!is_like_path(value) || credentials(value).is_some() && !value.starts_with('/'));
     is_secret.then_some(
         "names no file that exists; its value is not shown, as it may be a secret: write the \
          secret into a file, and give the path of that file",

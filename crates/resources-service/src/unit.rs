@@ -280,7 +280,7 @@ fn is_closed_to(process: u32, file: &Path) -> bool {
     file.ancestors().any(|part| {
         let seen = format!("{root}{}", part.display());
         let Ok(found) = fs::metadata(&seen) else { return true };
-        let rights = match found.mode() {
+        let permissions = match found.mode() {
             mode if users.contains(&found.uid()) => mode >> 6,
             mode if groups.contains(&found.gid()) => mode >> 3,
             mode => mode,
@@ -288,7 +288,7 @@ fn is_closed_to(process: u32, file: &Path) -> bool {
         let needed = if found.is_dir() { 0o1 } else { 0o4 };
         // An access control list may grant further permissions, as it does for credentials.
         let list = rustix::fs::getxattr(&*seen, "system.posix_acl_access", &mut [0_u8; 0][..]);
-        rights & needed == 0 && list.is_err() && !users.contains(&0)
+        permissions & needed == 0 && list.is_err() && !users.contains(&0)
     })
 }
 

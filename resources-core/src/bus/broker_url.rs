@@ -63,7 +63,7 @@ pub struct ServerUrl {
     pub(crate) vhost: String,
     pub(crate) heartbeat_seconds: u16,
     pub(crate) frame_max_bytes: u32,
-    pub(crate) external_login: bool,
+    pub(crate) uses_external_auth: bool,
     // NATS only.
     /// The subject prefix for replies, if it overrides the one derived from the user name.
     pub(crate) inbox: Option<String>,
@@ -210,7 +210,7 @@ impl ServerUrl {
             vhost,
             heartbeat_seconds: DEFAULT_HEARTBEAT_SECONDS,
             frame_max_bytes: MIN_FRAME_MAX_BYTES,
-            external_login: false,
+            uses_external_auth: false,
             inbox: None,
             replicas: None,
         };
@@ -244,14 +244,14 @@ impl ServerUrl {
     }
 
     /// Whether `other` has the same broker and connection settings, apart from its credentials.
-    pub(super) fn differs_only_in_login(&self, other: &Self) -> bool {
+    pub(super) fn differs_only_in_credentials(&self, other: &Self) -> bool {
         let Self { username, password, .. } = self.clone();
         *self == Self { username, password, ..other.clone() }
     }
 
     pub(super) fn user(&self) -> Option<&str> {
         let has_user = match self.protocol {
-            Protocol::Amqp => !self.external_login,
+            Protocol::Amqp => !self.uses_external_auth,
             Protocol::Nats => !self.username.is_empty(),
         };
         has_user.then_some(&self.username)
@@ -326,8 +326,8 @@ impl ServerUrl {
                 _ => return invalid("frame_max: give bytes from 8192 to 1048576"),
             },
             "auth_mechanism" => match value.to_ascii_lowercase().as_str() {
-                "plain" => self.external_login = false,
-                "external" => self.external_login = true,
+                "plain" => self.uses_external_auth = false,
+                "external" => self.uses_external_auth = true,
                 _ => return invalid("auth_mechanism: use plain or external"),
             },
             _ => {

@@ -16,7 +16,7 @@ use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
 #[derive(Debug, Clone, Default)]
 pub struct BusFiles {
     url: Option<PathBuf>,
-    authorities: Option<PathBuf>,
+    ca_file: Option<PathBuf>,
     /// Certificate chain and private key.
     identity: Option<(PathBuf, PathBuf)>,
     last: Arc<Mutex<LastRead>>,
@@ -33,17 +33,17 @@ struct LastRead {
 impl BusFiles {
     pub(super) fn new(
         url: Option<PathBuf>,
-        authorities: Option<PathBuf>,
+        ca_file: Option<PathBuf>,
         identity: Option<(PathBuf, PathBuf)>,
     ) -> Self {
-        Self { url, authorities, identity, last: Arc::default() }
+        Self { url, ca_file, identity, last: Arc::default() }
     }
 
     /// Forgets the paths that are pipes, such as a shell's `<(…)`, which can be read only once.
     pub(super) fn readable_again(self) -> Self {
         Self {
             url: self.url.filter(|path| path.is_file()),
-            authorities: self.authorities.filter(|path| path.is_file()),
+            ca_file: self.ca_file.filter(|path| path.is_file()),
             identity: self.identity.filter(|(chain, key)| chain.is_file() && key.is_file()),
             last: self.last,
         }
@@ -54,8 +54,8 @@ impl BusFiles {
         Ok(Some(BrokerUrl::parse(&read(path)?)?))
     }
 
-    pub(super) fn read_authorities(&self) -> Result<Option<String>, BusSettingsError> {
-        self.authorities.as_deref().map(read_certificates).transpose()
+    pub(super) fn read_ca_certificates(&self) -> Result<Option<String>, BusSettingsError> {
+        self.ca_file.as_deref().map(read_certificates).transpose()
     }
 
     pub(super) fn read_identity(&self) -> Result<Option<Identity>, BusSettingsError> {
@@ -69,7 +69,7 @@ impl BusFiles {
     pub(super) async fn access(&self, url: &ServerUrl, tls: &TlsFiles) -> Access {
         let at_start = || Access { url: url.clone(), tls: tls.clone() };
         let last = lock(&self.last).access.clone().unwrap_or_else(at_start);
-        if self.url.is_none() && self.authorities.is_none() && self.identity.is_none() {
+        if self.url.is_none() && self.ca_file.is_none() && self.identity.is_none() {
             return last;
         }
         let (files, access) = (self.clone(), last.clone());
@@ -83,14 +83,14 @@ impl BusFiles {
         let mut problems = Vec::new();
         match self.read_url() {
             Ok(None) => {}
-            Ok(Some(BrokerUrl::Amqp(url))) if url.differs_only_in_login(&access.url) => {
+            Ok(Some(BrokerUrl::Amqp(url))) if url.differs_only_in_credentials(&access.url) => {
                 access.url = url;
             }
             // Don't switch brokers: the links that are up would stay with the old one.
             Ok(Some(url)) => problems.push(format!("{url} is another broker; restart to use it")),
             Err(error) => problems.push(error.to_string()),
         }
-        replace(&mut access.tls.authorities, self.read_authorities(), &mut problems);
+        replace(&mut access.tls.authorities, self.read_ca_certificates(), &mut problems);
         replace(&mut access.tls.identity, self.read_identity(), &mut problems);
         let problem = problems.join("; ");
         let logged = {

@@ -79,7 +79,7 @@ impl Connector for Nats {
     ) -> Result<Connection, SessionError> {
         let connection = Connection::open(&self.config, &self.url, purpose).await?;
         let may_declare = declare::declare(&connection, self.url.replicas).await?;
-        Ok(connection.with_right_to_declare(may_declare))
+        Ok(connection.with_may_declare(may_declare))
     }
 
     fn events(connection: &Connection) -> impl Stream<Item = Event> + Send {

@@ -122,8 +122,10 @@ impl BusArgs {
             Some(url) => url,
             None => BrokerUrl::parse(&self.broker_url)?,
         };
-        let tls =
-            TlsFiles { authorities: files.read_authorities()?, identity: files.read_identity()? };
+        let tls = TlsFiles {
+            authorities: files.read_ca_certificates()?,
+            identity: files.read_identity()?,
+        };
         if let Some(via) = url.server().and_then(|url| url.via.as_ref()) {
             super::relay::check(via, &tls).map_err(BrokerUrlError)?;
         }

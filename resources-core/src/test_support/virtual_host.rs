@@ -9,7 +9,7 @@ use super::{RabbitMq, unique_exchange};
 pub const SHARED_BROKER_DIRECTORY: &str = "RESOURCES_TEST_BROKER_FOLDER";
 
 /// RabbitMQ's module for users and permissions.
-const LOGINS: &str = "rabbit_auth_backend_internal";
+const AUTH_MODULE: &str = "rabbit_auth_backend_internal";
 
 /// The author of a change in the node's log.
 const ACTOR: &str = r#"<<"test">>"#;
@@ -33,7 +33,7 @@ impl VirtualHost {
         let name = unique_exchange();
         shared_node().evaluate(&format!("ok = rabbit_vhost:add({}, {ACTOR})", binary(&name)));
         let this = Self(name);
-        this.set_rights("guest", [".*"; 3]);
+        this.set_permissions("guest", [".*"; 3]);
         this
     }
 
@@ -49,10 +49,10 @@ impl VirtualHost {
 
     /// Creates a user with a unique name, the password `secret`, and these permissions to
     /// configure, write and read. Returns the name.
-    pub fn add_user(&self, rights: [&str; 3]) -> String {
+    pub fn add_user(&self, permissions: [&str; 3]) -> String {
         let user = unique_exchange();
         shared_node().add_user(&user, "secret");
-        self.set_rights(&user, rights);
+        self.set_permissions(&user, permissions);
         user
     }
 
@@ -68,7 +68,7 @@ impl VirtualHost {
         count.parse().expect("a number")
     }
 
-    fn set_rights(&self, user: &str, [configure, write, read]: [&str; 3]) {
+    fn set_permissions(&self, user: &str, [configure, write, read]: [&str; 3]) {
         self.ctl(&["set_permissions", user, configure, write, read]);
     }
 
@@ -84,7 +84,8 @@ impl VirtualHost {
         {
             let words = [*user, &self.0].into_iter().chain(rest.iter().copied());
             let words = words.map(binary).collect::<Vec<_>>().join(", ");
-            return shared_node().evaluate(&format!("ok = {LOGINS}:{command}({words}, {ACTOR})"));
+            return shared_node()
+                .evaluate(&format!("ok = {AUTH_MODULE}:{command}({words}, {ACTOR})"));
         }
         shared_node().ctl(&[&["-p", &self.0], arguments].concat())
     }

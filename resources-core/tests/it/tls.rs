@@ -12,22 +12,19 @@ use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{RabbitMq, ServerTls, bus_config, in_time, open_bus};
 
 /// A new certificate authority for one test.
-pub(crate) fn authority() -> CertifiedIssuer<'static, KeyPair> {
+pub(crate) fn ca() -> CertifiedIssuer<'static, KeyPair> {
     let mut params = CertificateParams::new(Vec::<String>::new()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap()
 }
 
-/// A certificate and its key for `name`, signed by `authority`.
-pub(crate) fn signed(
-    authority: &CertifiedIssuer<'static, KeyPair>,
-    name: &str,
-) -> (String, String) {
+/// A certificate and its key for `name`, signed by `ca`.
+pub(crate) fn signed(ca: &CertifiedIssuer<'static, KeyPair>, name: &str) -> (String, String) {
     let key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::new(vec![name.to_owned()]).unwrap();
     // The name must differ from the CA's, or the certificate would count as self-signed.
     params.distinguished_name.push(DnType::CommonName, name);
-    let certificate = params.signed_by(&key, authority).unwrap();
+    let certificate = params.signed_by(&key, ca).unwrap();
     (certificate.pem(), key.serialize_pem())
 }
 
@@ -40,9 +37,9 @@ async fn why_down(bus: &Bus) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_broker_is_trusted_by_its_authority_only() {
-    let authority = authority();
-    let (chain, key) = signed(&authority, "localhost");
-    let broker = RabbitMq::start_with_tls(&ServerTls { authority: authority.pem(), chain, key });
+    let ca = ca();
+    let (chain, key) = signed(&ca, "localhost");
+    let broker = RabbitMq::start_with_tls(&ServerTls { authority: ca.pem(), chain, key });
 
     // The system does not trust the test's CA.
     let untrusting = open_bus(&broker.tls_url(), "resources");
@@ -50,10 +47,10 @@ async fn a_broker_is_trusted_by_its_authority_only() {
     assert!(reason.contains("certificate"), "{reason}");
     untrusting.close().await;
 
-    let (client_chain, client_key) = signed(&authority, "tracker");
+    let (client_chain, client_key) = signed(&ca, "tracker");
     let mut config = bus_config(&broker.tls_url(), "resources");
     config.tls = TlsFiles {
-        authorities: Some(authority.pem()),
+        authorities: Some(ca.pem()),
         identity: Some((client_chain.into_bytes(), client_key.into_bytes())),
     };
     let bus = Bus::open(config);
@@ -71,13 +68,13 @@ async fn a_broker_is_trusted_by_its_authority_only() {
     assert_eq!(delivery.body, message.body);
     bus.close().await;
 
-    a_new_authority_needs_no_restart(&broker, &authority.pem()).await;
+    a_new_authority_needs_no_restart(&broker, &ca.pem()).await;
 }
 
 async fn a_new_authority_needs_no_restart(broker: &RabbitMq, pem: &str) {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("authority.pem");
-    std::fs::write(&file, authority().pem()).unwrap();
+    std::fs::write(&file, ca().pem()).unwrap();
     let args = BusArgs {
         broker_url: broker.tls_url(),
         broker_url_file: None,

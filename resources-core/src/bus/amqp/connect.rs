@@ -272,7 +272,7 @@ fn uri(url: &ServerUrl) -> AMQPUri {
             channel_max: None,
             heartbeat: Some(url.heartbeat_seconds),
             connection_timeout: None,
-            auth_mechanism: Some(if url.external_login {
+            auth_mechanism: Some(if url.uses_external_auth {
                 SASLMechanism::External
             } else {
                 SASLMechanism::Plain

@@ -111,7 +111,7 @@ impl Connection {
         Ok(Self { inner: Arc::new(inner), may_declare: false })
     }
 
-    pub(super) fn with_right_to_declare(self, may_declare: bool) -> Self {
+    pub(super) fn with_may_declare(self, may_declare: bool) -> Self {
         Self { may_declare, ..self }
     }
 
@@ -232,7 +232,7 @@ impl Connection {
 
 impl State {
     /// Describes the user for error messages.
-    fn login(&self) -> String {
+    fn describe_user(&self) -> String {
         self.user
             .as_ref()
             .map_or_else(|| "this user".to_owned(), |user| format!("the user `{user}`"))
@@ -299,16 +299,16 @@ impl State {
         if let Some(subject) = subject_after("Publish") {
             self.deny(subject);
         } else if let Some(subject) = subject_after("Subscription") {
-            let (login, inbox_prefix) = (self.login(), &self.inbox_prefix);
+            let (user, inbox_prefix) = (self.describe_user(), &self.inbox_prefix);
             self.end(SessionError::Refused(if subject.starts_with(inbox_prefix) {
                 format!(
-                    "{login} has no permission for its inbox, so nothing is confirmed or \
+                    "{user} has no permission for its inbox, so nothing is confirmed or \
                      delivered; allow it to subscribe to `{inbox_prefix}.>`, or name a prefix \
                      that it has in the URL: ?inbox=_INBOX"
                 )
             } else {
                 format!(
-                    "{login} has no permission to subscribe to `{subject}`; add it to its \
+                    "{user} has no permission to subscribe to `{subject}`; add it to its \
                          permissions"
                 )
             }));
@@ -335,7 +335,7 @@ impl State {
         let subject = if subject.starts_with("$JS.ACK.") { "$JS.ACK.>" } else { subject };
         format!(
             "{} has no permission to publish to `{subject}`; add it to its permissions",
-            self.login()
+            self.describe_user()
         )
     }
 

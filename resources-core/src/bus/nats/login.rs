@@ -50,8 +50,8 @@ pub fn inbox_prefix(user: &str) -> String {
 
 /// The inbox prefix for the user in `url`.
 pub(super) fn prefix_of(url: &ServerUrl) -> String {
-    let of_login = || url.user().map_or_else(|| "_INBOX".to_owned(), inbox_prefix);
-    url.inbox.clone().unwrap_or_else(of_login)
+    let derived = || url.user().map_or_else(|| "_INBOX".to_owned(), inbox_prefix);
+    url.inbox.clone().unwrap_or_else(derived)
 }
 
 /// Logs in at the first host that responds, as the client `name`. Hosts are tried in random order,
@@ -145,19 +145,24 @@ fn explain(message: &str) -> String {
 
 fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
     let Access { url, tls } = access;
-    let mut login = Auth::new();
+    let mut credentials = Auth::new();
     match url.user() {
         Some(user) => {
-            (login.username, login.password) = (Some(user.into()), Some(url.password.clone()));
+            (credentials.username, credentials.password) =
+                (Some(user.into()), Some(url.password.clone()));
         }
-        None => login.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
+        None => credentials.token = Some(url.password.clone()).filter(|token| !token.is_empty()),
     }
     // The library has no setting against reconnecting. It stops if it gets no credentials the
     // second time.
     let is_used = AtomicBool::new(false);
     let log_in_once = move |_| {
         let is_first = !is_used.swap(true, Ordering::Relaxed);
-        ready(if is_first { Ok(login.clone()) } else { Err(AuthError::new("the session is over")) })
+        ready(if is_first {
+            Ok(credentials.clone())
+        } else {
+            Err(AuthError::new("the session is over"))
+        })
     };
     let options = ConnectOptions::with_auth_callback(log_in_once)
         .max_reconnects(1)

@@ -43,12 +43,12 @@ impl Proxy {
         });
         let proxy = url.and_then(|url| {
             let name = url.host_str()?.trim_matches(['[', ']']).to_owned();
-            let login = format!("{}:{}", url.username(), url.password().unwrap_or_default());
-            let authorization = if login == ":" {
+            let credentials = format!("{}:{}", url.username(), url.password().unwrap_or_default());
+            let authorization = if credentials == ":" {
                 String::new()
             } else {
-                let login: Vec<u8> = percent_decode_str(&login).collect();
-                format!("Proxy-Authorization: Basic {}\r\n", STANDARD.encode(login))
+                let credentials: Vec<u8> = percent_decode_str(&credentials).collect();
+                format!("Proxy-Authorization: Basic {}\r\n", STANDARD.encode(credentials))
             };
             Some(Self {
                 host: Host { name, port: url.port().unwrap_or(USUAL_PORT) },

@@ -68,10 +68,9 @@ async fn files_are_read_again_and_one_that_cannot_be_used_changes_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let (url_file, ca_file) = (dir.path().join("url"), dir.path().join("ca"));
     let write = |path: &Path, text: &str| std::fs::write(path, text).unwrap();
-    let authority =
-        |body| format!("-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n");
+    let ca = |body| format!("-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n");
     write(&url_file, "amqps://anna:first@hub");
-    write(&ca_file, &authority("Zmlyc3Q="));
+    write(&ca_file, &ca("Zmlyc3Q="));
     let config = BusArgs {
         broker_url_file: Some(url_file.clone()),
         broker_ca_file: Some(ca_file.clone()),
@@ -90,10 +89,10 @@ async fn files_are_read_again_and_one_that_cannot_be_used_changes_nothing() {
         ("amqps://anna:third@hub", "?", "third", "dGhpcmQ="),
     ] {
         write(&url_file, url_text);
-        write(&ca_file, &authority(body));
+        write(&ca_file, &ca(body));
         let access = config.clone().files.access(url, &config.tls).await;
         assert_eq!(access.url.password, password, "{url_text}");
-        assert_eq!(access.tls.authorities, Some(authority(expected_body)), "{body}");
+        assert_eq!(access.tls.authorities, Some(ca(expected_body)), "{body}");
     }
     drop(dir);
     assert_eq!(config.files.access(url, &config.tls).await.url.password, "third");

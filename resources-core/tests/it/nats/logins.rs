@@ -6,7 +6,7 @@ use resources_core::test_support::{Nats, bus_config, in_time, open_bus};
 
 use super::{failure, refusal};
 use crate::bus_suite::{bodies, message, named, publish, subscribed};
-use crate::tls::{authority, signed};
+use crate::tls::{ca, signed};
 
 /// A server with the users of the documentation.
 fn documented_server() -> Nats {
@@ -110,26 +110,25 @@ async fn a_token_logs_in_and_a_wrong_one_is_not_shown() {
 
 #[tokio::test]
 async fn tls_needs_a_trusted_server_and_logs_in_by_certificate() {
-    let (authority, dir) = (authority(), tempfile::tempdir().unwrap());
-    let (chain, key) = signed(&authority, "localhost");
-    let files = [("ca_file", authority.pem()), ("cert_file", chain), ("key_file", key)].map(
-        |(name, pem)| {
+    let (ca, dir) = (ca(), tempfile::tempdir().unwrap());
+    let (chain, key) = signed(&ca, "localhost");
+    let files =
+        [("ca_file", ca.pem()), ("cert_file", chain), ("key_file", key)].map(|(name, pem)| {
             let file = dir.path().join(name);
             std::fs::write(&file, pem).unwrap();
             format!("{name}: {file:?}\n")
-        },
-    );
+        });
     let users = "authorization { users: [{ user: tracker }] }";
     let server = Nats::start_with(&format!(
         "tls {{ {} verify_and_map: true, timeout: 60 }}\n{users}",
         files.concat()
     ));
     let config_of = |scheme: &str, name: &str| {
-        let (chain, key) = signed(&authority, name);
+        let (chain, key) = signed(&ca, name);
         let identity = Some((chain.into_bytes(), key.into_bytes()));
         let mut config =
             bus_config(&format!("{scheme}://localhost:{}", server.port()), "resources");
-        config.tls = TlsFiles { authorities: Some(authority.pem()), identity };
+        config.tls = TlsFiles { authorities: Some(ca.pem()), identity };
         config
     };
 
