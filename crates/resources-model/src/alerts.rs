@@ -54,7 +54,7 @@ impl ActiveAlert for AlertMessage {
 pub struct ActiveAlerts<T> {
     active: HashMap<Box<str>, T>,
     /// The ids of the active alerts of each host that has any.
-    of_host: HashMap<HostName, Vec<Box<str>>>,
+    ids_by_host: HashMap<HostName, Vec<Box<str>>>,
     ended: HashSet<Arc<str>>,
     /// The ids in `ended`, oldest first.
     ended_in_order: VecDeque<Arc<str>>,
@@ -90,7 +90,7 @@ impl<T> Default for ActiveAlerts<T> {
     fn default() -> Self {
         Self {
             active: HashMap::new(),
-            of_host: HashMap::new(),
+            ids_by_host: HashMap::new(),
             ended: HashSet::new(),
             ended_in_order: VecDeque::new(),
         }
@@ -127,10 +127,10 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         self.insert_ended(id);
         let ended = self.active.remove(id)?;
         let host = ended.key().host;
-        if let Some(ids) = self.of_host.get_mut(host) {
+        if let Some(ids) = self.ids_by_host.get_mut(host) {
             ids.retain(|other| **other != *id);
             if ids.is_empty() {
-                self.of_host.remove(host);
+                self.ids_by_host.remove(host);
             }
         }
         Some(ended)
@@ -144,7 +144,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
             if self.is_full() {
                 return false;
             }
-            self.of_host.entry(host.clone()).or_default().push(id.into());
+            self.ids_by_host.entry(host.clone()).or_default().push(id.into());
         }
         self.active.insert(id.into(), alert);
         true
@@ -172,7 +172,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
     /// Removes the active alerts of `host` without ending them, so that the caller can
     /// [insert](Self::insert) them under the host's new name.
     pub fn take_of_host(&mut self, host: &HostName) -> Vec<T> {
-        let ids = self.of_host.remove(host).unwrap_or_default();
+        let ids = self.ids_by_host.remove(host).unwrap_or_default();
         ids.iter().filter_map(|id| self.active.remove(id)).collect()
     }
 
@@ -199,12 +199,12 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
 
     /// The active alerts of one host.
     pub fn of_host(&self, host: &HostName) -> impl Iterator<Item = &T> + use<'_, T> {
-        self.of_host.get(host).into_iter().flatten().filter_map(|id| self.active.get(id))
+        self.ids_by_host.get(host).into_iter().flatten().filter_map(|id| self.active.get(id))
     }
 
     /// Hosts that have active alerts, in no order.
     pub fn hosts(&self) -> impl Iterator<Item = &HostName> {
-        self.of_host.keys()
+        self.ids_by_host.keys()
     }
 
     /// How many alerts are active.

@@ -142,11 +142,11 @@ pub fn without_types(message: &str, table: &str) -> String {
         let rest = expected.strip_prefix(name)?;
         (!rest.starts_with(char::is_alphanumeric)).then(|| format!("{words}{rest}"))
     });
-    let of_struct = || {
+    let for_struct = || {
         let rest = expected.strip_prefix("struct ")?.trim_start_matches(char::is_alphanumeric);
         Some(format!("{table}{rest}"))
     };
-    match plain.or_else(of_struct) {
+    match plain.or_else(for_struct) {
         Some(expected) => format!("{found}, expected {expected}"),
         None => message.to_owned(),
     }

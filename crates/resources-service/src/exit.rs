@@ -40,7 +40,7 @@ impl Failure {
     /// after exit code 2.
     pub fn caused_by(error: &(dyn Error + 'static), reason: impl ToString) -> Self {
         let mut causes = std::iter::successors(Some(error), |error| (*error).source());
-        if causes.any(|cause| cause.downcast_ref().is_some_and(may_pass)) {
+        if causes.any(|cause| cause.downcast_ref().is_some_and(is_transient)) {
             Self::failed(reason)
         } else {
             Self::settings(reason)
@@ -49,7 +49,7 @@ impl Failure {
 }
 
 /// Whether the same operation may succeed later. An error about the path needs a person to fix it.
-fn may_pass(error: &io::Error) -> bool {
+fn is_transient(error: &io::Error) -> bool {
     use io::ErrorKind as Kind;
 
     let is_about_the_path = matches!(

@@ -82,7 +82,7 @@ pub fn parse<T>(
         let written = text.lines().nth(line - 1).unwrap_or_default();
         // Any quoted string on the line may be a secret under the wrong key.
         reason = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2)).hide(&reason);
-        if let Some(header) = right_header(written, &reason) {
+        if let Some(header) = corrected_header(written, &reason) {
             reason = format!("{reason}; write {header}");
         } else if let Some(sign) = typographic_sign(written) {
             reason = format!("{reason}; write plain quotes and spaces, not {sign:?}");
@@ -112,7 +112,7 @@ fn typographic_sign(line: &str) -> Option<char> {
 
 /// If `line` is a table header with a common error, suggests the correct header. The parser's own
 /// `reason` only describes the consequence.
-fn right_header(line: &str, reason: &str) -> Option<String> {
+fn corrected_header(line: &str, reason: &str) -> Option<String> {
     let name = line.trim().strip_prefix('[')?.split(']').next()?;
     if reason.ends_with("expected a list") && !name.starts_with('[') {
         return Some(format!("[[{name}]]"));
@@ -229,7 +229,7 @@ where
     T: Deserialize<'de>,
 {
     let disks = BTreeMap::<MountPoint, T>::deserialize(table)?;
-    Ok(disks.into_iter().map(|(mount_point, of_disk)| (mount_point.0, of_disk)).collect())
+    Ok(disks.into_iter().map(|(mount_point, value)| (mount_point.0, value)).collect())
 }
 
 #[cfg(test)]
@@ -293,7 +293,7 @@ mod tests {
             ("[[group]]", "unknown field `a`", None),
             ("a = 1", "invalid type: integer, expected a list", None),
         ] {
-            let header = right_header(line, reason).unwrap_or_default();
+            let header = corrected_header(line, reason).unwrap_or_default();
             assert!(header.starts_with(expected.unwrap_or_default()), "{line}: {header}");
             assert_eq!(header.is_empty(), expected.is_none(), "{line}: {header}");
         }

@@ -191,7 +191,7 @@ impl Unit {
     /// If the service lacks a permission, or its sandbox hides the file.
     pub fn check_readable(&self, file: &Path) -> Result<(), Failure> {
         let is_copied = self.credentials.values().any(|source| source == file);
-        if !is_copied && self.process.is_some_and(|process| is_closed_to(process, file)) {
+        if !is_copied && self.process.is_some_and(|process| is_unreadable_for(process, file)) {
             return Err(Failure::settings(format_args!(
                 "{} cannot read {}; make it readable for the service and keep it out of /home, \
                  /root and /tmp, or hand it over with LoadCredential=",
@@ -265,7 +265,7 @@ fn replace_process(_command: &mut Command) -> io::Error {
 
 /// Whether `process` is certainly unable to read `file`, which the current process can see.
 #[cfg(target_os = "linux")]
-fn is_closed_to(process: u32, file: &Path) -> bool {
+fn is_unreadable_for(process: u32, file: &Path) -> bool {
     use std::os::unix::fs::MetadataExt as _;
 
     let status = fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default();
@@ -293,7 +293,7 @@ fn is_closed_to(process: u32, file: &Path) -> bool {
 }
 
 #[cfg(not(target_os = "linux"))]
-fn is_closed_to(_process: u32, _file: &Path) -> bool {
+fn is_unreadable_for(_process: u32, _file: &Path) -> bool {
     false
 }
 

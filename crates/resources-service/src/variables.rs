@@ -35,15 +35,15 @@ fn corrected(
     let command = command.mut_args(|argument| {
         let value = argument.get_env().and_then(variable);
         let Some(text) = value.as_deref().and_then(OsStr::to_str) else { return argument };
-        let right = match argument.get_value_delimiter() {
+        let cleaned = match argument.get_value_delimiter() {
             Some(',') => list(text).join(","),
             _ => clean(text).to_owned(),
         };
-        if right == text && !text.is_empty() {
+        if cleaned == text && !text.is_empty() {
             return argument;
         }
-        if !right.is_empty() && !is_given(&argument, &line) {
-            flags.extend(flag(&argument, &right));
+        if !cleaned.is_empty() && !is_given(&argument, &line) {
+            flags.extend(flag(&argument, &cleaned));
         }
         argument.env(None::<&str>)
     });

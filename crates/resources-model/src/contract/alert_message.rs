@@ -162,8 +162,8 @@ impl AlertMessage {
     /// later: after the hold time for clearing, and after any backlog of samples.
     #[must_use]
     pub fn end_ms(&self) -> u64 {
-        let of_episode = self.progress().recurrence.and_then(|recurrence| recurrence.ended_ms);
-        of_episode.or(self.ended_ms).unwrap_or(self.timestamp_ms)
+        let episode_end_ms = self.progress().recurrence.and_then(|recurrence| recurrence.ended_ms);
+        episode_end_ms.or(self.ended_ms).unwrap_or(self.timestamp_ms)
     }
 
     /// Reads and checks a message received on routing key `key`.

@@ -3,7 +3,7 @@
 use super::AlertKind::{Failed, Filling, Flapping, Level, Missing, Unusual};
 use super::{AlertKind, AlertMessage};
 
-const OF_METRIC: &[AlertKind] = &[Level, Flapping, Unusual];
+const METRIC_KINDS: &[AlertKind] = &[Level, Flapping, Unusual];
 
 /// One form of an alert's `resource`. Filters and silences are validated against [`Self::ALL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,17 +40,17 @@ impl AlertResource {
     pub const ALL: &[Self] = {
         use ResourceScope::{Analysis, Checks, Host, Pipeline};
         &[
-            Self::new("cpu", "", OF_METRIC, Analysis),
-            Self::new("memory", "", OF_METRIC, Analysis),
-            Self::new("swap", "", OF_METRIC, Analysis),
+            Self::new("cpu", "", METRIC_KINDS, Analysis),
+            Self::new("memory", "", METRIC_KINDS, Analysis),
+            Self::new("swap", "", METRIC_KINDS, Analysis),
             Self::new("disk:", "/MOUNT", &[Level, Flapping, Filling, Unusual], Analysis),
-            Self::new("load", "", OF_METRIC, Host),
-            Self::new("iowait", "", OF_METRIC, Host),
-            Self::new("temperature", "", OF_METRIC, Host),
-            Self::new("inodes:", "/MOUNT", OF_METRIC, Host),
-            Self::new("temperature:", "SENSOR", OF_METRIC, Host),
-            Self::new("network:", "INTERFACE", OF_METRIC, Host),
-            Self::new("figure:", "NAME", OF_METRIC, Host),
+            Self::new("load", "", METRIC_KINDS, Host),
+            Self::new("iowait", "", METRIC_KINDS, Host),
+            Self::new("temperature", "", METRIC_KINDS, Host),
+            Self::new("inodes:", "/MOUNT", METRIC_KINDS, Host),
+            Self::new("temperature:", "SENSOR", METRIC_KINDS, Host),
+            Self::new("network:", "INTERFACE", METRIC_KINDS, Host),
+            Self::new("figure:", "NAME", METRIC_KINDS, Host),
             Self::new("service:", "UNIT.service", &[Failed], Host),
             Self::new(AlertMessage::UNKNOWN_LIST, "KIND", &[Failed], Host),
             Self::new("event:", "NAME", &[Missing], Host),

@@ -93,20 +93,20 @@ impl Analysis {
             Err(Rejection::Malformed(_)) => {}
             outcome => return outcome.map(|analysis| (analysis, body.clone())),
         }
-        let outline: Outline = object(body)?;
+        let minimal: MinimalAnalysis = object(body)?;
         let mut missing = Map::new();
-        if outline.host.is_none() {
+        if minimal.host.is_none() {
             let host = host_of(key, Kind::Analysis, body)?;
             missing.insert("host".to_owned(), host.as_str().into());
         }
-        if outline.timestamp_ms.is_none() {
+        if minimal.timestamp_ms.is_none() {
             missing.insert("timestamp_ms".to_owned(), received_ms.into());
         }
-        if outline.level.is_none() {
-            missing.insert("level".to_owned(), json!(outline.cpu_result));
+        if minimal.level.is_none() {
+            missing.insert("level".to_owned(), json!(minimal.cpu_result));
         }
         let body = joined(&missing, body)?;
-        let analysis = if outline.cpu_percentage.is_some() {
+        let analysis = if minimal.cpu_percentage.is_some() {
             Self::decode(key, &body)?
         } else {
             // The placeholder only satisfies the parser, because JSON has no NaN.
@@ -132,7 +132,7 @@ impl Analysis {
 
 /// The fields of a minimal analysis. Only `cpu_result` is required.
 #[derive(Deserialize)]
-struct Outline {
+struct MinimalAnalysis {
     #[serde(default, deserialize_with = "not_null")]
     host: Option<HostName>,
     #[serde(default, deserialize_with = "not_null")]

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use super::decode::{host_of, readable, same_host};
+use super::decode::{host_of, same_host, try_object};
 use super::earlier::{self, Skipped};
 use super::fields::{Fields, WithFields};
 use super::{
@@ -53,7 +53,8 @@ impl AnalysisMessage {
     /// [`skipped`](Self::skipped).
     pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
         let host = host_of(key, Kind::Analysis, body)?;
-        let Some(WithFields(analysis, fields)) = readable::<WithFields<'_, Analysis>>(body) else {
+        let Some(WithFields(analysis, fields)) = try_object::<WithFields<'_, Analysis>>(body)
+        else {
             // Parse again with the slower decoder, which explains the error.
             return Analysis::decode(key, body).map(|analysis| Self::completed(analysis, body));
         };
@@ -81,7 +82,7 @@ impl AnalysisMessage {
 
     /// Builds the message from the already decoded `newest` sample and the other fields of `body`.
     fn completed(newest: Analysis, body: &[u8]) -> Self {
-        let fields = readable::<WithFields<'_, serde::de::IgnoredAny>>(body);
+        let fields = try_object::<WithFields<'_, serde::de::IgnoredAny>>(body);
         Self::new(newest, &fields.map(|WithFields(_, fields)| fields).unwrap_or_default(), body)
     }
 
@@ -120,7 +121,7 @@ impl AnalysedSample {
         let sample_ms = fields.sample_interval_ms.value().filter(|ms| (1..=max_ms).contains(ms));
         Self {
             sample_interval_ms: sample_ms.or(analysis.interval_ms),
-            coverage: fields.coverage.value().map(Coverage::within_limits).unwrap_or_default(),
+            coverage: fields.coverage.value().map(Coverage::truncated).unwrap_or_default(),
             lists: List::all_of_field(fields.lists),
             analysis,
         }

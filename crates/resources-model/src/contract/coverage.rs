@@ -44,10 +44,10 @@ impl Coverage {
         let Some(Ok(Body { coverage })) = text.map(serde_json::from_str) else {
             return Self::default();
         };
-        coverage.within_limits()
+        coverage.truncated()
     }
 
-    pub(super) fn within_limits(self) -> Self {
+    pub(super) fn truncated(self) -> Self {
         let shortened = |source: Unreadable| Unreadable::new(source.code, source.name.as_deref());
         Self::new(self.unreadable.into_iter().map(shortened), self.shared_load)
     }

@@ -62,7 +62,7 @@ pub fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Rejection> {
 
 /// Like [`object`], but skips the slow search for the reason. It is for callers that have a
 /// fallback.
-pub(super) fn readable<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Option<T> {
+pub(super) fn try_object<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Option<T> {
     text_of_object(body).ok().and_then(|text| serde_json::from_str(text).ok())
 }
 

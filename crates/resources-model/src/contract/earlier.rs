@@ -97,7 +97,7 @@ pub(super) fn read(
         };
         if let Err(reason) = taken {
             skipped
-                .get_or_insert_with(|| Skipped { count: 0, reason: of_entry(reason, i) })
+                .get_or_insert_with(|| Skipped { count: 0, reason: with_entry_path(reason, i) })
                 .count += 1;
         }
     }
@@ -140,13 +140,13 @@ fn take_incomplete(
     each: &mut impl FnMut(Measure, &Fields<'_>),
 ) -> Result<(), Rejection> {
     #[derive(serde::Deserialize)]
-    struct Outline {
+    struct RequiredFields {
         host: Option<IgnoredAny>,
         #[serde(rename = "timestamp_ms")]
         _timestamp_ms: IgnoredAny,
     }
     let mut body = entry.as_bytes().to_vec();
-    if object::<Outline>(&body)?.host.is_none() {
+    if object::<RequiredFields>(&body)?.host.is_none() {
         body = joined(&serde_json::json!({ "host": host }), &body)?;
     }
     object::<Measure>(&body)?;
@@ -155,7 +155,7 @@ fn take_incomplete(
 }
 
 /// Prefixes `reason` with the path of the entry, `earlier[i]`.
-fn of_entry(reason: Rejection, i: usize) -> Rejection {
+fn with_entry_path(reason: Rejection, i: usize) -> Rejection {
     match reason {
         Rejection::OutOfRange { field, value, allowed } => {
             Rejection::OutOfRange { field: format!("earlier[{i}].{field}"), value, allowed }

@@ -28,7 +28,7 @@ pub(super) enum Field<'a> {
     Absent,
     Once(&'a str),
     /// The field occurs twice, or its object cannot be parsed.
-    Wrong,
+    Invalid,
 }
 
 impl<'a> Field<'a> {
@@ -88,7 +88,7 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Rest<'_, 'de, A> {
             };
             if let Some(json) = self.object.next_value::<Option<&RawValue>>()? {
                 let is_first = matches!(field, Field::Absent);
-                *field = if is_first { Field::Once(json.get()) } else { Field::Wrong };
+                *field = if is_first { Field::Once(json.get()) } else { Field::Invalid };
             }
         }
         Ok(None)

@@ -189,7 +189,7 @@ impl List {
         let text = std::str::from_utf8(body).ok().filter(|text| text.contains("\"lists\""));
         Self::all_of_field(match text.map(serde_json::from_str) {
             Some(Ok(WithFields(IgnoredAny, fields))) => fields.lists,
-            Some(Err(_)) => Field::Wrong,
+            Some(Err(_)) => Field::Invalid,
             None => Field::Absent,
         })
     }
@@ -220,7 +220,7 @@ impl List {
 
     fn received(json: &str) -> Self {
         #[derive(Deserialize)]
-        struct Outline {
+        struct KindOnly {
             kind: Box<str>,
         }
         let read = object::<Self>(json.as_bytes()).and_then(|mut list| {
@@ -231,7 +231,7 @@ impl List {
             Ok(list)
         });
         read.unwrap_or_else(|reason| match object(json.as_bytes()) {
-            Ok(Outline { kind }) if Self::validate_kind(&kind).is_ok() => {
+            Ok(KindOnly { kind }) if Self::validate_kind(&kind).is_ok() => {
                 Self::new(&kind, INVALID_PERIOD_MS).with_error(&reason.to_string())
             }
             _ => Self::invalid(&reason.to_string()),

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
-use super::decode::{host_of, malformed, not_null, object, readable, same_host};
+use super::decode::{host_of, malformed, not_null, object, same_host, try_object};
 use super::join::joined;
 use super::{HostName, Kind, Levels, List, MAX_BODY_BYTES, Measure, Rejection};
 
@@ -27,7 +27,7 @@ impl<'a> ReceivedMeasure<'a> {
     /// Says why the message does not follow the contract.
     pub fn decode(key: &str, body: &'a [u8], received_ms: u64) -> Result<Self, Rejection> {
         let host = host_of(key, Kind::Measure, body)?;
-        let (mut measure, mut body) = match readable::<Measure>(body) {
+        let (mut measure, mut body) = match try_object::<Measure>(body) {
             Some(measure) => (measure, Cow::Borrowed(body)),
             // Trackers send complete measures. Only the messages of other senders are parsed twice.
             None => {
@@ -40,7 +40,7 @@ impl<'a> ReceivedMeasure<'a> {
         };
         if !measure.has_usage() && measure.figures.is_empty() {
             // This fails with an error that names the missing field.
-            outline(&body)?;
+            parse_minimal(&body)?;
         }
         same_host(&measure.host, &host)?;
         let is_corrected = measure.snap_to_bounds();
@@ -100,7 +100,7 @@ fn with_shorter_lists(body: &[u8]) -> Result<Vec<u8>, Rejection> {
 
 /// The fields of a minimal measure. Only `cpu_percentage` is required.
 #[derive(Deserialize)]
-struct Outline {
+struct MinimalMeasure {
     #[serde(default, deserialize_with = "not_null")]
     host: Option<HostName>,
     #[serde(default, deserialize_with = "not_null")]
@@ -110,7 +110,7 @@ struct Outline {
 }
 
 /// Parses the fields that every measure needs, unless it has only custom metrics.
-fn outline(body: &[u8]) -> Result<Outline, Rejection> {
+fn parse_minimal(body: &[u8]) -> Result<MinimalMeasure, Rejection> {
     object(body).map_err(|rejection| match rejection {
         Rejection::Malformed(reason) if reason.starts_with("missing field") => {
             Rejection::Malformed(format!("{reason}; a measure has that, or a list `figures`"))
@@ -121,7 +121,7 @@ fn outline(body: &[u8]) -> Result<Outline, Rejection> {
 
 /// The fields of a minimal measure from a script. Only `figures` is required.
 #[derive(Deserialize)]
-struct OutlineOfScript {
+struct MinimalScriptMeasure {
     #[serde(default, deserialize_with = "not_null")]
     host: Option<HostName>,
     #[serde(default, deserialize_with = "not_null")]
@@ -133,8 +133,9 @@ struct OutlineOfScript {
 /// Adds a missing host and time to `body`, and removes any levels.
 fn completed(body: &[u8], host: &HostName, received_ms: u64) -> Result<Vec<u8>, Rejection> {
     let (given_host, given_ms) = match object(body) {
-        Ok(OutlineOfScript { host, timestamp_ms, .. }) => (host, timestamp_ms),
-        Err(_) => outline(body).map(|Outline { host, timestamp_ms, .. }| (host, timestamp_ms))?,
+        Ok(MinimalScriptMeasure { host, timestamp_ms, .. }) => (host, timestamp_ms),
+        Err(_) => parse_minimal(body)
+            .map(|MinimalMeasure { host, timestamp_ms, .. }| (host, timestamp_ms))?,
     };
     let mut missing = Map::new();
     if given_host.is_none() {

@@ -150,8 +150,8 @@ impl SilenceMessage {
         let end_ms = if length_ms == 0 { 0 } else { self.end_ms().unwrap_or(u64::MAX) };
         let later = self.repeat.as_ref().and_then(|repeat| {
             let zone = Z::named(&repeat.zone)?;
-            let of_first = || calendar::time_of_day_ms(&zone, first_ms);
-            let time_of_day_ms = repeat.time_of_day_ms.unwrap_or_else(of_first);
+            let first_time_of_day = || calendar::time_of_day_ms(&zone, first_ms);
+            let time_of_day_ms = repeat.time_of_day_ms.unwrap_or_else(first_time_of_day);
             let from_ms = after_ms.saturating_sub(length_ms).max(first_ms.saturating_add(1));
             Some(calendar::times(zone, repeat.on(), time_of_day_ms, from_ms))
         });

@@ -138,25 +138,25 @@ impl Family {
             sample.swap.map(|swap| swap.total_bytes as f64)
         }),
         Self::one("disk_reads", "/s", "Reads per second, all devices together", |sample| {
-            of_all_devices(sample, |device| device.reads_per_second)
+            sum_of_devices(sample, |device| device.reads_per_second)
         })
         .with_history(),
         Self::one("disk_writes", "/s", "Writes per second, all devices together", |sample| {
-            of_all_devices(sample, |device| device.writes_per_second)
+            sum_of_devices(sample, |device| device.writes_per_second)
         })
         .with_history(),
         Self::one(
             "disk_read_bytes",
             "B/s",
             "Bytes read per second, all devices together",
-            |sample| of_all_devices(sample, |device| device.read_bytes_per_second),
+            |sample| sum_of_devices(sample, |device| device.read_bytes_per_second),
         )
         .with_history(),
         Self::one(
             "disk_written_bytes",
             "B/s",
             "Bytes written per second, all devices together",
-            |sample| of_all_devices(sample, |device| device.written_bytes_per_second),
+            |sample| sum_of_devices(sample, |device| device.written_bytes_per_second),
         )
         .with_history(),
         Self::many(
@@ -421,7 +421,7 @@ fn devices<'a>(sample: &Sample<'a>, each: Each<'_, 'a>, value: fn(&BlockDevice) 
     sample.devices.iter().for_each(|device| each(Reading::of(&device.name, value(device))));
 }
 
-fn of_all_devices(sample: &Sample<'_>, value: fn(&BlockDevice) -> f64) -> Option<f64> {
+fn sum_of_devices(sample: &Sample<'_>, value: fn(&BlockDevice) -> f64) -> Option<f64> {
     sample.devices.iter().map(value).reduce(|sum, one| sum + one)
 }
 

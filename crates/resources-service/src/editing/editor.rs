@@ -183,7 +183,7 @@ impl<F: Editable> Editor<F> {
     /// 4. an empty table.
     fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
         let without_conflicts =
-            draft::read(&self.file).ok().and_then(|dashboard| self.rest_of(&dashboard));
+            draft::read(&self.file).ok().and_then(|dashboard| self.without_conflicts(&dashboard));
         let log = Log::read(&self.dir).unwrap_or_default();
         let is_set = |dashboard: &Value| *dashboard != tree::empty();
         let active = Some(self.active.clone()).filter(is_set);
@@ -244,7 +244,7 @@ impl<F: Editable> Editor<F> {
     }
 
     /// `dashboard` without the entries that conflict with the operator's file.
-    fn rest_of(&self, dashboard: &Value) -> Option<Value> {
+    fn without_conflicts(&self, dashboard: &Value) -> Option<Value> {
         let mut dashboard = tree::to_toml(dashboard).ok()?;
         F::give_way(&self.operator.table(), &mut dashboard);
         Some(tree::from_toml(dashboard.into()))
@@ -348,15 +348,18 @@ impl<F: Editable> Editor<F> {
     /// one change.
     fn join_edited(&self, before: &Value, after: &Value) -> Result<F::Settings, Refusal> {
         self.join(after).or_else(|error| {
-            let former = self.clashes(before);
-            let is_no_worse = self.clashes(after).iter().all(|clash| former.contains(clash));
-            self.join(&self.rest_of(after).filter(|_| is_no_worse).ok_or(error)?)
+            let former = self.conflicts(before);
+            let is_no_worse =
+                self.conflicts(after).iter().all(|conflict| former.contains(conflict));
+            self.join(&self.without_conflicts(after).filter(|_| is_no_worse).ok_or(error)?)
         })
     }
 
     /// The entries of `dashboard` that conflict with the operator's file, with their paths.
-    fn clashes(&self, dashboard: &Value) -> Vec<(Vec<String>, Value)> {
-        self.rest_of(dashboard).map(|rest| tree::lacking(dashboard, &rest, &[])).unwrap_or_default()
+    fn conflicts(&self, dashboard: &Value) -> Vec<(Vec<String>, Value)> {
+        self.without_conflicts(dashboard)
+            .map(|rest| tree::lacking(dashboard, &rest, &[]))
+            .unwrap_or_default()
     }
 
     /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The caller
@@ -374,10 +377,11 @@ impl<F: Editable> Editor<F> {
             let permit = Arc::clone(&self.trials).try_acquire_owned();
             let permit = permit.map_err(|_| failed("other tests are running; try again"))?;
             let after = draft::edited::<F>(&dashboard, edits)?;
-            let gives_way = |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
+            let is_tested_entry =
+                |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
             // Don't drop a conflicting entry here, or the trial would test the operator's entry of
             // the same name.
-            let is_left_out = self.clashes(&after).iter().any(gives_way);
+            let is_left_out = self.conflicts(&after).iter().any(is_tested_entry);
             let settings =
                 if is_left_out { self.join(&after) } else { self.join_edited(&dashboard, &after) }?;
             Ok((self.format.trial(settings, name)?, permit))

@@ -15,7 +15,7 @@ const HIDDEN: &str = "hidden";
 /// Tables whose keys users choose. In them, `env` and `file` are ordinary keys.
 const FREE_NAMES: [&str; 2] = ["labels", "json"];
 
-fn is_stand_in(value: &Value) -> bool {
+fn is_placeholder(value: &Value) -> bool {
     value[HIDDEN] == true
 }
 
@@ -38,7 +38,7 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
             Some(hint) => json!({ HIDDEN: true, "hint": hint }),
-            None if is_stand_in(value) => json!({ HIDDEN: true, "is_missing": true }),
+            None if is_placeholder(value) => json!({ HIDDEN: true, "is_missing": true }),
             None => json!({ HIDDEN: true }),
         };
         Ok(false)
@@ -50,7 +50,8 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
 /// this only for a part whose hints mark every omission with `…`.
 pub fn fill_in_hints(table: &mut Value) {
     let Ok(()) = walk::<Infallible>(table, &mut Vec::new(), &mut |value, _| {
-        if is_stand_in(value) && value["hint"].as_str().is_some_and(|hint| !hint.contains('…')) {
+        if is_placeholder(value) && value["hint"].as_str().is_some_and(|hint| !hint.contains('…'))
+        {
             *value = value["hint"].take();
         }
         Ok(true)
@@ -62,7 +63,7 @@ pub fn fill_in_hints(table: &mut Value) {
 pub(super) fn missing<F: Editable>(dashboard: &Value) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     let Ok(()) = walk::<Infallible>(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
-        paths.extend((is_stand_in(value) && covers::<F>(path)).then(|| path.to_vec()));
+        paths.extend((is_placeholder(value) && covers::<F>(path)).then(|| path.to_vec()));
         Ok(true)
     });
     paths
@@ -82,7 +83,7 @@ pub(super) fn hide_in_change<F: Editable>(change: &Change) -> Change {
 pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(), Refusal> {
     let mut kept = Vec::new();
     walk(draft, &mut Vec::new(), &mut |value, path| {
-        if !(is_stand_in(value) && covers::<F>(path)) {
+        if !(is_placeholder(value) && covers::<F>(path)) {
             return Ok(true);
         }
         *value = get(stored, path).clone();

@@ -31,7 +31,7 @@ use super::listener::Listener;
 use super::live::Published;
 use super::pull::{HEARTBEAT, Pull, Pulled};
 use super::store::{NotStored, Outgoing};
-use super::subjects::{is_plain, of_copy, stored_key};
+use super::subjects::{copy_subject, is_plain, stored_key};
 use super::{Nats, api, headers, stream};
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::topology::{DELIVERED_TOO_OFTEN, MEASURES_DELIVERY_LIMIT};
@@ -294,7 +294,7 @@ fn copy<'a>(
     } else {
         Kind::of_key(key) == Some(Kind::Measure)
     };
-    let subject = is_missed.then(|| of_copy(connection.names(), &listener.name, key))?;
+    let subject = is_missed.then(|| copy_subject(connection.names(), &listener.name, key))?;
     Some(store(connection, Outgoing::again(key.to_owned(), &delivery).copy(subject), None))
 }
 

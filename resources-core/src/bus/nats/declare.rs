@@ -32,8 +32,8 @@ const CLUSTER_REPLICAS: u8 = 3;
 const WAITS_FOR_NODES: u32 = 8;
 
 /// How many replicas each stream should have.
-pub(super) fn replicas(connection: &Connection, of_url: Option<u8>) -> u8 {
-    of_url.unwrap_or(if connection.is_in_cluster() { CLUSTER_REPLICAS } else { 1 })
+pub(super) fn replicas(connection: &Connection, configured_replicas: Option<u8>) -> u8 {
+    configured_replicas.unwrap_or(if connection.is_in_cluster() { CLUSTER_REPLICAS } else { 1 })
 }
 
 /// Creates the missing streams, and checks the others. Returns `false` if the user may not do that,
@@ -55,19 +55,19 @@ pub(super) async fn declare(
 async fn declare_one(
     connection: &Connection,
     stream: Stream,
-    of_url: Option<u8>,
+    configured_replicas: Option<u8>,
     waits_left: &mut u32,
 ) -> Result<(), ApiError> {
     let name = stream.name(connection.names());
     let mut wanted = config(stream, connection.names());
-    wanted["num_replicas"] = replicas(connection, of_url).into();
+    wanted["num_replicas"] = replicas(connection, configured_replicas).into();
     loop {
         if let Some(found) = api::stream(connection, &name).await? {
             let refused = |fault| SessionError::Refused(format!("the stream `{name}` {fault}"));
             return fault(&wanted, &found.config)
                 .map_or(Ok(()), |fault| Err(refused(fault).into()));
         }
-        if of_url.is_some() || !connection.is_in_cluster() {
+        if configured_replicas.is_some() || !connection.is_in_cluster() {
             let mut created = create(connection, stream, &wanted).await;
             if created.is_err() && fit_to_account(connection, &mut wanted).await {
                 created = create(connection, stream, &wanted).await;

@@ -13,7 +13,7 @@ use super::connection::{Connection, RequestError};
 use super::headers::COPIED;
 use super::listener::Listener;
 use super::store::{NotStored, Outgoing, confirm};
-use super::subjects::{Stream, of_copy};
+use super::subjects::{Stream, copy_subject};
 use super::wildcards::overlap;
 
 /// How long to wait for a possible confirm if the user may not inspect the stream of events.
@@ -82,7 +82,7 @@ async fn copy(
     let mut copies = 0;
     for listener in listeners.iter().filter(|listener| listener.needs_copy(&event.subject)) {
         event
-            .copy(of_copy(connection.names(), &listener.name, &event.subject))
+            .copy(copy_subject(connection.names(), &listener.name, &event.subject))
             .store(connection)
             .await?;
         copies += 1;

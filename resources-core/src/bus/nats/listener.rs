@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 
 use super::api::{self, texts};
 use super::connection::Connection;
-use super::subjects::{Stream, consumer_name, of_copy};
+use super::subjects::{Stream, consumer_name, copy_subject};
 use super::wildcards::{includes, overlap, without_overlaps};
 use super::{consumers, rewind, routes};
 use crate::bus::session::SessionError;
@@ -53,12 +53,12 @@ impl Listener {
         let patterns = this.patterns();
         this.subjects = free_subjects(connection, &patterns).await?;
 
-        let subjects = this.subjects.iter().cloned().chain([of_copy(names, &this.name, ">")]);
+        let subjects = this.subjects.iter().cloned().chain([copy_subject(names, &this.name, ">")]);
         put_consumer(connection, &events, &consumer, subjects.collect(), Some(&this)).await?;
         update_stream(connection, &events).await?;
         let mut streams = vec![events];
         for queue in [Queue::Analyses, Queue::Alerts] {
-            let subjects = without_overlaps(routes::in_queue(names, &patterns, queue));
+            let subjects = without_overlaps(routes::queue_subjects(names, &patterns, queue));
             if !subjects.is_empty() {
                 let stream = Stream::Common(queue).name(names);
                 put_consumer(connection, &stream, &consumer, subjects, None).await?;
@@ -102,8 +102,11 @@ impl Listener {
         let patterns = self.patterns();
         let is_left =
             |subject: &String| !self.subjects.iter().any(|taken| includes(taken, subject));
-        let events = patterns.iter().flat_map(|pattern| routes::of_events(names, pattern));
-        events.filter(is_left).chain(routes::in_queue(names, &patterns, Queue::Measures)).collect()
+        let events = patterns.iter().flat_map(|pattern| routes::event_subjects(names, pattern));
+        events
+            .filter(is_left)
+            .chain(routes::queue_subjects(names, &patterns, Queue::Measures))
+            .collect()
     }
 }
 
@@ -113,7 +116,7 @@ async fn free_subjects(
     patterns: &[Pattern],
 ) -> Result<Vec<String>, SessionError> {
     let names = connection.names();
-    let subjects = patterns.iter().flat_map(|pattern| routes::of_events(names, pattern));
+    let subjects = patterns.iter().flat_map(|pattern| routes::event_subjects(names, pattern));
     // A subject that begins with a wildcard would also capture requests to the server.
     let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
     let (events, mut free) = (Stream::Events.name(names), Vec::new());

@@ -36,9 +36,10 @@ impl Live {
         let names = connection.names();
         let queues = [Queue::Measures, Queue::Analyses, Queue::Alerts];
         let mut subjects: Vec<_> =
-            patterns.iter().flat_map(|pattern| routes::of_events(names, pattern)).collect();
-        subjects
-            .extend(queues.into_iter().flat_map(|queue| routes::in_queue(names, patterns, queue)));
+            patterns.iter().flat_map(|pattern| routes::event_subjects(names, pattern)).collect();
+        subjects.extend(
+            queues.into_iter().flat_map(|queue| routes::queue_subjects(names, patterns, queue)),
+        );
         subjects.sort();
         subjects.dedup();
         if subjects.iter().any(|subject| subject == ">") {

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use super::subjects::{is_reserved, of_kind, of_report};
+use super::subjects::{is_reserved, kind_subject, report_subject};
 use crate::bus::topology::Queue;
 use crate::bus::{Names, Pattern};
 use crate::contract::{Kind, Report};
@@ -14,22 +14,26 @@ use crate::contract::{Kind, Report};
 const SPELLED_OUT_WORDS: usize = 16;
 
 /// The subjects of `<host>.<kind>` and of reports in `queue` that `patterns` may match.
-pub(super) fn in_queue(names: &Names, patterns: &[Pattern], queue: Queue) -> BTreeSet<String> {
+pub(super) fn queue_subjects(
+    names: &Names,
+    patterns: &[Pattern],
+    queue: Queue,
+) -> BTreeSet<String> {
     let mut subjects = BTreeSet::new();
     for words in patterns.iter().filter_map(words) {
         for kind in Kind::ALL.into_iter().filter(|kind| Queue::of(*kind) == queue) {
             let hosts = hosts(&words, kind).into_iter().flat_map(widen);
-            subjects.extend(hosts.map(|host| of_kind(names, kind, &host)));
+            subjects.extend(hosts.map(|host| kind_subject(names, kind, &host)));
         }
     }
     if queue == Queue::Alerts && patterns.iter().any(|pattern| pattern.matches(Report::KEY)) {
-        subjects.insert(of_report(names));
+        subjects.insert(report_subject(names));
     }
     subjects
 }
 
 /// The subjects of plain events that `pattern` may match.
-pub(super) fn of_events(names: &Names, pattern: &Pattern) -> Vec<String> {
+pub(super) fn event_subjects(names: &Names, pattern: &Pattern) -> Vec<String> {
     let Some(words) = words(pattern) else { return Vec::new() };
     if Kind::of_key(pattern.as_str()).is_some() || pattern.as_str() == Report::KEY {
         return Vec::new();

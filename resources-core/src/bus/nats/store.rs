@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::api::Failure;
 use super::connection::{Connection, PendingReply, RequestError};
 use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
-use super::subjects::of_rejected;
+use super::subjects::rejected_subject;
 use crate::bus::Delivery;
 
 /// The start of a confirm, which saves parsing it. A refusal starts with its error instead.
@@ -52,7 +52,7 @@ impl Outgoing {
     /// The message that stores `delivery` in the stream of rejected messages. If the body leaves no
     /// space for the reason it is truncated, because it would otherwise be redelivered forever.
     pub(super) fn rejected(connection: &Connection, delivery: &Delivery, reason: &str) -> Self {
-        let mut this = Self::again(of_rejected(connection.names(), &delivery.topic), delivery);
+        let mut this = Self::again(rejected_subject(connection.names(), &delivery.topic), delivery);
         let mut reason: String = reason.chars().take(MAX_REASON_CHARS).collect();
         let max_bytes = connection.max_message_bytes().saturating_sub(HEADER_BYTES);
         if this.body.len() > max_bytes {
@@ -67,7 +67,7 @@ impl Outgoing {
         self,
         connection: &Connection,
     ) -> Result<PendingReply<'_>, RequestError> {
-        connection.send(self.subject, Some(self.headers), self.body, is_of_stream).await
+        connection.send(self.subject, Some(self.headers), self.body, is_stream_reply).await
     }
 
     /// Sends the message and waits for the confirm.
@@ -77,7 +77,7 @@ impl Outgoing {
 }
 
 /// Whether a reply is a stream's confirm or refusal, rather than the reply of some subscriber.
-fn is_of_stream(body: &[u8]) -> bool {
+fn is_stream_reply(body: &[u8]) -> bool {
     body.starts_with(USUAL_CONFIRM)
         || serde_json::from_slice::<Value>(body).is_ok_and(|reply| {
             reply["seq"].is_u64() && reply["stream"].is_string()

@@ -31,8 +31,8 @@ pub(super) fn subject_of(names: &Names, key: &str) -> Option<String> {
         return None;
     }
     match (Kind::of_key(key), key.rsplit_once('.')) {
-        (Some(kind), Some((host, _))) => Some(of_kind(names, kind, host)),
-        _ if key == Report::KEY => Some(of_report(names)),
+        (Some(kind), Some((host, _))) => Some(kind_subject(names, kind, host)),
+        _ if key == Report::KEY => Some(report_subject(names)),
         _ => (!is_reserved(names, key)).then(|| key.to_owned()),
     }
 }
@@ -79,11 +79,11 @@ fn kind_named(word: &str) -> Option<Kind> {
     Kind::ALL.into_iter().find(|kind| kind.as_str() == word)
 }
 
-pub(super) fn of_kind(names: &Names, kind: Kind, host: &str) -> String {
+pub(super) fn kind_subject(names: &Names, kind: Kind, host: &str) -> String {
     [names.exchange(), ".", kind.as_str(), ".", host].concat()
 }
 
-pub(super) fn of_report(names: &Names) -> String {
+pub(super) fn report_subject(names: &Names) -> String {
     format!("{}.{REPORT}", names.exchange())
 }
 
@@ -95,14 +95,14 @@ pub(super) fn breaks_subject(character: char) -> bool {
 
 /// The subject for a rejected message with `key`. Wildcards are replaced, because a client may have
 /// published to one.
-pub(super) fn of_rejected(names: &Names, key: &str) -> String {
+pub(super) fn rejected_subject(names: &Names, key: &str) -> String {
     let key = key.replace(breaks_subject, "_");
     let words = key.split('.').map(|word| if matches!(word, "" | "*" | ">") { "_" } else { word });
     format!("{}.{REJECTED}.{}", names.exchange(), words.collect::<Vec<_>>().join("."))
 }
 
 /// The subject for one listener's copy of an event that no stream can store under its own subject.
-pub(super) fn of_copy(names: &Names, listener: &str, key: &str) -> String {
+pub(super) fn copy_subject(names: &Names, listener: &str, key: &str) -> String {
     format!("{}.{COPY}.{}.{key}", names.exchange(), one_word(listener))
 }
 
@@ -154,8 +154,8 @@ impl Stream {
             Self::Events => all_behind(COPY),
             Self::Common(queue) => {
                 let kinds = Kind::ALL.into_iter().filter(|kind| Queue::of(*kind) == queue);
-                let report = (queue == Queue::Alerts).then(|| of_report(names));
-                kinds.map(|kind| of_kind(names, kind, ">")).chain(report).collect()
+                let report = (queue == Queue::Alerts).then(|| report_subject(names));
+                kinds.map(|kind| kind_subject(names, kind, ">")).chain(report).collect()
             }
         }
     }
@@ -177,7 +177,9 @@ mod tests {
         ] {
             assert_eq!(subject_of(&names, key).as_deref(), Some(subject));
             assert_eq!(published_key(&names, subject).as_deref(), Some(key));
-            for stored in [subject, &of_rejected(&names, key), &of_copy(&names, "a.b", key)] {
+            for stored in
+                [subject, &rejected_subject(&names, key), &copy_subject(&names, "a.b", key)]
+            {
                 assert_eq!(&*stored_key(&names, stored), key);
             }
         }

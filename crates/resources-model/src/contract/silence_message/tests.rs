@@ -74,11 +74,11 @@ fn the_earliest_end_holds_in_any_order() {
         ended.end_at(ms(at));
         ended
     };
-    let of_released = |at| SilenceMessage::from(ended(at).silence);
+    let from_released_publisher = |at| SilenceMessage::from(ended(at).silence);
     for (end, count, last) in [
         (ended("2027-01-03T10:20Z"), 3, "2027-01-03T10:20Z"),
         (ended("2027-01-02T18:00Z"), 2, "2027-01-02T11:00Z"),
-        (of_released("2027-01-01T10:20Z"), 1, "2027-01-01T10:20Z"),
+        (from_released_publisher("2027-01-01T10:20Z"), 1, "2027-01-01T10:20Z"),
     ] {
         let messages = [&whole, &end, &ended("2027-02-01T00:00Z")];
         for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
@@ -133,21 +133,21 @@ proptest! {
         ]),
         from_ms in 1_700_000_000_000..4_200_000_000_000_u64,
         (hour, minute) in (prop::sample::select(vec![0_i8, 1, 2, 23]), 0..60_i8),
-        (of_week, of_month) in (any::<[bool; 7]>(), prop::option::weighted(0.3, 1..=31_i8)),
+        (weekdays, day_of_month) in (any::<[bool; 7]>(), prop::option::weighted(0.3, 1..=31_i8)),
     ) {
         let zone = Zone::named(name).unwrap();
         let start = Timestamp::from_millisecond(from_ms.cast_signed()).unwrap();
         let first = start.to_zoned(zone.at(0).time_zone().clone()).date().yesterday().unwrap();
         let expected: Vec<u64> = (first.series(jiff::Span::new().days(1)).take(400))
-            .filter(|date| match of_month {
+            .filter(|date| match day_of_month {
                 Some(day) => date.day() == day.min(date.days_in_month()),
-                None => of_week[usize::from(date.weekday().to_monday_zero_offset().unsigned_abs())],
+                None => weekdays[usize::from(date.weekday().to_monday_zero_offset().unsigned_abs())],
             })
             .map(|date| date.to_datetime(Time::new(hour, minute, 0, 0).unwrap()))
             .map(|local| zone.at(0).time_zone().to_timestamp(local).unwrap().as_millisecond().cast_unsigned())
             .filter(|time_ms| *time_ms >= from_ms)
             .collect();
-        let days = of_month.map_or(Days::OfWeek(of_week), |day| Days::OfMonth(day.unsigned_abs()));
+        let days = day_of_month.map_or(Days::OfWeek(weekdays), |day| Days::OfMonth(day.unsigned_abs()));
         let time_ms = (u64::from(hour.unsigned_abs()) * 60 + u64::from(minute.unsigned_abs())) * 60_000;
         let found = calendar::times(zone, days, time_ms, from_ms).take(expected.len().max(1));
         prop_assert_eq!(found.collect::<Vec<_>>(), expected);

@@ -11,7 +11,7 @@ use crate::bus::nats::api::{self, ApiError, StreamInfo};
 use crate::bus::nats::connection::{Connection, RequestError};
 use crate::bus::nats::declare;
 use crate::bus::nats::store::{NotStored, Outgoing};
-use crate::bus::nats::subjects::{Stream, of_copy};
+use crate::bus::nats::subjects::{Stream, copy_subject};
 use crate::bus::session::SessionError;
 
 /// A stream with less free space than this counts as full.
@@ -52,7 +52,7 @@ fn reached_limit(StreamInfo { config, state, .. }: &StreamInfo) -> Option<&'stat
 /// The server reports a full store only to publishers. So this publishes an event for a listener
 /// that does not exist, which the stream of events confirms and drops.
 async fn probe(connection: &Connection) -> Result<Flow, ApiError> {
-    let subject = of_copy(connection.names(), NO_LISTENER, "probe");
+    let subject = copy_subject(connection.names(), NO_LISTENER, "probe");
     let body = Bytes::from_static(b"{}");
     let probe = Outgoing { subject: subject.as_str().into(), headers: HeaderMap::new(), body };
     match timeout(CONFIRM_TIMEOUT, probe.store(connection)).await {

@@ -8,8 +8,9 @@ use crate::bus::nats::wildcards::{overlap, without_overlaps};
 fn subjects(pattern: &str) -> Vec<String> {
     let (names, patterns) = (Names::default(), [Pattern::new(pattern).unwrap()]);
     let queues = [Queue::Measures, Queue::Analyses, Queue::Alerts];
-    let of_kinds = queues.into_iter().flat_map(|queue| in_queue(&names, &patterns, queue));
-    of_kinds.chain(of_events(&names, &patterns[0])).collect()
+    let kind_subjects =
+        queues.into_iter().flat_map(|queue| queue_subjects(&names, &patterns, queue));
+    kind_subjects.chain(event_subjects(&names, &patterns[0])).collect()
 }
 
 #[test]
