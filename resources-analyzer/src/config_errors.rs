@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_mistake_and_its_correction_are_published() {
+    async fn a_config_error_and_its_correction_are_published() {
         let bus = Bus::open(BusConfig::in_memory("test"));
         let mut reports = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
         let error = vec![FileMistake::new("thresholds", "line 3", "The old ones stay")];

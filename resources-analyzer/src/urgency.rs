@@ -56,7 +56,7 @@ mod tests {
     use crate::{ThresholdRules, classify};
 
     #[test]
-    fn only_the_first_high_analysis_of_a_host_is_a_rise() {
+    fn only_the_first_high_analysis_of_a_host_is_urgent() {
         let mut urgency = UrgencyDetector::new();
         let samples = [("a", 5.0), ("a", 99.0), ("a", 99.0), ("b", 99.0), ("a", 5.0), ("a", 80.0)];
         let urgent = samples.map(|(host, cpu)| {
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_check_that_changes_its_state_is_a_rise() {
+    fn a_check_that_changes_its_state_is_urgent() {
         let (mut urgency, measure) =
             (UrgencyDetector::new(), Measure::new("a".parse().unwrap(), 0, 1.0));
         let levels = classify(&measure, &ThresholdRules::default());

@@ -361,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn a_summary_has_the_words_of_the_notification() {
+    fn a_summary_has_the_wording_of_the_notification() {
         for (host, kind, resource, summary) in [
             ("db", "level", "q:size:value", "Q size at 10.0 GiB"),
             ("db", "level", "figure:queue", "queue at 10.0 GiB"),

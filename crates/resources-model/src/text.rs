@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn words_are_words_in_upper_and_lower_case() {
+    fn keywords_ignore_case() {
         for text in ["off", "Off", "none", "NO", "0"] {
             assert_eq!(Word::of(text), Some(Word::Off), "{text}");
         }

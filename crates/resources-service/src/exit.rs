@@ -165,7 +165,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn a_trouble_that_may_pass_is_no_wrong_setting() {
+    fn a_transient_error_is_not_an_invalid_setting() {
         use rustix::io::Errno;
 
         #[derive(Debug, thiserror::Error)]
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn a_misplaced_url_is_shown_without_its_login() {
+    fn a_misplaced_url_is_shown_without_its_credentials() {
         let number = clap::Arg::new("number").long("number").value_parser(clap::value_parser!(u8));
         let command = clap::Command::new("tool").arg(number);
         let line = |arguments: &[&str]| {

@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_word_is_no_file() {
+    fn a_keyword_is_not_a_file_name() {
         let argument = clap::Arg::new("file").value_parser(file_parser());
         let command = clap::Command::new("tool").arg(argument);
         let parsed = |text: &str| command.clone().try_get_matches_from(["tool", text]);

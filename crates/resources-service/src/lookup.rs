@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_host_gets_mdns_names_first_and_others_after_a_failure() {
+    fn getent_is_asked_first_for_mdns_names_and_last_for_others() {
         let missing = || Err::<&str, _>(io::Error::other("missing"));
         assert_eq!(either("hub", || Ok("musl"), || unreachable!()).unwrap(), "musl");
         assert_eq!(either("hub", missing, || Some("host")).unwrap(), "host");

@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_in_brackets_is_shown_as_it_has_to_be() {
+    fn an_error_in_a_table_header_suggests_the_correct_header() {
         let unknown = "unknown field `example`, expected one of `cpu`";
         for (line, reason, expected) in [
             ("[host.web.example.com]", unknown, Some("[host.\"web.example.com\"]")),
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_and_spaces_of_text_programs_are_named() {
+    fn typographic_quotes_and_spaces_are_reported() {
         for (text, line) in [("\nhosts = “db-*”", 2), ("hosts\u{a0}= \"db\"", 1)] {
             let error = parse("s.toml", text, read).unwrap_err().to_string();
             assert!(error.starts_with(&format!("s.toml, line {line}: ")), "{error}");

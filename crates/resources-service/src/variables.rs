@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_line_counts_before_a_variable() {
+    fn the_command_line_overrides_an_environment_variable() {
         for line in [&["tool", "--log", "debug", "up"][..], &["tool", "up", "--log=debug"]] {
             let matches = parsed(&[("NO_LOG", "'info'")], line).unwrap();
             assert_eq!(text(&matches, "log"), Some("debug"), "{line:?}");

@@ -36,7 +36,7 @@ fn the_smallest_measure_has_one_resource() {
 }
 
 #[test]
-fn a_cpu_without_a_figure_is_low_and_not_listed() {
+fn a_cpu_with_unknown_usage_is_low_and_not_listed() {
     let measure = Measure { memory: Some(memory(100, 95)), ..measure(f64::NAN) };
     let levels = classify(&measure, &ThresholdRules::default());
     assert_eq!((levels.cpu_result, levels.level), (Level::Low, Level::High));
@@ -182,7 +182,7 @@ fn rounding_never_lifts_a_level() {
 
 proptest! {
     #[test]
-    fn any_valid_measure_gives_a_valid_analysis_of_the_same_figures(
+    fn any_valid_measure_gives_a_valid_analysis_with_the_same_values(
         cpu in 0.0..=100.0f64,
         memory_bytes in proptest::option::of((0..1u64 << 53, 0..1u64 << 53)),
         disks in proptest::collection::vec((".{0,12}", 0..1u64 << 53, 0..1u64 << 53), 0..5),

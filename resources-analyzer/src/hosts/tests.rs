@@ -14,7 +14,7 @@ fn a_host_has_labels_and_a_note() {
 }
 
 #[test]
-fn each_mistake_names_its_line_and_what_is_allowed() {
+fn each_error_names_its_line_and_what_is_allowed() {
     let long = format!("[host.a]\nnote = \"{}\"", "ä".repeat(MAX_NOTE + 1));
     for (text, line, wanted) in [
         ("[host.a]\nlabel = {}", 2, "`labels`, `note`"),

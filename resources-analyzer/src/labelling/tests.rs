@@ -43,7 +43,7 @@ fn a_host_without_labels_keeps_its_bytes() {
 }
 
 #[test]
-fn labels_of_the_tracker_give_way_at_the_limit() {
+fn labels_of_the_tracker_are_dropped_at_the_limit() {
     let tracker_labels: Value = (10..26).map(|i| (format!("l{i}"), json!(""))).collect();
     let labelled =
         label(&mut Labeller::new(hosts("z = 'last'"), false), &with_facts(1, &tracker_labels));

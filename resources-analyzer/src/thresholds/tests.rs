@@ -9,7 +9,7 @@ fn of(args: &ThresholdArgs, host: &str, resource: Resource<'_>) -> (f64, f64) {
 }
 
 #[test]
-fn flags_count_before_the_default_of_the_file_but_not_before_its_groups() {
+fn flags_override_the_default_of_the_file_but_not_its_groups() {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(
         &file,
@@ -90,7 +90,7 @@ fn cpu(table: &str, high: u8) -> String {
 }
 
 #[test]
-fn the_page_wins_over_the_same_table_of_the_file_but_not_over_a_narrower_one() {
+fn the_dashboard_overrides_the_same_table_of_the_file_but_not_a_narrower_one() {
     for (operator, dashboard, expected) in [
         ("[default]", "[default]", 20.0),
         ("[host.web-1]", "[default]", 10.0),
@@ -109,7 +109,7 @@ fn the_page_wins_over_the_same_table_of_the_file_but_not_over_a_narrower_one() {
 }
 
 #[test]
-fn the_page_wins_over_a_disk_in_the_older_notation() {
+fn the_dashboard_overrides_a_disk_in_the_older_notation() {
     let operator = "[default]\n'disk:/var' = { medium = 1, high = 10 }";
     let dashboard = "[default]\ndisks.'/var' = { medium = 1, high = 20 }";
     assert_eq!(high(operator, dashboard, Resource::Disk("/var")), 20.0);

@@ -52,7 +52,7 @@ fn an_error_in_the_thresholds_file_names_file_and_line() {
 
 #[cfg(unix)]
 #[tokio::test]
-async fn a_mistake_in_the_thresholds_stops_no_analyzer_that_had_good_ones() {
+async fn invalid_thresholds_stop_no_analyzer_that_had_valid_ones() {
     let dir = tempfile::tempdir().expect("a directory");
     let [file, health] = ["file", "health"].map(|name| dir.path().join(name));
     let path = file.to_str().expect("UTF-8");

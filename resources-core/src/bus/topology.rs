@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn listener_names_leave_room_for_the_exchange() {
+    fn listener_names_leave_space_for_the_exchange() {
         let names = Names::new(&"x".repeat(200)).unwrap();
         let longest = ListenerName::new(&"y".repeat(50)).unwrap();
         assert!(names.on(&longest).len() <= 255);

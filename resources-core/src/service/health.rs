@@ -139,7 +139,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[tokio::test]
-    async fn a_full_disk_does_not_end_the_start_and_a_wrong_path_does() {
+    async fn a_wrong_path_fails_the_startup_but_a_full_disk_does_not() {
         let dir = tempfile::tempdir().unwrap();
         std::os::unix::fs::symlink("/dev/full", dir.path().join("health.next")).unwrap();
         let link = watch::Sender::new(Link::since_now(crate::bus::LinkState::Up));

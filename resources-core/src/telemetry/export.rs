@@ -223,7 +223,7 @@ mod tests {
     use crate::test_support::eventually;
 
     #[tokio::test]
-    async fn spans_that_a_silent_collector_does_not_accept_are_counted() {
+    async fn spans_that_an_unresponsive_collector_does_not_accept_are_counted() {
         // Its connections are never accepted.
         let silent = TcpListener::bind("127.0.0.1:0").unwrap();
         let endpoint = format!("http://{}", silent.local_addr().unwrap()).parse().unwrap();

@@ -9,7 +9,7 @@ use resources_core::contract::{
 use serde::Serialize;
 
 /// Nearly valid bodies: the golden files with a few bytes changed.
-fn nearly_right() -> impl Strategy<Value = Vec<u8>> {
+fn nearly_valid() -> impl Strategy<Value = Vec<u8>> {
     let golden = prop::sample::select(vec![
         include_str!("../golden/measure_full.json"),
         include_str!("../golden/measure_smallest.json"),
@@ -53,7 +53,7 @@ fn nearly_right() -> impl Strategy<Value = Vec<u8>> {
 }
 
 fn bodies() -> impl Strategy<Value = Vec<u8>> {
-    prop_oneof![nearly_right(), prop::collection::vec(any::<u8>(), 0..200)]
+    prop_oneof![nearly_valid(), prop::collection::vec(any::<u8>(), 0..200)]
 }
 
 /// Checks that a decoded message survives encoding and decoding. It is compared as text, because an

@@ -53,7 +53,7 @@ over_all_transports! {
     one_message_can_be_acknowledged_alone
     every_reader_of_a_stream_gets_all_of_it
     a_recreated_stream_is_read_from_its_beginning
-    reading_continues_behind_a_position
+    reading_continues_after_a_position
     alerts_have_a_stream_of_their_own
     a_removal_is_read_between_the_analyses_of_its_host
     a_stream_starts_as_long_ago_as_asked
@@ -239,7 +239,7 @@ async fn a_recreated_stream_is_read_from_its_beginning(bus: Bus) {
     bus.close().await;
 }
 
-async fn reading_continues_behind_a_position(bus: Bus) {
+async fn reading_continues_after_a_position(bus: Bus) {
     for i in 0..4 {
         publish(&bus, "web.analysis", &i.to_string()).await;
     }

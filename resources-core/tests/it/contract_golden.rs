@@ -136,7 +136,7 @@ fn a_reason_of_a_newer_publisher_is_no_recovery() {
 }
 
 #[test]
-fn a_sign_of_life_is_read_and_written_byte_for_byte() {
+fn a_heartbeat_is_read_and_written_byte_for_byte() {
     let golden = golden!("report_sign_of_life");
     let message = ReportMessage::decode(golden.as_bytes()).unwrap();
     assert_eq!(encoded(&message), golden);
@@ -147,7 +147,7 @@ fn a_sign_of_life_is_read_and_written_byte_for_byte() {
 }
 
 #[test]
-fn a_clock_that_began_at_1970_with_the_boot_is_not_taken_for_seconds() {
+fn a_clock_that_started_at_1970_on_boot_is_not_taken_for_seconds() {
     let body = br#"{"cpu_percentage":1,"timestamp_ms":1767225600,"uptime_seconds":1767220,
         "failed_services":[{"name":"a","since_ms":1500000000}]}"#;
     assert_eq!(Measure::decode("web.measure", body, 0).unwrap().timestamp_ms, 1_767_225_600);
@@ -340,7 +340,7 @@ fn a_complete_measure_may_lack_the_cpu_if_it_has_other_usage() {
 }
 
 #[test]
-fn one_invalid_figure_does_not_cost_the_others() {
+fn removing_an_invalid_value_keeps_the_others() {
     let full =
         Measure::decode("web-1.eu.example.com.measure", golden!("measure_full").as_bytes(), 0);
     let mut measure = full.unwrap();

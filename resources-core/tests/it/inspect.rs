@@ -94,7 +94,7 @@ async fn declared_queues_show_their_messages_and_consumers() {
 }
 
 #[tokio::test]
-async fn missing_rights_are_reported() {
+async fn missing_permissions_are_reported() {
     let broker = VirtualHost::new();
     let bus = open_bus(&broker.url(), "resources");
     let publisher = bus.publisher();

@@ -99,7 +99,7 @@ async fn links_survive_refusals_alarms_and_foreign_declarations() {
     a_new_password_needs_no_restart(&broker).await;
     a_refused_link_is_retried_while_another_is_up(&broker).await;
     a_subscription_shows_only_its_own_link(&broker).await;
-    a_silent_broker_is_noticed_within_two_heartbeats(&broker).await;
+    an_unresponsive_broker_is_noticed_within_two_heartbeats(&broker).await;
 }
 
 async fn wrong_credentials_are_refused_without_showing_the_password(broker: &RabbitMq) {
@@ -320,7 +320,7 @@ async fn a_subscription_shows_only_its_own_link(broker: &RabbitMq) {
     assert_eq!(own.borrow().state, LinkState::Closed);
 }
 
-async fn a_silent_broker_is_noticed_within_two_heartbeats(broker: &RabbitMq) {
+async fn an_unresponsive_broker_is_noticed_within_two_heartbeats(broker: &RabbitMq) {
     // The heartbeat is long enough that a host which stalls for a moment does not count as dead.
     let bus = open_bus(&format!("{}?heartbeat=4", broker.url()), "resources");
     let mut analyses = bus.subscribe(Source::Analyses(Start::Next), PREFETCH);

@@ -60,7 +60,7 @@ fn configure(broker: &RabbitMq) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_documented_logins_and_policies_work_also_without_the_right_to_look() {
+async fn the_documented_users_and_policies_work_even_without_passive_declares() {
     let broker = ExclusiveNode::acquire();
     configure(&broker);
     let analyzer = open_bus(&broker.url_of("resources", "secret"), "resources");
@@ -71,10 +71,10 @@ async fn the_documented_logins_and_policies_work_also_without_the_right_to_look(
     publish(&analyzer, "web.analysis").await;
     for port in [broker.port(), refusing] {
         an_observer_reads_its_streams_and_publishes_alerts(&url(port, "observer")).await;
-        the_page_reads_alerts_and_publishes_silences(&url(port, "page")).await;
+        the_web_server_reads_alerts_and_publishes_silences(&url(port, "page")).await;
         a_named_listener_receives_its_events(&analyzer, &url(port, "pager")).await;
     }
-    what_may_not_be_seen_is_not_called_empty(&url(refusing, "observer")).await;
+    a_queue_that_cannot_be_inspected_is_not_reported_as_empty(&url(refusing, "observer")).await;
     let policies = broker.ctl(&["list_queues", "--no-table-headers", "name", "policy"]);
     for queue in ["measures", "analyses"] {
         let name = format!("resources.{queue}");
@@ -124,7 +124,7 @@ async fn an_observer_reads_its_streams_and_publishes_alerts(url: &str) {
     observer.close().await;
 }
 
-async fn the_page_reads_alerts_and_publishes_silences(url: &str) {
+async fn the_web_server_reads_alerts_and_publishes_silences(url: &str) {
     let web = open_bus(url, "resources");
     let mut alerts = web.subscribe(Source::Alerts(Start::First), PREFETCH);
     assert_eq!(in_time("the alert", alerts.next()).await.unwrap().body, "web.alert");
@@ -145,7 +145,7 @@ async fn a_named_listener_receives_its_events(analyzer: &Bus, url: &str) {
     pager.close().await;
 }
 
-async fn what_may_not_be_seen_is_not_called_empty(url: &str) {
+async fn a_queue_that_cannot_be_inspected_is_not_reported_as_empty(url: &str) {
     let mut inspector = Inspector::connect(&bus_config(url, "resources")).await.unwrap();
     let mut parts = inspector.topology().await.unwrap();
     parts.push(inspector.named(&"pager".parse().unwrap()).await.unwrap());

@@ -90,7 +90,7 @@ async fn a_refusal_reaches_its_publisher_and_the_link_stays_up() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_login_without_the_right_to_bind_removals_declares_everything_else() {
+async fn a_user_without_permission_to_bind_removals_declares_everything_else() {
     let broker = VirtualHost::new();
     let user = broker.add_user([".*"; 3]);
     let others = r"\.(measure|analysis|alert|acknowledgement|silence)$";

@@ -36,7 +36,7 @@ async fn why_down(bus: &Bus) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_broker_is_trusted_by_its_authority_only() {
+async fn a_broker_is_trusted_only_with_its_ca() {
     let ca = ca();
     let (chain, key) = signed(&ca, "localhost");
     let broker = RabbitMq::start_with_tls(&ServerTls { authority: ca.pem(), chain, key });
@@ -68,10 +68,10 @@ async fn a_broker_is_trusted_by_its_authority_only() {
     assert_eq!(delivery.body, message.body);
     bus.close().await;
 
-    a_new_authority_needs_no_restart(&broker, &ca.pem()).await;
+    a_new_ca_needs_no_restart(&broker, &ca.pem()).await;
 }
 
-async fn a_new_authority_needs_no_restart(broker: &RabbitMq, pem: &str) {
+async fn a_new_ca_needs_no_restart(broker: &RabbitMq, pem: &str) {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("authority.pem");
     std::fs::write(&file, ca().pem()).unwrap();

@@ -35,7 +35,7 @@ fn an_alert_is_active_from_its_first_message_until_it_is_cleared() {
 }
 
 #[test]
-fn an_end_without_a_beginning_is_known_from_then_on() {
+fn an_alert_that_was_cleared_before_it_was_raised_stays_ended() {
     let mut alerts = ActiveAlerts::<Alert>::default();
     assert_eq!(alerts.clear("a"), Cleared::Unknown);
     assert_eq!(alerts.raise(&silent("a")), Raised::Ended);
@@ -61,7 +61,7 @@ fn a_newer_alert_supersedes_the_one_it_excludes() {
 }
 
 #[test]
-fn both_bounds_hold() {
+fn active_and_ended_alerts_are_both_limited() {
     let mut alerts = ActiveAlerts::default();
     let numbered = |number: usize| {
         alert(&number.to_string(), &format!("host-{number}"), None, AlertKind::Silent)

@@ -10,7 +10,7 @@ fn list(items: &[(&str, ItemState)]) -> List {
 }
 
 #[test]
-fn most_places_that_are_heard_decide() {
+fn the_majority_of_reporting_locations_decides() {
     for (votes, expected) in [
         (&[Down][..], Verdict::Down),
         (&[Down, Up], Verdict::Up),
@@ -39,14 +39,14 @@ fn a_location_without_responses_loses_its_vote_only_if_another_reaches_the_targe
 }
 
 #[test]
-fn too_few_places_for_a_rule_are_unknown_and_not_up() {
+fn too_few_locations_for_a_rule_are_unknown_and_not_up() {
     assert_eq!(agree([Down, Up, Up], NonZeroU16::new(1)), Verdict::Down);
     assert_eq!(agree([Down, Down, Up], NonZeroU16::new(3)), Verdict::Up);
     assert_eq!(agree([Down, Unknown], NonZeroU16::new(2)), Verdict::Unknown);
 }
 
 #[test]
-fn a_location_may_be_cut_off_when_several_hosts_do_not_answer() {
+fn a_location_may_be_cut_off_when_several_hosts_do_not_respond() {
     use ItemState::{Failed, Ok, Unknown};
     let (a, a_ssh, b) = ("https://a", "tcp://a:22", "dns://b/a");
     assert_eq!(Reach::of(&list(&[(a, Failed), (b, Failed), (b, Unknown)])), Reach::CutOff);
@@ -75,7 +75,7 @@ fn the_host_of_a_target_has_no_port() {
 }
 
 #[test]
-fn the_last_matching_rule_says_how_many_places_are_needed() {
+fn the_last_matching_rule_says_how_many_locations_are_needed() {
     let rules = [("*", 2), ("shop-*", 1), ("shop-old", 0), ("[", 9)];
     let quorums =
         Quorums::new(&rules.map(|(it, locations)| CheckRule::new(it, NonZeroU16::new(locations))));

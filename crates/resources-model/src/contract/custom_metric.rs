@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_alone_are_a_measure() {
+    fn custom_metrics_alone_are_a_measure() {
         let measure = decode(r#"{"name": "queue", "value": -3, "unit": "jobs"}"#).unwrap();
         assert!(measure.has_only_figures());
         assert_eq!((measure.host.as_str(), measure.timestamp_ms), ("db-1", 7));
@@ -79,12 +79,12 @@ mod tests {
     }
 
     #[test]
-    fn a_figure_holds_20_terabytes() {
+    fn a_custom_metric_holds_20_terabytes() {
         assert_eq!(decode(r#"{"name": "pool", "value": 2e13}"#).unwrap().figures[0].value, 2e13);
     }
 
     #[test]
-    fn a_wrong_figure_is_rejected_with_its_field() {
+    fn an_invalid_custom_metric_is_rejected_with_its_field() {
         let many: Vec<_> = (0..65).map(|i| format!(r#"{{"name": "a{i}", "value": 1}}"#)).collect();
         for (metrics, expected_text) in [
             ("", "missing field `cpu_percentage`"),

@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_is_converted_into_the_unit_of_its_metric() {
+    fn a_threshold_is_converted_into_the_unit_of_its_metric() {
         for (threshold, metric, expected) in [
             ("2GiB", "B", 2_147_483_648.0),
             ("2 G", "MiB", 2_048.0),
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_is_never_read_in_a_unit_that_does_not_fit() {
+    fn a_threshold_is_never_converted_to_an_incompatible_unit() {
         for (threshold, metric) in [
             ("2GiB", "%"),
             ("2GiB", ""),

@@ -159,7 +159,7 @@ impl Service {
 }
 
 #[tokio::test]
-async fn a_change_is_in_force_with_its_answer_and_leaves_the_operators_file_alone() {
+async fn a_change_is_active_before_its_response_and_leaves_the_operators_file_alone() {
     let operator = "# Mine.\nlimit = { cpu = 90, disk = 80 }\n";
     let service = Service::start(operator);
     let change = service.set("limit.cpu", json!(70)).await.unwrap();
@@ -178,7 +178,7 @@ async fn a_change_is_in_force_with_its_answer_and_leaves_the_operators_file_alon
 }
 
 #[tokio::test]
-async fn a_refusal_names_the_field_and_changes_nothing() {
+async fn an_invalid_edit_names_the_field_and_changes_nothing() {
     let service = Service::start("limit.disk = 80");
     for (path, value, field) in [
         ("limit.cpu", json!(700), "limit.cpu"),
@@ -194,7 +194,7 @@ async fn a_refusal_names_the_field_and_changes_nothing() {
 }
 
 #[tokio::test]
-async fn the_page_names_no_variable_and_no_file() {
+async fn the_dashboard_cannot_name_an_environment_variable_or_a_file() {
     let service = Service::start("");
     let secret = service.root.path().join("secret");
     fs::write(&secret, "hunter2").unwrap();
@@ -264,7 +264,7 @@ async fn undoing_does_not_bring_a_secret_back_to_a_later_address() {
 }
 
 #[tokio::test]
-async fn an_edit_of_the_pages_file_is_logged_and_not_overwritten() {
+async fn a_manual_edit_of_the_dashboards_file_is_logged_and_not_overwritten() {
     let service = Service::start("");
     service.set("limit.cpu", json!(1)).await.unwrap();
     fs::write(service.dir().join("rules.toml"), "limit.cpu = 2").unwrap();
@@ -291,7 +291,7 @@ async fn a_value_is_logged_once_however_often_a_change_names_it() {
 }
 
 #[tokio::test]
-async fn names_that_the_operator_took_later_block_no_other_change() {
+async fn later_name_conflicts_with_the_operators_file_block_no_other_change() {
     let mut service = Service::start("");
     service.set("hook", json!({"a": {"server": "s"}, "b": {"server": "s"}})).await.unwrap();
     let operator = "hook = { a.server = 'own', b.server = 'own', c.server = 'own' }";
@@ -309,7 +309,7 @@ async fn names_that_the_operator_took_later_block_no_other_change() {
 }
 
 #[tokio::test]
-async fn of_two_changes_of_one_key_the_second_is_told_of_the_first() {
+async fn the_second_of_two_changes_of_one_key_is_a_conflict() {
     let service = Service::start("");
     service.set_after(Some(0), "limit.cpu", json!(1)).await.unwrap();
     service.set_after(Some(0), "limit.disk", json!(2)).await.unwrap();
@@ -328,7 +328,7 @@ async fn of_two_changes_of_one_key_the_second_is_told_of_the_first() {
 }
 
 #[tokio::test]
-async fn each_file_is_followed_while_the_other_has_a_mistake() {
+async fn each_file_is_reloaded_while_the_other_has_an_error() {
     let mut service = Service::start("limit.disk = 80");
     let operator = service.root.path().join("own.toml");
     service.set("limit.cpu", json!(70)).await.unwrap();
@@ -346,7 +346,7 @@ async fn each_file_is_followed_while_the_other_has_a_mistake() {
 }
 
 #[tokio::test]
-async fn services_that_share_a_folder_make_a_change_once_and_all_follow_it() {
+async fn services_that_share_a_directory_make_a_change_once_and_all_apply_it() {
     let mut service = Service::start("");
     let mut second = watch_in(service.root.path());
     service.set("limit.cpu", json!(70)).await.unwrap();
@@ -382,7 +382,7 @@ async fn a_request_that_nobody_takes_is_withdrawn() {
 }
 
 #[test]
-fn no_link_in_a_shared_folder_is_followed() {
+fn no_link_in_a_shared_directory_is_followed() {
     let dir = tempfile::tempdir().unwrap();
     let [target, link] = ["target", "link"].map(|name| dir.path().join(name));
     fs::write(&target, "mine").unwrap();
@@ -441,7 +441,7 @@ async fn a_missing_secret_turns_off_only_its_entry_until_it_is_entered() {
 }
 
 #[tokio::test]
-async fn a_typo_ends_no_other_setting_after_a_restart() {
+async fn a_typo_disables_no_other_setting_after_a_restart() {
     let hook = "hook.a = { server = 's', token = 't' }";
     let mut root = TempDir::new().unwrap();
     // At first there is no earlier table.
@@ -470,7 +470,7 @@ async fn saving_works_after_the_directory_was_emptied() {
 }
 
 #[tokio::test]
-async fn a_change_is_answered_with_its_own_warnings() {
+async fn the_response_to_a_change_has_only_its_new_warnings() {
     let service = Service::start("");
     let change = service.set("labels.role", json!("db, zone=eu")).await.unwrap();
     assert!(change.warnings[0].contains("each label by itself"));
@@ -479,7 +479,7 @@ async fn a_change_is_answered_with_its_own_warnings() {
 }
 
 #[tokio::test]
-async fn a_wrong_entry_leaves_the_others_of_its_list_in_force() {
+async fn an_invalid_entry_leaves_the_others_of_its_list_active() {
     let service = restarted(TempDir::new().unwrap(), "route = [{a = 1}, {a = 'x'}, {a = 3}]");
     assert_eq!(json!(service.settings.borrow().route), json!([{"a": 1}, {"a": 3}]));
 }

@@ -99,7 +99,7 @@ async fn a_half_written_file_is_not_read() {
 }
 
 #[tokio::test]
-async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_corrected() {
+async fn an_invalid_or_deleted_file_changes_nothing_and_is_listed_until_it_is_fixed() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("file");
     fs::write(&file, "1").unwrap();
@@ -115,7 +115,7 @@ async fn a_mistake_or_a_deleted_file_changes_nothing_and_is_listed_until_it_is_c
 }
 
 #[tokio::test]
-async fn a_start_with_a_mistake_uses_the_last_good_text_of_the_same_file() {
+async fn a_start_with_an_invalid_file_uses_its_last_good_text() {
     let dir = tempfile::tempdir().unwrap();
     let [file, other, copy] = ["file", "other", "copy"].map(|name| dir.path().join(name));
     let start = |path: &Path, is_optional| {

@@ -17,7 +17,7 @@ fn checked(flag: &'static str, kind: &'static str, value: &str) -> Result<(), St
 }
 
 #[test]
-fn logins_keys_tokens_and_passwords_are_hidden() {
+fn credentials_keys_tokens_and_passwords_are_hidden() {
     for (value, expected) in [
         ("amqp://hub:s3\"cr@t@broker/%2f", "amqp://***@broker/%2f"),
         ("nats://swordfish@broker", "nats://***@broker"),

@@ -21,7 +21,7 @@ fn a_unit_that_is_not_installed_is_none() {
 }
 
 #[test]
-fn a_flag_counts_before_a_file_and_a_file_before_the_unit() {
+fn a_flag_overrides_a_file_and_a_file_overrides_the_unit() {
     let files = [
         ("unit", ""),
         ("web.env", "RESOURCES_B=file\nRESOURCES_C=file\nRESOURCES_EMPTY=\nMORE=--allow-remote\n"),

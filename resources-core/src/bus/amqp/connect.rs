@@ -286,7 +286,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_remedy_is_that_of_the_cause() {
+    fn each_cause_has_its_remedy() {
         let not_found = AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND);
         let failed = AMQPErrorKind::Soft(AMQPSoftError::PRECONDITIONFAILED);
         let closed = AMQPErrorKind::Hard(AMQPHardError::RESOURCEERROR);

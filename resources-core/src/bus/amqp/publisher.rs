@@ -266,7 +266,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_queue_costs_few_channels_and_a_lost_leader_no_time() {
+    fn channels_are_replaced_rarely_for_a_full_queue_and_quickly_for_a_lost_leader() {
         let hour = Duration::from_secs(3600);
         let (mut delay, mut passed, mut channels) = (Duration::ZERO, Duration::ZERO, 0);
         while passed < hour {

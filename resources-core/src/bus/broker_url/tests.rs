@@ -70,7 +70,7 @@ fn an_ipv6_address_stays_an_ipv6_address() {
 }
 
 #[test]
-fn a_loopback_name_or_address_is_this_machine() {
+fn a_loopback_name_or_address_is_local() {
     for (text, expected) in [
         ("memory:", true),
         ("amqp://localhost", true),

@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn no_key_reaches_the_server_or_passes_for_another_one() {
+    fn no_key_becomes_a_server_request_or_the_subject_of_another_key() {
         let names = Names::default();
         for key in [
             "$JS.API.STREAM.DELETE.resources_measures",

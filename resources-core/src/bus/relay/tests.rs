@@ -13,7 +13,7 @@ fn host(name: &str) -> Host {
 }
 
 #[test]
-fn a_relay_is_named_by_the_https_address_of_the_page() {
+fn a_relay_is_named_by_the_https_url_of_the_dashboard() {
     for (text, shown, name, port) in [
         ("https://Hub.example.com", "https://hub.example.com", "hub.example.com", 443),
         ("https://hub:8888/monitor/", "https://hub:8888/monitor", "hub", 8888),
@@ -47,7 +47,7 @@ fn a_url_with_a_relay_needs_tls_and_one_host() {
 }
 
 #[test]
-fn a_relay_without_the_hubs_authority_is_refused_at_the_start() {
+fn a_relay_without_the_hubs_ca_is_an_error_at_startup() {
     let args = BusArgs {
         broker_url: "tls://hub?via=https://localhost".to_owned(),
         broker_url_file: None,
@@ -60,7 +60,7 @@ fn a_relay_without_the_hubs_authority_is_refused_at_the_start() {
 }
 
 #[test]
-fn a_mistake_in_the_headers_is_named_without_its_value() {
+fn an_invalid_header_is_reported_without_its_value() {
     let headers = via::header_lines("# Access\r\n\r\nCF-Access-Client-Id:a.b \r\n").unwrap();
     let request = http::upgrade_request(&Via::parse("https://hub:8888/x").unwrap(), &headers);
     assert!(request.starts_with("GET /x/relay HTTP/1.1\r\nHost: hub:8888\r\n"), "{request}");
@@ -72,7 +72,7 @@ fn a_mistake_in_the_headers_is_named_without_its_value() {
 }
 
 #[test]
-fn a_proxy_has_a_host_and_may_have_a_login() {
+fn a_proxy_has_a_host_and_may_have_credentials() {
     for (text, address) in
         [("http://proxy:80/", "proxy:80"), ("proxy:3128", "proxy:3128"), ("[::1]", "[::1]:1080")]
     {
@@ -113,7 +113,7 @@ fn no_proxy_exempts_domains_addresses_and_networks() {
 }
 
 #[test]
-fn each_answer_of_a_web_server_has_its_remedy() {
+fn each_response_of_a_web_server_has_its_remedy() {
     let problem =
         |head: &str| ResponseHead::parse(&format!("HTTP/1.1 {head}")).unwrap().relay_problem();
     assert_eq!(problem("101 Switching Protocols\r\n"), None);
@@ -180,7 +180,7 @@ async fn frames_of_every_length_are_passed_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_ping_is_answered_and_a_silent_relay_is_left() {
+async fn a_ping_gets_a_pong_and_an_idle_relay_times_out() {
     let ((_client, inner), (mut relay, outer)) = (duplex(64), duplex(64));
     let (mut inner, mut outer) = (split(inner), split(outer));
     relay.write_all(&[0x89, 1, 9]).await.unwrap();

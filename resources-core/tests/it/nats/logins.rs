@@ -21,7 +21,7 @@ fn bus_of(server: &Nats, user: &str) -> Bus {
 }
 
 #[tokio::test]
-async fn the_documented_rights_suffice() {
+async fn the_documented_permissions_suffice() {
     let server = documented_server();
     let [hub, backup] = ["hub", "backup"].map(|user| bus_of(&server, user));
     drop(subscribed(&hub, named("observer", &["#.backup.done"])).await);
@@ -86,7 +86,7 @@ async fn a_tracker_learns_of_a_missing_stream_and_of_a_key_that_is_not_its_own()
 }
 
 #[tokio::test]
-async fn a_login_without_its_inbox_is_refused_with_two_remedies() {
+async fn a_user_without_its_inbox_is_refused_with_two_remedies() {
     let server = Nats::start_with(TRACKERS);
     let reason = refusal(bus_of(&server, "deaf"), "no permission for its inbox").await;
     assert!(reason.contains("`_INBOX_deaf.>`") && reason.contains("?inbox=_INBOX"), "{reason}");

@@ -96,7 +96,7 @@ async fn is_rejected(server: &Nats) {
 }
 
 #[tokio::test]
-async fn the_server_hears_that_a_slow_reader_still_works() {
+async fn a_slow_readers_messages_are_reported_as_in_progress() {
     let server = Nats::start();
     let (bus, client) = (bus(&server), server.client().await);
     let mut replies = client.subscribe("$JS.ACK.>").await.unwrap();

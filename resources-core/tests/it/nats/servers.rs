@@ -40,7 +40,7 @@ async fn an_old_server_is_refused_with_its_version() {
 }
 
 #[tokio::test]
-async fn messages_wait_until_the_store_has_room_for_the_streams() {
+async fn messages_wait_until_the_store_has_space_for_the_streams() {
     let store = |size| format!("jetstream {{ store_dir: data, max_file_store: {size} }}");
     let mut server = Nats::start_plain(&store("10M"));
     let bus = bus(&server);
@@ -115,7 +115,7 @@ async fn a_stream_that_would_lose_messages_is_refused_and_left_alone() {
 }
 
 #[tokio::test]
-async fn a_consumer_that_would_strand_messages_is_refused() {
+async fn a_consumer_with_a_delivery_limit_is_refused() {
     let server = Nats::start();
     let first = bus(&server);
     publish(&first, "web.measure", "1").await;
@@ -135,7 +135,7 @@ async fn a_server_for_small_messages_is_refused() {
 }
 
 #[tokio::test]
-async fn the_answer_of_a_subscriber_is_no_confirm() {
+async fn the_reply_of_a_subscriber_is_not_a_confirm() {
     let server = Nats::start();
     let (bus, client) = (bus(&server), server.client().await);
     publish(&bus, "web.measure", "1").await;

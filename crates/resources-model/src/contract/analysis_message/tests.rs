@@ -55,7 +55,7 @@ fn the_golden_measure_is_joined_from_its_samples_and_read_into_them() {
 }
 
 #[test]
-fn a_wrong_earlier_sample_is_named_and_costs_no_other() {
+fn an_invalid_earlier_sample_is_reported_and_the_others_are_kept() {
     for (wrong, expected_text) in [
         ("7", "earlier[1]: it is not a JSON object"),
         ("[]", "earlier[1]: it is not a JSON object"),
@@ -131,7 +131,7 @@ fn the_newest_body_lacks_only_the_earlier_samples() {
 }
 
 #[test]
-fn levels_and_thresholds_fit_beside_the_most_bytes_of_samples() {
+fn levels_and_thresholds_fit_beside_samples_of_the_maximum_size() {
     let disk = json!({"mount_point": "/", "total_bytes": 3, "used_bytes": 1});
     let count = Earlier::MOST_BYTES / (disk.to_string().len() + 1) - 3;
     let newest = json!({"host": "web", "timestamp_ms": 2, "disks": vec![disk; count]});

@@ -34,7 +34,7 @@ fn the_coverage_passes_an_analyzer_that_does_not_know_it() {
 }
 
 #[test]
-fn a_host_cannot_word_a_remedy() {
+fn a_host_cannot_supply_the_text_of_a_remedy() {
     let sent = json!({"code": "newer", "name": "a\"\n", "remedy": "run this"});
     let [source] = &of(&json!({ "unreadable": [sent] })).unreadable[..] else { panic!("one") };
     assert_eq!(source.code, UnreadableCode::Unknown);

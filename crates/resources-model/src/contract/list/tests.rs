@@ -30,7 +30,7 @@ fn a_state_of_a_newer_version_is_unknown() {
 }
 
 #[test]
-fn a_wrong_list_has_an_error_and_costs_no_other() {
+fn an_invalid_list_gets_an_error_and_the_others_are_kept() {
     for (field, value, expected_text) in [
         ("/every_ms", json!(0), "every_ms"),
         ("/every_ms", json!("10s"), "every_ms"),

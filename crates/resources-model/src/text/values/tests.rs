@@ -103,7 +103,7 @@ fn a_switch_is_one_of_the_usual_words() {
 }
 
 #[test]
-fn a_port_alone_is_for_this_machine_only() {
+fn a_port_alone_means_the_loopback_address() {
     let read = |text| parse_listen_address(text, 1).map(|address| address.to_string());
     for (text, address) in [
         ("80", "127.0.0.1:80"),
