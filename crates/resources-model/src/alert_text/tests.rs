@@ -1,0 +1,64 @@
+use serde_json::json;
+
+use super::*;
+
+#[test]
+fn titles_and_sentences_use_the_display_name() {
+    for (host, kind, resource, expected) in [
+        ("nas", "silent", None, "iMac Büro is offline"),
+        ("nas", "level", Some("cpu"), "CPU on iMac Büro is at its threshold"),
+        (Alert::CHECKS, "failed", Some("check:nas"), "iMac Büro is down"),
+        (Alert::CHECKS, "failed", Some("check:job:nas"), "iMac Büro is down"),
+        (
+            Alert::CHECKS,
+            "failed",
+            Some("certificate:nas"),
+            "The certificate of iMac Büro needs renewal",
+        ),
+        ("nas", "failed", Some("host-name"), "Two hosts use the name nas"),
+    ] {
+        let alert = AlertMessage::deserialize(json!({
+            "id": "1", "host": host, "kind": kind, "resource": resource, "state": "raised",
+            "since_ms": 1, "timestamp_ms": 1, "display_name": "iMac Büro",
+        }))
+        .unwrap();
+        assert_eq!(title(&alert), expected);
+        let line = sentence(&alert, |_| String::new());
+        assert_eq!(line.contains("nas"), expected.contains("nas"), "{line}");
+    }
+}
+
+#[test]
+fn a_summary_has_the_wording_of_the_notification() {
+    for (host, kind, resource, summary) in [
+        ("db", "level", "q:size:value", "Q size at 10.0 GiB"),
+        ("db", "level", "figure:queue", "queue at 10.0 GiB"),
+        ("db", "level", "gpu:0:memory", "Memory of GPU 0 at 10.0 GiB"),
+        ("db", "unusual", "disk_free:/", "Free space of / at 10.0 GiB is unusual"),
+        ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its threshold"),
+        ("db", "missing", "event:backup", "No backup"),
+        ("db", "failed", "service:nginx.service", "nginx.service failed"),
+        ("db", "failed", "check:a:5432", "Check a:5432 failed"),
+        ("db", "failed", "list:ups", "UPS monitoring has stopped reporting"),
+        ("db", "failed", "host-name", "Two hosts use this name"),
+        ("db", "failed", "cut-off", "Cut off"),
+        (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
+        (Alert::PIPELINE, "failed", "hub-pings", "Pings of jobs cannot be received"),
+        (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
+        (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),
+        (Alert::PIPELINE, "failed", "hub-certificate", "The hub's certificate needs renewal"),
+    ] {
+        let alert = AlertMessage::deserialize(json!({
+            "id": "1", "host": host, "kind": kind, "resource": resource, "state": "raised",
+            "since_ms": 1, "timestamp_ms": 1, "note": "why",
+            "details": {"value": 10_u64 << 30, "unit": "B", "full_in_ms": 60_000},
+        }))
+        .unwrap();
+        assert_eq!(
+            AlertText::of(&alert),
+            AlertText { summary: summary.into(), cause: "why; full in 1 min".into() }
+        );
+        let line = sentence(&alert, |_| String::new());
+        assert!(line.contains(&summary[1..]) && !line.contains("resources."), "{line}");
+    }
+}
