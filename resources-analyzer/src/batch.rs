@@ -4,8 +4,8 @@
 //! of each reader. Messages that arrive together share these costs.
 //!
 //! By default a batch is published at most every 25 ms, or as soon as 64 analyses are waiting.
-//! After a quiet period it is published immediately. An urgent analysis (see `urgency`) is published
-//! immediately and alone, but overtakes only the analyses of other hosts.
+//! After a quiet period it is published immediately. An urgent analysis (see `urgency`) is
+//! published immediately and alone, but overtakes only the analyses of other hosts.
 
 use std::future::{Ready, ready};
 use std::time::Duration;

@@ -28,6 +28,7 @@ struct Facts {
     labels: Labels,
 }
 
+/// Adds the hub's labels to samples, and remembers each host's facts for that.
 #[derive(Debug, Default)]
 pub(crate) struct Labeller {
     hosts: Hosts,
@@ -147,7 +148,7 @@ fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>>
     Some(samples.into_iter().map(|sample| labelled(&sample).unwrap_or(sample)).collect())
 }
 
-/// Joins all labels in `added` with as many of the tracker's `tracker_labels` labels as the limit allows.
+/// Joins all labels in `added` with as many `tracker_labels` as the limit allows.
 fn joined(added: &Labels, tracker_labels: &Labels) -> Labels {
     let owned = |(name, value): (&str, &str)| (Box::<str>::from(name), Box::<str>::from(value));
     let mut labels = added.clone();

@@ -1,5 +1,5 @@
-//! Turns one received measure into its analysis, or into a rejection. The pump does the I/O around
-//! this.
+//! Turns one received measure into its analysis, or into a rejection. The module `pump` does the
+//! I/O around it.
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Message};

@@ -8,6 +8,7 @@ use resources_core::contract::{HostName, Level, Levels};
 /// only affects how soon an analysis is published.
 const SLOTS: usize = 1 << 16;
 
+/// Remembers just enough about each host's last analysis to detect an urgent one.
 #[derive(Debug)]
 pub(crate) struct UrgencyDetector {
     /// For each slot, how many resources were HIGH in the host's last analysis.

@@ -1,4 +1,5 @@
-//! A module of one's own: prints every host whose level is HIGH. docs/reference/rust.md shows this code.
+//! Shows how your own program reads from the bus: it prints every host whose level is HIGH.
+//! `docs/reference/rust.md` has the same code.
 #![expect(clippy::print_stdout, reason = "printing is what it does")]
 
 use clap::Parser as _;

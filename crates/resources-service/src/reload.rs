@@ -173,6 +173,7 @@ struct Loaded<T> {
     fingerprint: u64,
 }
 
+/// The state of the task that reloads one settings file.
 struct Reloader<F> {
     source: Source,
     format: F,

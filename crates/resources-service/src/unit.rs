@@ -206,8 +206,8 @@ impl Unit {
     /// service's settings. In the new process this returns the unit. On a host without the unit it
     /// returns `None`.
     ///
-    /// Set `has_explicit_file` if the user named a file to check. The user's environment is then kept,
-    /// and the service's variables are only added to it, to supply secrets.
+    /// Set `has_explicit_file` if the user named a file to check. The user's environment is then
+    /// kept, and the service's variables are only added to it, to supply secrets.
     ///
     /// # Errors
     /// If the service's settings are needed and cannot be read, as happens without root.

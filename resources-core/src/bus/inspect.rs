@@ -149,8 +149,8 @@ impl Inspector {
         over_client!(&self.0, inspector => inspector.flow().await)
     }
 
-    /// Reads the last analyses of the stream and those that arrive within `time`, up to `max_count` in
-    /// all.
+    /// Reads the last analyses of the stream and those that arrive within `time`, up to `max_count`
+    /// in all.
     ///
     /// # Errors
     /// When the connection breaks.

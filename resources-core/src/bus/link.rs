@@ -13,7 +13,7 @@ use tokio::sync::watch;
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
 pub struct Link {
-    /// What the link is doing.
+    /// The state of the link.
     #[serde(flatten)]
     pub state: LinkState,
     /// When the state began, in milliseconds since the Unix epoch.
@@ -36,9 +36,9 @@ pub enum LinkState {
         /// The broker's reason.
         reason: String,
     },
-    /// Broken; it is being retried.
+    /// The link is broken, and is being retried.
     Down {
-        /// What broke it, without any password.
+        /// Why the link broke. It contains no password.
         reason: String,
     },
     /// The broker refused the link before it or its bus was ever up. It is not retried.
@@ -62,7 +62,7 @@ impl LinkState {
     pub fn refused_key(&self) -> Option<(&str, &str)> {
         let Self::Down { reason } = self else { return None };
         // RabbitMQ writes: access to topic '…' in exchange '…' in vhost '…' refused for user '…'.
-        // `refused_key_reason` writes the like for NATS.
+        // `refused_key_reason` writes the same form for NATS.
         let (_, rest) = reason.split_once("access to topic '")?;
         let (key, rest) = rest.split_once("' ")?;
         let (_, rest) = rest.split_once("refused for user '")?;

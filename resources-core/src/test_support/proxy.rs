@@ -75,7 +75,7 @@ impl Proxy {
         self.port
     }
 
-    /// URL of the broker behind it; `query` such as `?heartbeat=2`.
+    /// The URL of the broker through this proxy, with a `query` such as `?heartbeat=2`.
     pub fn url(&self, query: &str) -> String {
         format!("amqp://guest:guest@127.0.0.1:{}/%2f{query}", self.port)
     }

@@ -32,7 +32,8 @@ async fn edit_stream(server: &Nats, name: &str, setting: &str, value: Value) {
     operate(server, &format!("STREAM.UPDATE.{name}"), config).await;
 }
 
-/// Waits until the link of `bus` is refused or down, with a one-line reason that contains `expected_text`.
+/// Waits until the link of `bus` is refused or down, with a one-line reason that contains
+/// `expected_text`.
 async fn failure(bus: &Bus, expected_text: &str) -> LinkState {
     let _publisher = bus.publisher();
     let mut link = bus.link();

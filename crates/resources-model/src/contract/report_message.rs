@@ -1,4 +1,4 @@
-//! Defines the complete report message. Beside a [`Report`] it can carry the observer's heartbeat,
+//! Defines the complete report message. Besides a [`Report`] it can carry the observer's heartbeat,
 //! an alert update, an applied removal, or an analyzer's configuration errors.
 
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{Level, Thresholds};
 
-/// What an analyzer adds to a measure.
+/// The fields that an analyzer adds to a measure.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Levels {
     /// Level of the CPU.

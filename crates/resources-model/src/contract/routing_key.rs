@@ -81,7 +81,7 @@ impl fmt::Display for Kind {
 pub struct RoutingKey {
     /// The host the message is about.
     pub host: HostName,
-    /// What the message is.
+    /// The kind of message.
     pub kind: Kind,
 }
 

@@ -93,7 +93,7 @@ impl Repeat {
 }
 
 impl SilenceMessage {
-    /// Most characters of [`notice`](Self::notice).
+    /// The maximum length of [`notice`](Self::notice).
     pub const MAX_NOTICE_CHARACTERS: usize = 500;
 
     /// Reads and checks a message received on routing key `key`.

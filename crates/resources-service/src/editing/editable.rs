@@ -66,8 +66,8 @@ pub trait Editable: Format + Sync {
     }
 }
 
-/// Merges `dashboard` into `operator`. Tables are merged key by key, a list of tables is appended to, and any
-/// other value is replaced.
+/// Merges `dashboard` into `operator`. Tables are merged key by key, a list of tables is appended
+/// to, and any other value is replaced.
 pub fn overlay(operator: &mut Table, dashboard: Table) {
     for (key, value) in dashboard {
         match (operator.get_mut(&key), value) {

@@ -229,8 +229,8 @@ impl<F: Editable> Editor<F> {
         Some(dashboard)
     }
 
-    /// The index of the list entry in `dashboard` that caused an error at `path`. The index in that path
-    /// refers to the joined list, so it may include the operator's entries.
+    /// The index of the list entry in `dashboard` that caused an error at `path`. The index in that
+    /// path refers to the joined list, so it may include the operator's entries.
     fn wrong_entry(&self, dashboard: &Value, path: &[String]) -> Option<usize> {
         let [key, number, ..] = path else { return None };
         let (list, number) = (dashboard[key].as_array()?, number.parse::<usize>().ok()?);
@@ -362,8 +362,8 @@ impl<F: Editable> Editor<F> {
             .unwrap_or_default()
     }
 
-    /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The caller
-    /// must hold the lock.
+    /// Reads the log, and records any manual edits that led to the stored table `dashboard`. The
+    /// caller must hold the lock.
     fn log(&self, dashboard: &Value) -> Result<Log, Refusal> {
         let mut log = Log::read(&self.dir).map_err(failed)?;
         if log.catch_up(dashboard) {

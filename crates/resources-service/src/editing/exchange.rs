@@ -139,6 +139,8 @@ pub struct Desk {
     state: Mutex<Option<Vec<u8>>>,
 }
 
+/// The watch and the lock file of a request directory. Both are opened again if the directory's
+/// files are removed.
 #[derive(Debug)]
 struct OpenDirectory {
     changes: Changes,

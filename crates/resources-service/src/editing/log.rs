@@ -27,6 +27,7 @@ const MANUAL_AUTHOR: &str = "an edit of the file";
 /// The author that marks manual edits in a log without `last_requested_id`. It must not change.
 const STORED_MANUAL_AUTHOR: &str = "an edit of the file";
 
+/// The recent changes of one part, as they are stored in [`LOG_FILE`].
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Log {
     /// Oldest first.
@@ -115,8 +116,8 @@ impl Log {
         change
     }
 
-    /// Records manual edits of the file, whose table is now `dashboard`, so that an open form does not
-    /// overwrite them. Returns whether there were any.
+    /// Records manual edits of the file, whose table is now `dashboard`, so that an open form does
+    /// not overwrite them. Returns whether there were any.
     pub(super) fn catch_up(&mut self, dashboard: &Value) -> bool {
         let paths = differing(&Value::Object(self.table.clone()), dashboard, Vec::new());
         let has_changed = !paths.is_empty();

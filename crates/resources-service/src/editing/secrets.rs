@@ -104,8 +104,8 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
     Ok(())
 }
 
-/// Checks that the secrets which an undo's `edits` restore in `dashboard` have the same addresses as in
-/// the earlier table `then`.
+/// Checks that the secrets which an undo's `edits` restore in `dashboard` have the same addresses
+/// as in the earlier table `then`.
 pub(super) fn check_restored<F: Editable>(
     dashboard: &Value,
     edits: &[Edit],

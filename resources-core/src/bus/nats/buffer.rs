@@ -21,6 +21,7 @@ pub(super) struct Claim {
     pub(super) reply: Option<Subject>,
 }
 
+/// A message moves from `waiting` to `taken` and then to `acknowledged`.
 #[derive(Debug, Default)]
 pub(super) struct Buffer {
     session: u64,

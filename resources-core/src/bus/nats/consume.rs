@@ -55,6 +55,7 @@ const GIVEN_BACK: Bytes = Bytes::from_static(b"-NAK");
 /// A future that stores a copy or a rejection, and yields the claim to acknowledge afterwards.
 type Storing<'a> = BoxFuture<'a, Result<Option<Claim>, SessionError>>;
 
+/// The worker of a subscription's link.
 pub(super) struct ConsumeWorker {
     opener: Opener,
     shared: Arc<Shared>,

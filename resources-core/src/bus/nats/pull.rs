@@ -32,6 +32,7 @@ const MAX_REQUESTED: usize = 240;
 /// The header of an expired request that says how many of its messages were not delivered.
 const UNDELIVERED: HeaderName = HeaderName::from_static("Nats-Pending-Messages");
 
+/// The pull requests to one consumer, and the count of messages in transit and in use.
 #[derive(Debug)]
 pub(super) struct Pull {
     pub(super) stream: String,

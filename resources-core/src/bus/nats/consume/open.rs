@@ -12,6 +12,7 @@ use crate::bus::nats::subjects::{Stream, consumer_name};
 use crate::bus::session::SessionError;
 use crate::bus::{ListenerName, Pattern, Position, Source, Start};
 
+/// Opens a subscription's source for each session.
 #[derive(Debug)]
 pub(super) struct Opener {
     pub(super) source: Source,
