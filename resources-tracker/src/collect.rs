@@ -1,8 +1,10 @@
-//! Reads the machine: one file per resource.
+//! Reads the host's built-in metrics: CPU, memory, disks, network, temperatures, load and
+//! processes. Each resource has a module, and [`Machine`] combines them into a measure. Lists, such
+//! as containers and drives, come from [`crate::collectors`] instead.
 //!
-//! A metric that is not finite or out of its range is skipped, and costs no other one. Where the
-//! contract has several in one entry, an odd counter counts as not moved.
-//! Percentages and rates are rounded to two decimals, which keeps messages small.
+//! A value that is not finite or is out of range is skipped without affecting other metrics. Where
+//! one entry of the contract needs several counters, an implausible counter is treated as
+//! unchanged. Percentages and rates are rounded to two decimals, which keeps messages small.
 
 pub(crate) mod background;
 #[cfg(target_os = "linux")]
@@ -54,17 +56,17 @@ pub(crate) use self::collector_args::Direction;
 pub use self::process::ProcessSettings;
 pub use self::reader::ReaderKind;
 
-/// Most disks, interfaces and sensors that one measure lists, each. Keeps a message far below its
-/// largest size.
+/// The maximum number of disks, of interfaces and of sensors in one measure. It keeps a message far
+/// below the size limit.
 const MOST_LISTED: usize = 256;
 
-/// Plausible temperatures, in degrees Celsius. An unconnected sensor shows less.
+/// Plausible temperatures, in degrees Celsius. An unconnected sensor reads below this range.
 const CREDIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
 
-/// What to collect.
+/// Selects the metrics and lists that the tracker collects.
 #[derive(Debug, Clone, Default)]
 pub struct CollectSettings {
-    /// Which code reads the metrics that are no lists.
+    /// The backend that reads the built-in metrics.
     pub reader: ReaderKind,
     /// Disks to report, by mount point.
     pub disks: NameFilter,
@@ -72,51 +74,51 @@ pub struct CollectSettings {
     pub networks: NameFilter,
     /// Collectors to run, by name.
     pub collectors: NameFilter,
-    /// Units of systemd that must be active, by their whole names.
+    /// The full names of the systemd units that must be active.
     pub wanted_services: Vec<String>,
-    /// The settings of single collectors.
+    /// The settings of individual collectors.
     pub of_collectors: CollectorArgs,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
-    /// The folder with the inspector's lists, unless it is off.
+    /// The directory with the inspector's lists; `None` if it is turned off.
     pub inspector_dir: Option<PathBuf>,
-    /// The folder with the checker's list, unless it is off.
+    /// The directory with the checker's list; `None` if it is turned off.
     pub checker_dir: Option<PathBuf>,
-    /// When to read processes, and how many to list; `None` is never.
+    /// When to read processes, and how many to list; `None` disables reading them.
     pub processes: Option<ProcessSettings>,
 }
 
 impl CollectSettings {
-    /// Where the host's `/` is.
+    /// The path at which the tracker sees the host's `/`.
     pub(crate) fn root(&self) -> &Path {
         self.host_root.as_deref().unwrap_or(Path::new("/"))
     }
 }
 
-/// CPU in use between two readings.
+/// CPU usage between two readings.
 #[derive(Debug, Clone, Default, PartialEq)]
 struct CpuUse {
     /// All cores together, 0–100; NaN when it is unknown.
     percentage: f64,
-    /// What for; `None` where the system does not say.
+    /// The split into user, system, I/O wait and steal; `None` if the system does not report it.
     modes: Option<CpuModes>,
-    /// Each core, 0–100; empty when cores came or went in between.
+    /// Each core, 0–100; empty if cores were added or removed between the readings.
     cores_percentage: Vec<f64>,
     /// Number of logical cores.
     cores: usize,
-    /// Ticks of all cores together since the first reading, by the clock; 0 where the system has
-    /// no ticks.
+    /// The ticks that have elapsed on all cores together since the first reading, derived from the
+    /// clock; 0 if the system has no ticks.
     total_ticks: u64,
 }
 
-/// Main memory and swap; `None` when it cannot be read or does not exist.
+/// Main memory and swap. Each is `None` if it cannot be read or does not exist.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 struct MemoryUse {
     main: Option<Memory>,
     swap: Option<Usage>,
 }
 
-/// What a process used between two readings.
+/// The CPU and memory usage of one process between two readings.
 #[derive(Debug, Clone, PartialEq)]
 struct ProcessUse {
     pid: u64,
@@ -126,18 +128,18 @@ struct ProcessUse {
     memory_bytes: u64,
 }
 
-/// Without a figure of the CPU for this long, samples are taken without it.
+/// If the CPU counters stand still for this long, samples are taken without CPU usage.
 const LONGEST_CPU_GAP: Duration = Duration::from_secs(3);
 
-/// Reads the metrics of this machine that have fields of their own in a measure.
+/// Reads the built-in metrics of this host, which have their own fields in a measure.
 ///
-/// CPU, traffic and the work of disks are differences between the counters of two readings. Disks
-/// are read at most once a second, load and temperatures every five seconds; readings in between
-/// repeat the last figures. Processes are listed when they were read.
+/// CPU usage, network traffic and disk I/O are differences between the counters of two readings.
+/// Disk space is read at most once a second, and load and temperatures every five seconds; readings
+/// in between repeat the last values. A measure lists processes only if they were read for it.
 #[derive(Debug)]
 pub struct Machine {
     reader: Box<dyn Reader>,
-    /// When the CPU had a figure last.
+    /// When the CPU usage was last known.
     cpu_read: Instant,
     cpu_gap_logged: bool,
     load: Load,
@@ -157,7 +159,7 @@ impl Machine {
             ReaderKind::Native => Box::new(native::Native::new(settings)),
             ReaderKind::Sysinfo => portable::open(settings),
         };
-        // The first reading of counters gives no figures.
+        // The first reading of a counter is only a baseline.
         drop(reader.cpu(Instant::now()));
         let mut machine = Self {
             processes: Processes::new(settings.processes, || reader.processes()),
@@ -180,9 +182,9 @@ impl Machine {
         machine
     }
 
-    /// Reads the machine into a measure of `host`. `None` when the counters of the CPU have not
-    /// moved since the last reading. A machine that does not count its CPU, or whose counters were
-    /// reset, has measures without that metric.
+    /// Reads the metrics into a measure for `host`. Returns `None` if the CPU counters have not
+    /// advanced since the last reading. If the system has no CPU counters, or they were reset, the
+    /// measure lacks only the CPU usage.
     pub fn read(&mut self, host: &HostName, timestamp_ms: u64) -> Option<Measure> {
         self.read_at(host, timestamp_ms, Instant::now())
     }
@@ -190,7 +192,7 @@ impl Machine {
     /// Like [`read`](Self::read), with the given time for rates and periods.
     pub fn read_at(&mut self, host: &HostName, timestamp_ms: u64, now: Instant) -> Option<Measure> {
         let cpu = self.read_cpu(now)?;
-        // Counters are read before disks and sensors, which samples may wait for.
+        // Read the counters first, because reading disks and sensors may block for a moment.
         let networks = self.reader.networks(now);
         let block_devices = self.reader.block_devices(now);
         let memory = self.reader.memory(now);
@@ -217,7 +219,7 @@ impl Machine {
         })
     }
 
-    /// The limits of `measure`, which is the last reading.
+    /// Reports which sources could not be read for `measure`, the latest reading.
     #[cfg(target_os = "linux")]
     pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
         use resources_core::contract::{Unreadable, UnreadableCode};
@@ -225,7 +227,7 @@ impl Machine {
         let cpu = (!self.reader.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
         let codes = [cpu, memory, self.services.lock().problem].into_iter().flatten();
-        // Disks last, as they may be more than a sample lists.
+        // Disks come last, because the number of entries is limited and there may be many disks.
         let unreadable = codes
             .map(Unreadable::from)
             .chain(self.sandbox.unreadable())
@@ -233,7 +235,7 @@ impl Machine {
         Coverage::new(unreadable, self.sandbox.has_shared_load)
     }
 
-    /// The limits of a reading: the other causes are those of Linux.
+    /// Reports which sources the backend could not read. The other causes exist only on Linux.
     #[cfg(not(target_os = "linux"))]
     pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
         Coverage::new(self.reader.unreadable(), false)
@@ -257,14 +259,15 @@ impl Machine {
         Some(self.reader.unknown_cpu())
     }
 
-    /// The description of this machine, which hardly ever changes.
+    /// The description of this host, which rarely changes.
     #[must_use]
     pub const fn system(&self) -> &System {
         &self.system
     }
 }
 
-/// `bytes` as text. What is not UTF-8 is written as `\xe9`, so that different names stay different.
+/// Decodes `bytes` as UTF-8. Invalid bytes are escaped as in `\xe9`, so that different names stay
+/// different.
 #[cfg(target_os = "linux")]
 fn text(bytes: &[u8]) -> Cow<'_, str> {
     if let Ok(text) = std::str::from_utf8(bytes) {
@@ -278,12 +281,12 @@ fn text(bytes: &[u8]) -> Cow<'_, str> {
     Cow::Owned(text)
 }
 
-/// Two decimals.
+/// Rounds to two decimals.
 fn round(value: f64) -> f64 {
     (value * 100.0).round() / 100.0
 }
 
-/// `value` if it is in `range`; else `None`, with a debug log line.
+/// Returns `value` if it is in `range`, and otherwise logs it at debug level.
 fn usable(name: &str, value: f64, range: RangeInclusive<f64>) -> Option<f64> {
     if range.contains(&value) {
         return Some(value);
@@ -292,7 +295,8 @@ fn usable(name: &str, value: f64, range: RangeInclusive<f64>) -> Option<f64> {
     None
 }
 
-/// What is in use; `None` for a total of 0, and when more is free than exists.
+/// Derives the usage from total and free bytes. Returns `None` if the total is 0, or if more is
+/// free than exists.
 fn usage(total_bytes: u64, free_bytes: u64) -> Option<Usage> {
     let used_bytes = total_bytes.checked_sub(free_bytes);
     let usage = used_bytes
@@ -308,8 +312,8 @@ fn usage(total_bytes: u64, free_bytes: u64) -> Option<Usage> {
     usage
 }
 
-/// Whether `period` has passed since `last`. Up to a tenth less counts too: ticks of the same length
-/// are sometimes a moment short.
+/// Whether `period` has passed since `last`. Nine tenths of it are enough, because the sampler's
+/// ticks sometimes come slightly early.
 fn due(last: Option<Instant>, now: Instant, period: Duration) -> bool {
     last.is_none_or(|last| now.saturating_duration_since(last) >= period.mul_f64(0.9))
 }

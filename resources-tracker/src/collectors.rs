@@ -1,4 +1,5 @@
-//! The registry of collectors. Each reports one kind of list.
+//! Registers the collectors. Each collector reports one kind of list, such as batteries or
+//! containers.
 //!
 //! To add one, write `collectors/disk_health.rs` with a type `DiskHealth` that implements `Default`
 //! and [`Collector`], and add `mod disk_health;` below. `build.rs` registers every such line.
@@ -34,7 +35,8 @@ pub fn collector_descriptions() -> Vec<Description> {
     all().iter().map(|collector| collector.describe()).collect()
 }
 
-/// The list of each collector without items, in the same order. It has what only `annotate` adds.
+/// The list of each collector without items, in the order of their names. Unlike
+/// [`Description::list`], each has the fields that the collector's `annotate` adds.
 #[must_use]
 pub fn collector_outlines() -> Vec<resources_core::contract::List> {
     let outline = |collector: Box<dyn Collector>| {

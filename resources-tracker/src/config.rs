@@ -1,4 +1,4 @@
-//! Arguments and settings of the tracker.
+//! Defines the tracker's flags, and validates them into [`Settings`].
 
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
@@ -20,14 +20,14 @@ use crate::send_schedule::SendEvery;
 use crate::spool::SpoolSettings;
 use crate::textfile;
 
-/// Allowed times between two samples.
+/// The allowed values of `--interval`.
 const INTERVALS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(3600);
 
-/// Smallest `--buffer`.
+/// The smallest allowed `--buffer`.
 const LEAST_BUFFER: u32 = 128;
 
-/// The inspector's folder, in that for scripts.
+/// The name of the inspector's default directory, within `--textfile-dir`.
 const INSPECTOR_FOLDER: &str = "inspector";
 
 const HOUR_MS: u64 = 60 * 60 * 1000;
@@ -192,7 +192,7 @@ pub struct TrackerArgs {
     #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = ReaderKind::parse)]
     pub collector: Option<ReaderKind>,
 
-    /// The flags of single collectors.
+    /// The flags of individual collectors.
     #[command(flatten)]
     pub of_collectors: CollectorArgs,
 
@@ -253,31 +253,31 @@ pub struct TrackerArgs {
     pub scrape_interval: Duration,
 }
 
-/// Valid settings of a tracker.
+/// The validated settings of a tracker.
 #[derive(Debug, Clone)]
 pub struct Settings {
-    /// Name of this machine.
+    /// The name of this host.
     pub host: HostName,
-    /// Labels of this machine.
+    /// The labels of this host.
     pub labels: Labels,
-    /// Time between two samples.
+    /// The time between two samples.
     pub interval_ms: u64,
-    /// Longest time between two messages.
+    /// The maximum time between two messages.
     pub send_every: SendEvery,
-    /// How samples are held and published.
+    /// How samples are buffered and published.
     pub outbox: OutboxSettings,
-    /// What to read of this machine.
+    /// Which metrics and lists are collected.
     pub collect: CollectSettings,
-    /// The absolute path of the folder for scripts, unless it is off.
+    /// The absolute path of the directory for custom metrics; `None` if it is turned off.
     pub textfile_dir: Option<PathBuf>,
     /// The exporters to scrape.
     pub exporters: Vec<Exporter>,
-    /// Time between two scrapes.
+    /// The time between two scrapes.
     pub scrape_interval: Duration,
 }
 
 impl TrackerArgs {
-    /// Checks the arguments.
+    /// Validates the arguments.
     ///
     /// # Errors
     /// Names the invalid argument and its allowed values.
@@ -367,7 +367,8 @@ impl TrackerArgs {
 
     fn host_name(&self) -> Result<HostName, Failure> {
         let system = crate::host_name::current;
-        // A machine that is starting may get its name later, such as from DHCP.
+        // A booting host may get its name later, for example from DHCP. So a bad system name is an
+        // ordinary failure, after which systemd restarts the tracker.
         let failure = if self.host.is_some() { Failure::Settings } else { Failure::Failed };
         let host = host_name(self.host.as_deref(), system).map_err(failure)?;
         if self.host.is_none() {
@@ -442,28 +443,29 @@ impl TrackerArgs {
     }
 }
 
-/// Whether a setting on Windows stands for its `default` directory, which any user could create there.
+/// Whether a setting on Windows refers to its `default` Unix path. That directory is not used on
+/// Windows, because any user could create it.
 fn is_unix_default(word: Option<Word>, directory: &Path, default: &str) -> bool {
     cfg!(windows) && (matches!(word, Some(Word::On)) || directory == Path::new(default))
 }
 
-/// Returns a glob as it can match, or says why it never does.
+/// Validates a glob. Returns it in normalised form, or explains why it can never match.
 type CheckGlob = fn(&str) -> Result<&str, String>;
 
-/// The globs in these lists.
+/// Splits comma-separated lists into globs, and validates each with `check`.
 fn checked(lists: &[String], check: CheckGlob) -> Result<Vec<String>, String> {
     let globs = lists.iter().flat_map(|text| list(text));
     globs.map(|glob| check(glob).map(str::to_owned)).collect()
 }
 
-/// A glob of disks. A mount point has no slash at its end.
+/// Validates a glob of mount points, and removes a trailing slash.
 fn mount_point(glob: &str) -> Result<&str, String> {
     if !cfg!(windows) && !glob.starts_with(['/', '*', '?', '{', '[']) {
         return Err(format!(
             "{glob:?} is not a mount point; write it as `df` shows it, such as /var"
         ));
     }
-    // As in `/home /var` and `/home;/var`.
+    // Catch the wrong separators in `/home /var` and `/home;/var`.
     if glob.split('/').any(|folder| folder.ends_with([' ', ';', '\n'])) {
         return Err(format!("{glob:?} holds several mount points; write commas between them"));
     }
@@ -471,7 +473,7 @@ fn mount_point(glob: &str) -> Result<&str, String> {
     Ok(if without_end.is_empty() { glob } else { without_end })
 }
 
-/// A glob of network interfaces. Only on Windows their names have spaces.
+/// Validates a glob of network interfaces. Their names have spaces only on Windows.
 fn interface(glob: &str) -> Result<&str, String> {
     if !cfg!(windows) && glob.contains([' ', ';', '/', '\n']) {
         return Err(format!("{glob:?} is not an interface name; write commas between several"));
@@ -479,7 +481,7 @@ fn interface(glob: &str) -> Result<&str, String> {
     Ok(glob)
 }
 
-/// A glob that matches a collector.
+/// Validates that a glob matches at least one collector.
 fn collector(glob: &str) -> Result<&str, String> {
     let pattern = Glob::of_paths(glob).map_err(|error| error.to_string())?;
     let names: Vec<&str> = collector_descriptions().iter().map(|it| it.kind).collect();
@@ -489,7 +491,7 @@ fn collector(glob: &str) -> Result<&str, String> {
     Err(format!("there is no collector {glob:?}; use {}", names.join(", ")))
 }
 
-/// The given name, or else the name of the system.
+/// The `given` name, or else the system's hostname.
 fn host_name(
     given: Option<&str>,
     system: impl FnOnce() -> Result<String, String>,

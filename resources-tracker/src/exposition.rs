@@ -1,13 +1,15 @@
-//! The text format of Prometheus as a list, for exporters and for `.prom` files. No I/O, no clock.
+//! Converts the Prometheus text format into a list, for exporters and for `.prom` files. This
+//! module does no I/O and reads no clock.
 //!
-//! Each series is an item with the one column `value`. Its name has the labels as Graphite writes
-//! them, `node_cpu_seconds_total;cpu=0;mode=idle`: braces and quotes would need escapes in rules.
+//! Each series becomes an item with the single column `value`. The item's name has the labels in
+//! Graphite's notation, as in `node_cpu_seconds_total;cpu=0;mode=idle`, because braces and quotes
+//! would need escaping in rules.
 //!
 //! | type | items |
 //! |---|---|
 //! | gauge, untyped | the value |
-//! | counter | the rate per second since the reading before |
-//! | histogram, summary | the rates of `_count` and `_sum`, and `_mean`, their quotient; a summary's quantiles |
+//! | counter | the rate per second since the previous reading |
+//! | histogram, summary | the rates of `_count` and `_sum`, their quotient `_mean`, and quantiles |
 
 mod line;
 mod wanted;
@@ -22,26 +24,26 @@ use self::wanted::MAX_UNIT;
 
 pub(crate) use self::wanted::Wanted;
 
-/// Most families whose type is remembered; then all are forgotten. Only scripts declare a family long
-/// before its series.
+/// The maximum number of families whose type is remembered. When it is reached, all are forgotten,
+/// which rarely matters: only scripts declare a family long before its series.
 const MOST_FAMILIES: usize = 512;
 
-/// The one column of a list whose items each have a number and a unit of their own.
+/// The only column of a list in which each item has one value and its own unit.
 pub(crate) fn value_column() -> Column {
     Column::new("value", "")
 }
 
-/// `value`, if a list can carry it. NaN and the infinities are unknown.
+/// Returns `value` if a list can carry it. NaN, infinities and huge values become unknown.
 pub(crate) fn known(value: f64) -> Option<f64> {
     Some(value).filter(|value| value.abs() <= MAX_INTEGER as f64)
 }
 
-/// Reads a text line by line, and keeps only the wanted series.
+/// Parses a text line by line, and keeps only the wanted series.
 #[derive(Debug)]
 pub(crate) struct Parser<'a> {
-    /// Empty for all series.
+    /// The patterns of the wanted series. If there are none, all series are wanted.
     wanted: &'a [Wanted],
-    /// Sorted by name.
+    /// The declared families, sorted by name.
     families: Vec<Family>,
     lines: usize,
     reading: Reading,
@@ -51,7 +53,7 @@ pub(crate) struct Parser<'a> {
 struct Family {
     name: Box<str>,
     is_counter: bool,
-    /// Whether it is a histogram or a summary.
+    /// Whether the family is a histogram or a summary.
     is_distribution: bool,
     unit: Option<Box<str>>,
 }
@@ -59,7 +61,7 @@ struct Family {
 /// The wanted series of one text.
 #[derive(Debug, Default)]
 pub(crate) struct Reading {
-    /// Sorted by name; at most [`List::MOST_ITEMS`].
+    /// The series, sorted by name; at most [`List::MOST_ITEMS`].
     series: Vec<Kept>,
     omitted: u32,
     /// For each wanted pattern, whether a series matched it.
@@ -82,7 +84,7 @@ impl<'a> Parser<'a> {
         Self { wanted, families: Vec::new(), lines: 0, reading }
     }
 
-    /// Reads the next line. The error has its number, and nothing of its text.
+    /// Parses the next line. An error has the line's number, but never its text.
     pub(crate) fn line(&mut self, text: &str) -> Result<(), String> {
         self.lines += 1;
         self.take(text).map_err(|mistake| format!("line {} {mistake}", self.lines))
@@ -161,7 +163,8 @@ fn find(families: &[Family], name: &str) -> Result<usize, usize> {
     families.binary_search_by(|family| (*family.name).cmp(name))
 }
 
-/// The declared family of a series, and what the name of the series adds to that of the family.
+/// Finds the declared family of the series `name`. Returns it with the suffix that the series adds
+/// to the family's name.
 fn family_of<'a, 'b>(families: &'a [Family], name: &'b str) -> Option<(&'a Family, &'b str)> {
     if let Ok(at) = find(families, name) {
         return Some((&families[at], ""));
@@ -177,7 +180,7 @@ fn family_of<'a, 'b>(families: &'a [Family], name: &'b str) -> Option<(&'a Famil
     belongs.then_some((family, suffix))
 }
 
-/// The unit of a `# UNIT` line as lists write it.
+/// Converts the unit of a `# UNIT` line to the symbol that lists use.
 fn symbol(word: &str) -> Option<Box<str>> {
     let symbol = match word {
         "bytes" => "B",
@@ -190,8 +193,8 @@ fn symbol(word: &str) -> Option<Box<str>> {
     Some(symbol.into())
 }
 
-/// `name` with the labels of `series`. A name that had to be changed, or that another series could
-/// have, ends with a checksum.
+/// Builds an item's name from `name` and the labels of `series`. If the name had to be altered or
+/// could be ambiguous, a checksum is appended.
 fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
     let (mut text, mut checksum) = (name.to_owned(), crc32fast::Hasher::new());
     checksum.update(name.as_bytes());
@@ -211,9 +214,10 @@ fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
 }
 
 impl Reading {
-    /// Gives `list` its column and items. Rates need the reading `before`, and the time since then.
+    /// Fills `list` with the column and the items. Rates need `before`: the previous series, and
+    /// the time since they were read.
     pub(crate) fn fill(&self, list: &mut List, before: Option<(&Self, Duration)>) {
-        // A counter that fell began again, and nobody knows when.
+        // A counter that decreased was reset at an unknown time, so it has no rate.
         let increase = |name: &str| {
             let increase = self.value(name)? - before?.0.value(name)?;
             Some(increase).filter(|increase| *increase >= 0.0)
@@ -253,7 +257,7 @@ impl Reading {
     }
 }
 
-/// Six significant digits, which keeps messages small.
+/// Rounds to six significant digits, which keeps messages small.
 fn rounded(value: f64) -> f64 {
     format!("{value:.5e}").parse().unwrap_or(value)
 }

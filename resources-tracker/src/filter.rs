@@ -1,4 +1,4 @@
-//! Selects names by globs to include and globs to exclude.
+//! Filters the names of disks, interfaces and collectors by include and exclude globs.
 
 use resources_core::glob::{Glob, GlobError};
 
@@ -14,7 +14,8 @@ pub struct NameFilter {
 }
 
 impl NameFilter {
-    /// A filter of these globs. Skips empty ones, as an empty setting is no glob.
+    /// Creates a filter from these globs. Empty strings are skipped, as they come from empty
+    /// settings.
     ///
     /// # Errors
     /// Names the glob that does not parse.

@@ -1,25 +1,25 @@
-//! The name that this machine gives itself.
+//! Reads the system's hostname, and warns if it is not unique or if it changes.
 
 use std::path::Path;
 
 use resources_core::contract::HostName;
 
-/// The current name.
+/// The current hostname.
 ///
-/// sysinfo finds none that has 64 bytes, the most that Linux allows.
+/// sysinfo is not used, as it fails on a name of 64 bytes, the maximum on Linux.
 #[cfg(target_os = "linux")]
 pub(crate) fn current() -> Result<String, String> {
     let name = rustix::system::uname().nodename().to_str().map(ToOwned::to_owned);
     name.map_err(|error| error.to_string())
 }
 
-/// The current name.
+/// The current hostname.
 #[cfg(not(target_os = "linux"))]
 pub(crate) fn current() -> Result<String, String> {
     sysinfo::System::host_name().map_err(|error| error.to_string())
 }
 
-/// Logs that `host`, the current name, does not identify this machine.
+/// Warns if `host`, the current hostname, is unlikely to identify this host.
 pub(crate) fn warn_if_shared(host: &HostName) {
     if is_default(host.as_str()) {
         tracing::warn!(
@@ -36,41 +36,42 @@ pub(crate) fn warn_if_shared(host: &HostName) {
     }
 }
 
-/// Whether machines have this name before they get one.
+/// Whether `name` is the placeholder of a host that has not been named.
 fn is_default(name: &str) -> bool {
     name.split('.').next().is_some_and(|first| first.eq_ignore_ascii_case("localhost"))
 }
 
-/// Whether a name looks like the default host name of a container: its id, or 12 digits of it.
+/// Whether `name` looks like a container's default hostname: its id, or the first 12 digits of it.
 fn is_container_id(name: &str) -> bool {
     matches!(name.len(), 12 | 64) && name.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Whether this process runs in a container, by the files and variables of container engines.
+/// Whether this process runs in a container, judging by the files and environment variables that
+/// container engines create.
 fn in_container() -> bool {
     let marks = ["/.dockerenv", "/run/.containerenv", "/run/systemd/container"];
     let variables = ["KUBERNETES_SERVICE_HOST", "container"];
     marks.iter().any(|mark| Path::new(mark).exists())
         || variables.iter().any(|name| std::env::var_os(name).is_some())
-        // Every engine mounts this file.
+        // Every engine bind-mounts `/etc/hostname`.
         || std::fs::read_to_string("/proc/self/mountinfo")
             .is_ok_and(|mounts| mounts.contains(" /etc/hostname "))
 }
 
-/// Notices that a machine which is reported under its own name gets another one.
+/// Warns when the hostname changes while the tracker reports under the old one.
 #[derive(Debug)]
 pub(crate) struct Watch {
-    /// The last name; `None` when the machine is reported under a name of its own.
+    /// The last hostname seen; `None` if the host is reported under another name anyway.
     name: Option<String>,
 }
 
 impl Watch {
-    /// Begins to watch a machine that is reported as `host`.
+    /// Starts watching a host that is reported as `host`.
     pub(crate) fn new(host: &HostName) -> Self {
         Self { name: current().ok().filter(|name| name == host.as_str()) }
     }
 
-    /// Logs another name once.
+    /// Logs each change of the hostname once.
     pub(crate) fn check(&mut self, host: &HostName) {
         if self.name.is_some()
             && let Ok(name) = current()

@@ -1,4 +1,4 @@
-//! The lists that the inspector writes into the tracker's folder, one file for each kind.
+//! Reads the lists that the inspector writes for the tracker, one file for each kind.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -9,22 +9,22 @@ use resources_core::service::now_ms;
 
 use crate::regular_file::{self, modified_ms};
 
-/// Largest file, in bytes.
+/// The size limit of each file.
 const MOST_BYTES: u64 = 1 << 20;
 
 const STALE: &str = "the inspector no longer reports; start the service resources-inspector";
 
-/// What the inspector last wrote of one kind.
+/// The list of one kind that the inspector last wrote.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Inspection {
-    /// Its `error` says why the items no longer hold. Their names may still be of use.
+    /// If the list has an `error`, its items are out of date, but their names may still be useful.
     pub(crate) list: List,
-    /// Whether the inspector no longer keeps the file fresh.
+    /// Whether the inspector has stopped refreshing the file.
     pub(crate) is_stale: bool,
 }
 
 impl Inspection {
-    /// Reads the file of `kind`. `None` if there is none.
+    /// Reads the file for `kind`; `None` if it does not exist.
     pub(crate) fn read(folder: &Path, kind: &str) -> Option<Self> {
         if !folder.symlink_metadata().ok()?.is_dir() {
             return None;
@@ -67,7 +67,7 @@ impl Inspection {
     }
 }
 
-/// Log lines by the name of their item. Errors are dropped, as they could quote a line.
+/// Reads the log lines, by item name. Errors are discarded, as they could quote a log line.
 fn read_logs(path: &Path) -> Option<BTreeMap<Box<str>, LogLines>> {
     let bytes = regular_file::read(path, &path.symlink_metadata().ok()?, MOST_BYTES).ok()?;
     serde_json::from_slice(&bytes).ok()

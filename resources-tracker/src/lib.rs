@@ -1,9 +1,10 @@
-//! Samples one machine and publishes what it measures to `<host>.measure`.
+//! The tracker samples one host, and publishes each sample as `<host>.measure`.
 //!
-//! A sampler reads the [`Machine`] at the ticks of the wall clock, and adds the lists of collectors. An
-//! [`Outbox`] holds each sample until the broker confirms it, so a broken link or a restarted
-//! broker loses none; beyond its capacity the oldest are dropped and counted. With a spool, a
-//! folder on disk, samples also survive a restart of the tracker or its machine.
+//! At each tick of the wall clock, the sampler reads the built-in metrics through [`Machine`] and
+//! adds the collectors' lists. The [`Outbox`] keeps each sample until the broker confirms it, so a
+//! broken link or a broker restart loses none. When the outbox is full, the oldest samples are
+//! dropped and counted. With a spool, which is a directory on disk, samples also survive a restart
+//! of the tracker or its host.
 
 mod collect;
 mod collectors;
@@ -54,21 +55,22 @@ pub use self::spool::{SpoolError, SpoolSettings};
 #[doc(hidden)]
 pub use self::windows::service::{run_service, stop_with_service};
 
-/// For fuzzing only; may change at any time.
+/// Entry points for the fuzz targets. They may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
     use resources_core::contract::List;
 
     use crate::textfile::{Content, Format};
 
-    /// Reads any bytes as a script's file, in each format; returns the lists.
+    /// Parses arbitrary bytes as a script's file in each format, and returns the lists.
     #[must_use]
     pub fn textfile(bytes: &[u8]) -> Vec<List> {
         let read = |format| Some(Content::parse("script", format, bytes.to_vec()).ok()?.list);
         [Format::Json, Format::Lines, Format::Prometheus].into_iter().filter_map(read).collect()
     }
 
-    /// Reads `setting` as a value of `--scrape`, and `answer` as that exporter's in two scrapes.
+    /// Parses `setting` as a value of `--scrape`, and `response` as that exporter's response to two
+    /// scrapes.
     #[must_use]
     pub fn scrape(setting: &str, answer: &[u8]) -> Option<List> {
         let exporter = crate::Exporter::parse(setting).ok()?;
@@ -78,7 +80,8 @@ pub mod fuzz {
         Some(list)
     }
 
-    /// Reads any bytes as the answers of a server of NUT; returns the list of its devices.
+    /// Parses arbitrary bytes as the responses of a NUT server, and returns the list of its
+    /// devices.
     #[must_use]
     pub fn nut(answers: &[u8]) -> Option<List> {
         let mut list = List::new("ups", 1000);
@@ -88,13 +91,13 @@ pub mod fuzz {
         Some(list)
     }
 
-    /// Reads any text as `/proc/mdstat`.
+    /// Parses arbitrary text as `/proc/mdstat`.
     #[must_use]
     pub fn mdstat(text: &str) -> List {
         crate::collectors::fuzz_mdstat(text)
     }
 
-    /// Reads any bytes as a segment of a spool; returns how many samples it holds.
+    /// Parses arbitrary bytes as a spool segment, and returns the number of samples in it.
     #[must_use]
     pub fn spool_segment(bytes: &[u8]) -> usize {
         crate::spool::count_samples(bytes)
@@ -105,7 +108,7 @@ pub mod fuzz {
 /// [`GRACE`](resources_core::service::GRACE). Does not close the bus.
 ///
 /// # Errors
-/// When the folder of the spool cannot be used, or the bus is closed before `stop`.
+/// When the spool directory cannot be used, or the bus is closed before `stop`.
 pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Result<(), Failure> {
     let outbox = Outbox::open(&bus, settings.outbox.clone())?;
     let mut outbox = outbox.for_host(settings.host.clone());
@@ -136,10 +139,10 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
     outcome
 }
 
-/// Logs how many samples an outage may take, judged by the size of the first one.
+/// Logs how many samples can be buffered during an outage, and estimates their size from `sample`.
 fn log_capacity(settings: &Settings, sample: &Sample) {
     let samples = settings.outbox.capacity;
-    // The first sample has every list, and most others have none.
+    // The first sample has every list and most others have none, so leave the lists out.
     let body = &sample.message.body;
     let lists_bytes = serde_json::to_vec(&List::all_of_body(body)).map_or(0, |json| json.len());
     let sample_bytes = body.len().saturating_sub(lists_bytes) as u64 + outbox::OVERHEAD_BYTES;

@@ -1,7 +1,8 @@
-//! The frame around collectors and other sources of lists: their periods, timeout, limits and log lines.
+//! Runs the sources of lists: collectors, exporters and script files. This module schedules their
+//! readings, enforces timeouts and size limits, and logs their errors.
 //!
-//! A reading begins up to [`TIMEOUT`] before the sample that carries it, on another thread. A sample only
-//! takes the readings that have finished, so it never waits.
+//! A reading starts on another thread, up to [`TIMEOUT`] before the sample that will carry it. A
+//! sample takes only the readings that have finished, so it never waits.
 
 mod collector;
 mod host;
@@ -31,7 +32,7 @@ pub(crate) use crate::inspection::Inspection;
 /// The default of [`Source::timeout`].
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The sources of a tracker, and what was sent of their lists.
+/// Schedules the readings of all sources, and collects their lists for each sample.
 pub(crate) struct Lists {
     interval: Duration,
     schedules: Vec<Schedule>,
@@ -39,22 +40,24 @@ pub(crate) struct Lists {
     kinds: Kinds,
 }
 
-/// When one source is read.
+/// The schedule of one source.
 struct Schedule {
     outline: List,
     /// A multiple of the sampling interval, as only samples carry lists.
     period: Duration,
     timeout: Duration,
     requested: Option<Instant>,
-    /// When its lists were last sent with an error, as the reading that is under way takes too long.
+    /// When the source's lists were last sent with an error because the current reading takes too
+    /// long.
     timed_out: Option<Instant>,
-    /// A reading that came too late for its sample. The next sample carries it only for lack of a newer
-    /// one: a source that waits behind slow ones may be late every time.
+    /// A reading that finished too late for its sample. The next sample carries it if there is no
+    /// newer one, because a source that is queued behind slow sources may be late every time.
     late: Option<Vec<List>>,
 }
 
 impl Lists {
-    /// The frame for samples that are `interval_ms` apart. The first source with a kind keeps it.
+    /// Schedules `sources` for samples that are `interval_ms` apart. If two sources report the same
+    /// kind, the first one keeps it.
     pub(crate) fn new(sources: Vec<Box<dyn Source>>, interval_ms: u64) -> Self {
         let schedules = sources.iter().map(|source| {
             let outline = source.outline();
@@ -76,13 +79,13 @@ impl Lists {
         }
     }
 
-    /// Reports in the next sample that this list, which an earlier run may have sent, has ended.
+    /// Reports in the next sample that a list has ended, in case an earlier run sent it.
     pub(crate) fn end(&mut self, outline: List) {
         self.kinds.end(outline);
     }
 
-    /// Begins the readings that are due for the next sample. Returns whether it should be called again
-    /// in a moment, as a reading may wait behind a slow one.
+    /// Starts the readings that are due for the next sample. Returns whether to call this again
+    /// shortly, because a reading may be queued behind a slow one.
     pub(crate) fn prepare(&mut self, now: Instant) -> bool {
         for (index, schedule) in self.schedules.iter_mut().enumerate() {
             let is_due = schedule.is_due(schedule.requested, now, self.interval);
@@ -99,7 +102,8 @@ impl Lists {
             let late = schedule.late.take();
             let lists = match self.readers.take(index, now) {
                 Progress::Read(lists) => lists,
-                // A reading that began `TIMEOUT` before its sample has had a moment less.
+                // Allow a tenth less, as a reading starts slightly less than `TIMEOUT` before its
+                // sample.
                 Progress::ReadingSince(since)
                     if now >= since + schedule.timeout * 9 / 10
                         && schedule.is_due(schedule.timed_out, now, self.interval) =>
@@ -117,13 +121,13 @@ impl Lists {
         self.kinds.take_due()
     }
 
-    /// Reads and sends every list again, for readers that may have missed it.
+    /// Reads and sends every list again, in case the hub has missed it.
     pub(crate) fn send_again(&mut self) {
         self.schedules.iter_mut().for_each(|schedule| schedule.requested = None);
         self.kinds.send_again();
     }
 
-    /// Notifies the sources that the tracker stops.
+    /// Tells the sources that the tracker is stopping.
     pub(crate) fn stop(self) {
         self.readers.stop();
     }
@@ -146,7 +150,7 @@ impl Schedule {
         last.is_none_or(|last| now.saturating_duration_since(last) + interval / 3 >= self.period)
     }
 
-    /// The lists of a source that does not answer.
+    /// Marks the lists of a source that does not respond with an error.
     fn hanging(&self, mut outlines: Vec<List>) -> Vec<List> {
         if outlines.is_empty() {
             outlines.push(self.outline.clone());

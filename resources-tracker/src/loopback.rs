@@ -1,8 +1,9 @@
-//! The addresses from which the tracker reads: only those of its own machine.
+//! Parses the addresses of exporters and NUT servers. The tracker reads only from its own host.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
-/// Reads `9100`, `localhost:9100` or `[::1]:9100`. No resolver is asked, as it could lead elsewhere.
+/// Parses `9100`, `localhost:9100` or `[::1]:9100`. Names are never resolved, as they could lead to
+/// another host.
 pub(crate) fn address(text: &str) -> Option<SocketAddr> {
     let port = text.strip_prefix("localhost:").unwrap_or(text).parse::<u16>();
     let address = port.map(|port| (Ipv4Addr::LOCALHOST, port).into()).or_else(|_| text.parse());

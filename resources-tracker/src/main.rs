@@ -1,5 +1,5 @@
-//! `resources-tracker`: samples this machine, publishes measures. The work is in the library beside
-//! it.
+//! The `resources-tracker` program samples this host and publishes measures. Its logic is in the
+//! library.
 
 use std::io::Write as _;
 use std::process::ExitCode;

@@ -1,4 +1,4 @@
-//! The collector that docs/reference/writing-a-collector.md shows.
+//! Tests the example collector in `docs/reference/writing-a-collector.md`.
 
 mod open_files;
 

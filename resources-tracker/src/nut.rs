@@ -1,12 +1,12 @@
-//! Asks `upsd`, the server of Network UPS Tools, for the variables of its devices (RFC 9271).
+//! Queries `upsd`, the server of Network UPS Tools, for the variables of its devices (RFC 9271).
 //!
-//! Both requests only read, and need no login.
+//! The two requests that are used are read-only and need no credentials.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
-/// Most bytes of all answers on one connection. A UPS has about 3 KiB.
+/// The size limit of all responses on one connection. One UPS takes about 3 KiB.
 const MOST_BYTES: u64 = 1 << 20;
 
 const MOST_DEVICES: usize = 64;
@@ -18,10 +18,10 @@ pub(crate) struct Device {
     pub(crate) variables: Answer,
 }
 
-/// The names and values of a list, or the server's word for an error, such as `DATA-STALE`.
+/// The names and values in a response, or the server's error code, such as `DATA-STALE`.
 pub(crate) type Answer = Result<Vec<(String, String)>, String>;
 
-/// The devices of the server at `address`, within `limit`.
+/// Queries all devices of the server at `address`, within `timeout`.
 pub(crate) fn ask(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device>> {
     let end = Instant::now() + limit;
     let stream = TcpStream::connect_timeout(&address, limit)?;
@@ -29,7 +29,7 @@ pub(crate) fn ask(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device
     converse(Timed { stream: &stream, end }, &stream)
 }
 
-/// The same over any connection.
+/// Queries all devices over any connection.
 pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Result<Vec<Device>> {
     let mut answers = BufReader::new(answers.take(MOST_BYTES));
     let names = list("UPS", &mut answers, &mut requests)?;
@@ -40,7 +40,7 @@ pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Resu
     }
     let mut devices: Vec<Device> = Vec::new();
     for (name, _) in names {
-        // The name goes into a request.
+        // Validate the name, because it is inserted into the next request.
         let is_word = name.len() <= 128 && name.bytes().all(|byte| byte.is_ascii_graphic());
         if !is_word || devices.iter().any(|other| other.name == name) {
             return Err(foreign());
@@ -51,7 +51,7 @@ pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Resu
     Ok(devices)
 }
 
-/// Requests one list. Each of its lines is the `subject`, a name, and a value in quotes.
+/// Requests one list. Each line of the response has the `subject`, a name, and a quoted value.
 fn list(
     subject: &str,
     answers: &mut impl BufRead,
@@ -85,7 +85,7 @@ fn line(answers: &mut impl BufRead) -> io::Result<String> {
     Ok(String::from_utf8_lossy(line.trim_ascii_end()).into_owned())
 }
 
-/// Reads ` name "value"`, where a backslash escapes the next character.
+/// Parses ` name "value"`, where a backslash escapes the next character.
 fn entry(text: &str) -> Option<(String, String)> {
     let (name, quoted) = text.strip_prefix(' ')?.split_once(" \"")?;
     let (mut characters, mut value) = (quoted.chars(), String::new());
@@ -102,7 +102,7 @@ fn foreign() -> io::Error {
     io::Error::other("it does not speak the NUT protocol")
 }
 
-/// A connection with one time limit for all reads, which a server that answers slowly cannot extend.
+/// A connection with one deadline for all reads, so that a slow server cannot extend the timeout.
 struct Timed<'a> {
     stream: &'a TcpStream,
     end: Instant,

@@ -1,16 +1,17 @@
-//! Samples that the broker has not confirmed yet.
+//! Buffers and publishes samples until the broker confirms them.
 //!
-//! They wait in memory, and with a spool also on disk. A window of them is published at a time,
-//! only while the link is up. After an outage new samples go before the backlog, which follows at
-//! a limited rate. Adding a sample never waits for the network or a disk.
+//! Samples wait in memory, and with a spool also on disk. They are published only while the link is
+//! up, and only a window of them is in flight at a time. Adding a sample never waits for the
+//! network or a disk. A sample is written to disk only when the link is down or its confirm is 2 s
+//! late, so a healthy tracker writes nothing.
 //!
-//! A thousand trackers that sent their backlog at once would delay every live sample by minutes. A
-//! sample goes to disk only when the link is down or its confirm is 2 s late, so a healthy tracker
-//! writes nothing.
+//! After an outage, new samples go first, and the backlog follows at a limited rate. If a thousand
+//! trackers sent their backlog at once, every live sample would be delayed by minutes.
 //!
-//! A sample that can wait is deferred until a later one of its host cannot. Memory and disk hold
-//! single samples, and a message is joined from them for each attempt. So a deferred sample is
-//! counted and stored like any other, and goes to disk after 2 s, too.
+//! With `--send-every`, an uneventful sample is deferred until a later sample of the same host must
+//! be sent. Memory and disk always hold single samples, which are joined into a message for each
+//! attempt. So a deferred sample is counted and stored like any other, and also goes to disk after
+//! 2 s.
 
 mod buffer;
 mod hosts;
@@ -37,42 +38,45 @@ use self::queue::Priority;
 use crate::sample::Sample;
 use crate::spool::{Spool, SpoolError, SpoolSettings};
 
-/// About how many bytes a waiting sample takes in addition to its body.
+/// The approximate memory that a buffered sample takes in addition to its body.
 pub(crate) const OVERHEAD_BYTES: u64 = 250;
 
-/// How long a stopping tracker publishes waiting samples while the link is up. With the time the
-/// bus takes to close this stays within `service::GRACE`.
+/// How long a stopping tracker keeps publishing while the link is up. Together with the time to
+/// close the bus, this stays within `service::GRACE`.
 const FINISH_LIMIT: Duration = Duration::from_secs(6);
 
-/// The same while the link is down: it is unlikely to come back in time.
+/// How long a stopping tracker waits while the link is down, as it is unlikely to come back in
+/// time.
 const FINISH_LIMIT_WITHOUT_LINK: Duration = Duration::from_secs(2);
 
 /// How many samples an outbox holds and how fast it publishes them.
 #[derive(Debug, Clone)]
 pub struct OutboxSettings {
-    /// Most samples held in memory, at least 1. Beyond that the oldest are dropped, or, with a
-    /// spool, stay on disk only.
+    /// The maximum number of samples in memory, at least 1. Beyond that, the oldest are dropped, or
+    /// with a spool are kept only on disk.
     pub capacity: usize,
-    /// Most samples of the backlog published per second. The newest sample at the moment the link
-    /// came up (or the broker accepted samples again) and all later ones are live: they go first
-    /// and do not count.
+    /// The maximum number of backlog samples that are published per second. Live samples go first
+    /// and do not count. They are the newest sample at the moment when the link came up, or when
+    /// the broker accepted samples again, and all later ones.
     pub replay_rate: NonZeroU32,
-    /// Most samples of the backlog in one message.
+    /// The maximum number of backlog samples in one message.
     pub replay_together: usize,
-    /// Longest time that a sample waits for a later one of its host, which may never come.
+    /// How long a deferred sample waits at most for a later sample of its host, which may never
+    /// come.
     pub longest_wait: Duration,
-    /// Most messages in flight, at least 2; the backlog has at most half as many samples. Should be well
-    /// below `capacity`, or a full outbox drops samples in flight.
+    /// The maximum number of messages in flight, at least 2. The backlog may have at most half as
+    /// many samples in flight. Keep it well below `capacity`, or a full outbox drops samples in
+    /// flight.
     pub window: usize,
     /// Where samples are stored on disk; `None` keeps them in memory only.
     pub spool: Option<SpoolSettings>,
 }
 
 impl OutboxSettings {
-    /// Default of [`replay_rate`](Self::replay_rate).
+    /// The default of [`replay_rate`](Self::replay_rate).
     pub const REPLAY_RATE: NonZeroU32 = NonZeroU32::new(10).unwrap();
 
-    /// Default of [`window`](Self::window): plenty for one machine.
+    /// The default of [`window`](Self::window), which is plenty for one host.
     pub const WINDOW: usize = 64;
 
     /// Settings for `capacity` samples in memory, with defaults for the rest.
@@ -83,8 +87,9 @@ impl OutboxSettings {
         Self { capacity, replay_rate, replay_together, longest_wait, window, spool: None }
     }
 
-    /// The same for `--send-every`: a message of the backlog has the samples of one second of its replay.
-    /// Without a `period` each has one sample, as a reader may not know `earlier`.
+    /// Adapts the settings to `--send-every`, so that each backlog message has one second of the
+    /// replay. With a `period` of zero, each message has one sample, because a consumer may not
+    /// know the field `earlier`.
     #[must_use]
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
@@ -97,10 +102,10 @@ impl OutboxSettings {
 pub struct OutboxCounts {
     /// Samples the broker confirmed.
     pub confirmed: u64,
-    /// Samples that wait, in memory or on disk, or are in flight.
+    /// Samples that are waiting in memory or on disk, or are in flight.
     pub held: u64,
-    /// Samples dropped because there was no more room. The broker may have those that were in
-    /// flight.
+    /// Samples that were dropped because the buffer was full. If they were in flight, the broker
+    /// may still have received them.
     pub dropped: u64,
 }
 
@@ -109,18 +114,18 @@ pub struct OutboxCounts {
 struct Outcome {
     ids: Vec<u64>,
     priority: Priority,
-    /// When its newest sample was taken.
+    /// When the message's newest sample was taken.
     sampled_ms: u64,
     result: Result<(), PublishError>,
 }
 
-/// Why the broker does not accept measures although it can be reached. Its begin and end are
-/// logged.
+/// Why a reachable broker does not accept measures. The start and the end of a problem are logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Refusal {
     Unroutable,
     NotAccepted,
-    /// This login has no right to the key of the measures, so each breaks the link.
+    /// The credentials have no permission for the measures' routing key, so each attempt breaks the
+    /// link.
     Key,
 }
 
@@ -166,14 +171,14 @@ pub struct Outbox {
     window: usize,
     replay_together: usize,
     longest_wait: Duration,
-    /// In samples.
+    /// The number of backlog samples, not messages, in flight.
     backlog_in_flight: usize,
-    /// `None` while stopping: then the backlog has no limit.
+    /// The rate limit of the backlog; `None` while the tracker is stopping.
     pace: Option<Pace>,
     backoff: Backoff,
     confirm_delay: Option<Duration>,
     refusal: Option<Refusal>,
-    /// Reports a refused key until a sample is confirmed.
+    /// Reports a refused routing key in the health file, until a sample is confirmed.
     problem: Option<PartHealth>,
     /// Nothing is published before this moment.
     pause: Option<Instant>,
@@ -181,13 +186,14 @@ pub struct Outbox {
 }
 
 impl Outbox {
-    /// An outbox over `bus`, with the samples that an earlier run left in the spool.
+    /// Opens an outbox on `bus`, with the samples that an earlier run left in the spool.
     ///
     /// # Errors
-    /// When the folder of the spool cannot be used; never without one.
+    /// When the spool directory cannot be used. Without a spool it never fails.
     pub fn open(bus: &Bus, settings: OutboxSettings) -> Result<Self, SpoolError> {
         let spool = settings.spool.as_ref().map(Spool::open).transpose()?;
-        // The publisher's own link: a broken subscription of the same bus must not stop it.
+        // Watch the publisher's own link, so that a broken subscription on the same bus does not
+        // stop it.
         let publisher = bus.publisher();
         let link = publisher.link();
         Ok(Self {
@@ -210,14 +216,14 @@ impl Outbox {
         })
     }
 
-    /// Publishes samples that an earlier run left on disk as those of `host`: this machine may have
-    /// been renamed since.
+    /// Publishes the samples from an earlier run under the name `host`, as the host may have been
+    /// renamed since.
     pub(crate) fn for_host(mut self, host: HostName) -> Self {
         self.buffer.host = Some(host);
         self
     }
 
-    /// Adds a sample. When there is no more room, the oldest one is dropped.
+    /// Adds a sample. If the buffer is full, the oldest sample is dropped.
     pub fn push(&mut self, sample: impl Into<Sample>) {
         let mut sample = sample.into();
         // Frees the spare capacity of the body, which would add up over an hour of samples.
@@ -226,9 +232,9 @@ impl Outbox {
         self.metrics.update(&self.buffer.counts());
     }
 
-    /// Dropped samples, of any host, that no sample in this outbox reports yet. Put the number into
-    /// [`Measure::dropped`](resources_core::contract::Measure::dropped) and [`Sample::dropped`] of
-    /// the next one.
+    /// The number of dropped samples, of any host, that no sample in this outbox reports yet. Put
+    /// it into [`Measure::dropped`](resources_core::contract::Measure::dropped) and
+    /// [`Sample::dropped`] of the next sample.
     #[must_use]
     pub const fn unreported_drops(&self) -> u64 {
         self.buffer.unreported_drops
@@ -240,19 +246,20 @@ impl Outbox {
         self.buffer.counts()
     }
 
-    /// The time from sampling to confirm of the latest live message; `None` until this connection has one.
+    /// The time from sampling to confirm for the latest live message; `None` until the current
+    /// connection has confirmed one.
     #[must_use]
     pub const fn confirm_delay(&self) -> Option<Duration> {
         self.confirm_delay
     }
 
-    /// How many of the held samples wait for a later one of their host.
+    /// How many of the buffered samples are waiting for a later sample of their host.
     #[must_use]
     pub const fn deferred(&self) -> u64 {
         self.buffer.deferred() as u64
     }
 
-    /// Publishes samples until the bus is closed. Safe to drop and call again.
+    /// Publishes samples until the bus is closed. It is cancel safe.
     pub async fn drive(&mut self) -> BusClosed {
         loop {
             if let Err(closed) = self.step().await {
@@ -261,10 +268,10 @@ impl Outbox {
         }
     }
 
-    /// Publishes samples until none is left. Safe to drop and call again.
+    /// Publishes samples until none is left. It is cancel safe.
     ///
     /// # Errors
-    /// When the bus is closed before.
+    /// When the bus is closed first.
     pub async fn drained(&mut self) -> Result<(), BusClosed> {
         self.buffer.release_while(|_| true);
         while self.buffer.queue.len() > 0 {
@@ -279,7 +286,7 @@ impl Outbox {
         let is_up = self.link.borrow().state.is_up();
         let limit = if is_up { FINISH_LIMIT } else { FINISH_LIMIT_WITHOUT_LINK };
         self.pace = None;
-        // Whether it ended in time or not, the samples that are left count.
+        // Ignore the result, as only the number of remaining samples matters.
         drop(tokio::time::timeout(limit, self.drained()).await);
         self.buffer.log_dropped();
         let on_disk = self.buffer.write_all();
@@ -320,7 +327,7 @@ impl Outbox {
         }
     }
 
-    /// When something is due even if no event comes before.
+    /// The next time at which something is due without an event.
     fn wake_at(&self, now: Instant) -> Option<Instant> {
         let has_backlog = || self.buffer.next(Priority::Backlog, now).is_some();
         let publish_at = match (self.pause, &self.pace) {
@@ -367,7 +374,8 @@ impl Outbox {
         {}
     }
 
-    /// Whether the backlog may publish one more message: it leaves half of the window to live ones.
+    /// Whether another backlog message may be published. Half of the window is kept for live
+    /// samples.
     fn has_room_for_backlog(&self) -> bool {
         self.up_since_ms.is_some()
             && self.in_flight.len() < self.window
@@ -416,7 +424,7 @@ impl Outbox {
             PublishError::Closed => return Err(BusClosed),
             PublishError::LinkDown => {}
             PublishError::Unroutable(_) => self.refused(Refusal::Unroutable),
-            // NotAccepted, and every other error that may pass with time.
+            // This covers `NotAccepted` and every other error that may be temporary.
             _ => self.refused(Refusal::NotAccepted),
         }
         Ok(())
@@ -456,11 +464,11 @@ impl Outbox {
     }
 }
 
-/// What is wrong when the broker refuses `key` for `user`, and what to do.
+/// Explains why the broker refuses `key` for `user`, and what to do about it.
 fn describe_refused_key(key: &str, user: &str) -> String {
     let parsed = key.parse::<RoutingKey>();
     let host = parsed.map_or_else(|_| key.to_owned(), |key| key.host.to_string());
-    // As `resources host` names logins.
+    // `resources host` names a tracker's user `tracker-HOST`.
     let other = user.strip_prefix("tracker-").filter(|other| *other != host);
     let other = other.map(|other| format!("{other}, ")).unwrap_or_default();
     format!(

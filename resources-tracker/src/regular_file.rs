@@ -1,4 +1,4 @@
-//! Reads a file in a folder that others write.
+//! Safely reads files in directories that other users or programs can write to.
 
 use std::fs::{Metadata, OpenOptions};
 use std::io::{self, Read as _};
@@ -10,8 +10,10 @@ pub(crate) fn modified_ms(file: &Metadata) -> u64 {
     time.map_or(0, |time| time.as_millis().try_into().unwrap_or(u64::MAX))
 }
 
-/// The bytes of a regular file. A link is never followed: anyone who may write the folder could make the
-/// tracker publish a file that only the tracker may read, such as its password.
+/// Reads a regular file of at most `max_bytes`. `listed` is its metadata from `symlink_metadata`.
+///
+/// Symbolic links are never followed. Otherwise, anyone who can write to the directory could make
+/// the tracker publish a file that only the tracker may read, such as its password.
 pub(crate) fn read(path: &Path, listed: &Metadata, most_bytes: u64) -> io::Result<Vec<u8>> {
     let check = |file: &Metadata| match file.file_type() {
         kind if kind.is_file() => Ok(()),
@@ -22,7 +24,7 @@ pub(crate) fn read(path: &Path, listed: &Metadata, most_bytes: u64) -> io::Resul
     };
     check(listed)?;
     let mut options = OpenOptions::new();
-    // It may have been replaced since, also by a named pipe, whose opening would wait for a writer.
+    // The file may have been replaced since it was listed, even by a named pipe, which would block.
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, {
         use rustix::fs::OFlags;

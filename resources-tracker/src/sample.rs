@@ -1,4 +1,4 @@
-//! A sample on its way to the broker.
+//! Defines [`Sample`], an encoded measure on its way from the sampler to the broker.
 
 use resources_core::bus::Message;
 use resources_core::contract::{
@@ -8,17 +8,17 @@ use resources_core::contract::{
 /// A message to publish, with the number of dropped samples it reports.
 #[derive(Debug, Clone)]
 pub struct Sample {
-    /// The message.
+    /// The encoded measure.
     pub message: Message,
-    /// Samples dropped before this one, as its body reports them. If it is dropped itself, a later
-    /// sample reports them again.
+    /// The number of earlier dropped samples that the body reports. If this sample is dropped too,
+    /// a later sample reports them again.
     pub dropped: u64,
-    /// Whether it waits for a later sample of its host, to be published in the same message.
+    /// Whether the sample may wait for a later sample of its host, to be sent in the same message.
     pub can_wait: bool,
 }
 
 impl From<Message> for Sample {
-    /// A sample that reports no dropped ones and does not wait.
+    /// Creates a sample that reports no drops and is published immediately.
     fn from(message: Message) -> Self {
         Self { message, dropped: 0, can_wait: false }
     }
@@ -29,8 +29,8 @@ struct Period {
     sample_interval_ms: Option<u64>,
 }
 
-/// The message of a measure as one of `host`, if it has another name: this machine was renamed
-/// since, and its login may publish under the new name only.
+/// Rewrites a stored measure for `host`, if it has another host name. The host was then renamed
+/// since, and its credentials may publish only under the new name.
 pub(crate) fn renamed(message: Message, host: &HostName) -> Message {
     let topic = Topic::from(RoutingKey::new(host.clone(), Kind::Measure));
     if message.topic == topic {

@@ -1,4 +1,4 @@
-//! When to sample, and how a reading becomes a message.
+//! Takes a sample at each tick of the wall clock, and encodes it as a message for the outbox.
 
 mod timer;
 
@@ -21,18 +21,18 @@ use crate::sample::Sample;
 use crate::send_schedule::SendSchedule;
 use crate::{host_name, sources};
 
-/// How often a sample includes what hardly ever changes.
+/// How often a sample includes the system description and the labels, which rarely change.
 const SYSTEM_PERIOD: Duration = Duration::from_secs(60);
 
-/// Longest sleep before the wall clock is checked again: it may have been set, or the machine was
-/// suspended, which timers do not notice.
+/// The maximum sleep before the wall clock is checked again. Timers do not notice when the clock is
+/// set or the host is suspended.
 const LONGEST_SLEEP_MS: u64 = 10_000;
 
-/// Most time that the first sample waits, in milliseconds, so that its counters cover a fair
-/// interval.
+/// The first sample waits at least half an interval, capped at this time, so that its rates are
+/// meaningful.
 const FIRST_WAIT_MS: u64 = 500;
 
-/// When to sample: at the multiples of the interval on the Unix clock.
+/// The sampling times, which are the multiples of the interval in Unix time.
 #[derive(Debug)]
 struct Grid {
     interval_ms: u64,
@@ -47,20 +47,21 @@ enum Step {
 }
 
 impl Grid {
-    /// A grid whose first tick leaves the counters, read now, a fair interval.
+    /// Creates a grid whose first tick is far enough from `now_ms` to give meaningful rates.
     fn new(interval_ms: u64, now_ms: u64) -> Self {
         let earliest_ms = now_ms.saturating_add((interval_ms / 2).min(FIRST_WAIT_MS));
         Self { interval_ms, next_ms: tick_from(earliest_ms, interval_ms) }
     }
 
-    /// The next step when the clock shows `now_ms`. Skips missed ticks, and a tick less than half
-    /// an interval after a late sample, as counters over so short a time mean little.
+    /// Returns the next step when the clock shows `now_ms`. Skips missed ticks, and a tick less
+    /// than half an interval after a late sample, since rates over so short a time mean little.
     fn step(&mut self, now_ms: u64) -> Step {
         if now_ms >= self.next_ms {
             self.next_ms = next_tick(now_ms, self.interval_ms);
             return Step::Sample;
         }
-        // The clock was set back. Less than an interval is waited for, so that no tick repeats.
+        // The clock was set back. A step of less than an interval is waited out, so that no tick
+        // repeats.
         if self.next_ms - now_ms > 2 * self.interval_ms {
             self.next_ms = next_tick(now_ms, self.interval_ms);
         }
@@ -78,20 +79,20 @@ fn tick_from(ms: u64, interval_ms: u64) -> u64 {
     ms.div_ceil(interval_ms).saturating_mul(interval_ms)
 }
 
-/// Decides which samples include what hardly ever changes: one a minute, and the first after the
-/// link came up.
+/// Decides which samples include the system description and the labels: one sample per minute, and
+/// the first sample after the link came up.
 #[derive(Debug, Default)]
 pub struct SystemSchedule {
-    /// The time of the last one, and since when the link was up then.
+    /// The elapsed time at the last such sample, and since when the link had been up then.
     last: Option<(Duration, Option<u64>)>,
 }
 
 impl SystemSchedule {
-    /// Whether a sample includes it that is taken `elapsed` after the start, with a link that is up
-    /// since `up_since_ms`, or down. To be called once for each sample.
+    /// Whether the sample that is taken `elapsed` after the start includes them. `up_since_ms` is
+    /// when the link came up, or `None` while it is down. Call this once for each sample.
     ///
-    /// `wait_after` is [`SendSchedule::wait_after`] of the sample: a repetition waits for a sample that
-    /// is published anyway.
+    /// `wait_after` is [`SendSchedule::wait_after`] for the sample. It makes the repetition
+    /// coincide with a sample that is published anyway.
     pub fn is_due(
         &mut self,
         elapsed: Duration,
@@ -109,7 +110,7 @@ impl SystemSchedule {
     }
 }
 
-/// What all samples of this run have in common.
+/// The fields that all samples of this run have in common.
 #[derive(Debug)]
 struct Identity {
     host: HostName,
@@ -142,14 +143,14 @@ pub(crate) struct Sampler {
     timer: Timer,
     sequence: u64,
     link: watch::Receiver<Link>,
-    /// Since when the link was up at the last sample that had one.
+    /// When the link came up, as of the last sample that was taken while it was up.
     up_since_ms: Option<u64>,
     started: Instant,
     system_schedule: SystemSchedule,
     send_schedule: SendSchedule,
-    /// CPU of the last sample; NaN when it was unknown.
+    /// The CPU usage of the last sample; NaN if it was unknown.
     cpu_percentage: Option<f64>,
-    /// Of the last reading.
+    /// The sources that the last reading could not read.
     coverage: Coverage,
     host_name: host_name::Watch,
     problems: Problems,
@@ -177,11 +178,12 @@ impl Sampler {
         }
     }
 
-    /// Resolves at the next tick. Safe to drop and call again.
+    /// Resolves at the next tick, and starts the readings of lists ahead of it. It is cancel safe.
     pub(crate) async fn tick(&mut self) {
         while let Step::Wait(ms) = self.grid.step(now_ms()) {
             let left = Duration::from_millis(self.grid.next_ms.saturating_sub(now_ms()));
-            // With an interval of up to 1 s, lists cost no further wake-up.
+            // Wake up in time to start the readings. With an interval of up to 1 s, that needs no
+            // extra wake-up.
             let longest = match left.checked_sub(lists::TIMEOUT) {
                 Some(until_readings) if !until_readings.is_zero() => until_readings,
                 _ if self.lists.prepare(Instant::now()) && ms > 1_500 => Duration::from_secs(1),
@@ -199,7 +201,7 @@ impl Sampler {
         }
     }
 
-    /// Samples the machine now and reports `dropped` samples; `None` when nothing can be reported.
+    /// Takes a sample that reports `dropped` earlier samples; `None` if there is nothing to report.
     pub(crate) fn sample(&mut self, dropped: u64) -> Option<Sample> {
         self.host_name.check(&self.identity.host);
         let Some(mut measure) = self.machine.read(&self.identity.host, now_ms()) else {
@@ -215,7 +217,7 @@ impl Sampler {
         }
         let cpu_percentage = measure.cpu_percentage;
         let lists = self.lists.take(Instant::now());
-        // After an outage the last lists wait in the backlog, or were dropped.
+        // After an outage the last lists are in the backlog or were dropped, so send them again.
         if up_since_ms.is_some_and(|now| self.up_since_ms.replace(now).is_some_and(|it| it != now))
         {
             self.lists.send_again();
@@ -225,15 +227,15 @@ impl Sampler {
         Some(sample)
     }
 
-    /// The last sample of this run. It distinguishes a stopped host from a silent one. `None` when
-    /// there was no sample before.
+    /// Takes the final sample of this run, by which the hub tells a stopped tracker from an offline
+    /// host. Returns `None` if there was no earlier sample.
     pub(crate) fn last_sample(&mut self, dropped: u64) -> Option<Sample> {
         let cpu_percentage = self.cpu_percentage?;
         let (host, timestamp_ms) = (&self.identity.host, now_ms());
         let measure = self.machine.read(host, timestamp_ms);
         let mut measure =
             measure.unwrap_or_else(|| Measure::new(host.clone(), timestamp_ms, cpu_percentage));
-        // Counters over a short moment mean little.
+        // Rates over the short time since the last tick mean little.
         measure.cpu_percentage = cpu_percentage;
         measure.cores_percentage.clear();
         measure.cpu_modes_percentage = None;
@@ -248,7 +250,7 @@ impl Sampler {
         self.lists.stop();
     }
 
-    /// Makes `measure` the next sample of this run.
+    /// Numbers `measure` as the next sample of this run, adds `lists`, and encodes it.
     fn number(&mut self, mut measure: Measure, lists: Vec<List>, dropped: u64) -> Option<Sample> {
         self.identity.mark(&mut measure, self.sequence);
         measure.dropped = (dropped > 0).then_some(dropped);
@@ -262,22 +264,23 @@ impl Sampler {
     }
 }
 
-/// Collectors store their state beside the spool, whose lock keeps other trackers out.
+/// Collectors store their state in the spool directory, whose lock keeps other trackers out.
 fn store(settings: &Settings) -> lists::Store {
     lists::Store::new(settings.outbox.spool.as_ref().map(|spool| spool.folder.clone()))
 }
 
-/// With a random phase, so that trackers that start together do not publish together.
+/// The phase is random, so that trackers that start together do not publish together.
 fn send_schedule(settings: &Settings) -> SendSchedule {
     SendSchedule::new(settings.interval_ms, settings.send_every, fastrand::u32(..))
 }
 
-/// What is wrong with samples. It comes back with each of them, and is logged once.
+/// The problems with samples that were already logged. A problem recurs with every sample, but is
+/// logged only once.
 #[derive(Debug, Default)]
 struct Problems(Vec<String>);
 
 impl Problems {
-    /// Most that are logged.
+    /// The maximum number of different problems that are logged.
     const MOST: usize = 32;
 
     fn log(&mut self, problem: String) {
@@ -288,8 +291,8 @@ impl Problems {
     }
 }
 
-/// The message of `whole`, without what breaks the contract or has no room. `None` when nothing
-/// is left.
+/// Encodes `sample`, leaving out invalid values and whatever exceeds the size limit. Returns `None`
+/// if nothing is left.
 fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> Option<Message> {
     let measure = &mut whole.measure;
     if measure.validate().is_err() {
@@ -349,14 +352,15 @@ fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> 
     Some(encoded)
 }
 
-/// Most bytes that an analysis adds for a disk, beside its name, and for everything else.
+/// The maximum number of bytes that the analyzer adds for one level, not counting a disk's name.
 const LEVEL_BYTES: usize = 256;
 
-/// Whether the analysis of `measure` has room in a message, too. It names each disk twice more.
+/// Whether the analysis of `measure` will also fit into a message. It repeats each disk's name
+/// twice.
 fn has_room(encoded: &Message, measure: &Measure) -> bool {
     let bytes = encoded.body.len();
     let level_bytes = LEVEL_BYTES * (measure.disks.len() + 3);
-    // Names take a part of the message, so that most samples need no closer look.
+    // The names are part of the message, so its size is an upper bound that settles most cases.
     if 3 * bytes + level_bytes <= MAX_BODY_BYTES {
         return true;
     }
@@ -365,18 +369,17 @@ fn has_room(encoded: &Message, measure: &Measure) -> bool {
     bytes + 2 * names_bytes + level_bytes <= MAX_BODY_BYTES
 }
 
-/// The first measure that a tracker with these settings would publish.
+/// Returns the first measure that a tracker with these settings would publish, or `None` if neither
+/// CPU nor memory nor disks can be read.
 ///
-/// Blocks for an interval, at most a second, or a few seconds while the counters of the CPU stand
+/// Blocks for one interval but at most a second, or for a few seconds if the CPU counters stand
 /// still.
-///
-/// `None` when neither CPU nor memory nor disks can be read.
 #[must_use]
 pub fn measure_once(settings: &Settings) -> Option<Measure> {
     message_once(settings).map(|message| message.measure)
 }
 
-/// The same with its lists and with what the tracker cannot read.
+/// Like [`measure_once`], but also returns the lists and the sources that cannot be read.
 #[must_use]
 pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));

@@ -1,5 +1,5 @@
-//! Exporters of Prometheus on this machine. Each is one list, and one item of the list `exporter`, whose
-//! state raises an alert when it is down.
+//! Scrapes Prometheus exporters on this host. Each exporter's series become one list. Each exporter
+//! is also an item in the list `exporter`, whose state raises an alert when the exporter is down.
 
 mod fetch;
 mod target;
@@ -16,13 +16,15 @@ use crate::lists::{self, Source};
 pub(crate) use self::fetch::parse_answer;
 pub use self::target::Exporter;
 
-/// The kind of the list of the exporters themselves.
+/// The kind of the list with the status of each exporter.
 pub(crate) const KIND: &str = "exporter";
 
-/// Most exporters of one tracker. They share the room of a measure with collectors and files.
+/// The maximum number of exporters. They share a measure's capacity with collectors and script
+/// files.
 pub(crate) const MOST: usize = 8;
 
-/// A source for each of `exporters`, so that a slow one delays no other, and one for their states.
+/// Creates one source for each exporter, so that a slow exporter delays no other, and one source
+/// for the list `exporter`.
 pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn Source>> {
     let states = States { items: vec![None; exporters.len()], has_news: false };
     let states = Overview(Arc::new(Mutex::new(states)));
@@ -35,7 +37,7 @@ pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn S
     sources
 }
 
-/// The list of the exporters, without items.
+/// The list `exporter`, without items. `scripts/tracker.ld` names this function.
 pub(crate) fn own_list() -> List {
     let mut list = List::new(KIND, 60_000);
     list.title = Some("Exporters".into());
@@ -46,20 +48,20 @@ pub(crate) fn own_list() -> List {
 struct Scraper {
     exporter: Exporter,
     period: Duration,
-    /// The last scrape, unless it failed: the exporter may have started again meanwhile.
+    /// The last scrape. It is discarded after a failure, as the exporter may have restarted.
     before: Option<(Reading, Instant)>,
-    /// The place of its item in `states`.
+    /// The index of this exporter's item in `states`.
     index: usize,
     states: Overview,
 }
 
 impl Scraper {
-    /// As in Prometheus, 10 s or a shorter period.
+    /// As in Prometheus, the timeout is 10 s, or the period if that is shorter. It is at least 4 s.
     fn fetch_timeout(&self) -> Duration {
         self.period.clamp(Duration::from_secs(4), Duration::from_secs(10))
     }
 
-    /// Fills `list`, and returns the item about the exporter.
+    /// Fills `list` with the series, and returns the exporter's status item.
     fn scrape(&mut self, list: &mut List) -> Item {
         let (now, before) = (Instant::now(), self.before.take());
         let item = Item::new(&self.exporter.name).with_fact("url", &self.exporter.to_string());
@@ -89,7 +91,8 @@ impl Scraper {
 }
 
 impl Source for Scraper {
-    /// Longer than that of the request, as the frame's error could not name the exporter's address.
+    /// Longer than the request's timeout, whose error names the exporter's address and so is more
+    /// useful.
     fn timeout(&self) -> Duration {
         self.fetch_timeout() * 5 / 4
     }
@@ -108,12 +111,12 @@ impl Source for Scraper {
     }
 }
 
-/// The source of the list `exporter`.
+/// The source of the list `exporter`. `scripts/tracker.ld` names this type.
 #[derive(Clone)]
 struct Overview(Arc<Mutex<States>>);
 
 struct States {
-    /// `None` before an exporter's first scrape.
+    /// Each exporter's status item; `None` before its first scrape.
     items: Vec<Option<Item>>,
     has_news: bool,
 }
@@ -133,7 +136,7 @@ impl Source for Overview {
         let (mut list, mut states) = (own_list(), self.lock());
         states.has_news = false;
         list.items = states.items.iter().flatten().cloned().collect();
-        // A list that lacked an exporter would end its alert.
+        // Wait for all exporters, because a list that lacks one would end its alert.
         if list.items.len() < states.items.len() { Vec::new() } else { vec![list] }
     }
 

@@ -1,4 +1,5 @@
-//! Which samples are published at once, and which wait for a later one (`--send-every`).
+//! Implements `--send-every`: decides which samples are published immediately, and which wait for a
+//! later one.
 
 mod congestion;
 mod news;
@@ -12,13 +13,13 @@ use resources_core::text::clean;
 use self::congestion::Congestion;
 use self::news::News;
 
-/// Readers begin a minute back in the stream, and must find every host there.
+/// The hub's services start reading one minute back in the stream, and must find every host there.
 const LONGEST_PERIOD: Duration = Duration::from_secs(60);
 
-/// The value of `--send-every`: the longest time between two messages.
+/// The value of `--send-every`: the maximum time between two messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SendEvery {
-    /// Always this time. It has no effect below two intervals.
+    /// A fixed period. It has no effect if it is shorter than two intervals.
     Fixed(Duration),
     /// One interval while the broker confirms promptly, and up to 10 s while it is slow.
     Auto,
@@ -28,10 +29,10 @@ impl SendEvery {
     /// One message for each sample.
     pub const SAMPLE: Self = Self::Fixed(Duration::ZERO);
 
-    /// Reads a duration or `auto`.
+    /// Parses a duration or `auto`.
     ///
     /// # Errors
-    /// Says what is allowed.
+    /// Names the allowed values.
     pub fn parse(text: &str) -> Result<Self, String> {
         if clean(text).eq_ignore_ascii_case("auto") {
             return Ok(Self::Auto);
@@ -43,7 +44,7 @@ impl SendEvery {
         Ok(Self::Fixed(period))
     }
 
-    /// The longest period that it may lead to.
+    /// The longest period that this setting can result in.
     #[must_use]
     pub const fn longest(self) -> Duration {
         match self {
@@ -53,13 +54,14 @@ impl SendEvery {
     }
 }
 
-/// Decides for the samples of one host whether they can wait. Reads no clock.
+/// Decides whether each sample of one host can wait. It reads no clock.
 #[derive(Debug)]
 pub struct SendSchedule {
     interval_ms: u64,
-    /// Samples in one period; at least 1.
+    /// The number of samples in one period; at least 1.
     samples: u64,
-    /// Added to the number of a sample. News do not move it, so a fleet stays spread.
+    /// The offset that is added to a sample's sequence number. An early message does not shift it,
+    /// so the hosts of a fleet stay spread out.
     phase: u64,
     news: News,
     /// `None` when the period is fixed.
@@ -68,8 +70,9 @@ pub struct SendSchedule {
 }
 
 impl SendSchedule {
-    /// For samples that are `interval_ms` apart and are published at least every `period`, which is
-    /// rounded down to whole intervals. Hosts with successive `phase`s publish one after another.
+    /// Creates the schedule for samples that are `interval_ms` apart and are published at least
+    /// every `period`, which is rounded down to whole intervals. Hosts with successive `phase`s
+    /// publish one after another.
     #[must_use]
     pub fn new(interval_ms: u64, period: SendEvery, phase: u32) -> Self {
         let phase = phase.into();
@@ -83,10 +86,10 @@ impl SendSchedule {
         Self { interval_ms, samples, phase, news, congestion, has_new_period: false }
     }
 
-    /// With `auto`, adapts the period to [`Outbox::confirm_delay`](crate::Outbox::confirm_delay). To
-    /// be called before the sample `sequence` is taken. Returns the new period if it changed.
+    /// With `auto`, adapts the period to [`Outbox::confirm_delay`](crate::Outbox::confirm_delay).
+    /// Call this before taking the sample `sequence`. Returns the new period if it changed.
     pub fn adapt(&mut self, sequence: u64, confirm_delay: Option<Duration>) -> Option<Duration> {
-        // Readers rely on the promised period, so it changes only with a sample that is published.
+        // The hub relies on the promised period, so change it only with a sample that is published.
         self.wait_after(sequence)?;
         let elapsed_ms = sequence * self.interval_ms;
         let period_ms = self.congestion.as_mut()?.period_ms(confirm_delay, elapsed_ms);
@@ -96,20 +99,21 @@ impl SendSchedule {
         has_changed.then(|| Duration::from_millis(samples * self.interval_ms))
     }
 
-    /// If the sample `sequence` ends a period: the longest time that a sample of the next one waits.
+    /// If the sample `sequence` ends a period, returns the longest wait of a sample in the next
+    /// period.
     #[must_use]
     pub fn wait_after(&self, sequence: u64) -> Option<Duration> {
         let wait = Duration::from_millis((self.samples - 1) * self.interval_ms);
         (sequence + self.phase).is_multiple_of(self.samples).then_some(wait)
     }
 
-    /// Writes the promised periods into `sample`.
+    /// Writes the message period and the sampling interval into `sample`, as a promise to the hub.
     pub fn promise(&self, sample: &mut MeasureMessage) {
         sample.measure.interval_ms = Some(self.samples * self.interval_ms);
         sample.sample_interval_ms = (self.samples > 1).then_some(self.interval_ms);
     }
 
-    /// Whether `sample` can wait for a later one. To be called once for each sample.
+    /// Whether `sample` can wait for a later one. Call this once for each sample.
     pub fn can_wait(&mut self, sample: &MeasureMessage) -> bool {
         if self.samples == 1 && self.congestion.is_none() {
             return false;

@@ -1,4 +1,4 @@
-//! The sources of lists that the settings select.
+//! Creates the sources of lists that the settings select: collectors, exporters and script files.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -9,10 +9,12 @@ use crate::lists::{CollectorSource, Host, Lists, Source, Store};
 use crate::textfile::Textfiles;
 use crate::{collectors, scrape};
 
-/// On Windows any user can create `\proc` or `\sys`, and nobody a directory with this name.
+/// The host root on Windows. Any user could create `\proc` or `\sys` there, but nobody can create a
+/// directory with this name.
 const NO_ROOT: &str = "/|";
 
-/// The frame with all sources of a tracker.
+/// Creates the [`Lists`] with all sources of a tracker. Lists that are turned off are reported as
+/// ended.
 pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Lists {
     let collect = &settings.collect;
     let root = if cfg!(windows) { Path::new(NO_ROOT) } else { collect.root() };

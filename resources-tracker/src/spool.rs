@@ -1,17 +1,17 @@
-//! Unconfirmed samples on disk, where they survive the end of this process.
+//! Stores unconfirmed samples on disk, so that they survive a restart of the tracker.
 //!
-//! A spool is a folder of segment files. Records are appended to one segment until it is full; a
-//! segment is deleted when none of its samples is needed any more. When all segments together
-//! reach the limit, the oldest is dropped.
+//! A spool is a directory of segment files. Records are appended to one segment until it is full,
+//! and a segment is deleted once all its samples are confirmed. When the segments together reach
+//! the size limit, the oldest segment is dropped.
 //!
-//! **Guarantees.** When [`Spool::append`] returns, the kernel has the sample, so it survives any
-//! end of this process. A sync forces new data to the disk, at most once per
-//! [`unsynced::SYNC_PERIOD`], so a power cut costs samples of five seconds at most. A sync for each
-//! sample would wear out a flash card during a long outage. A sync may block for long, so it runs
-//! on another thread; an append only copies to the kernel's memory.
+//! **Guarantees.** When [`Spool::append`] returns, the kernel has the sample, so it survives even a
+//! crash of this process. A sync forces new data to disk at most once per
+//! [`unsynced::SYNC_PERIOD`], so a power cut loses at most five seconds of samples. Syncing every
+//! sample would wear out a flash card during a long outage. A sync can block for a long time, so it
+//! runs on another thread, while an append only copies to the page cache.
 //!
-//! **After a power cut** a file may end anywhere, in garbage or in zeroes. So segments of an
-//! earlier run are never appended to.
+//! **After a power cut** a file may be truncated anywhere, or end in garbage or zeroes. So the
+//! segments of an earlier run are never appended to.
 
 mod folder;
 mod segment;
@@ -33,46 +33,47 @@ use crate::sample::Sample;
 pub use self::folder::SpoolError;
 pub(crate) use self::segment::Location;
 
-/// Wait before a disk that could not be written is tried again.
+/// How long to wait before retrying after a failed write.
 const RETRY_PERIOD: Duration = Duration::from_secs(5);
 
-/// Size of a full segment, in bytes. At most this much is published twice after a crash during a
-/// replay, and dropped at once when the spool is full.
+/// The size of a full segment. At most this much is published twice after a crash during a replay,
+/// and at most this much is dropped at once when the spool is full.
 const SEGMENT_BYTES: u64 = 256 << 10;
 
-/// A spool has room for at least this many segments, so that dropping one drops little.
+/// Segments are sized so that a spool holds at least this many. Dropping one then loses little.
 const LEAST_SEGMENTS: u64 = 16;
 
-/// Where samples are stored on disk, and how much of them.
+/// Where the spool is, and how large it may grow.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpoolSettings {
-    /// The folder, which must exist. One spool at a time uses it.
+    /// The directory, which must exist. Only one spool can use it at a time.
     pub folder: PathBuf,
-    /// Most bytes of all segments together; at least [`SpoolSettings::LEAST_BYTES`].
+    /// The maximum size of all segments together; at least [`SpoolSettings::MIN_BYTES`].
     pub limit_bytes: u64,
 }
 
 impl SpoolSettings {
-    /// Smallest limit, in bytes.
+    /// The smallest allowed size limit.
     pub const LEAST_BYTES: u64 = 1 << 20;
-    /// Largest limit, in bytes. The index of a full spool takes about a tenth of it in memory.
+    /// The largest allowed size limit. The index of a full spool takes about a tenth of it in
+    /// memory.
     pub const MOST_BYTES: u64 = 1 << 30;
 
-    /// Checks that the folder can be used, so that a mistake is reported before anything starts.
+    /// Checks that the directory can be used, so that an error is reported before anything starts.
     ///
     /// # Errors
-    /// When it is missing, cannot be written, or is in use.
+    /// When the directory is missing, not writable, or in use.
     pub fn check(&self) -> Result<(), SpoolError> {
         folder::lock(&self.folder).map(drop)
     }
 }
 
-/// Samples of an earlier run.
+/// The samples that an earlier run left in the spool.
 #[derive(Debug, Default)]
 pub(crate) struct Recovered {
     /// Samples to publish, oldest first.
     pub(crate) samples: Vec<StoredSample>,
-    /// Samples beyond the limit, deleted.
+    /// Samples that were deleted because they exceed the size limit.
     pub(crate) dropped: Vec<StoredSample>,
 }
 
@@ -90,12 +91,12 @@ struct SegmentFile {
     file: File,
 }
 
-/// Stores samples on disk, up to a limit.
+/// Stores samples on disk, up to a size limit.
 #[derive(Debug)]
 pub(crate) struct Spool {
     folder: PathBuf,
     limit_bytes: u64,
-    /// Keeps other trackers out of the folder. Nothing is written without it.
+    /// Keeps other trackers out of the directory. Nothing is written without this lock.
     lock: Option<FileLock>,
     segments: BTreeMap<u64, Segment>,
     bytes: u64,
@@ -105,19 +106,20 @@ pub(crate) struct Spool {
     /// The segment last read from.
     reader: Option<SegmentFile>,
     unsynced: Unsynced,
-    /// A write failed, and no sync has succeeded since.
+    /// Whether a write has failed, and no sync has succeeded since.
     write_failed: bool,
     /// When to write again after a failed write.
     retry_at: Option<Instant>,
-    /// Segments dropped to make room, until [`take_dropped_segments`](Self::take_dropped_segments).
+    /// The segments that were evicted since the last call of
+    /// [`take_dropped_segments`](Self::take_dropped_segments).
     dropped_segments: Vec<u64>,
 }
 
 impl Spool {
-    /// Locks the folder and reads the samples that an earlier run left there.
+    /// Locks the directory, and reads the samples that an earlier run left there.
     ///
     /// # Errors
-    /// When the folder is missing, not writable, or used by another tracker.
+    /// When the directory is missing, not writable, or used by another tracker.
     pub(crate) fn open(settings: &SpoolSettings) -> Result<(Self, Recovered), SpoolError> {
         let mut spool = Self {
             folder: settings.folder.clone(),
@@ -165,8 +167,8 @@ impl Spool {
         Ok(Recovered { samples, dropped })
     }
 
-    /// Writes `sample`, and drops the oldest segments if there is no room for it. `None` when the
-    /// disk does not accept it now, or when it is larger than any message may be.
+    /// Writes `sample`, and evicts the oldest segments if the spool is full. Returns `None` if the
+    /// disk does not accept it now, or if it exceeds the size limit of a message.
     pub(crate) fn append(&mut self, sample: &Sample, now: Instant) -> Option<Location> {
         if self.is_paused(now) {
             return None;
@@ -245,7 +247,7 @@ impl Spool {
             self.lock = Some(folder::take_lock(&self.folder)?);
         }
         let number = self.next_number;
-        // Even if this fails: the next attempt must not meet the same file name again.
+        // Advance even if creating the file fails, so that the next attempt uses another name.
         self.next_number += 1;
         let path = folder::segment_path(&self.folder, number);
         let mut file = File::options().write(true).create_new(true).open(&path)?;
@@ -274,7 +276,7 @@ impl Spool {
         }
     }
 
-    /// Whether a write failed a moment ago, so that none is tried now.
+    /// Whether writes are paused because one failed recently.
     pub(crate) fn is_paused(&self, now: Instant) -> bool {
         self.retry_at.is_some_and(|retry_at| now < retry_at)
     }
@@ -289,7 +291,8 @@ impl Spool {
         self.retry_at = self.retry_at.map(|retry_at| retry_at.min(now));
     }
 
-    /// Segments dropped since the last call: their samples are no longer on disk.
+    /// Takes the segments that were evicted since the last call. Their samples are no longer on
+    /// disk.
     pub(crate) fn take_dropped_segments(&mut self) -> Vec<u64> {
         std::mem::take(&mut self.dropped_segments)
     }
@@ -315,7 +318,8 @@ impl Spool {
             .ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "its checksum is wrong"))
     }
 
-    /// The sample at `location` is no longer needed. Deletes a segment with its last sample.
+    /// Marks the sample at `location` as no longer needed. Deletes its segment if it was the last
+    /// one.
     pub(crate) fn release(&mut self, location: Location) {
         let Some(segment) = self.segments.get_mut(&location.segment) else { return };
         segment.needed = segment.needed.saturating_sub(1);
@@ -335,17 +339,18 @@ impl Spool {
         if let Err(error) = fs::remove_file(&path)
             && error.kind() != io::ErrorKind::NotFound
         {
-            // Its samples are published again after a restart; receivers skip them.
+            // This is harmless: the samples are published again after a restart, and the hub skips
+            // them.
             tracing::debug!(%error, "cannot delete {}", path.display());
         }
     }
 
-    /// When the next sync is due; `None` when the disk has everything.
+    /// When the next sync is due; `None` if everything is synced.
     pub(crate) fn sync_at(&self, now: Instant) -> Option<Instant> {
         self.unsynced.due_at(now)
     }
 
-    /// A sync of everything written so far, to run on a thread that may block.
+    /// Prepares a sync of everything written so far. Run it on a thread that may block.
     pub(crate) fn begin_sync(&mut self, now: Instant) -> SyncTask {
         let open = self.open.as_ref().map(|open| &open.file);
         self.unsynced.begin(&self.folder, open, now).unwrap_or_else(|error| {
@@ -354,18 +359,19 @@ impl Spool {
         })
     }
 
-    /// Takes the result of a sync.
+    /// Handles the result of a sync.
     pub(crate) fn end_sync(&mut self, outcome: io::Result<()>, now: Instant) {
         if let Err(error) = outcome {
             self.pause(&error, now);
         } else if self.retry_at.is_none() && std::mem::take(&mut self.write_failed) {
-            // Without a later write, the synced data may be older than the failure.
+            // `retry_at` is cleared only by a later write. Without one, the synced data may predate
+            // the failure.
             tracing::info!("samples can be written to {} again", self.folder.display());
         }
     }
 }
 
-/// How many intact samples the bytes of a segment hold.
+/// Counts the intact samples in the bytes of a segment, for the fuzzer.
 pub(crate) fn count_samples(bytes: &[u8]) -> usize {
     segment::read(0, bytes).samples.len()
 }

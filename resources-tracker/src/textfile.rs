@@ -1,8 +1,9 @@
-//! The folder in which scripts leave their numbers and states. The tracker only reads it.
+//! Reads custom metrics from the directory in which scripts write their files. The tracker never
+//! writes there.
 //!
-//! The file `backup.txt` is the list of kind `backup`. A file that cannot be used is that list with an
-//! error. Each file is also an item of the list `textfile`, whose state raises an alert for a script that
-//! died, and which names the files that can have no list.
+//! The file `backup.txt` becomes the list of kind `backup`. If the file is unusable, that list has
+//! an error. Each file is also an item in the list `textfile`, whose state raises an alert when a
+//! script has died. That list also names the files that cannot become a list.
 
 mod content;
 mod file;
@@ -24,21 +25,22 @@ use crate::regular_file::modified_ms;
 
 pub(crate) use self::content::{Content, Format};
 
-/// The kind of the list of the files themselves.
+/// The kind of the list with the status of each file.
 pub(crate) const KIND: &str = "textfile";
 
-/// The units, the installers and Compose create it. It alone may be absent without a word.
+/// The systemd units, the installers and Compose create this directory. Unlike any other directory,
+/// it may be missing without an error.
 pub(crate) const DEFAULT_FOLDER: &str = "/var/lib/resources-textfile";
 
-/// Most files that are looked at, and most entries with the hidden and temporary ones.
+/// The maximum number of files, followed by the maximum including hidden and temporary files.
 const MOST_FILES: usize = 64;
 const MOST_ENTRIES: usize = 4096;
 
-/// Longest time between two readings while there are files, which become stale and are sent again.
-/// Without events, on other systems than Linux, the folder is also listed this often.
+/// The maximum time between two readings while there are files, since files become stale and lists
+/// must be sent again. On systems without inotify, the directory is also listed this often.
 const TICK_MS: u64 = 5_000;
 
-/// The source of the lists in one folder.
+/// The source of the lists in the scripts' directory.
 #[derive(Debug)]
 pub(crate) struct Textfiles {
     folder: PathBuf,
@@ -46,28 +48,30 @@ pub(crate) struct Textfiles {
     taken: Vec<Box<str>>,
     #[cfg(target_os = "linux")]
     watch: Option<watch::Watch>,
-    /// Whether events report each change.
+    /// Whether inotify reports each change.
     is_watched: bool,
     has_changed: bool,
-    /// When the folder was last listed, and the lists last returned.
+    /// When the directory was last listed. `read_ms` is when the lists were last returned.
     listed_ms: Option<u64>,
     read_ms: u64,
-    /// In the order in which they appeared, so that a new file takes no other's room.
+    /// The files in the order in which they appeared, so that a new file never displaces an older
+    /// one.
     entries: Vec<Entry>,
-    /// Why the folder as a whole cannot be read.
+    /// Why the directory itself cannot be read.
     error: Option<String>,
 }
 
 #[derive(Debug)]
 struct Entry {
     name: String,
-    /// The kind of its list, if it has one.
+    /// The kind of the file's list, if it has one.
     kind: Option<Box<str>>,
     file: File,
 }
 
 impl Textfiles {
-    /// `taken` has the kinds of all other sources. Their room in a measure stays free.
+    /// `taken` has the kinds of all other sources. Files can use neither those kinds nor their
+    /// slots in a measure.
     pub(crate) fn new(folder: PathBuf, mut taken: Vec<Box<str>>) -> Self {
         taken.extend([KIND.into(), List::INVALID.into()]);
         Self {
@@ -84,7 +88,7 @@ impl Textfiles {
         }
     }
 
-    /// The list of the files, without items.
+    /// The list `textfile`, without items.
     pub(crate) fn own_list() -> List {
         let mut list = List::new(KIND, RESEND.as_millis() as u64);
         list.title = Some("Script files".into());
@@ -92,7 +96,7 @@ impl Textfiles {
         list
     }
 
-    /// Returns whether the change needs a reading.
+    /// Records a change of the file `name`, or of all files. Returns whether a reading is needed.
     #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has events"))]
     fn note(entries: &mut Vec<Entry>, name: Option<&str>, change: Change) -> bool {
         match name {
@@ -117,9 +121,11 @@ impl Textfiles {
     }
 
     fn read_at(&mut self, now_ms: u64) -> Vec<List> {
-        // At the start no list can flap, and `--once` must show every mistake.
+        // The first reading needs no grace period, as no list can flap yet and `--once` must show
+        // every error.
         let grace_ms = if self.listed_ms.is_some() { GRACE_MS } else { 0 };
-        // A file system that is mounted over the folder, or shared with another machine, has no events.
+        // List the directory once a minute anyway. There are no events if a filesystem is mounted
+        // over it, or if another host writes to it.
         let is_old = self.listed_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= 12 * TICK_MS);
         if std::mem::take(&mut self.has_changed) || !self.is_watched || is_old {
             self.list_folder(now_ms);
@@ -127,7 +133,7 @@ impl Textfiles {
         self.read_ms = now_ms;
         self.entries.retain_mut(|entry| {
             entry.file.settle(now_ms, grace_ms);
-            // Its kind and its room are free for another file.
+            // The kind and the slot of a removed file are now free for another file.
             self.has_changed |= entry.file.is_gone() && entry.kind.is_some();
             !entry.file.is_gone()
         });
@@ -184,13 +190,13 @@ impl Textfiles {
         }
     }
 
-    /// The sorted names in the folder, but for those that are skipped.
+    /// The sorted names in the directory, without hidden files, temporary files and subdirectories.
     fn names(&self) -> io::Result<Vec<String>> {
         let mut names: Vec<String> = Vec::new();
         for (count, entry) in self.folder.read_dir()?.enumerate() {
             let entry = entry?;
             let name = entry.file_name().to_string_lossy().into_owned();
-            // Such as `lost+found`.
+            // Skip subdirectories such as `lost+found`.
             let is_folder = !name.contains('.') && entry.file_type().is_ok_and(|it| it.is_dir());
             if !is_skipped(&name) && !is_folder {
                 names.insert(names.partition_point(|other| *other < name), name);
@@ -203,8 +209,8 @@ impl Textfiles {
         Ok(names)
     }
 
-    /// The kind and format of the file `name`, and another of `names` with that kind. The error says
-    /// why the file can have no list.
+    /// Returns the kind and the format of the file `name`, and any other file in `names` with the
+    /// same kind. The error explains why the file cannot become a list.
     fn admit<'a>(
         &self,
         name: &'a str,
@@ -261,7 +267,7 @@ impl Textfiles {
     }
 }
 
-/// The entry of the file `name`, which is added if necessary.
+/// Finds the entry for the file `name`, and adds it if it is missing.
 fn entry<'a>(entries: &'a mut Vec<Entry>, name: &str) -> &'a mut Entry {
     let at = entries.iter().position(|entry| entry.name == name).unwrap_or_else(|| {
         entries.push(Entry { name: name.to_owned(), kind: None, file: File::new() });

@@ -1,35 +1,37 @@
-//! Readings that may take long or never return, each on a thread of its own.
+//! Runs readings that may be slow or may never return on a background thread.
 //!
-//! A thread that hangs in the kernel cannot be ended. So it has at most one reading under way: a
-//! file system or a sensor that hangs costs one sleeping thread.
+//! A thread that hangs in the kernel cannot be killed. Each thread therefore has at most one
+//! reading in progress, so a hanging filesystem or sensor costs one sleeping thread.
 
 use std::io;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
-/// How long one sample waits for all answers of one kind together. It does not wait for a thread
-/// that was late the last time.
+/// How long a sample waits in total for the disk threads, and likewise for the sensor threads. It
+/// does not wait for a thread whose previous response was late.
 pub(crate) const WAIT: Duration = Duration::from_millis(100);
 
-/// A reading that takes longer hangs.
+/// A reading that takes longer than this counts as hung.
 const HUNG: Duration = Duration::from_secs(3);
 
-/// Stack of a thread, in bytes: a scrape needs the most. Pages that are not used take no memory.
+/// The stack size of a thread, chosen for a scrape, which needs the most. Unused pages take no
+/// memory.
 const STACK_BYTES: usize = 512 * 1024;
 
-/// A thread that reads on request. It ends when this is dropped and its reading has returned.
+/// A thread that turns each request `Q` into a response `A`. It ends once this handle is dropped
+/// and its current reading has returned.
 #[derive(Debug)]
 pub(crate) struct Background<Q, A> {
     requests: SyncSender<Q>,
     answers: Receiver<(Instant, A)>,
-    /// When the reading that is under way was requested.
+    /// When the reading in progress was requested.
     requested: Option<Instant>,
-    /// The last answer took too long or is still missing, so no sample waits for the next one.
+    /// Whether the last response was late or is still missing. If so, no sample waits for the next.
     late: bool,
 }
 
 impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
-    /// Starts a thread of this name that answers each request with `read`.
+    /// Starts a thread called `name` that handles each request with `read`.
     pub(crate) fn start(
         name: &str,
         mut read: impl FnMut(Q) -> A + Send + 'static,
@@ -49,14 +51,15 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
         Ok(Self { requests, answers, requested: None, late: false })
     }
 
-    /// Requests a reading, unless one is under way.
+    /// Requests a reading, unless one is in progress.
     pub(crate) fn request(&mut self, request: Q) {
         if !self.is_busy() && self.requests.try_send(request).is_ok() {
             self.requested = Some(Instant::now());
         }
     }
 
-    /// The answer and its time, if it comes until then.
+    /// Waits for the response until the deadline `until`, and returns it with the time at which the
+    /// reading finished.
     pub(crate) fn answer(&mut self, until: Instant) -> Option<(Instant, A)> {
         let requested = self.requested?;
         let left = until.saturating_duration_since(Instant::now());
@@ -69,12 +72,12 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
         answer
     }
 
-    /// Whether a reading is under way.
+    /// Whether a reading is in progress.
     pub(crate) const fn is_busy(&self) -> bool {
         self.requested.is_some()
     }
 
-    /// Whether the reading that is under way takes far too long.
+    /// Whether the reading in progress has taken [`HUNG`] or longer.
     #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "for disks and sensors"))]
     pub(crate) fn hangs(&self) -> bool {
         self.requested.is_some_and(|requested| requested.elapsed() >= HUNG)

@@ -1,4 +1,4 @@
-//! What physical and virtual disks do, from the counters of `/proc/diskstats`.
+//! Reads the I/O rates of physical and virtual disks from the counters in `/proc/diskstats`.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -8,14 +8,14 @@ use resources_core::contract::BlockDevice;
 use super::proc_file::ProcFile;
 use super::{MOST_LISTED, counter, round, usable};
 
-/// The kernel counts sectors of this size, whatever the device has.
+/// The kernel counts in sectors of this size, regardless of the device's real sector size.
 const SECTOR_BYTES: f64 = 512.0;
 
-/// Devices without a disk of their own. What is on others, such as volumes of LVM and arrays, would
-/// count twice.
+/// Name prefixes of devices that are not disks themselves. The I/O of stacked devices, such as LVM
+/// volumes and RAID arrays, would otherwise be counted twice.
 const OTHERS: [&str; 10] = ["bcache", "dm-", "drbd", "fd", "loop", "md", "ram", "sr", "zd", "zram"];
 
-/// What a device did since the host started.
+/// The I/O counters of one device since the host booted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Counters {
     reads: u64,
@@ -25,7 +25,7 @@ struct Counters {
     busy_ms: u64,
 }
 
-/// Reads what the disks of this machine do between one reading and the next.
+/// Computes the I/O rates of this host's disks from consecutive readings.
 #[derive(Debug)]
 pub(super) struct BlockDevices {
     file: ProcFile,
@@ -42,8 +42,8 @@ impl BlockDevices {
         }
     }
 
-    /// What each device did since the last call, by name. Skips one that is new, or whose counters
-    /// were reset.
+    /// Returns the rates of each device since the last call, sorted by name. Skips devices that are
+    /// new or whose counters were reset.
     pub(super) fn read(&mut self, now: Instant) -> Vec<BlockDevice> {
         let devices = match self.file.text() {
             Ok(text) => parse(&text),
@@ -63,10 +63,10 @@ impl BlockDevices {
     }
 }
 
-/// The counters of each disk that was used since the host started.
+/// Returns the counters of each disk that has been used since the host booted.
 fn parse(text: &str) -> BTreeMap<Box<str>, Counters> {
     let mut devices: BTreeMap<Box<str>, Counters> = BTreeMap::new();
-    // The partitions of a disk follow it.
+    // In this file the partitions of a disk directly follow that disk.
     let mut disk = "";
     for line in text.lines() {
         let mut fields = line.split_ascii_whitespace();
@@ -87,8 +87,8 @@ fn parse(text: &str) -> BTreeMap<Box<str>, Counters> {
     devices
 }
 
-/// The disk that `nvme0c1n1` is one of several paths to: `nvme0n1`. Older kernels count only what
-/// went over the paths, newer ones also what reached the disk.
+/// Maps the name of an NVMe multipath path, such as `nvme0c1n1`, to its disk, `nvme0n1`. Older
+/// kernels count I/O only on the paths, and newer kernels also on the disk.
 fn disk_of_path(name: &str) -> Option<String> {
     let (disk, path) = name.strip_prefix("nvme")?.split_once('c')?;
     let (_, namespace) = path.split_once('n')?;
@@ -106,7 +106,7 @@ fn is_partition(name: &str, disk: &str) -> bool {
     })
 }
 
-/// By the numbers of the kernel's `iostats.rst`, from the first field after the name.
+/// Parses the fields after the device name, in the order of the kernel's `iostats.rst`.
 fn parse_counters<'a>(mut fields: impl Iterator<Item = &'a str>) -> Option<Counters> {
     let mut field = |skipped| Some(fields.nth(skipped)?.parse().unwrap_or(counter::UNREADABLE));
     Some(Counters {
@@ -128,7 +128,8 @@ fn between(name: &str, before: &Counters, now: &Counters, seconds: f64) -> Optio
         writes_per_second: rate(writes)?,
         read_bytes_per_second: rate(read * SECTOR_BYTES)?,
         written_bytes_per_second: rate(written * SECTOR_BYTES)?,
-        // The kernel adds the time of a long request at its end, so it may be more than has passed.
+        // The kernel adds the whole time of a long request when it completes, so the busy time can
+        // exceed the elapsed time.
         busy_percentage: rate(busy_ms / 10.0)?.min(100.0),
     })
 }

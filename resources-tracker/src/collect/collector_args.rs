@@ -1,4 +1,4 @@
-//! The flags that belong to one collector each.
+//! Defines the command-line flags that configure individual collectors.
 
 use std::net::SocketAddr;
 
@@ -8,7 +8,7 @@ use resources_core::text::{list, parse_size};
 use crate::filter::NameFilter;
 use crate::loopback;
 
-/// The settings of single collectors. Each is checked as it is parsed.
+/// The settings of individual collectors. Each is validated as it is parsed.
 #[derive(Debug, Clone, Default, Args)]
 pub struct CollectorArgs {
     /// The port, or a loopback address, of the NUT server `upsd` on this host [default: 3493, if
@@ -63,7 +63,7 @@ fn nut_address(text: &str) -> Result<SocketAddr, &'static str> {
 }
 
 fn quota(text: &str) -> Result<u64, &'static str> {
-    // A small number without a unit was meant as gigabytes or terabytes.
+    // A small number is almost certainly gigabytes or terabytes with the unit left out.
     let bytes = parse_size(text).ok().filter(|bytes| *bytes >= 1_000_000);
     bytes.ok_or("write at least 1MB, with its unit, such as 20TB or 500GiB")
 }

@@ -1,18 +1,21 @@
-//! Counters of a device, which wrap, fall and jump on some kernels and drivers.
+//! Computes how far a device's counters advanced. On some kernels and drivers they wrap around,
+//! decrease or jump.
 
-/// Stands for a counter that is no number. It never moves, as every step to it and from it is odd.
+/// The placeholder for a counter that cannot be parsed. Every step to or from this value is
+/// implausible, so the counter is treated as unchanged.
 pub(super) const UNREADABLE: u64 = u64::MAX;
 
-/// More than any counter moves between two readings.
+/// A step of this size between two readings is implausible.
 const TOO_FAR: u64 = 1 << 48;
 
-/// Where a counter of 32 bits begins again.
+/// The value at which a 32-bit counter wraps around.
 const WRAP: u64 = 1 << 32;
 
-/// How far each counter of one device moved. `None` when several fell: the device was reset.
+/// Returns how far each counter of one device advanced, or `None` if several decreased, which means
+/// that the device was reset.
 ///
-/// A single odd counter counts as not moved. The contract has no entry without one of its numbers,
-/// and the others must not be lost with it.
+/// A single implausible counter is treated as unchanged. An entry of the contract needs all its
+/// values, so skipping that counter would lose the others too.
 pub(crate) fn moved<const N: usize>(before: [u64; N], now: [u64; N]) -> Option<[f64; N]> {
     if before.iter().zip(&now).filter(|(before, now)| now < before).count() > 1 {
         return None;

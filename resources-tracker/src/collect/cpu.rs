@@ -1,7 +1,7 @@
-//! CPU in use, and what for, from the counters of `/proc/stat`.
+//! Reads CPU usage, in total, by mode and by core, from the counters in `/proc/stat`.
 //!
-//! sysinfo reuses a reading for 200 ms, longer than our shortest interval, and does not notice an
-//! added core.
+//! sysinfo is not used here, because it caches a reading for 200 ms, which is longer than our
+//! shortest interval, and because it does not notice an added core.
 
 use std::time::{Duration, Instant};
 
@@ -11,45 +11,48 @@ use super::counter::UNREADABLE;
 use super::proc_file::ProcFile;
 use super::{CpuUse, round, usable};
 
-/// Counters used of a line: user, nice, system, idle, iowait, irq, softirq, steal. The two after
-/// them, guest and guest_nice, are already part of user and nice.
+/// The number of counters that are read from each line: user, nice, system, idle, iowait, irq,
+/// softirq and steal. The next two, guest and guest_nice, are already included in user and nice.
 const COUNTERS: usize = 8;
 
-/// Ticks of one core, or of all, since the host started.
+/// The ticks of one core, or of all cores together, since the host booted.
 type Ticks = [u64; COUNTERS];
 
 const IDLE: usize = 3;
 const IO_WAIT: usize = 4;
 
-/// User, system and idle: without one of them the use of the CPU is unknown. Any other counter that
-/// is odd counts as not moved, as steal is after some migrations of a virtual machine.
+/// The indexes of user, system and idle, without which the CPU usage is unknown. Any other counter
+/// is treated as unchanged if it is implausible, as steal is after some migrations of a virtual
+/// machine.
 const ESSENTIAL: [usize; 3] = [0, 2, IDLE];
 
-/// How late a counter may get its ticks, such as the stolen ones of a machine that was paused.
+/// How late ticks may be added to a counter, such as the steal time of a paused virtual machine.
 const LATE: Duration = Duration::from_secs(10);
 
-/// More ticks than all cores together have between two readings. Some kernels let a counter fall
-/// below 0, which is then a very large number.
+/// An upper bound on the ticks of all cores between two readings. Some kernels let a counter
+/// underflow, which then reads as a huge number.
 const TOO_MANY_TICKS: u64 = 1 << 40;
 
-/// The counters of one moment.
+/// The counters at one moment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Snapshot {
     all: Ticks,
-    /// With the number of the core, as offline cores are not listed.
+    /// The number and the ticks of each core. Numbers can have gaps, as offline cores are not
+    /// listed.
     cores: Vec<(u32, Ticks)>,
 }
 
-/// Reads the CPU in use between one reading and the next.
+/// Computes CPU usage from consecutive readings.
 #[derive(Debug)]
 pub(super) struct Cpu {
     file: ProcFile,
     before: Option<Snapshot>,
     read: Option<Instant>,
-    /// The time since the first reading, times the cores. Processes are measured against it, so
-    /// that odd counters do not touch them.
+    /// The time since the first reading, multiplied by the number of cores. The CPU usage of
+    /// processes is relative to this, so implausible counters do not affect it.
     cores_time: Duration,
-    /// The cores that this program may use, for a machine without counters.
+    /// The number of cores available to this process, which is the fallback if there are no
+    /// counters.
     own_cores: usize,
     odd_logged: bool,
 }
@@ -71,8 +74,9 @@ impl Cpu {
         }
     }
 
-    /// CPU in use since the last call; `None` at the first call, and when the counters did not
-    /// move or cannot be read. After a reset it is [`unknown`](Self::unknown).
+    /// Returns the CPU usage since the last call. Returns `None` on the first call, and if the
+    /// counters did not advance or cannot be read. After a reset the result is
+    /// [`unknown`](Self::unknown).
     pub(super) fn read(&mut self) -> Option<CpuUse> {
         let now = self.file.figures("CPU usage", parse);
         let before = std::mem::replace(&mut self.before, now);
@@ -98,7 +102,7 @@ impl Cpu {
         self.before.is_some()
     }
 
-    /// What is known at the last reading without the use of the CPU.
+    /// A result that has the cores and the elapsed ticks of the last reading, but no usage.
     pub(super) fn unknown(&self) -> CpuUse {
         let (cores, total_ticks) = (self.cores(), ticks(self.cores_time));
         CpuUse { percentage: f64::NAN, cores, total_ticks, ..CpuUse::default() }
@@ -115,7 +119,7 @@ fn ticks(time: Duration) -> u64 {
     u64::try_from(ticks).unwrap_or(u64::MAX)
 }
 
-/// `None` also when all counters are 0, as in some sandboxes.
+/// Returns `None` if no line has usable counters. In some sandboxes all of them are 0.
 fn parse(text: &str) -> Option<Snapshot> {
     let mut snapshot = Snapshot { all: [UNREADABLE; COUNTERS], cores: Vec::new() };
     for line in text.lines().map_while(|line| line.strip_prefix("cpu")) {
@@ -131,7 +135,7 @@ fn parse(text: &str) -> Option<Snapshot> {
     (is_counted(&snapshot.all) || cores.any(|core| is_counted(&core.1))).then_some(snapshot)
 }
 
-/// The counters of one line; those that an old kernel lacks are 0.
+/// Parses the counters of one line. Counters that an old kernel lacks are 0.
 fn parse_ticks(counters: &str) -> Ticks {
     let mut fields = counters.split_ascii_whitespace();
     std::array::from_fn(|at| match fields.next() {
@@ -145,7 +149,7 @@ fn is_readable(ticks: &Ticks) -> bool {
     ESSENTIAL.iter().all(|at| ticks[*at] != UNREADABLE)
 }
 
-/// The percentages between two readings, in which one core had at most `most_ticks`.
+/// Computes the percentages between two readings, between which one core had at most `max_ticks`.
 fn between(before: &Snapshot, now: &Snapshot, most_ticks: u64) -> Option<CpuUse> {
     let number = |core: &(u32, Ticks)| core.0;
     let has_same_cores = before.cores.iter().map(number).eq(now.cores.iter().map(number));
@@ -155,15 +159,15 @@ fn between(before: &Snapshot, now: &Snapshot, most_ticks: u64) -> Option<CpuUse>
             moved(&before.cores[at].1, now, most_ticks)
         })
     };
-    // The counters of all cores jump when one is switched on or off, or is odd. The others then
-    // stand for all.
+    // The line for all cores jumps when a core goes online or offline, or has implausible counters.
+    // In that case, add up the remaining cores instead.
     let most_of_all = most_ticks.saturating_mul(now.cores.len().max(1) as u64);
     let all =
         moved(&before.all, &now.all, most_of_all).filter(|_| has_same_cores).or_else(|| {
             let add = |sum: Ticks, core: Ticks| std::array::from_fn(|at| sum[at] + core[at]);
             cores().flatten().reduce(add)
         })?;
-    // The list has no place for a core that is unknown.
+    // The list of cores cannot have gaps, so one unknown core leaves it empty.
     let each = has_same_cores.then(|| cores().map(|core| share(&core?)).collect()).flatten();
     Some(CpuUse {
         percentage: share(&all)?,
@@ -179,7 +183,7 @@ fn share(moved: &Ticks) -> Option<f64> {
     percentage(total - moved[IDLE] - moved[IO_WAIT], total)
 }
 
-/// The share of ticks of each kind.
+/// The share of ticks that were spent in each mode.
 fn modes(moved: &Ticks) -> Option<CpuModes> {
     let ([user, nice, system, _, iowait, irq, softirq, steal], total) = (moved, moved.iter().sum());
     Some(CpuModes {
@@ -190,14 +194,14 @@ fn modes(moved: &Ticks) -> Option<CpuModes> {
     })
 }
 
-/// How far each counter moved; `None` when none did, or when an essential one is odd.
+/// Returns how far each counter advanced, or `None` if none did or an essential one is implausible.
 fn moved(before: &Ticks, now: &Ticks, most_ticks: u64) -> Option<Ticks> {
     let moved: Ticks = std::array::from_fn(|at| {
         let ticks = now[at].saturating_sub(before[at]);
         if ticks <= most_ticks || ESSENTIAL.contains(&at) { ticks } else { 0 }
     });
     let total = moved.iter().copied().fold(0, u64::saturating_add);
-    // They fall by a tick at most, unless they were reset.
+    // The essential counters decrease by a tick at most, unless they were reset.
     let fallen = ESSENTIAL.map(|at| before[at].saturating_sub(now[at]));
     let is_reset = fallen.into_iter().fold(0, u64::saturating_add) > total / 10;
     ((1..TOO_MANY_TICKS).contains(&total) && is_readable(now) && !is_reset).then_some(moved)

@@ -1,7 +1,8 @@
-//! Mounted file systems.
+//! Reads the size and usage of mounted filesystems.
 //!
-//! The mounts come from the kernel's table; sysinfo would read each of them for its list, and hang
-//! with the first network mount that does.
+//! [`mounts`] selects the disks from the kernel's mount table, [`readers`] measures them, and
+//! [`pools`] corrects the values of ZFS. sysinfo is not used here: it measures every mount to build
+//! its list, so one hanging network mount would block it.
 
 mod mounts;
 mod pools;
@@ -22,14 +23,14 @@ use super::proc_file::ProcFile;
 use super::{MOST_LISTED, due};
 use crate::filter::NameFilter;
 
-/// How often disks are read: a disk in a sample is at most this old, except one that an automount
-/// unmounts when nobody uses it.
+/// How often disks are read, and so the maximum age of a disk's values in a sample. Disks that an
+/// automounter unmounts when they are idle are read less often.
 pub(super) const PERIOD: Duration = Duration::from_secs(1);
 
-/// How often the table of mounts is read even if the kernel reports no change.
+/// How often the mount table is read even if the kernel reports no change.
 const LIST_PERIOD: Duration = Duration::from_secs(60);
 
-/// Reads the disks of this machine.
+/// Reads the disks of this host.
 #[derive(Debug)]
 pub(super) struct Disks {
     table: ProcFile,
@@ -61,12 +62,12 @@ impl Disks {
         }
     }
 
-    /// The same with the room of ZFS pools, from the inspector's lists in `folder`.
+    /// Also takes the capacity of ZFS pools from the inspector's lists in `dir`.
     pub(super) fn with_inspector_in(self, folder: Option<PathBuf>) -> Self {
         Self { pools: Pools::new(folder), ..self }
     }
 
-    /// The disks, at most [`PERIOD`] old, by mount point.
+    /// Returns the disks, sorted by mount point. Their values are at most [`PERIOD`] old.
     pub(super) fn read(&mut self, now: Instant) -> &[Disk] {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
@@ -78,7 +79,7 @@ impl Disks {
         &self.last
     }
 
-    /// The disks that the last reading lacks.
+    /// The disks that are missing from the last reading, and why.
     pub(super) fn unreadable(&self) -> Vec<Unreadable> {
         if self.is_host_root_empty {
             return vec![UnreadableCode::HostRootEmpty.into()];
@@ -86,7 +87,7 @@ impl Disks {
         self.readers.unreadable()
     }
 
-    /// Reads the table of mounts when it changed.
+    /// Selects the disks again if the mount table has changed.
     fn list(&mut self, now: Instant) {
         if !due(self.listed, now, LIST_PERIOD) && !changed(&mut self.table).unwrap_or(true) {
             return;
@@ -109,7 +110,8 @@ impl Disks {
             self.warned = self.warn(&disks);
         }
         if disks.len() > MOST_LISTED {
-            // Those of containers, of which there may be very many, have long names.
+            // Keep the shortest names. The mounts of containers, which can be very many, have long
+            // ones.
             disks.sort_by_key(|disk| disk.name.len());
             disks.truncate(MOST_LISTED);
         }
@@ -117,7 +119,7 @@ impl Disks {
         self.readers.set_mounts(disks);
     }
 
-    /// Logs too many disks, or none below the host root; returns whether it did.
+    /// Warns if there are too many disks, or none below the host root. Returns whether it warned.
     fn warn(&self, disks: &[DiskMount]) -> bool {
         let count = disks.len();
         if count > MOST_LISTED {
@@ -140,8 +142,8 @@ impl Disks {
     }
 }
 
-/// Whether the table of mounts changed since the last call. The kernel reports it on the open file,
-/// which saves reading and parsing the table.
+/// Whether the mount table has changed since the last call. The kernel signals a change on the open
+/// file, which saves reading and parsing the table.
 fn changed(table: &mut ProcFile) -> io::Result<bool> {
     let file = table.open()?;
     let mut polled = [PollFd::from_borrowed_fd(file.as_fd(), PollFlags::PRI)];
@@ -150,7 +152,7 @@ fn changed(table: &mut ProcFile) -> io::Result<bool> {
     Ok(polled[0].revents().intersects(PollFlags::PRI | PollFlags::ERR))
 }
 
-/// The room of a file system: in bytes, and for files.
+/// The capacity and usage of a filesystem, in bytes and in inodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Space {
     usage: Usage,
@@ -162,14 +164,15 @@ fn disk(mount_point: Box<str>, space: Space) -> Disk {
     Disk { mount_point, total_bytes, used_bytes, inodes }
 }
 
-/// Reads the size of the file system at `path`; `None` when it has none.
+/// Reads the size of the filesystem at `path`; `None` if it reports no size.
 fn space(path: &Path) -> io::Result<Option<Space>> {
     let stat = rustix::fs::statvfs(path)?;
     let usage = usage(stat.f_frsize, stat.f_blocks, stat.f_bfree, stat.f_bavail);
     Ok(usage.map(|usage| Space { usage, inodes: inodes(stat.f_files, stat.f_ffree) }))
 }
 
-/// `None` for a file system without a limit, which reports none or more free than there are.
+/// Returns `None` for a filesystem without an inode limit. It reports a total of 0, or more free
+/// inodes than the total.
 fn inodes(total: u64, free: u64) -> Option<Inodes> {
     let used = total.checked_sub(free)?;
     (1..=MAX_INTEGER).contains(&total).then_some(Inodes { total, used })
@@ -179,7 +182,7 @@ fn inodes(total: u64, free: u64) -> Option<Inodes> {
 /// ordinary users can write no more.
 fn usage(block_bytes: u64, blocks: u64, free: u64, available: u64) -> Option<Usage> {
     let used = blocks.checked_sub(free)?;
-    // Some file systems count below 0 once root has used its reserve.
+    // On some filesystems the available blocks are negative once root has used its reserve.
     let available = if i64::try_from(available).is_ok() { available } else { 0 };
     let total = used.checked_add(available)?;
     let total_bytes = total.checked_mul(block_bytes).filter(|bytes| *bytes <= MAX_INTEGER)?;

@@ -1,25 +1,25 @@
-//! Load average, and time since the host started.
+//! Reads the load average and the host's uptime.
 
 use std::time::{Duration, Instant};
 
 use super::reader::Reader;
 use super::{due, round, usable};
 
-/// How often they are read. The kernel, too, computes the load only every five seconds.
+/// How often load and uptime are read. The kernel updates the load only every five seconds.
 const PERIOD: Duration = Duration::from_secs(5);
 
 /// The last reading of load and uptime.
 #[derive(Debug, Default)]
 pub(super) struct Load {
     read: Option<Instant>,
-    /// Over 1, 5 and 15 minutes.
+    /// The load average over 1, 5 and 15 minutes.
     pub(super) average: Option<[f64; 3]>,
-    /// At the last reading, in seconds.
+    /// The uptime at the last reading.
     uptime_seconds: Option<u64>,
 }
 
 impl Load {
-    /// Reads both, unless that was less than [`PERIOD`] ago.
+    /// Reads load and uptime, unless the last reading is less than [`PERIOD`] old.
     pub(super) fn refresh(&mut self, reader: &mut dyn Reader, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
@@ -28,7 +28,7 @@ impl Load {
         }
     }
 
-    /// Time since the host started, in seconds.
+    /// The uptime at `now`, extrapolated from the last reading.
     pub(super) fn uptime_seconds(&self, now: Instant) -> Option<u64> {
         let since_read = now.saturating_duration_since(self.read?);
         Some(self.uptime_seconds? + since_read.as_secs())

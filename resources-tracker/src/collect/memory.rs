@@ -1,4 +1,4 @@
-//! Main memory and swap, from `/proc/meminfo`.
+//! Reads the usage of main memory and swap from `/proc/meminfo`.
 
 mod huge_pages;
 
@@ -12,16 +12,16 @@ use self::huge_pages::{HugePages, POOLS};
 use super::proc_file::ProcFile;
 use super::{MemoryUse, due, usage};
 
-/// How often a host without ZFS is asked again: each look costs as much as reading a file.
+/// How often a host without ZFS is probed for it again. A probe costs as much as reading a file.
 const ZFS_PERIOD: Duration = Duration::from_secs(60);
 
 /// Reads memory and swap.
 #[derive(Debug)]
 pub(super) struct MemoryReader {
     file: ProcFile,
-    /// The cache of ZFS, which the kernel counts as used.
+    /// The statistics of the ZFS cache (ARC), which the kernel counts as used memory.
     zfs: ProcFile,
-    /// When there was no ZFS.
+    /// When the last probe found no ZFS.
     zfs_missed: Option<Instant>,
 }
 
@@ -37,7 +37,7 @@ impl MemoryReader {
     pub(super) fn read(&mut self, now: Instant) -> MemoryUse {
         let zfs = self.zfs_cache(now);
         let mut memory = MemoryUse::default();
-        // Swap stays when the main memory is missing.
+        // Swap is still reported if the lines for main memory are missing.
         self.file.figures("memory usage", |text| {
             memory = parse(text, zfs);
             memory.main
@@ -53,7 +53,7 @@ impl MemoryReader {
             self.zfs_missed = Some(now);
             return ZfsCache::default();
         };
-        // In a container with a `/proc/meminfo` of its own, this cache is that of its host.
+        // If a container has its own `/proc/meminfo`, the ZFS cache belongs to the outer host.
         if file_system(&mut self.file).ok() != Some(zfs) {
             return ZfsCache::default();
         }
@@ -61,21 +61,21 @@ impl MemoryReader {
     }
 }
 
-/// The number of the file system that a file is on.
+/// The device number of the filesystem that contains `file`.
 fn file_system(file: &mut ProcFile) -> io::Result<u64> {
     Ok(file.open()?.metadata()?.dev())
 }
 
-/// The cache of ZFS.
+/// The size of the ZFS cache (ARC).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct ZfsCache {
     bytes: u64,
-    /// What it never gives back.
+    /// The minimum size, which ZFS never releases.
     least_bytes: u64,
 }
 
 impl ZfsCache {
-    /// Each line is `<name> <type> <value>`.
+    /// Parses `arcstats`, whose lines are `<name> <type> <value>`.
     fn of(text: &str) -> Self {
         let value = |name| {
             let mut lines = text.lines().map(str::split_ascii_whitespace);
@@ -86,12 +86,12 @@ impl ZfsCache {
     }
 }
 
-/// Reads `<name>: <number> kB` lines.
+/// Parses `/proc/meminfo`, whose lines are `<name>: <number> kB`.
 fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
     let [mut total, mut cached, mut shared, mut swap_total] = [0_u64; 4];
     let [mut free, mut available, mut swap_free] = [None; 3];
     let mut huge = HugePages::default();
-    // The first letter rules out most lines, at far less cost than their names.
+    // Checking the first letter rules out most lines, and is far cheaper than comparing names.
     for line in text.lines().filter(|line| line.starts_with(['M', 'B', 'C', 'S', 'H'])) {
         let Some((name, value)) = line.split_once(':') else { continue };
         let number = || value.split_ascii_whitespace().next()?.parse::<u64>().ok();
@@ -100,7 +100,7 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
             "MemTotal" => total = bytes().unwrap_or(0),
             "MemFree" => free = bytes(),
             "MemAvailable" => available = bytes(),
-            // As `free` adds up its column "buff/cache".
+            // `free` adds up the same lines for its column "buff/cache".
             "Buffers" | "Cached" | "SReclaimable" => {
                 cached = cached.saturating_add(bytes().unwrap_or(0));
             }
@@ -115,15 +115,15 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
             _ => {}
         }
     }
-    // Old kernels do not say what is available. In a container it may be that of the host, and the
-    // cache, too.
+    // Old kernels lack `MemAvailable`. In a container, it and the cache may be the outer host's
+    // values. So take the first estimate that does not exceed the total.
     let with_cache = free.map(|free| free.saturating_add(cached.saturating_sub(shared)));
     let mut available = [available, with_cache, free].into_iter().flatten();
     let available = available.find(|bytes| *bytes <= total).map(|available| {
         available.saturating_add(zfs.bytes.saturating_sub(zfs.least_bytes)).min(total)
     });
-    // Other programs cannot have free huge pages. As available memory they would hide a shortage,
-    // so they are no part of the total.
+    // Ordinary programs cannot use free huge pages. Counting them as available would hide a memory
+    // shortage, so they are subtracted from the total.
     total -= available.map_or(0, |available| huge.unused_bytes(total - available, POOLS.as_ref()));
     let possible = |bytes: u64| Some(bytes).filter(|bytes| *bytes <= total);
     let main = available.and_then(|available| usage(total, available)).map(|usage| Memory {
@@ -185,7 +185,7 @@ HugePages_Total:       0
 
     #[test]
     fn a_container_that_is_shown_what_its_host_has_available_has_a_figure() {
-        // The limits are those of the container.
+        // The totals are the container's limits.
         let text = "MemTotal: 1000 kB\nMemFree: 500 kB\nMemAvailable: 9000 kB\nCached: 300 kB\n\
                     Shmem: 100 kB\nSwapTotal: 0 kB\nSwapFree: 18446744073709551488 kB\n";
         let memory = parse(text, ZfsCache::default());
@@ -194,7 +194,7 @@ HugePages_Total:       0
         let cache_of_host = text.replace("Cached: 300 kB", "Cached: 8000 kB");
         let of_container = parse(&cache_of_host, ZfsCache::default()).main.unwrap();
         assert_eq!((of_container.used_bytes, of_container.cached_bytes), (500 * KIB, None));
-        // Kernels before 3.14.
+        // Kernels before 3.14 have no `MemAvailable`.
         let old = text.replace("MemAvailable: 9000 kB\n", "");
         assert_eq!(parse(&old, ZfsCache::default()), memory);
     }

@@ -1,4 +1,5 @@
-//! The tracker's own reader for Linux, and its default there.
+//! The native backend reads the built-in metrics from `/proc` and `/sys`. It is the default on
+//! Linux.
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
@@ -18,7 +19,7 @@ use super::system::release_value;
 use super::temperature::Temperatures;
 use super::{CollectSettings, CpuUse, MemoryUse, portable};
 
-/// Reads `/proc` and `/sys`. The files stay open, as opening one costs more than reading it.
+/// The native backend. It keeps its files open, as opening a file costs more than reading it.
 pub(super) struct Native {
     cpu: Cpu,
     memory: MemoryReader,
@@ -45,7 +46,7 @@ impl Native {
         }
     }
 
-    /// A reader that takes the counters of the CPU from another file.
+    /// A backend that reads the CPU counters from `path`.
     #[cfg(test)]
     pub(super) fn with_cpu_file(path: &'static str) -> Box<dyn Reader> {
         Box::new(Self { cpu: Cpu::from_file(path), ..Self::new(&CollectSettings::default()) })
@@ -100,8 +101,8 @@ impl Reader for Native {
         Some(Box::new(Table::prime(self.cpu.unknown().total_ticks)))
     }
 
-    /// Asks sysinfo only for what the usual files lack, such as the model of an Arm processor. One call
-    /// would keep 64 KiB of its code resident.
+    /// Calls sysinfo only for names that the usual files lack, such as the model of an Arm
+    /// processor, because a single call keeps 64 KiB of its code resident.
     fn names(&self) -> Names {
         let release = fs::read_to_string("/etc/os-release").unwrap_or_default();
         let os = release_value(&release, "NAME").zip(release_value(&release, "VERSION_ID"));

@@ -1,6 +1,7 @@
-//! Traffic of network interfaces.
+//! Computes the traffic rates of network interfaces.
 //!
-//! One read of `/proc/net/dev` has everything; sysinfo opens about twenty files per interface.
+//! On Linux, one read of `/proc/net/dev` has all counters, whereas sysinfo opens about twenty files
+//! per interface.
 
 #[cfg(target_os = "linux")]
 mod links;
@@ -18,19 +19,19 @@ use super::proc_file::ProcFile;
 use super::{MOST_LISTED, counter, round, usable};
 use crate::filter::NameFilter;
 
-/// Bytes of an interface since it came up.
+/// The byte counters of an interface since it came up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Counters {
     pub(super) received_bytes: u64,
     pub(super) transmitted_bytes: u64,
 }
 
-/// An interface in the last reading that had it.
+/// An interface, as of the last reading that listed it.
 #[derive(Debug, Clone, Copy)]
 struct Interface {
-    /// `None` when the filter excludes it, so that each name is matched once.
+    /// `None` if the filter excludes the interface. Remembering that saves matching its name again.
     counters: Option<Counters>,
-    /// Number of that reading.
+    /// The sequence number of that reading.
     reading: u64,
 }
 
@@ -44,7 +45,8 @@ pub(super) struct Rates {
     cut_logged: bool,
 }
 
-/// With more names in memory, those that are gone are forgotten, as containers keep adding new ones.
+/// Above this number of remembered names, interfaces that no longer exist are forgotten. Containers
+/// keep adding new names.
 const MANY_NAMES: usize = 4096;
 
 impl Rates {
@@ -52,7 +54,7 @@ impl Rates {
         Self { filter, interfaces: HashMap::new(), reading: 0, read: None, cut_logged: false }
     }
 
-    /// Treats interfaces of these names as new ones.
+    /// Forgets the counters of these interfaces, so that they count as new.
     #[cfg(target_os = "linux")]
     fn forget(&mut self, names: &[Box<str>]) {
         for name in names {
@@ -60,8 +62,8 @@ impl Rates {
         }
     }
 
-    /// The rates since the last call, by name. Skips an interface that is new, or whose counters were
-    /// reset.
+    /// Returns the rates since the last call, sorted by name. Skips interfaces that are new or
+    /// whose counters were reset.
     pub(super) fn update<'a>(
         &mut self,
         counters: impl Iterator<Item = (&'a str, Counters)>,
@@ -84,7 +86,8 @@ impl Rates {
             let last_reading = std::mem::replace(&mut interface.reading, self.reading);
             let Some(last) = &mut interface.counters else { continue };
             let last = std::mem::replace(last, counters);
-            // If it was missing in the reading before, it may be another interface now.
+            // An interface that was missing from the previous reading may be a different device
+            // now.
             if let Some(elapsed) = elapsed.filter(|_| last_reading == before) {
                 networks.extend(rates(name, last, counters, elapsed));
             }
@@ -96,8 +99,8 @@ impl Rates {
         networks
     }
 
-    /// Leaves the interfaces that carried most since they came up, which the machine's own did.
-    /// Among quiet ones those with short names are left, as generated names are long.
+    /// Keeps only the interfaces with the most traffic since they came up, which are usually the
+    /// host's real ones. Among quiet interfaces short names win, because generated names are long.
     fn cut(&mut self, networks: &mut Vec<Network>) {
         let count = networks.len();
         if !std::mem::replace(&mut self.cut_logged, true) {
@@ -132,11 +135,11 @@ fn rates(name: &str, before: Counters, now: Counters, seconds: f64) -> Option<Ne
     })
 }
 
-/// Most readings for one sample.
+/// How often the counters are read for one sample while interfaces keep being renamed.
 #[cfg(target_os = "linux")]
 const MOST_READINGS: u32 = 3;
 
-/// Reads the traffic of this machine's interfaces.
+/// Reads the traffic of this host's interfaces.
 #[cfg(target_os = "linux")]
 #[derive(Debug)]
 pub(super) struct Networks {
@@ -165,7 +168,7 @@ impl Networks {
             let renamed = self.links.update(&self.rates.filter);
             self.rates.forget(&renamed);
             readings += 1;
-            // If names changed, it is unclear whose counters these are.
+            // After a rename it is unclear which device the counters belong to, so read them again.
             if renamed.is_empty() || readings == MOST_READINGS {
                 let mut networks = self.rates.update(parse(&text), now);
                 for network in &mut networks {
@@ -177,8 +180,8 @@ impl Networks {
     }
 }
 
-/// The bytes that all interfaces in a `net/dev` but loopback have received and transmitted. `None` if there
-/// is no other.
+/// Adds up the received and transmitted bytes of all interfaces in a `net/dev` file except
+/// loopback. Returns `None` if there is no other interface.
 pub(crate) fn total(text: &str) -> Option<[u64; 2]> {
     let all = parse(text).filter(|(name, _)| *name != "lo");
     let all = all.map(|(_, it)| [it.received_bytes, it.transmitted_bytes]);
@@ -186,7 +189,7 @@ pub(crate) fn total(text: &str) -> Option<[u64; 2]> {
     all.reduce(|sum, next| [0, 1].map(|at| sum[at].saturating_add(next[at])))
 }
 
-/// Each interface with its counters.
+/// Yields the name and the counters of each interface in a `net/dev` file.
 fn parse(text: &str) -> impl Iterator<Item = (&str, Counters)> {
     text.lines().filter_map(|line| {
         // The name may contain a colon too (an old-style alias).

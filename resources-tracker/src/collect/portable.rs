@@ -1,8 +1,8 @@
-//! Every metric through sysinfo: the reader for macOS and Windows, and with `--collector sysinfo` for
-//! Linux.
+//! The portable backend reads every built-in metric through sysinfo. It is used on macOS and
+//! Windows, and on Linux with `--collector sysinfo`.
 //!
-//! `scripts/tracker.ld` keeps this module away from the code that runs by default. So nothing of it may
-//! be inlined into a caller.
+//! `scripts/tracker.ld` places this module apart from the code that runs by default, so none of its
+//! functions may be inlined into a caller.
 
 mod cpu;
 mod os;
@@ -27,13 +27,13 @@ use super::{
 };
 use crate::filter::NameFilter;
 
-/// How often disks are read: a disk in a sample is at most this old.
+/// How often disks are read, and so the maximum age of their values in a sample.
 const DISK_PERIOD: Duration = Duration::from_secs(1);
 
-/// How often sensors are read: a temperature in a sample is at most this old.
+/// How often sensors are read, and so the maximum age of a temperature in a sample.
 const SENSOR_PERIOD: Duration = Duration::from_secs(5);
 
-/// A part is `None` where sysinfo cannot read it.
+/// The sysinfo backend. A handle of sysinfo is `None` if it could not be created.
 struct Portable {
     system: Option<System>,
     cpu: Cpu,
@@ -48,7 +48,7 @@ struct Portable {
     temperatures: Vec<Temperature>,
 }
 
-/// The reader of this machine.
+/// Creates the sysinfo backend.
 #[inline(never)]
 pub(super) fn open(settings: &CollectSettings) -> Box<dyn Reader> {
     let unreadable = |error: &sysinfo::Error| tracing::warn!(%error, "cannot read CPU and memory");
@@ -67,7 +67,7 @@ pub(super) fn open(settings: &CollectSettings) -> Box<dyn Reader> {
     })
 }
 
-/// The name and the version of the system.
+/// The name and the version of the operating system.
 #[inline(never)]
 pub(super) fn os_name() -> Option<String> {
     let name = System::name().ok()?;
@@ -114,7 +114,7 @@ impl Reader for Portable {
             volumes.refresh_specifics(true, DiskRefreshKind::nothing().with_storage());
             self.disks = volumes.iter().filter_map(|it| disk(it, &self.disk_filter)).collect();
             self.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
-            // A mount that another one covers is listed, too.
+            // sysinfo also lists mounts that are hidden by another mount.
             self.disks.dedup_by(|a, b| a.mount_point == b.mount_point);
             self.disks.truncate(MOST_LISTED);
         }
@@ -168,7 +168,7 @@ impl Reader for Portable {
         Names { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
     }
 
-    /// sysinfo leaves out what it cannot read, without a word.
+    /// sysinfo silently omits what it cannot read.
     fn unreadable(&self) -> Vec<Unreadable> {
         Vec::new()
     }
@@ -190,7 +190,7 @@ fn temperature(sensor: &Component) -> Option<Temperature> {
     Some(Temperature { label: label.into(), celsius })
 }
 
-/// The highest temperature of each label, by label. Several sensors may have one label.
+/// The highest temperature for each label, sorted by label. Several sensors may share a label.
 fn hottest(sensors: impl Iterator<Item = Temperature>) -> Vec<Temperature> {
     let mut hottest: Vec<Temperature> = Vec::new();
     for sensor in sensors {

@@ -1,7 +1,7 @@
-//! A file of `/proc` that is read often: opened once, with one buffer for all readings.
+//! Reads a file in `/proc` repeatedly and cheaply: the file stays open, and one buffer is reused.
 //!
-//! In a container such a file may belong to another program, such as lxcfs. After a restart of that
-//! program the open file is dead, so a file that fails is opened again.
+//! In a container, such a file may be served by another program, such as lxcfs. The open file
+//! becomes invalid when that program restarts, so the file is opened again after an error.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -11,8 +11,8 @@ use std::os::unix::fs::FileExt as _;
 /// How much the buffer grows at a time, in bytes.
 const STEP_BYTES: usize = 4096;
 
-/// The kernel fills a page with whole lines for each read. With short lines, a read that returns less
-/// than this has reached the end.
+/// The kernel fills up to a page with whole lines for each read. If the lines are short, a read
+/// that returns less than this has therefore reached the end of the file.
 const SHORT_BYTES: usize = 3072;
 
 /// One file of `/proc`.
@@ -26,19 +26,20 @@ pub(super) struct ProcFile {
 }
 
 impl ProcFile {
-    /// The file at `path`, opened at the first reading.
+    /// The file at `path`, which is opened at the first reading.
     pub(super) const fn new(path: &'static str) -> Self {
         Self { path, file: None, buffer: Vec::new(), has_short_lines: false, missing_logged: false }
     }
 
-    /// A file that the kernel writes at once, or in lines of less than 1 KiB. One call mostly reads it.
+    /// A file that the kernel generates in one piece, or in lines shorter than 1 KiB. One system
+    /// call is usually enough to read it.
     pub(super) const fn of_short_lines(path: &'static str) -> Self {
         let mut file = Self::new(path);
         file.has_short_lines = true;
         file
     }
 
-    /// The file, open.
+    /// Returns the open file, opening it first if necessary.
     pub(super) fn open(&mut self) -> io::Result<&File> {
         Ok(match &mut self.file {
             Some(file) => file,
@@ -67,8 +68,8 @@ impl ProcFile {
             none => none.insert(File::open(self.path)?),
         };
         let mut length = 0;
-        // Reading at 0 makes the kernel write new text. Otherwise only an empty read ends it: a
-        // short one may mean that a long line has no room.
+        // Reading at offset 0 makes the kernel generate new text. In general only an empty read
+        // marks the end, because a short read may mean that the next line did not fit.
         loop {
             if self.buffer.len() < length + STEP_BYTES {
                 self.buffer.resize(length + STEP_BYTES, 0);
@@ -91,8 +92,8 @@ impl ProcFile {
         self.bytes().map(super::text)
     }
 
-    /// What `parse` finds in the current contents. The first time that there is nothing, `name` is
-    /// logged as missing.
+    /// Parses the current contents. The first time that reading or parsing fails, logs that samples
+    /// lack the metric `name`.
     pub(super) fn figures<T>(
         &mut self,
         name: &str,
@@ -116,7 +117,7 @@ mod tests {
 
     #[test]
     fn every_reading_has_the_whole_file() {
-        // Larger than one step on every machine.
+        // This file is larger than one step on every host.
         let mut file = ProcFile::new("/proc/self/smaps");
         for _ in 0..2 {
             let text = file.text().unwrap().into_owned();
@@ -139,10 +140,10 @@ mod tests {
     fn a_file_that_fails_is_opened_again() {
         let mut file = ProcFile::new("/proc/self/stat");
         let text = file.text().unwrap().into_owned();
-        // A folder opens, but cannot be read.
+        // A directory can be opened, but not read.
         file.file = Some(File::open("/proc").unwrap());
         assert!(file.text().unwrap().starts_with(text.split(' ').next().unwrap()));
-        // An empty file is as good as dead.
+        // An empty file is treated like an invalid one.
         file.file = Some(File::open("/dev/null").unwrap());
         assert!(file.text().is_ok());
     }

@@ -1,8 +1,9 @@
-//! The processes that use most CPU and most memory.
+//! Finds the processes that use the most CPU and the most memory.
 //!
-//! Reading one takes about 10 µs, as much as the memory of the whole host. So all of them are read
-//! every few seconds only while the host is busy, or suddenly busier than usual. Otherwise they are
-//! read every few minutes, and those on the list in between.
+//! Reading one process takes about 10 µs, as long as reading the memory usage of the whole host. So
+//! all processes are scanned every few seconds only while the host is busy, or suddenly busier than
+//! usual. Otherwise they are scanned every few minutes, and only the top processes are read in
+//! between.
 
 #[cfg(target_os = "linux")]
 mod children;
@@ -19,26 +20,26 @@ use super::{CpuUse, ProcessUse, due, round, usable};
 #[cfg(target_os = "linux")]
 pub(super) use self::table::Table;
 
-/// Time between two readings of all processes while the host is busy.
+/// The time between two full scans while the host is busy.
 const BUSY_PERIOD: Duration = Duration::from_secs(5);
 
-/// Time between two readings of the processes on the list.
+/// The time between two readings of the top processes.
 const LIST_PERIOD: Duration = Duration::from_secs(10);
 
-/// Time between two readings of all processes while the host is calm, for each of them. So they
-/// cost at most 50 µs a second, but for hosts with more than 3,000.
+/// While the host is calm, each process adds this much to the time between two full scans. Scans
+/// then cost at most 50 µs per second, unless the host has more than 3,000 processes.
 const CALM_PERIOD_OF_EACH: Duration = Duration::from_millis(200);
 
-/// The least and the most of that time for all of them.
+/// The minimum and the maximum time between two full scans while the host is calm.
 const CALM_PERIODS: [Duration; 2] = [Duration::from_secs(60), Duration::from_secs(600)];
 
 /// When to read all processes, and how many to list.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ProcessSettings {
-    /// Read all of them every five seconds while the CPU of all cores is at or above this
+    /// All processes are scanned every five seconds while the total CPU usage is at or above this
     /// percentage, 0–100.
     pub above_percentage: f64,
-    /// Most processes to list by their CPU, and as many by their memory.
+    /// How many top processes to list by CPU, and how many by memory.
     pub count: usize,
 }
 
@@ -46,18 +47,18 @@ pub struct ProcessSettings {
 #[derive(Debug)]
 pub(super) struct Processes {
     settings: Option<ProcessSettings>,
-    /// `None` when they are never read.
+    /// `None` if processes are never read.
     table: Option<Box<dyn ProcessTable>>,
     usual: Usual,
-    /// When all processes were read.
+    /// When all processes were last scanned.
     all_read: Option<Instant>,
-    /// When those on the list were read.
+    /// When the top processes were last read.
     list_read: Option<Instant>,
     last: Vec<Process>,
 }
 
 impl Processes {
-    /// Takes the first reading with `prime`, so that the next one has figures.
+    /// Calls `prime` to take a first reading, which is the baseline for the next one.
     pub(super) fn new(
         settings: Option<ProcessSettings>,
         prime: impl FnOnce() -> Option<Box<dyn ProcessTable>>,
@@ -72,8 +73,9 @@ impl Processes {
         }
     }
 
-    /// The processes that use most CPU, then others that use most memory. Empty when nothing new was
-    /// read, as the list would double each message; only while the CPU is busy it is repeated.
+    /// Returns the top processes by CPU, followed by the top processes by memory. If nothing new
+    /// was read, the result is empty, because the list would double the size of each message. The
+    /// last list is repeated only while the CPU is busy.
     pub(super) fn read(
         &mut self,
         cpu: &CpuUse,
@@ -81,7 +83,7 @@ impl Processes {
         now: Instant,
     ) -> &[Process] {
         let (Some(settings), Some(table)) = (self.settings, &mut self.table) else { return &[] };
-        // An unknown use of the CPU counts as none.
+        // An unknown CPU usage is NaN, which `max` turns into 0.
         let percentages = [cpu.percentage.max(0.0), memory_percentage];
         let is_rising = self.usual.is_exceeded(percentages, now);
         let is_busy = cpu.percentage >= settings.above_percentage;
@@ -106,8 +108,9 @@ fn calm_period(count: usize) -> Duration {
     all.clamp(least, most)
 }
 
-/// The `count` processes that use most CPU, highest first, without idle ones. The others among the
-/// `count` with most memory follow, largest first.
+/// Selects the `count` processes with the highest CPU usage, without idle ones, in descending
+/// order. They are followed by the rest of the `count` processes with the most memory, largest
+/// first.
 fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
     let process = |used: ProcessUse| {
         Some(Process {
@@ -122,7 +125,7 @@ fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
     let busy = busiest.iter().take(count).take_while(|one| one.cpu_percentage > 0.0).count();
     let mut others = busiest.split_off(busy);
     others.sort_by(|a, b| b.memory_bytes.cmp(&a.memory_bytes).then(a.pid.cmp(&b.pid)));
-    // Those with more memory that are listed already take their places.
+    // Processes that are already listed for their CPU also count towards the top `count` by memory.
     let listed_above =
         |bytes: u64| busiest.iter().filter(|listed| listed.memory_bytes > bytes).count();
     let largest = others
@@ -135,7 +138,7 @@ fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
     busiest
 }
 
-/// How much CPU and memory a host used lately, in percent.
+/// A moving average of the host's CPU and memory usage, in percent.
 #[derive(Debug, Default)]
 struct Usual {
     percentages: [f64; 2],
@@ -144,15 +147,15 @@ struct Usual {
 }
 
 impl Usual {
-    /// How far above the usual CPU and memory use is unusual, in percentage points. Memory changes
-    /// less.
+    /// How many percentage points above the baseline are unusual, for CPU and for memory. Memory
+    /// usage varies less.
     const RISES: [f64; 2] = [20.0, 5.0];
 
-    /// The time after which a new level is usual.
+    /// How long the baseline takes to adapt to a new level.
     const PERIOD: Duration = Duration::from_secs(60);
 
-    /// Notes the use of CPU and memory. Returns whether one is far above what was usual, now and at
-    /// the last call: a single peak is over before anything is read.
+    /// Updates the baseline. Returns whether CPU or memory usage is far above it, both now and at
+    /// the previous call, since a single peak is over before a scan could see it.
     fn is_exceeded(&mut self, percentages: [f64; 2], now: Instant) -> bool {
         let Some(noted) = self.noted.replace(now) else {
             self.percentages = percentages;

@@ -1,4 +1,5 @@
-//! The interface between a machine and the code that reads its built-in metrics.
+//! Defines the interface of the two backends that read the built-in metrics: `native` and
+//! `portable`.
 
 use std::fmt;
 use std::time::Instant;
@@ -7,14 +8,14 @@ use resources_core::contract::{BlockDevice, Disk, Network, Process, Temperature,
 
 use super::{CpuUse, MemoryUse, ProcessUse};
 
-/// Which code reads CPU, memory, disks, network, temperatures, load and processes.
+/// Selects the backend that reads CPU, memory, disks, network, temperatures, load and processes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum ReaderKind {
-    /// The tracker's own readers of `/proc` and `/sys`.
+    /// The tracker's own code, which reads `/proc` and `/sys`.
     #[cfg(target_os = "linux")]
     #[default]
     Native,
-    /// The library sysinfo.
+    /// The sysinfo library.
     #[cfg_attr(not(target_os = "linux"), default)]
     Sysinfo,
 }
@@ -32,7 +33,7 @@ impl ReaderKind {
     }
 }
 
-/// The names of a system, as far as they are known.
+/// The names of the operating system, the kernel and the CPU, as far as they are known.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Names {
     pub(super) os: Option<String>,
@@ -40,23 +41,24 @@ pub(super) struct Names {
     pub(super) cpu_model: Option<String>,
 }
 
-/// Reads the metrics that have fields of their own in a measure.
+/// Reads the built-in metrics, which have their own fields in a measure.
 pub(super) trait Reader: Send {
-    /// CPU in use since the last call; `None` at the first call, and while nothing new is known.
+    /// The CPU usage since the last call; `None` on the first call, and while there is no new
+    /// value.
     fn cpu(&mut self, now: Instant) -> Option<CpuUse>;
 
-    /// Whether the system counts the CPU in use.
+    /// Whether the system measures CPU usage at all.
     fn is_cpu_counted(&self) -> bool;
 
-    /// What is known without the use of the CPU.
+    /// A result for a sample without CPU usage, which still has the number of cores.
     fn unknown_cpu(&self) -> CpuUse;
 
     fn memory(&mut self, now: Instant) -> MemoryUse;
 
-    /// The disks, by mount point.
+    /// The disks, sorted by mount point.
     fn disks(&mut self, now: Instant) -> &[Disk];
 
-    /// The work of each device since the last call.
+    /// The I/O rates of each device since the last call.
     fn block_devices(&mut self, now: Instant) -> Vec<BlockDevice>;
 
     /// The traffic of each interface since the last call.
@@ -64,29 +66,29 @@ pub(super) trait Reader: Send {
 
     fn temperatures(&mut self, now: Instant) -> Vec<Temperature>;
 
-    /// Over 1, 5 and 15 minutes.
+    /// The load average over 1, 5 and 15 minutes.
     fn load_average(&mut self) -> Option<[f64; 3]>;
 
     fn uptime_seconds(&mut self) -> Option<u64>;
 
-    /// Takes the first reading of all processes, so that the next one gives their CPU.
+    /// Scans all processes once, as the baseline for their CPU usage, and returns the table.
     fn processes(&self) -> Option<Box<dyn ProcessTable>>;
 
     fn names(&self) -> Names;
 
-    /// The sensors and disks that the last readings lack.
+    /// The sensors and disks that are missing from the last readings, and why.
     fn unreadable(&self) -> Vec<Unreadable>;
 }
 
-/// The CPU that each process had used at its last reading.
+/// Reads processes, and remembers the CPU time of each at its last reading.
 pub(super) trait ProcessTable: Send {
     /// How many processes there are.
     fn count(&self) -> usize;
 
-    /// Reads all processes: what each used since its last reading.
+    /// Scans all processes, and returns the usage of each since its last reading.
     fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse>;
 
-    /// Reads only these processes.
+    /// Reads only the `listed` processes.
     fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse>;
 }
 

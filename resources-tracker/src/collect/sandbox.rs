@@ -1,7 +1,7 @@
-//! What a container or a sandbox makes of `/proc`.
+//! Detects whether a container or a sandbox changes what `/proc` shows.
 //!
-//! In an LXC container, lxcfs mounts files over those of the kernel. They have the cores and the
-//! memory of the container. The load stays that of the outer machine, unless lxcfs has a flag that
+//! In an LXC container, lxcfs mounts its own files over the kernel's, with the container's cores
+//! and memory. The load average remains that of the outer host, unless lxcfs runs with a flag that
 //! cannot be seen from inside.
 
 use std::fs;
@@ -21,7 +21,7 @@ const PERIOD: Duration = Duration::from_secs(60);
 pub(super) struct Sandbox {
     read: Option<Instant>,
     lists_processes: bool,
-    /// Whether cores or memory are those of a container.
+    /// Whether cores or memory are a container's, which means that the load is the outer host's.
     pub(super) has_shared_load: bool,
     hides_lxcfs: bool,
     hides_processes: bool,
@@ -46,7 +46,8 @@ impl Sandbox {
         self.has_shared_load =
             ["stat", "meminfo"].into_iter().any(|name| device(name) != of_kernel);
         self.hides_processes = self.lists_processes && fs::File::open(proc.join("1/stat")).is_err();
-        // Only at the start: the table may be long, and a sandbox does not change.
+        // Check this only at the start, as the mount table may be long and a sandbox does not
+        // change.
         if self.read.is_none() && !self.has_shared_load {
             self.hides_lxcfs = has_lxcfs(&proc.join("1/mountinfo"));
         }
@@ -59,7 +60,8 @@ impl Sandbox {
     }
 }
 
-/// Whether a table of mounts has the memory of lxcfs. Line by line, which needs little memory.
+/// Whether the mount table at `table` has lxcfs at `/proc/meminfo`. It is read line by line to save
+/// memory.
 fn has_lxcfs(table: &Path) -> bool {
     use std::io::{BufRead as _, BufReader};
 
@@ -74,7 +76,7 @@ fn has_lxcfs(table: &Path) -> bool {
 mod tests {
     use super::*;
 
-    /// A `/proc` of plain files, whose first process has these mounts.
+    /// A fake `/proc` in which process 1 has the given mount table.
     fn proc(mounts: &str) -> tempfile::TempDir {
         let proc = tempfile::tempdir().unwrap();
         fs::create_dir(proc.path().join("1")).unwrap();

@@ -1,6 +1,7 @@
-//! The sensors that the kernel lists, and how to read them.
+//! Discovers the hwmon sensors and thermal zones that the kernel lists, and reads them.
 //!
-//! Names are read at once. A measurement may take long, and only [`Sensor::celsius`] makes one.
+//! Discovery reads only names, which is fast. A measurement may be slow, and only
+//! [`Sensor::celsius`] makes one.
 
 use std::collections::HashMap;
 use std::fs::{read_dir, read_link, read_to_string};
@@ -9,15 +10,15 @@ use std::time::{Duration, Instant};
 
 use crate::collect::{CREDIBLE_CELSIUS, due, round, usable};
 
-/// A thermal zone with a smaller reading sends degrees instead of thousandths, as old kernels do.
+/// A thermal zone with a smaller value reports degrees instead of thousandths, as old kernels do.
 const LEAST_THOUSANDTHS: f64 = 200.0;
 
 /// A chip, or a thermal zone, with its sensors.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Chip {
-    /// Its folder, which identifies it.
+    /// The chip's directory in sysfs, which identifies it.
     pub(crate) folder: PathBuf,
-    /// The device that it measures, or else its folder's name.
+    /// The name of the measured device, or else of the chip's directory.
     device: Box<str>,
     pub(crate) sensors: Vec<Sensor>,
     pub(super) sleep: Sleep,
@@ -26,43 +27,44 @@ pub(crate) struct Chip {
 /// One sensor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Sensor {
-    /// Unique on the machine. It has the number of its chip only if nothing else sets it apart.
+    /// A name that is unique on the host. It includes the chip's number, which can change, only if
+    /// nothing else makes it unique.
     pub(crate) label: Box<str>,
     input: PathBuf,
-    /// Holds 1 while the sensor is broken.
+    /// The file that contains 1 while the sensor is broken.
     fault: Option<PathBuf>,
     is_zone: bool,
 }
 
-/// When a device sleeps, as a reading would wake it or keep it awake.
+/// How a device saves power. A measurement would wake it up or keep it awake.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Sleep {
-    /// Never.
+    /// The device never sleeps.
     Never,
-    /// The kernel switches it off when it was idle for a while, such as a graphics card.
+    /// The kernel suspends the device after it has been idle for a while, as with a graphics card.
     WhenIdle {
-        /// Holds `suspended` while it is off.
+        /// The file that contains `suspended` while the device is off.
         status: PathBuf,
-        /// How long it has to be idle.
+        /// How long the device must be idle before it is suspended.
         delay: Duration,
     },
-    /// A hard disk, which stops turning when it is not used.
+    /// A hard disk, which spins down when it is not used.
     Disk {
-        /// Its counters, which change when it is used.
+        /// The file with the disk's I/O counters, which change when it is used.
         counters: PathBuf,
     },
 }
 
-/// When a chip was last measured, so that no measurement wakes its device or keeps it awake.
+/// Limits the measurements of a chip, so that they neither wake its device nor keep it awake.
 #[derive(Debug, Default)]
 pub(crate) struct SleepGuard {
     pub(super) read: Option<Instant>,
-    /// Counters of a hard disk then.
+    /// The I/O counters of a hard disk at the last measurement.
     disk_counters: Option<String>,
 }
 
 impl SleepGuard {
-    /// Whether `chip` may be measured now. If so, that counts as a measurement.
+    /// Whether `chip` may be measured now. If so, the measurement is recorded as taken.
     pub(crate) fn admits(&mut self, chip: &Chip, now: Instant) -> bool {
         match &chip.sleep {
             Sleep::Never => {}
@@ -85,18 +87,19 @@ impl SleepGuard {
 }
 
 impl Chip {
-    /// A device whose driver has measurements outside hwmon, for a [`SleepGuard`].
+    /// Describes a device whose driver has measurements outside hwmon, for use with a
+    /// [`SleepGuard`].
     pub(crate) fn of_device(folder: PathBuf) -> Self {
         let sleep = sleep(&folder, None);
         Self { device: file_name(&folder), sensors: Vec::new(), sleep, folder }
     }
 
-    /// Whether its device goes to sleep when it is left alone.
+    /// Whether the device goes to sleep when it is idle.
     pub(crate) fn can_sleep(&self) -> bool {
         self.sleep != Sleep::Never
     }
 
-    /// Whether the kernel has switched its device off.
+    /// Whether the kernel has suspended the device.
     pub(crate) fn is_off(&self) -> bool {
         let Sleep::WhenIdle { status, .. } = &self.sleep else { return false };
         line(status).is_none_or(|status| status.starts_with("suspend"))
@@ -110,7 +113,8 @@ impl Sensor {
         self.input.with_file_name([input.trim_end_matches("input"), attribute].concat())
     }
 
-    /// Measures, in degrees Celsius. `None` when the sensor is broken or absurd.
+    /// Measures the temperature. Returns `None` if the sensor is broken or its value is
+    /// implausible.
     pub(super) fn celsius(&self) -> Option<f64> {
         if self.fault.as_ref().is_some_and(|fault| line(fault).as_deref() == Some("1")) {
             return None;
@@ -122,13 +126,14 @@ impl Sensor {
     }
 }
 
-/// The chips of hwmon below `/sys/class` with their sensors of one type, such as `fan`.
+/// Finds the hwmon chips below `class`, which is `/sys/class`, with their sensors of one type, such
+/// as `fan`.
 pub(crate) fn of_type(class: &Path, prefix: &str) -> Vec<Chip> {
     sorted_and_apart(hwmon(class, prefix))
 }
 
-/// The chips with temperatures below `/sys/class`, and the thermal zones that measure something else: some boards have
-/// the processor only there.
+/// Finds the chips with temperature sensors below `class`, which is `/sys/class`. Adds the thermal
+/// zones that measure something else, since some boards report their processor only as a zone.
 pub(super) fn list(class: &Path) -> Vec<Chip> {
     let mut chips = hwmon(class, "temp");
     let mut zones: Vec<Chip> = entries(&class.join("thermal")).filter_map(zone).collect();
@@ -147,10 +152,10 @@ fn sorted_and_apart(mut chips: Vec<Chip>) -> Vec<Chip> {
     chips
 }
 
-/// Whether a zone is that of a board, where it is called `…-thermal`, and no chip has its name. Zones
-/// of other machines repeat what chips measure, or are made up.
+/// Whether `zone` is a single-board computer's zone, named `…-thermal`, that no chip duplicates. On
+/// other hardware, zones repeat the values of chips or are fictitious.
 fn is_of_board(zone: &Chip, chips: &[Chip]) -> bool {
-    // The name of a chip, which has `_` for `-`, is the first word of its labels.
+    // A chip's name is the first word of its labels, and has `_` where a zone's name has `-`.
     let name = |chip: &Chip| {
         let label = &chip.sensors.first()?.label;
         label.split(' ').next().map(|name| name.replace('-', "_"))
@@ -164,10 +169,10 @@ fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> {
     read_dir(folder).into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()))
 }
 
-/// `None` for a chip without sensors of this type.
+/// Reads the chip in `dir`; `None` if it has no sensors of the type `prefix`.
 fn chip(folder: PathBuf, prefix: &str) -> Option<Chip> {
     let device = folder.join("device");
-    // Old drivers have the files of the chip there.
+    // Old drivers keep the chip's files in the `device` directory.
     let is_old = !folder.join("name").exists() && device.join("name").exists();
     let files = if is_old { &device } else { &folder };
     let name = line(&files.join("name")).unwrap_or_default();
@@ -200,7 +205,7 @@ fn chip(folder: PathBuf, prefix: &str) -> Option<Chip> {
     })
 }
 
-/// A thermal zone, which is called after its type.
+/// Reads the thermal zone in `dir`. Its label is its type.
 fn zone(folder: PathBuf) -> Option<Chip> {
     let input = Some(folder.join("temp")).filter(|file| file.exists())?;
     let label = line(&folder.join("type")).filter(|label| !label.is_empty());
@@ -223,7 +228,7 @@ fn sleep(device: &Path, disk: Option<PathBuf>) -> Sleep {
     let is_managed = power("control").is_none_or(|control| control != "on");
     match power("runtime_status") {
         Some(status) if is_managed && status != "unsupported" => {
-            // Negative for a device that stays on.
+            // The delay is negative for a device that stays on.
             let delay = power("autosuspend_delay_ms").and_then(|delay| delay.parse().ok());
             Sleep::WhenIdle {
                 status: device.join("power/runtime_status"),
@@ -234,7 +239,8 @@ fn sleep(device: &Path, disk: Option<PathBuf>) -> Sleep {
     }
 }
 
-/// Adds to labels that several sensors have what they measure, until all differ.
+/// Makes duplicate labels unique by appending the device, then the sensor's file name, and finally
+/// the chip's directory.
 fn set_apart(chips: &mut [Chip]) {
     for attempt in 0..3 {
         let mut counts: HashMap<Box<str>, usize> = HashMap::new();
@@ -258,7 +264,7 @@ fn file_name(path: &Path) -> Box<str> {
     path.file_name().unwrap_or_default().to_string_lossy().into()
 }
 
-/// A file of one line.
+/// Reads a one-line file.
 fn line(file: &Path) -> Option<String> {
     read_to_string(file).ok().map(|text| text.trim().to_owned())
 }

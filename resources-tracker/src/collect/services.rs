@@ -1,7 +1,8 @@
-//! Units of systemd that failed or are wanted.
+//! Watches the systemd units that have failed, and those that the operator wants to be active.
 //!
-//! A thread waits on the system's D-Bus until systemd announces a change, and then asks for the units.
-//! So a sample only copies what that thread knows, for `failed_services` and for the list `service`.
+//! A thread waits on the system D-Bus until systemd signals a change, and then queries the units. A
+//! sample only copies that thread's result, into the field `failed_services` and the list
+//! `service`.
 
 #[cfg(target_os = "linux")]
 mod dbus;
@@ -15,15 +16,15 @@ use std::path::Path;
 
 pub(crate) use self::known::{Doubt, Services, Unit};
 
-/// The name of the collector. Without it the tracker does not connect to D-Bus.
+/// The name of the collector. If it is turned off, the tracker does not connect to D-Bus.
 pub(crate) const KIND: &str = "service";
 
-/// Most wanted units. Each needs a rule at the bus, which allows 512.
+/// The maximum number of wanted units. Each needs a D-Bus match rule, of which the bus allows 512.
 pub(crate) const MOST_WANTED: usize = 128;
 
-/// Begins to follow the units of the machine at `root`; no thread is started where systemd does not run.
+/// Starts watching the units of the host at `root`. No thread is started if systemd is not running.
 pub(super) fn follow(root: &Path, wanted: &[String]) -> Services {
-    // As `sd_booted` does.
+    // This is the same test as in `sd_booted`.
     #[cfg(target_os = "linux")]
     if root.join("run/systemd/system").is_dir() {
         return watch::start(root.join("run/dbus/system_bus_socket"), wanted.to_vec());
@@ -39,7 +40,7 @@ pub(super) fn follow(root: &Path, wanted: &[String]) -> Services {
     services
 }
 
-/// The whole name of a unit. As for `systemctl`, `nginx` is `nginx.service`.
+/// Validates the name of a unit and completes it. As in `systemctl`, `nginx` means `nginx.service`.
 pub(crate) fn unit_name(name: &str) -> Result<String, String> {
     const TYPES: &str = "automount device mount path scope service slice socket swap target timer";
     let has_type =

@@ -1,4 +1,4 @@
-//! The description of a host (system, kernel, CPU), read once.
+//! Builds the description of the host: its operating system, kernel and CPU model. It is read once.
 
 use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
@@ -7,14 +7,14 @@ use resources_core::contract;
 
 use super::reader::Names;
 
-/// Longest text, in characters: a damaged file must not fill the message.
+/// The maximum length of each name, in characters, so that a damaged file cannot fill the message.
 const LONGEST_TEXT: usize = 200;
 
-/// Most links that lead to a file.
+/// The maximum number of symbolic links that are followed in one path.
 const MOST_LINKS: usize = 40;
 
-/// Everything but the number of cores, which comes with each reading. The name of the system is read
-/// below `host_root`, if given.
+/// Builds the description without the number of cores, which each reading updates. With
+/// `host_root`, the name of the operating system is read below that directory.
 pub(super) fn read(names: Names, host_root: Option<&Path>) -> contract::System {
     let text = |text: String| {
         let text: String = text.trim().chars().take(LONGEST_TEXT).collect();
@@ -36,8 +36,8 @@ fn os_below(root: &Path) -> Option<String> {
     release_value(&text, "PRETTY_NAME").map(str::to_owned)
 }
 
-/// Where `path` leads for a system whose `/` is `root`: absolute links stay below it. `None` when
-/// links lead nowhere.
+/// Resolves `path` as if `root` were `/`, so that absolute symbolic links stay below `root`.
+/// Returns `None` if the links form a loop.
 fn below(root: &Path, path: &Path) -> Option<PathBuf> {
     let names = |path: &Path| -> Vec<OsString> {
         let is_name =
@@ -108,7 +108,7 @@ mod tests {
         symlink("/store/etc", at("etc/static")).unwrap();
         symlink("../../../store/release", at("store/etc/os-release")).unwrap();
         assert_eq!(read(Names::default(), Some(root.path())).os.as_deref(), Some("Linked OS 25"));
-        // A link to itself ends.
+        // A link to itself does not cause an endless loop.
         std::fs::remove_file(at("etc/os-release")).unwrap();
         symlink("/etc/os-release", at("etc/os-release")).unwrap();
         assert_eq!(read(Names::default(), Some(root.path())).os, None);

@@ -1,8 +1,8 @@
-//! Temperature sensors.
+//! Reads temperature sensors on a background thread, because some are on a slow or stuck bus.
 //!
-//! Some are on a slow or stuck bus, so they are read on a thread. A chip that hangs keeps that
-//! thread for itself, and another one goes on with the others. sysinfo reads each sensor for its
-//! list, wakes devices that sleep, and takes sensors of the same name for one.
+//! If a chip hangs, it keeps that thread, and a new thread takes over the other chips. sysinfo is
+//! not used here: it measures every sensor to build its list, wakes sleeping devices, and merges
+//! sensors with the same name.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,17 +15,17 @@ use super::background::{Background, WAIT};
 use super::sensors::{self, Chip, Sleep, SleepGuard};
 use super::{MOST_LISTED, due};
 
-/// How often sensors are read. A temperature in a sample is about as old at most, except one of a
-/// device that sleeps when it is idle.
+/// How often sensors are read, and so roughly the maximum age of a temperature in a sample. Devices
+/// that sleep when they are idle are read less often.
 const PERIOD: Duration = Duration::from_secs(5);
 
-/// How often sensors that came or went are noticed.
+/// How often the tracker looks for added and removed sensors.
 const LIST_PERIOD: Duration = Duration::from_secs(60);
 
 /// How long the last temperature of an idle hard disk is repeated.
 const DISK_PERIOD: Duration = Duration::from_secs(600);
 
-/// Reads the sensors of this machine.
+/// Reads the temperature sensors of this host.
 #[derive(Debug)]
 pub(super) struct Temperatures {
     class: PathBuf,
@@ -43,23 +43,23 @@ struct ChipState {
     latest: Option<(Instant, Vec<Temperature>)>,
 }
 
-/// The temperatures of each chip, by its folder.
+/// The temperatures of each chip that a thread has read, with the chip's directory.
 type Answer = Vec<(PathBuf, Vec<Temperature>)>;
 
 /// A thread that reads chips.
 #[derive(Debug)]
 struct Reader {
     thread: Background<Vec<Arc<Chip>>, Answer>,
-    /// What it was asked for last.
+    /// The chips in the last request.
     requested: Vec<Arc<Chip>>,
-    /// Index of the one that it reads.
+    /// The index in `requested` of the chip that is being read.
     position: Arc<AtomicUsize>,
-    /// The chip that hung and is now the only one it reads.
+    /// The directory of a chip that once hung. From then on the thread reads only that chip.
     only: Option<PathBuf>,
 }
 
 impl Temperatures {
-    /// Begins to read the sensors of this machine.
+    /// Starts reading the sensors of this host.
     pub(super) fn new() -> Self {
         Self::below("/sys/class".into())
     }
@@ -71,14 +71,14 @@ impl Temperatures {
         temperatures
     }
 
-    /// The chips that hang now.
+    /// The chips that currently hang.
     pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
         let hanging = self.readers.iter().filter(|reader| reader.thread.hangs());
         let folders = hanging.filter_map(|reader| reader.only.as_deref());
         folders.map(|folder| Unreadable::new(UnreadableCode::SensorHangs, folder.to_str()))
     }
 
-    /// The last temperatures, by label.
+    /// Returns the latest temperatures, sorted by label.
     pub(super) fn read(&mut self, now: Instant) -> Vec<Temperature> {
         self.receive(Instant::now());
         self.request(now);
@@ -87,7 +87,7 @@ impl Temperatures {
         let latest = self.chips.iter().filter_map(|state| state.fresh(now)).flatten();
         let mut temperatures: Vec<Temperature> = latest.cloned().collect();
         if temperatures.len() > MOST_LISTED {
-            // Of the many cores of a large machine, the coolest matter least.
+            // A large server has a sensor for each core. The coolest ones matter least.
             temperatures.sort_by(|a, b| b.celsius.total_cmp(&a.celsius));
             temperatures.truncate(MOST_LISTED);
         }
@@ -95,12 +95,12 @@ impl Temperatures {
         temperatures
     }
 
-    /// Takes the answers that come until then.
+    /// Takes the responses that arrive before the deadline `until`.
     fn receive(&mut self, until: Instant) {
         for reader in &mut self.readers {
             let Some((at, mut answer)) = reader.thread.answer(until) else { continue };
             if let Some(only) = &reader.only {
-                // Meanwhile, another reader read the others.
+                // Another thread has read the other chips in the meantime.
                 answer.retain(|(folder, _)| folder == only);
             }
             for (folder, temperatures) in answer {
@@ -111,7 +111,7 @@ impl Temperatures {
         }
     }
 
-    /// Asks for temperatures that are due.
+    /// Requests the readings that are due.
     fn request(&mut self, now: Instant) {
         if !due(self.read, now, PERIOD) {
             return;
@@ -154,19 +154,19 @@ impl Temperatures {
             };
             self.chips.push(state);
         }
-        // A thread that hangs with a chip that is gone ends when it can.
+        // Drop the threads of chips that no longer exist. Each ends when its reading returns.
         let is_there = |folder: &PathBuf| self.chips.iter().any(|one| one.chip.folder == *folder);
         self.readers.retain(|reader| reader.only.as_ref().is_none_or(is_there));
     }
 }
 
 impl ChipState {
-    /// The chip, if it may be read now.
+    /// Returns the chip if it may be measured now.
     fn request(&mut self, now: Instant) -> Option<Arc<Chip>> {
         self.guard.admits(&self.chip, now).then(|| Arc::clone(&self.chip))
     }
 
-    /// Its last temperatures, if they are new enough.
+    /// The chip's last temperatures, if they are recent enough.
     fn fresh(&self, now: Instant) -> Option<&[Temperature]> {
         let (at, temperatures) = self.latest.as_ref()?;
         let longest = match &self.chip.sleep {
@@ -200,7 +200,7 @@ impl Reader {
         }
     }
 
-    /// If a chip hangs, this reader reads only that one from now on.
+    /// If a chip hangs, dedicates this thread to that chip.
     fn keep_what_hangs(&mut self) {
         if self.only.is_some() || !self.thread.hangs() {
             return;

@@ -1,4 +1,4 @@
-//! The batteries that power the machine, and whether it has mains power.
+//! Reports the batteries that power the host, and whether it has mains power.
 
 use std::time::Duration;
 
@@ -78,7 +78,7 @@ struct Supply<'a> {
 }
 
 impl Supply<'_> {
-    /// Empty for an attribute that the driver lacks or cannot read now.
+    /// Reads an attribute. The text is empty if the driver lacks it or cannot read it now.
     fn text(&self, attribute: &str) -> Result<String, ReadError> {
         match self.host.text(&format!("{SUPPLIES}/{}/{attribute}", self.name)) {
             Err(ReadError::Absent | ReadError::Failed(_)) => Ok(String::new()),
@@ -90,7 +90,7 @@ impl Supply<'_> {
         self.host.number(&format!("{SUPPLIES}/{}/{attribute}", self.name)).ok()
     }
 
-    /// `part` as a percentage of `whole`. A driver counts either energy or charge.
+    /// The attribute `part` as a percentage of `whole`. A driver reports either energy or charge.
     fn share(&self, part: &str, whole: &str) -> Option<f64> {
         ["energy_", "charge_"].into_iter().find_map(|prefix| {
             let whole = self.number(&[prefix, whole].concat()).filter(|whole| *whole > 0.0)?;
@@ -100,7 +100,7 @@ impl Supply<'_> {
 
     fn watts(&self) -> Option<f64> {
         let of_current = || Some(self.number("current_now")? * self.number("voltage_now")? / 1e6);
-        // Some drivers give a discharge a negative sign.
+        // Some drivers report a discharge as a negative value.
         self.number("power_now")
             .or_else(of_current)
             .map(|micro| (micro.abs() / 1e4).round() / 100.0)
@@ -144,7 +144,8 @@ impl Supply<'_> {
 mod tests {
     use super::*;
 
-    /// Reads a machine with these attributes, written as `BAT0/type=Battery`, with commas between them.
+    /// Reads a host with the given attributes, which are comma-separated and look like
+    /// `BAT0/type=Battery`.
     fn read(attributes: &str) -> Result<Vec<Item>, ReadError> {
         let (_root, mut host) = Host::with_files(&[]);
         for (path, text) in attributes.split(", ").filter_map(|it| it.split_once('=')) {

@@ -1,8 +1,8 @@
-//! File systems of btrfs: missing devices, errors, and room for metadata.
+//! Reports Btrfs filesystems: their missing devices, their errors, and the space left for metadata.
 //!
-//! The counts of errors are kept on the disks, so a count alone may be years old and is only a warning. A
-//! count that grows is a failure for a day, as for SMART. The errors are an item of their own, as an item
-//! has one alert, and theirs would hide the loss of a device.
+//! The error counters are stored on the disks, so a count may be years old and is only a warning. A
+//! growing count is a failure for one day, as with SMART. The errors are a separate item, because
+//! each item has only one alert, and an alert about errors would hide the loss of a device.
 
 use std::time::Duration;
 
@@ -15,32 +15,35 @@ const KIND: &str = "btrfs";
 const FOLDER: &str = "/sys/fs/btrfs";
 const DAY_MS: u64 = 24 * 3_600_000;
 
-/// From this percentage metadata has no room, unless another chunk fits. Writes can fail from about 90.
+/// From this percentage on, metadata counts as full unless another chunk can be allocated. Writes
+/// can fail from about 90 %.
 const FULL: f64 = 80.0;
 
-/// The largest chunk of metadata, in bytes.
+/// The size of the largest metadata chunk, in bytes.
 const CHUNK: f64 = (1 << 30) as f64;
 
-/// Most file systems whose counts are kept. That which was unmounted for longest makes room.
+/// The maximum number of filesystems whose error counts are stored. The one that has been unmounted
+/// the longest is evicted.
 const MOST_KEPT: usize = 64;
 
-/// The UUID of a file system, its errors, their count before the recent growth, and the time of that.
+/// The stored errors of one filesystem: its UUID, the current count, the count before the recent
+/// growth, and the time of that growth. It is a tuple because the state file has it as an array.
 type Errors = (String, u64, u64, u64);
 
 #[derive(Default)]
 pub(super) struct Btrfs {
-    /// Loaded at the first file system.
+    /// The stored counts, which are loaded when the first filesystem is found.
     errors: Option<Vec<Errors>>,
 }
 
-/// What the kernel says of the devices of one file system.
+/// The state of one filesystem's devices, from `devinfo`.
 #[derive(Default)]
 struct Devices {
-    /// The numbers of the missing ones; `None` before Linux 5.6.
+    /// The ids of the missing devices; `None` before Linux 5.6.
     missing: Option<Vec<String>>,
-    /// `None` before Linux 5.14.
+    /// The sum of all error counters; `None` before Linux 5.14.
     errors: Option<u64>,
-    /// The numbers of those with errors.
+    /// The ids of the devices with errors.
     faulty: Vec<String>,
 }
 
@@ -107,7 +110,7 @@ impl Btrfs {
     fn read_at(&mut self, host: &mut Host, now_ms: u64) -> Result<Vec<Item>, ReadError> {
         let mut uuids = host.names(FOLDER)?;
         uuids.retain(|name| name.contains('-'));
-        // A container sees the file systems of its host, which reports them itself.
+        // A container sees the outer host's filesystems, which that host reports itself.
         if uuids.is_empty() || host.is_system_container() {
             return Err(ReadError::Absent);
         }
@@ -129,7 +132,8 @@ impl Btrfs {
         Ok(items)
     }
 
-    /// The errors of `uuid` before their growth of the last day; without growth `count` itself.
+    /// Records `count` for the filesystem `uuid`. Returns the count before the growth of the last
+    /// day, which is `count` itself if there was no growth.
     fn base(&mut self, host: &mut Host, uuid: &str, count: u64, now_ms: u64) -> u64 {
         let all = self.errors.get_or_insert_with(|| host.store.load(KIND).unwrap_or_default());
         let last = all.iter().position(|it| it.0 == uuid).map(|at| all.remove(at));
@@ -138,7 +142,7 @@ impl Btrfs {
                 let is_recent = now_ms.saturating_sub(grown_ms) < DAY_MS;
                 (if is_recent { base } else { last }, if count > last { now_ms } else { grown_ms })
             }
-            // The first reading, or the counters were reset.
+            // This is the first reading, or the counters were reset.
             _ => (count, 0),
         };
         all.drain(..all.len().saturating_sub(MOST_KEPT - 1));
@@ -163,7 +167,7 @@ impl Devices {
                 Err(ReadError::Absent) => Ok(String::new()),
                 text => text,
             };
-            // Five lines such as `write_errs 0`, or the word `invalid`.
+            // The file has five lines such as `write_errs 0`, or the word `invalid`.
             let stats = text("error_stats")?;
             let counts = stats.split_whitespace().filter_map(|word| word.parse::<u32>().ok());
             if let Some(count) = counts.map(u64::from).reduce(|sum, count| sum + count) {
@@ -215,7 +219,7 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
     if parts.is_empty() { item } else { item.with_text(&parts.join(". ")) }
 }
 
-/// `base` is the `count` of errors before its recent growth.
+/// Builds the item `NAME errors`. `base` is the error count before its recent growth to `count`.
 fn errors_item(name: &str, faulty: &[String], base: u64, count: u64) -> Item {
     let item = Item::new(&format!("{name} errors"));
     let (state, change) = match count {
@@ -229,16 +233,18 @@ fn errors_item(name: &str, faulty: &[String], base: u64, count: u64) -> Item {
     item.with_state(state).with_text(&text).with_problem(problem, count.ilog10().min(4))
 }
 
-/// Writes fail when metadata is full and nothing is left to allocate, whatever `df` says.
+/// The space that is left for metadata. Writes fail when metadata is full and no space is left to
+/// allocate, regardless of what `df` shows.
 struct Room {
-    /// In percent.
+    /// The usage of metadata, in percent of the space that it can still grow to.
     metadata: f64,
     unallocated: f64,
     is_full: bool,
 }
 
 impl Room {
-    /// `None` also where data and metadata share their chunks, as `df` is right there.
+    /// Returns `None` if the sizes cannot be read, and for mixed block groups, where `df` is
+    /// accurate.
     fn read(host: &Host, uuid: &str, disks: &[String]) -> Option<Self> {
         let number = |file: &str| host.number(&format!("{FOLDER}/{uuid}/{file}")).ok();
         let allocation = |file: &str| number(&format!("allocation/{file}"));

@@ -1,4 +1,5 @@
-//! The results of the checker on this machine. It makes the calls, so the tracker needs no code for them.
+//! Reports the results that the checker on this host writes to its file. The checker runs the
+//! checks, so the tracker needs no code for them.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
@@ -11,10 +12,11 @@ use crate::collect::CollectSettings;
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 use crate::regular_file::{self, modified_ms};
 
-/// Largest file, in bytes.
+/// The size limit of the checker's file.
 const MOST_BYTES: u64 = 1 << 20;
 
-/// A checker writes at least every 10 s. Readers would call its list stale after 30 s, without a remedy.
+/// The checker writes at least every 10 s. The hub would consider its list stale after 30 s, but
+/// could not name the remedy.
 const STALE_AFTER: Duration = Duration::from_secs(20);
 
 const STALE: &str = "the checker no longer reports; start the service resources-checker";
@@ -22,9 +24,9 @@ const STALE: &str = "the checker no longer reports; start the service resources-
 #[derive(Default)]
 pub(super) struct Check {
     path: Option<PathBuf>,
-    /// The time and size of the file that was read.
+    /// The modification time and size of the file when it was last read.
     stamp: Option<(SystemTime, u64)>,
-    /// When the file is read again although it has not changed.
+    /// When to read the file again even if it has not changed.
     again: Option<Instant>,
     hint: Option<Box<str>>,
     has_ended: bool,
@@ -123,8 +125,8 @@ impl Collector for Check {
         false
     }
 
-    /// The sampler is awake anyway, and one `stat` costs less than another instance of inotify, of which
-    /// a user has few.
+    /// Polls the file with `stat`. The sampler is awake anyway, and that is cheaper than another
+    /// inotify instance, of which each user has only a few.
     fn has_news(&self, _: &Host) -> bool {
         self.stamp_now() != self.stamp || self.again.is_some_and(|at| at <= Instant::now())
     }

@@ -1,7 +1,8 @@
-//! Containers and guests: their numbers from cgroups, joined with what the inspector heard from engines.
+//! Reports containers and guests. Their metrics come from cgroups, and their names and states from
+//! the inspector, which queries the container engines.
 //!
-//! `runs` reads the kernel, through `cgroups` and `usage`. This module decides what is listed under each
-//! name, and `kills` which container was killed for lack of memory.
+//! [`runs`] reads the kernel, through [`cgroups`] and [`usage`]. This module joins both sources and
+//! decides what is listed under each name. [`kills`] decides which container the OOM killer hit.
 
 mod cgroups;
 mod description;
@@ -23,13 +24,14 @@ use self::runs::{Namer, Run, Runs};
 use super::oom;
 use crate::lists::{Collector, Description, Host, Inspection, ReadError, shell_word};
 
-/// A container has numbers from this age on, so that those of short jobs leave no series in history.
+/// A container gets metrics from this age on, so that short jobs leave no series in history.
 const SETTLED: Duration = Duration::from_secs(30);
 
-/// A name that was settled stays so for this long without a container, such as during an update.
+/// How long a settled name is remembered without a container, for example during an update.
 const REMEMBERED: Duration = Duration::from_secs(3600);
 
-/// The first list is read twice, this far apart, so that it has rates. `--once` prints no other.
+/// The first list is read twice, this far apart, so that it has rates. It is the only list that
+/// `--once` prints.
 const FIRST_RATES: Duration = Duration::from_millis(500);
 
 const NO_INSPECTOR: &str = "Names, health and restarts need the inspector: run `systemctl enable --now \
@@ -42,22 +44,23 @@ const NO_ENGINE: &str = "The inspector cannot reach the container engine for som
 pub(super) struct Container {
     runs: Runs,
     names: BTreeMap<Box<str>, Named>,
-    /// The kernel's count of kills at the last reading.
+    /// The kernel's total of OOM kills at the last reading.
     total_kills: Option<u32>,
     unexplained: Unexplained,
-    /// The guessed names of killed containers, by id, until an engine names them.
+    /// The guessed names of killed containers by id, until an engine reports their real names.
     guessed: BTreeMap<String, Box<str>>,
     hint: Option<&'static str>,
     has_read: bool,
 }
 
-/// What is remembered of a name, which outlasts its containers.
+/// The state of one container name, which outlives the containers that have that name.
 #[derive(Default)]
 struct Named {
-    /// When it was last listed with numbers or as failed.
+    /// When the name was last listed with metrics or as failed.
     settled: Option<Instant>,
     kills: Kills,
-    /// Whether it ever was killed. Only then is there an alert that a state must end.
+    /// Whether a container of this name was ever killed. Only then can there be an alert, which
+    /// needs the state `Ok` to clear.
     was_killed: bool,
 }
 
@@ -78,7 +81,8 @@ impl Collector for Container {
         let is_unhealthy = item.facts.get("health").is_some_and(|it| &**it == "unhealthy");
         let action =
             if is_unhealthy { "inspect -f '{{json .State.Health}}'" } else { "logs --tail 50" };
-        // A name can be typed, and outlasts the container. That of a swarm's task is cut at its last dot.
+        // Prefer the name, which is easy to type and outlives the container. The name of a swarm
+        // task is listed without its last part, so a name with a dot needs the id.
         let name = user.map_or(&*item.name, |(_, name)| name);
         Some(format!(
             "{sudo}{engine} {action} {}",
@@ -113,7 +117,7 @@ impl Container {
         now_ms: u64,
     ) -> Result<Vec<Item>, ReadError> {
         let inspection = host.inspection("container");
-        // Without the names, every container that is down would count as gone.
+        // Without the inspector's names, every container that is down would count as removed.
         if let Some(List { error: Some(error), .. }) = inspection
             .as_ref()
             .filter(|it| !it.is_stale && it.list.items.is_empty())
@@ -141,7 +145,7 @@ impl Container {
         if has_baseline {
             host.kills_in_containers.fetch_add(new_kills, Ordering::Relaxed);
         }
-        // Stopped containers take only the room that is left, the newest first.
+        // Stopped containers fill only the remaining capacity of the list, newest first.
         let is_stopped = |item: &Item| item.state.is_none() && item.values.is_empty();
         let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
@@ -159,7 +163,8 @@ impl Container {
         let explained: u64 = self.runs.all.iter().filter_map(|run| run.kills).sum();
         let rise = total.zip(before).map_or(0, |(total, before)| total.saturating_sub(before));
         self.unexplained.add(u64::from(rise).saturating_sub(explained), now_ms);
-        // Before any container is suspected.
+        // Assign the kills that engines report first, so that no other container is suspected of
+        // them.
         for (inspection, item) in
             inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
         {
@@ -170,7 +175,8 @@ impl Container {
         }
     }
 
-    /// An item for each container that an engine reports, and for each other one that runs.
+    /// Builds an item for each container that an engine reports, and for each other running
+    /// container.
     fn join(&mut self, inspection: Option<&Inspection>, now: Instant, now_ms: u64) -> Vec<Item> {
         let Self { runs, names, unexplained, guessed, hint, .. } = self;
         let mut items = Vec::new();
@@ -179,13 +185,13 @@ impl Container {
         for (inspection, found) in
             inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
         {
-            // An engine itself, or a container of which only the name is known.
+            // An item without an id is an engine, or a container of which only the name is known.
             let Some(id) = id(found) else {
                 let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
                 items.push(inspection.list.error.as_deref().map_or_else(|| found.clone(), unknown));
                 continue;
             };
-            // A user's engine may claim any id, so it gets only cgroups of that user.
+            // A user's engine can claim any id, so it is matched only with that user's cgroups.
             let slice = found.facts.get("uid").map(|uid| format!("/user-{uid}.slice/"));
             let is_its_own =
                 |run: &&mut Run| slice.as_ref().is_none_or(|it| run.cgroup.path.contains(it));
@@ -217,7 +223,8 @@ impl Container {
             let run = run.as_deref().filter(|run| !run.has_ended);
             items.push(named.fill(item, run, restarts, now, now_ms));
         }
-        // Without an engine an end says little: a rollout ends many containers at once.
+        // Without an engine, an exit is weak evidence of a kill, since a rollout ends many
+        // containers at once. So a container is suspected only if it is the only candidate.
         let is_only_end = runs.values().filter(|run| run.may_be_killed).count() == 1;
         for run in runs.into_values() {
             let named = names.entry(run.name.as_str().into()).or_default();
@@ -261,8 +268,8 @@ impl Container {
         items
     }
 
-    /// Fails the items with a recent kill, and adds those that it ended. Forgets names that are long gone.
-    /// Returns how many of the kills are new.
+    /// Marks containers with a recent OOM kill as failed, and adds items for the containers that a
+    /// kill ended. Also forgets old names. Returns the number of new kills.
     fn add_kills(
         &mut self,
         items: &mut Vec<Item>,
@@ -297,7 +304,8 @@ impl Container {
 }
 
 impl Named {
-    /// Gives `item` its numbers, or takes its state away if it is too young for a series.
+    /// Adds the metrics to `item`. If the container is too young for a series, removes a healthy
+    /// state instead.
     fn fill(
         &mut self,
         mut item: Item,
@@ -349,7 +357,7 @@ fn id(item: &Item) -> Option<&str> {
     item.facts.get("id").map(|id| &**id)
 }
 
-/// An id as engines show it.
+/// Shortens an id as the engines do.
 fn short(id: &str) -> &str {
     id.get(..12).unwrap_or(id)
 }

@@ -1,7 +1,8 @@
-//! The fans that the kernel's hwmon drivers know.
+//! Reports the fans that the kernel's hwmon drivers expose.
 //!
-//! Only the chip judges a fan. A speed of 0 alone is no fault: the header may be empty, or the fan may
-//! stop while its device is cool. Some fans also run a little below their `min`.
+//! Only the chip's alarm and fault flags make a fan failed. A speed of 0 alone is not a fault, as
+//! the header may be unused, or the fan may stop while its device is cool. Some fans also run
+//! slightly below their `min`.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -16,13 +17,13 @@ pub(super) struct Fan {
     chips: Vec<Remembered>,
 }
 
-/// What earlier readings found of a chip.
+/// The state of one chip from earlier readings.
 #[derive(Default)]
 struct Remembered {
     folder: PathBuf,
     guard: SleepGuard,
     items: Vec<Item>,
-    /// The names of the fans that have turned, and so are connected.
+    /// The names of the fans that have been seen spinning, and so are connected.
     connected: Vec<Box<str>>,
 }
 
@@ -82,14 +83,15 @@ impl Collector for Fan {
 }
 
 impl Remembered {
-    /// A device that is awake but must be left alone keeps its last items.
+    /// Measures the chip's fans. If the device is awake but must be left idle, returns the last
+    /// items.
     fn read(&mut self, chip: &Chip, now: Instant) -> Result<&[Item], ReadError> {
         let fans = chip.sensors.iter();
         if self.guard.admits(chip, now) {
             self.items.clear();
             self.items = fans.map(|fan| self.measure(fan)).collect::<Result<_, _>>()?;
         } else if chip.is_off() || self.items.is_empty() {
-            // Sleep is routine, but it repairs no fan.
+            // A sleeping device is normal, but a fan that had failed stays failed.
             let item = |fan: &Sensor| {
                 let failed = self
                     .items
@@ -145,7 +147,7 @@ mod tests {
 
     use super::*;
 
-    /// Writes attributes of a chip, given as `fan1_input=0` with spaces between them.
+    /// Writes a chip's attributes, which are space-separated and look like `fan1_input=0`.
     fn write(host: &Host, chip: &str, attributes: &str) {
         for (file, text) in attributes.split(' ').filter_map(|it| it.split_once('=')) {
             host.write(&format!("/sys/class/hwmon/{chip}/{file}"), &format!("{text}\n"));

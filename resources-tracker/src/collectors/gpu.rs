@@ -1,8 +1,8 @@
-//! Graphics cards: those of AMD from sysfs, and those of NVIDIA from the inspector.
+//! Reports graphics cards. AMD cards are read from sysfs, and NVIDIA cards come from the inspector.
 //!
-//! A measurement wakes a card, and restarts the time that it must be idle before it sleeps. Temperatures
-//! and fans are measured on schedules of their own, which together with this one could leave no gap that is
-//! long enough. So an idle card that can sleep is measured only once a minute.
+//! A measurement wakes a card and restarts its idle timer. Temperatures and fans are measured on
+//! their own schedules, and together with this collector they could keep a card awake forever. So
+//! an idle card that can sleep is measured only once a minute.
 
 use std::fs::File;
 use std::io::Read as _;
@@ -16,7 +16,7 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 const DRM: &str = "/sys/class/drm";
 const NVIDIA_DRIVER: &str = "/sys/bus/pci/drivers/nvidia";
 
-/// A card with less usage is idle, in percent. The measurement itself can show as a little.
+/// A card below this usage in percent is idle. The measurement itself can cause a little usage.
 const IDLE_BELOW: f64 = 5.0;
 const IDLE_PAUSE: Duration = Duration::from_secs(60);
 
@@ -31,7 +31,7 @@ pub(super) struct Gpu {
 
 struct AmdCard {
     guard: SleepGuard,
-    /// When it was last measured, if it was idle then and can sleep.
+    /// When the card was last measured, if it was idle then and can sleep.
     idle: Option<Instant>,
     item: Item,
 }
@@ -134,7 +134,8 @@ impl Gpu {
         let mut before = std::mem::take(&mut self.amd);
         for card in host.names(DRM).unwrap_or_default() {
             let device = format!("{DRM}/{card}/device");
-            // `card0-DP-1` is a connector. Only amdgpu has these files, and looking for them wakes nothing.
+            // Names such as `card0-DP-1` are connectors. Only amdgpu has the two files below, and
+            // testing for them does not wake the card.
             let has = |file: &str| host.path(&format!("{device}/{file}")).exists();
             let is_card = card.starts_with("card") && !card.contains('-');
             if !is_card || !has("gpu_busy_percent") && !has("mem_info_vram_total") {
@@ -153,7 +154,7 @@ impl Gpu {
 }
 
 impl AmdCard {
-    /// A card that is awake but must be left alone keeps its last item.
+    /// Measures the card. If it is awake but must be left idle, it keeps its last item.
     fn update(&mut self, host: &Host, device: &str, now: Instant) {
         let chip = Chip::of_device(host.path(device));
         let pauses = self.idle.is_some_and(|at| now.saturating_duration_since(at) < IDLE_PAUSE);
@@ -184,7 +185,7 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
         .with_value(number("mem_info_gtt_used"))
         .with_value(celsius)
         .with_value(microwatts.map(|micro| (micro / 1e4).round() / 100.0));
-    // Only some cards for servers store their name.
+    // Only some server cards report their product name.
     let model = host.text(&format!("{device}/product_name")).ok().filter(|name| !name.is_empty());
     item = item.with_fact("model", model.as_deref().unwrap_or("AMD"));
     if is_off_the_bus(host, device) {
@@ -199,14 +200,14 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
     }
 }
 
-/// A PCI device that does not answer reads as all ones. A virtual function does so only in its first
-/// four bytes.
+/// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
+/// compared, because the first four are also all ones on a healthy virtual function.
 fn is_off_the_bus(host: &Host, device: &str) -> bool {
     let (file, mut head) = (File::open(host.path(&format!("{device}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]
 }
 
-/// The NVIDIA cards without values, while the inspector's list does not hold.
+/// The NVIDIA cards without values, for use while the inspector's list is stale or has an error.
 fn nvidia_cards(host: &Host) -> Vec<Item> {
     let last = host.inspection("gpu").map(|it| it.list.items).unwrap_or_default();
     if last.is_empty() {

@@ -1,4 +1,5 @@
-//! Whether the inspector works. This alerts sooner than its unknown lists do, and names the cause.
+//! Reports whether the inspector is working. This raises an alert sooner than the inspector's stale
+//! lists would, and names the cause.
 
 use std::time::Duration;
 
@@ -6,7 +7,7 @@ use resources_core::contract::{Item, ItemState};
 
 use crate::lists::{Collector, Description, Host, Inspection, ReadError};
 
-/// The inspector's sign of life, and the item for it.
+/// The kind of the inspector's heartbeat file, and the name of the item that reports it.
 const SERVICE: &str = "service";
 
 const FILES: [&str; 6] = [SERVICE, "container", "gpu", "journal", "smart", "zpool"];
@@ -57,11 +58,12 @@ impl Collector for Inspector {
                 .with_text(error),
             None => service.with_state(ItemState::Ok),
         }];
-        // Each has an alert of its own, so that one which fails for weeks hides no other.
+        // Each job is a separate item, so that a job that fails for weeks does not hide another's
+        // alert.
         for Inspection { list, is_stale } in found.iter().filter(|it| &*it.list.kind != SERVICE) {
             let item = Item::new(&list.kind);
             items.push(match &list.error {
-                // The same text as the service's makes both one alert.
+                // Using the same text as the item `service` merges the two into one alert.
                 Some(error) if is_dead => item.with_state(ItemState::Unknown).with_text(error),
                 _ if *is_stale => {
                     item.with_state(ItemState::Unknown).with_text("not inspected lately")

@@ -1,6 +1,7 @@
-//! Processes that the kernel killed for lack of memory.
+//! Reports the processes that the kernel's OOM killer has ended.
 //!
-//! The kernel only counts them. Their names are in its log, which the tracker has no right to read.
+//! The kernel only exposes their count. Their names are in the kernel log, which the tracker has no
+//! permission to read.
 
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering;
@@ -13,16 +14,19 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
 
 /// How long a kill counts as recent.
 const RECENT: Duration = Duration::from_secs(600);
-/// How long a kill is a failure. It is an event, and must not look like an outage of ten minutes.
+/// How long the item stays failed after a kill. A kill is a single event, and must not look like an
+/// outage of ten minutes.
 pub(super) const FAILED_MS: u64 = 5 * 60_000;
 
 #[derive(Default)]
 pub(super) struct Oom {
-    /// The counter at the last reading.
+    /// The kernel's counter at the last reading.
     total: Option<u32>,
-    /// The same of the kills that the list of containers has reported, whose alert says more.
+    /// How many kills the container collector had reported by the last reading. Its alert is more
+    /// specific, so those kills raise no alert here.
     in_containers: u32,
-    /// When either rose, and by how much: at most one entry for each reading within [`RECENT`].
+    /// The time of each rise, the rise of `total`, and the rise of `in_containers`. There is at
+    /// most one entry per reading within [`RECENT`].
     recent: VecDeque<(Instant, u32, u32)>,
     failed_ms: Option<u64>,
 }
@@ -62,7 +66,7 @@ impl Collector for Oom {
     }
 }
 
-/// The kills on this machine since it was started.
+/// The number of kills on this host since it booted.
 pub(super) fn since_boot(host: &mut Host) -> Result<u32, ReadError> {
     let path =
         if host.is_system_container() { "/sys/fs/cgroup/memory.events" } else { "/proc/vmstat" };

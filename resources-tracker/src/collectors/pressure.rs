@@ -1,4 +1,4 @@
-//! Pressure stall information (PSI): how much of the time tasks wait for a resource.
+//! Reports pressure stall information (PSI): the share of time in which tasks wait for a resource.
 
 use std::time::{Duration, Instant};
 
@@ -10,9 +10,10 @@ const RESOURCES: [&str; 3] = ["cpu", "io", "memory"];
 
 #[derive(Default)]
 pub(super) struct Pressure {
-    /// Whether the machine is a container; known from the first reading.
+    /// Whether the host is a system container; set at the first reading.
     is_container: Option<bool>,
-    /// The time of the last reading, and the microseconds of waiting then, by resource and column.
+    /// The time of the last reading, and the stall totals then in microseconds, by resource and
+    /// column.
     before: Option<(Instant, [[Option<f64>; 2]; 3])>,
 }
 
@@ -65,8 +66,9 @@ impl Pressure {
             for (line, total) in ["some", "full"].into_iter().zip(totals) {
                 let before = std::mem::replace(total, field(&text, line, "total="));
                 let waited = total.zip(before).map(|(now, before)| now - before);
-                // The kernel's averages would miss what happened early in a long period. They stand in
-                // when there is no earlier reading, or only one of a moment ago.
+                // Prefer our own difference, because the kernel's averages would miss a stall early
+                // in a long period. They are the fallback if there is no earlier reading, or only a
+                // very recent one.
                 let percentage = match waited.filter(|waited| *waited >= 0.0 && microseconds >= 1e6)
                 {
                     Some(waited) => Some((waited / microseconds * 1e4).round() / 100.0),

@@ -1,7 +1,7 @@
-//! Arrays of the kernel's software RAID, md.
+//! Reports the arrays of the kernel's software RAID, md.
 //!
-//! `/proc/mdstat` has all of them in one file. `array_state` in sysfs stays `clean` with a dead disk, and
-//! `mismatch_cnt` is not 0 on healthy mirrors.
+//! `/proc/mdstat` lists all arrays in one file. sysfs is less useful: `array_state` stays `clean`
+//! with a dead disk, and `mismatch_cnt` can be above 0 on healthy mirrors.
 
 use std::time::Duration;
 
@@ -11,26 +11,29 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, s
 
 #[derive(Default)]
 pub(super) struct Raid {
-    /// Each array with its members when it was last whole. The kernel does not name one that was removed.
+    /// Each array with the members that it had when it was last complete, because the kernel does
+    /// not name a member that was removed.
     members: Vec<(String, Vec<String>)>,
 }
 
-/// One paragraph of `/proc/mdstat`.
+/// One array, parsed from its paragraph in `/proc/mdstat`.
 #[derive(Default)]
 struct Array<'a> {
     name: &'a str,
     /// `active`, `inactive` or `broken`.
     status: &'a str,
     level: &'a str,
-    /// Members that are neither failed nor spare. One of them may be being rebuilt.
+    /// The members that are neither failed nor spare. One of them may still be rebuilding.
     members: Vec<&'a str>,
     failed: Vec<&'a str>,
     spares: u32,
-    /// How many members it should have, and how many work. Levels without redundancy lack it.
+    /// The number of expected members and of working members; `None` for levels without redundancy.
     counts: Option<(u32, u32)>,
-    /// Such as `recovery` or `check`; with its progress in percent, unless it waits.
+    /// The current operation, such as `recovery` or `check`, and its progress in percent. A delayed
+    /// operation has no progress.
     work: Option<(&'a str, Option<f64>)>,
-    /// It only holds the metadata of Intel or DDF arrays, and is always inactive.
+    /// Whether this entry only holds the metadata of Intel or DDF arrays. It is then always
+    /// inactive.
     is_container: bool,
 }
 
@@ -89,7 +92,7 @@ impl Collector for Raid {
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let items = self.items(&host.text("/proc/mdstat")?);
-        // A container sees the arrays of its host, which reports them itself.
+        // A container sees the outer host's arrays, which that host reports itself.
         if items.is_empty() || host.is_system_container() {
             return Err(ReadError::Absent);
         }
@@ -127,7 +130,7 @@ fn parse(mdstat: &str) -> Vec<Array<'_>> {
 }
 
 impl<'a> Array<'a> {
-    /// From a line such as `md0 : active (auto-read-only) raid1 sdb1[1](F) sda1[0]`.
+    /// Parses a line such as `md0 : active (auto-read-only) raid1 sdb1[1](F) sda1[0]`.
     fn new(name: &'a str, rest: &'a str) -> Self {
         let mut words = rest.split_whitespace();
         let mut array = Self { name, status: words.next().unwrap_or_default(), ..Self::default() };
@@ -145,14 +148,14 @@ impl<'a> Array<'a> {
 
     fn read_detail(&mut self, line: &'a str) {
         for word in line.split_whitespace() {
-            // An array inside a container has `external:/md127/0`.
+            // An array inside a metadata container has `external:/md127/0` instead.
             self.is_container |= matches!(word, "external:imsm" | "external:ddf");
             self.counts = self.counts.or_else(|| {
                 let (disks, active) = word.strip_prefix('[')?.strip_suffix(']')?.split_once('/')?;
                 disks.parse().ok().zip(active.parse().ok())
             });
         }
-        // `[=>...]  recovery =  8.5% (…)`, or `resync=DELAYED`.
+        // An operation looks like `[=>...]  recovery =  8.5% (…)` or `resync=DELAYED`.
         for work in ["recovery", "recover", "resync", "reshape", "check", "repair"] {
             let rest = line.split_once(work).and_then(|it| it.1.trim_start().strip_prefix('='));
             let Some(rest) = rest else { continue };
@@ -165,7 +168,7 @@ impl<'a> Array<'a> {
         self.counts.map_or(!self.failed.is_empty(), |(disks, active)| active < disks)
     }
 
-    /// `former` are its members when it was last whole.
+    /// Builds the array's item. `former` has the members that it had when it was last complete.
     fn item(&self, former: &[String]) -> Item {
         let (working, failed) = (self.members.len() as u32, self.failed.len() as u32);
         let is_plain = matches!(self.level, "raid0" | "linear");
@@ -211,7 +214,8 @@ impl<'a> Array<'a> {
         }
         item = match (state, counts) {
             (ItemState::Failed, Some((disks, active))) if self.status == "active" => {
-                // A rebuild is a step better, so one that fails is news.
+                // A rebuild lowers the severity by one, so a failed rebuild raises it again and
+                // notifies.
                 item.with_problem(
                     "is degraded",
                     2 * (disks - active).min(49) - u32::from(is_rebuilt),
@@ -226,7 +230,7 @@ impl<'a> Array<'a> {
     }
 }
 
-/// Reads any text as `/proc/mdstat`.
+/// Parses arbitrary text as `/proc/mdstat`, for the fuzzer.
 pub(crate) fn fuzz(text: &str) -> List {
     let mut list = Raid::default().describe().list();
     list.items = Raid::default().items(text);

@@ -1,4 +1,4 @@
-//! Whether an upgrade waits for a reboot.
+//! Reports whether a package upgrade requires a reboot.
 
 use std::time::Duration;
 
@@ -32,7 +32,8 @@ impl Collector for Reboot {
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let item = Item::new("required");
         let since_ms = match host.modified_ms("/run/reboot-required") {
-            // Other systems never write the file, so there its absence says nothing.
+            // Only Debian and its derivatives write the file, so elsewhere its absence means
+            // nothing.
             Err(ReadError::Absent) if host.path("/etc/debian_version").exists() => {
                 return Ok(vec![
                     item.with_state(ItemState::Ok).with_text("no package asks for a reboot"),
@@ -41,7 +42,7 @@ impl Collector for Reboot {
             other => other?,
         };
         let mut text = String::from("a reboot is required");
-        // A package adds its name at each upgrade.
+        // A package appends its name at each upgrade, so the file has duplicates.
         let lines = host.text("/run/reboot-required.pkgs").unwrap_or_default();
         let mut packages = Vec::new();
         for package in lines.split_whitespace().take(Item::MAX_TEXT) {

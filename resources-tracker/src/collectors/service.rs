@@ -1,4 +1,5 @@
-//! The units of systemd that failed, keep crashing or are wanted. `collect/services` follows them on D-Bus.
+//! Reports the systemd units that have failed, keep crashing or are wanted.
+//! [`crate::collect::services`] watches them on D-Bus.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +9,7 @@ use resources_core::service::now_ms;
 use crate::collect::services::{Doubt, KIND, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
-/// An upgrade takes systemd off the bus for a moment. After this time its units are unknown.
+/// An upgrade takes systemd off the bus for a moment. After this time its units count as unknown.
 const LONGEST_ABSENCE: Duration = Duration::from_secs(30);
 
 const LOOPING: &str = "keeps restarting";
@@ -16,13 +17,13 @@ const LOOPING: &str = "keeps restarting";
 /// The inspector's list of recent failures, with their log lines.
 const JOURNAL: &str = "journal";
 
-/// The journal's time of a failure is at most this much before that of the unit's state.
+/// The journal records a failure at most this long before the unit's state changes.
 const SAME_FAILURE_MS: u64 = 2_000;
 
 #[derive(Default)]
 pub(super) struct Service {
     has_failures: bool,
-    /// When the log lines of the last reading were written.
+    /// When the inspector wrote the log lines that the last reading used.
     logs_ms: Option<u64>,
 }
 
@@ -83,7 +84,7 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
         let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
         return Err(ReadError::Failed(reason.into()));
     }
-    // No signal says that a unit has been running for long enough.
+    // End restart loops here, because no signal announces that a unit has run for long enough.
     let (units, now_ms) = (known.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
     for unit in &mut *units {
         unit.doubt.take_if(|it| matches!(it, Doubt::Loop { until_ms } if now_ms >= *until_ms));
@@ -94,7 +95,7 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
 fn add_log_lines(items: &mut [Item], failures: Vec<Item>) {
     for failure in failures {
         let Some(item) = items.iter_mut().find(|item| item.name == failure.name) else { continue };
-        // In a restart loop the inspector is always a few runs behind.
+        // In a restart loop the inspector is always a few runs behind, so accept older lines.
         if item.problem.as_deref() == Some(LOOPING)
             || failure.since_ms.map(|ms| ms.saturating_add(SAME_FAILURE_MS)) >= item.since_ms
         {
@@ -143,7 +144,7 @@ fn item(unit: &Unit) -> Item {
     };
     let mut item = Item::new(&unit.name).with_state(state).with_text(text);
     item.since_ms = unit.since_ms;
-    // A unit that systemd has given up is worse than one that is still being restarted.
+    // A unit that systemd has given up on is worse than one that is still being restarted.
     if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
         item.severity = unit.has_looped.into();
     } else if state == Failed && (unit.awaits_restart() || unit.doubt.is_some()) {
@@ -151,7 +152,7 @@ fn item(unit: &Unit) -> Item {
     } else if state == Failed {
         item = item.with_problem("is not running", 0);
     }
-    // A unit without a description has its name in that place.
+    // systemd reports the name as the description of a unit that has none.
     if unit.description.is_empty() || unit.description == unit.name {
         return item;
     }

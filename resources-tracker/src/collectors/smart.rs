@@ -1,4 +1,4 @@
-//! The health of disks. The inspector reads and judges it, as that needs root.
+//! Reports the SMART health of drives. The inspector reads and evaluates it, as that requires root.
 
 use std::time::Duration;
 
@@ -90,7 +90,8 @@ impl Collector for Smart {
         if item.missing {
             return Some("sudo journalctl -k -p warning -n 50".to_owned());
         }
-        // The path, and the type of a disk behind a controller.
+        // The fact `device` has the path, followed by the device type for a disk behind a
+        // controller.
         let words: Vec<_> = item.facts.get("device")?.splitn(2, ' ').map(shell_word).collect();
         Some(format!("sudo smartctl -x {}", words.join(" -d ")))
     }

@@ -1,7 +1,7 @@
-//! The traffic of this month, which providers bill.
+//! Reports this month's network traffic, which hosting providers bill.
 //!
-//! It is on by default, as a count that begins when somebody asks for it is of no use for weeks. It costs one
-//! list a minute and one small file an hour.
+//! The collector is on by default, because a count that starts only on request is useless for
+//! weeks. It costs one list per minute and one small file write per hour.
 
 mod calendar;
 mod count;
@@ -23,7 +23,8 @@ const KIND: &str = "traffic";
 /// The share of the quota from which the state is a warning, in percent.
 const WARNING_FROM: f64 = 90.0;
 
-/// Seconds between two writes. A crash of the machine loses the traffic of this time.
+/// The seconds between two writes of the count. A crash of the host loses at most this much
+/// traffic.
 const SAVE_PERIOD: u64 = 3600;
 
 #[derive(Default)]
@@ -33,7 +34,7 @@ pub(super) struct Traffic {
     count: Option<Count>,
     /// The uptime at the last write.
     saved: Option<u64>,
-    /// Whether a part of the month is missing, and nothing is stored.
+    /// Whether part of the month is missing and the count is not stored, which calls for a hint.
     needs_folder: bool,
 }
 
@@ -158,7 +159,8 @@ fn item(month: &Month, settings: &CollectorArgs) -> Item {
     item.state = used.and_then(|used| match used {
         _ if used > 100.0 => Some(ItemState::Failed),
         _ if used >= WARNING_FROM => Some(ItemState::Warning),
-        // Not `Unknown`, which would keep the alert of the last month raised for all of this one.
+        // An incomplete month has no state. `Unknown` would keep last month's alert raised all
+        // month.
         _ => month.is_whole().then_some(ItemState::Ok),
     });
     item = match item.state {

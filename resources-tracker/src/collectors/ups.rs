@@ -1,7 +1,7 @@
-//! Uninterruptible power supplies, as the server of NUT on this machine knows them.
+//! Reports the uninterruptible power supplies that the NUT server on this host manages.
 //!
-//! The battery of a UPS is an item of its own. An item has one alert, and that about a worn battery can
-//! last for weeks, in which it would hide each power cut.
+//! The battery of a UPS is a separate item. Each item has only one alert, and an alert about a worn
+//! battery can last for weeks, during which it would hide every power cut.
 
 mod status;
 
@@ -26,12 +26,13 @@ const QUIET_PERIOD_MS: u64 = 30_000;
 
 #[derive(Default)]
 pub(super) struct Ups {
-    /// The server that the settings name.
+    /// The server from `--nut-address`, if that is set.
     server: Option<SocketAddr>,
-    /// Whether the server on the usual port last had a UPS; loaded at the first reading. It is stored, as
-    /// the tracker may start before NUT after a power cut, and the alert must not end as gone.
+    /// Whether the server on the default port last had a UPS; loaded at the first reading. It is
+    /// stored because the tracker may start before NUT after a power cut, and the UPS must not
+    /// count as removed then, which would end its alert.
     had_ups: Option<bool>,
-    /// By the name of each UPS.
+    /// The state from earlier readings, by the name of the UPS.
     trends: BTreeMap<String, Trend>,
 }
 
@@ -119,7 +120,7 @@ impl Ups {
         }
         let devices = match answer {
             Ok(devices) if devices.is_empty() => return Err(ReadError::Absent),
-            // A machine with only the client of NUT has that folder, too.
+            // `/run/nut` also exists on a host that has only the NUT client.
             Err(error) if self.server.is_none() && !had_ups && is_refused(&error) => {
                 return Err(ReadError::Absent);
             }

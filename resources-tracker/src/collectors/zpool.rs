@@ -1,6 +1,8 @@
-//! Pools of ZFS. The kernel gives their state to anybody, and the inspector adds errors, scrubs and room.
+//! Reports ZFS pools. Any user can read their state from the kernel, and the inspector adds errors,
+//! scrubs and capacity.
 //!
-//! No default rule judges `used`: each pool is also one of the disks of a sample, and alerts as such.
+//! No default rule applies to the column `used`, because each pool is also reported as a disk,
+//! which has its own alert.
 
 use std::time::Duration;
 
@@ -100,12 +102,13 @@ impl Collector for Zpool {
             Err(error) => (Vec::new(), Some(error)),
         };
         let names = host.names(FOLDER).unwrap_or_default();
-        // A container sees the pools of its host, which reports them itself.
+        // A container sees the outer host's pools, which that host reports itself.
         if !names.is_empty() && !host.is_system_container() {
             for name in names {
                 let Ok(state) = host.text(&format!("{FOLDER}/{name}/state")) else { continue };
                 merge(&mut items, &name, &state);
-                // An alert about its errors must not end while they cannot be read.
+                // List the errors as unknown while they cannot be read, so that their alert does
+                // not end.
                 let errors = Item::new(&format!("{name} errors"));
                 if !self.lacks_inspector && items.iter().all(|item| item.name != errors.name) {
                     let text = match &error {
@@ -126,11 +129,11 @@ impl Collector for Zpool {
     }
 }
 
-/// Adds the kernel's `state` of a pool, which is newer than the inspector's.
+/// Merges the kernel's `state` of the pool `name` into `items`. It is newer than the inspector's.
 fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     let at = items.iter().position(|item| &*item.name == name);
     let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
-    // The same steps as the inspector's, which also counts the lost disks of a degraded pool.
+    // These severities match the inspector's, which also adds the lost disks of a degraded pool.
     let (problem, severity) = match state {
         "ONLINE" | "TRANSITIONING" | "" => (None, 0),
         "DEGRADED" => (Some("is degraded"), 2),
@@ -141,7 +144,7 @@ fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
         _ if is_failed && !is_worse => return,
         "ONLINE" if at.is_some() => return,
         "ONLINE" => (ItemState::Ok, state.to_owned()),
-        // The kernel's word while a pool is imported or exported.
+        // The kernel reports this while a pool is being imported or exported.
         "TRANSITIONING" | "" => (ItemState::Unknown, state.to_owned()),
         _ => (ItemState::Failed, format!("{state}; see `zpool status`")),
     };

@@ -1,4 +1,4 @@
-//! One line of the text format of Prometheus, or of OpenMetrics.
+//! Parses one line of the Prometheus or OpenMetrics text format.
 
 use std::borrow::Cow;
 
@@ -9,19 +9,19 @@ pub(super) enum Line<'a> {
     /// `# UNIT family word`.
     Unit(&'a str, &'a str),
     Series(Series<'a>),
-    /// Another comment, or nothing.
+    /// Any other comment, or an empty line.
     Other,
 }
 
 #[derive(Debug, PartialEq)]
 pub(super) struct Series<'a> {
     pub(super) name: &'a str,
-    /// Sorted by name. An empty label is the same as none, and is left out.
+    /// The labels, sorted by name. Labels with an empty value are omitted, as they equal no label.
     pub(super) labels: Vec<(&'a str, Cow<'a, str>)>,
     pub(super) value: f64,
 }
 
-/// The error continues "line 3 …". It never quotes the line, which may hold anything.
+/// The error text is meant to follow "line 3". It never quotes the line, which may contain secrets.
 pub(super) fn parse(line: &str) -> Result<Line<'_>, &'static str> {
     let line = line.trim_ascii();
     if line.is_empty() || line.starts_with('#') {
@@ -43,7 +43,7 @@ pub(super) fn parse(line: &str) -> Result<Line<'_>, &'static str> {
     let mut numbers = rest.split_ascii_whitespace().take_while(|word| *word != "#");
     let value = numbers.next().and_then(|word| word.parse().ok());
     let value = value.ok_or("has no number after its name")?;
-    // A timestamp is not used: the time is that of the scrape or of the file.
+    // A timestamp is ignored. The time of the scrape or of the file is used instead.
     if numbers.next().is_some_and(|time| time.parse::<f64>().is_err()) || numbers.next().is_some() {
         return Err("has more than a timestamp after its value");
     }
@@ -58,7 +58,7 @@ fn split_name(text: &str) -> Option<(&str, &str)> {
 
 type Labels<'a> = Vec<(&'a str, Cow<'a, str>)>;
 
-/// The labels after a `{`, and the text after their `}`.
+/// Parses the labels that follow a `{`. Returns them and the text after the `}`.
 fn split_labels(mut rest: &str) -> Option<(Labels<'_>, &str)> {
     let mut labels = Labels::new();
     loop {
@@ -78,7 +78,7 @@ fn after(text: &str, sign: char) -> Option<&str> {
     text.trim_ascii_start().strip_prefix(sign)
 }
 
-/// The text up to the closing quote without its escapes, and the text after that quote.
+/// Unescapes the text up to the closing quote. Returns it and the text after that quote.
 fn split_quoted(mut rest: &str) -> Option<(Cow<'_, str>, &str)> {
     let mut value = Cow::Borrowed("");
     loop {
@@ -88,7 +88,7 @@ fn split_quoted(mut rest: &str) -> Option<(Cow<'_, str>, &str)> {
             [b'"', ..] => return Some((value, &tail[1..])),
             [_, b'n', ..] => ('\n', 2),
             [_, sign @ (b'"' | b'\\'), ..] => (char::from(*sign), 2),
-            // As in the unit `a\x2db.service`, which scripts seldom escape.
+            // Keep an unknown escape. Scripts seldom escape unit names such as `a\x2db.service`.
             _ => ('\\', 1),
         };
         value.to_mut().push(character);

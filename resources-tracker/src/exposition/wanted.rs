@@ -1,19 +1,20 @@
-//! Patterns of the series that are wanted from an exporter.
+//! Parses and matches the patterns that select an exporter's series.
 
 use resources_core::glob::Glob;
 
 use super::line::Series;
 
-/// Longest unit of a series: that of its rate has two more characters.
+/// The maximum length of a series' unit. It leaves two characters for the `/s` of a rate.
 pub(super) const MAX_UNIT: usize = 14;
 
-/// Such as `node_load*`, `node_cpu_seconds_total;mode!=idle` or `node_vmstat_pgpgin(counter)(KiB)`.
+/// A pattern such as `node_load*`, `node_cpu_seconds_total;mode!=idle` or
+/// `node_vmstat_pgpgin(counter)(KiB)`.
 #[derive(Debug, Clone)]
 pub(crate) struct Wanted {
     text: Box<str>,
     name: Glob,
     labels: Vec<Label>,
-    /// Whether its series are counters, whatever their exporter says.
+    /// Whether the matching series are treated as counters, regardless of their declared type.
     pub(super) is_counter: bool,
     pub(super) unit: Option<Box<str>>,
 }
@@ -65,7 +66,8 @@ impl Wanted {
         self.name.matches(name)
     }
 
-    /// Whether it asks for the buckets of a histogram, which would otherwise fill the list.
+    /// Whether the pattern asks for a histogram's buckets by name. They are omitted otherwise, as
+    /// they would fill the list.
     pub(super) fn names_buckets(&self) -> bool {
         self.name.as_str().ends_with("_bucket")
     }

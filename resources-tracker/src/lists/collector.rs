@@ -1,4 +1,4 @@
-//! The trait of collectors, and what makes a collector a source of lists.
+//! Defines the [`Collector`] trait and its [`Description`], and adapts a collector to a [`Source`].
 
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
@@ -9,91 +9,95 @@ use super::host::{Host, ReadError};
 use super::source::Source;
 use crate::collect::CollectSettings;
 
-/// A collector that found nothing pauses for this long. So those of things that a machine lacks wake the
-/// thread only together with the collectors that are read every 30 s.
+/// How long a collector that found nothing is paused. With this value, collectors for absent
+/// hardware wake the thread only together with the collectors that run every 30 s.
 const ABSENT_PAUSE: Duration = Duration::from_millis(29_500);
 
-/// Reports the things of one kind on this machine.
+/// Reports all things of one kind on this host, such as batteries or RAID arrays.
 ///
-/// The frame does the rest: period, timeout, limits, log lines and the setting that turns it off.
+/// [`Lists`](super::Lists) takes care of the period, the timeout, size limits and logging, and
+/// every collector can be turned off by its name.
 pub(crate) trait Collector: Send {
-    /// What it reports.
+    /// Describes the collector's list.
     fn describe(&self) -> Description;
 
-    /// Takes its settings, before the first reading.
+    /// Receives the settings, before the first reading.
     fn configure(&mut self, _: &CollectSettings) {}
 
-    /// The items now, each with a value for every column. Runs on another thread, so it may wait.
+    /// Reads the current items, each with a value for every column. It runs on another thread, so
+    /// it may block.
     ///
     /// # Errors
-    /// [`ReadError::Absent`] on a machine that has no such things.
+    /// [`ReadError::Absent`] if the host has no such things.
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError>;
 
-    /// A command that shows more about an item that is not ok.
+    /// A shell command that shows more about an unhealthy item.
     fn investigate(&self, _: &Item) -> Option<String> {
         None
     }
 
-    /// Adds to its list what is no item, such as a hint. Called after each reading.
+    /// Sets fields of the list other than its items, such as a hint. Called after each reading.
     fn annotate(&self, _: &mut List) {}
 
-    /// Whether it is read at each period, or only when it has news.
+    /// Whether the collector is read once per period. If not, it is read only when it has an
+    /// update.
     fn is_periodic(&self) -> bool {
         true
     }
 
-    /// Only for a collector that is driven by events: see [`Source::has_news`].
+    /// For collectors that are driven by events; see [`Source::has_update`].
     fn has_news(&self, _: &Host) -> bool {
         false
     }
 
-    /// Stores what the next run needs, when the tracker stops.
+    /// Stores the state that the next run needs. Called when the tracker stops.
     fn stop(&mut self, _: &mut Host) {}
 }
 
-/// What a collector reports. Its lists, the reference and the simulator are made from this.
+/// Describes what a collector reports. Its lists, the reference and the simulator are built from
+/// this.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Description {
     /// The name of the collector and the kind of its list, such as `battery`.
     pub kind: &'static str,
-    /// The heading of its list.
+    /// The heading of the list.
     pub title: &'static str,
-    /// What an alert puts before the name of an item, such as `Drive`; may be empty.
+    /// The word that an alert puts before an item's name, such as `Drive`; may be empty.
     pub item_title: &'static str,
-    /// What it reports and from where, in one or two sentences.
+    /// One or two sentences on what the collector reports, and from where.
     pub help: &'static str,
     /// The time between two readings.
     pub period: Duration,
-    /// The numbers of each item.
+    /// The metrics of each item.
     pub columns: &'static [ColumnDescription],
-    /// Each state other than `ok` that an item can have, and when. Empty if items have no state.
+    /// Each state other than `ok` that an item can have, with its condition. Empty if items have no
+    /// state.
     pub states: &'static [(ItemState, &'static str)],
-    /// The names of the items on a typical machine.
+    /// The names of the items on a typical host.
     pub examples: &'static [&'static str],
 }
 
-/// One number of a collector's items.
+/// Describes one metric of a collector's items.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct ColumnDescription {
-    /// The last part of the names of its metrics.
+    /// The last part of the metric's name.
     pub name: &'static str,
     /// Such as `%`, `B` or `rpm`; empty for a count.
     pub unit: &'static str,
-    /// What it measures, in one sentence.
+    /// One sentence on what the metric measures.
     pub help: &'static str,
-    /// Its values on a healthy machine, for the simulator.
+    /// The range of values on a healthy host, for the simulator.
     pub typical: RangeInclusive<f64>,
 }
 
 impl Description {
-    /// The names of its columns.
     pub(crate) fn column_names(&self) -> impl Iterator<Item = &'static str> + Clone + use<> {
         self.columns.iter().map(|column| column.name)
     }
 
-    /// Its list, without items.
+    /// Creates the collector's list, without items.
     #[must_use]
     pub fn list(&self) -> List {
         let mut list = List::new(self.kind, self.period.as_millis().try_into().unwrap_or(u64::MAX));
@@ -104,11 +108,11 @@ impl Description {
     }
 }
 
-/// A collector with the machine that it reads.
+/// Adapts a collector, together with its view of the host, to a [`Source`].
 pub(crate) struct CollectorSource {
     collector: Box<dyn Collector>,
     host: Host,
-    /// When its last reading began, if that found nothing.
+    /// When the last reading started, if it found nothing.
     absent: Option<Instant>,
 }
 
@@ -117,7 +121,8 @@ impl CollectorSource {
         Self { collector, host, absent: None }
     }
 
-    /// Adds the command, and drops what describes an earlier state, as in a stale list of the inspector.
+    /// Adds the command to investigate, and removes details that belong to an earlier state. A
+    /// stale list of the inspector can have such details.
     fn explained(&self, mut item: Item) -> Item {
         if item.state < Some(ItemState::Warning) {
             (item.problem, item.severity) = (None, 0);

@@ -1,4 +1,5 @@
-//! The machine as a collector sees it. Paths are the host's own, also with `--host-root`.
+//! Gives collectors access to the host's files, the inspector's lists and their stored state.
+//! Collectors use the host's own paths, even with `--host-root`.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _};
@@ -14,20 +15,20 @@ use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
 use crate::inspection::Inspection;
 
-/// Most bytes that are read of one file.
+/// A file is read only up to this size.
 const MOST_BYTES: u64 = 1 << 20;
 
-/// Room for most files of the kernel, so that one call reads them.
+/// The initial buffer size, with which one system call reads most kernel files.
 const USUAL_BYTES: usize = 8192;
 
 /// Why a collector has no items.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ReadError {
-    /// The machine has no such thing. Nothing is sent or logged.
+    /// The host has no such thing. Nothing is sent or logged.
     Absent,
-    /// The tracker may not read this path. The frame adds the remedy.
+    /// The tracker has no permission to read this path. The remedy is added to the list's error.
     Denied(PathBuf),
-    /// Anything else, as `cause; remedy`.
+    /// Any other error, worded as `cause; remedy`.
     Failed(String),
 }
 
@@ -44,23 +45,23 @@ impl ReadError {
     }
 }
 
-/// The files of the machine. A file that does not exist is [`ReadError::Absent`].
+/// A collector's view of the host. Reading a file that does not exist gives [`ReadError::Absent`].
 #[derive(Debug)]
 pub(crate) struct Host {
     root: PathBuf,
     open: Vec<(PathBuf, File)>,
-    /// The folder of the inspector's lists, unless it is off.
+    /// The directory with the inspector's lists; `None` if it is turned off.
     inspector: Option<PathBuf>,
-    /// The units of systemd.
+    /// The state of systemd's units.
     pub(crate) services: Services,
-    /// The state of collectors that outlasts a restart.
+    /// The collector's state that survives a restart.
     pub(crate) store: Store,
-    /// The kills for lack of memory that the list of containers has reported. All collectors share it.
+    /// The number of OOM kills that the container collector has reported. All collectors share it.
     pub(crate) kills_in_containers: Arc<AtomicU32>,
 }
 
 impl Host {
-    /// The machine whose `/` is at `root`.
+    /// Creates the view of a host whose `/` is at `root`.
     pub(crate) fn new(root: &Path, services: Services) -> Self {
         Self {
             root: root.to_owned(),
@@ -72,22 +73,22 @@ impl Host {
         }
     }
 
-    /// The same with a place for the state of its collector.
+    /// Sets the store for the collector's state.
     pub(crate) fn with_store(self, store: Store) -> Self {
         Self { store, ..self }
     }
 
-    /// The same with the lists that the inspector writes into `folder`.
+    /// Sets the directory into which the inspector writes its lists.
     pub(crate) fn with_inspector_in(self, folder: Option<&Path>) -> Self {
         Self { inspector: folder.map(Path::to_owned), ..self }
     }
 
-    /// What the inspector last wrote of `kind`, also if that no longer holds.
+    /// The inspector's latest list of `kind`, even if it is stale or has an error.
     pub(crate) fn inspection(&self, kind: &str) -> Option<Inspection> {
         Inspection::read(self.inspector.as_ref()?, kind)
     }
 
-    /// When the inspector last wrote log lines of `kind`.
+    /// When the inspector last wrote log lines for `kind`.
     pub(crate) fn logs_written_ms(&self, kind: &str) -> Option<u64> {
         let file = Inspection::logs_path(self.inspector.as_ref()?, kind).symlink_metadata();
         Some(crate::regular_file::modified_ms(&file.ok()?))
@@ -111,17 +112,18 @@ impl Host {
         Ok(items.collect())
     }
 
-    /// Where the tracker finds the host's `path`.
+    /// The path at which the tracker sees the host's `path`.
     pub(crate) fn path(&self, path: &str) -> PathBuf {
         self.root.join(path.trim_start_matches('/'))
     }
 
-    /// The text of a file, without blanks around it.
+    /// Reads a file, and trims the whitespace around its text.
     pub(crate) fn text(&self, path: &str) -> Result<String, ReadError> {
         text_at(&self.path(path))
     }
 
-    /// The same for a file of the kernel that is read often: it stays open, which is much cheaper.
+    /// Like [`text`](Self::text), but keeps the file open, which is much cheaper for a kernel file
+    /// that is read often.
     pub(crate) fn text_kept_open(&mut self, path: &str) -> Result<String, ReadError> {
         let path = self.path(path);
         if let Some(at) = self.open.iter().position(|(open, _)| *open == path) {
@@ -137,22 +139,23 @@ impl Host {
         Ok(text)
     }
 
-    /// The number that is the whole text of a file.
+    /// Reads a file that contains only a number.
     pub(crate) fn number(&self, path: &str) -> Result<f64, ReadError> {
         number_at(&self.path(path))
     }
 
-    /// The chips of hwmon that have sensors of one type, such as `fan`. This wakes no device.
+    /// The hwmon chips that have sensors of one type, such as `fan`. This wakes no device.
     pub(crate) fn chips(&self, prefix: &str) -> Vec<Chip> {
         sensors::of_type(&self.path("/sys/class"), prefix)
     }
 
-    /// An attribute of a sensor, such as `input`. It may wake a device, so ask a `SleepGuard` first.
+    /// Reads a sensor's attribute, such as `input`. This may wake a device, so ask a `SleepGuard`
+    /// first.
     pub(crate) fn measure(sensor: &Sensor, attribute: &str) -> Result<f64, ReadError> {
         number_at(&sensor.file(attribute))
     }
 
-    /// The names in a folder, sorted.
+    /// The sorted names in a directory.
     pub(crate) fn names(&self, folder: &str) -> Result<Vec<String>, ReadError> {
         let path = self.path(folder);
         let mut names: Vec<String> = Vec::new();
@@ -173,17 +176,18 @@ impl Host {
         Ok(elapsed.as_millis().try_into().unwrap_or_default())
     }
 
-    /// Whether the machine is a container with a system of its own, as in LXC. `/proc` then counts the
-    /// outer machine, and `/sys/fs/cgroup` the container.
+    /// Whether the host is a system container, as in LXC. `/proc` then describes the outer host,
+    /// and `/sys/fs/cgroup` the container.
     pub(crate) fn is_system_container(&self) -> bool {
         let exists = |path| self.path(path).exists();
-        // The root of all cgroups lacks this file.
+        // The root cgroup has no `cgroup.events`.
         exists("/sys/fs/cgroup/cgroup.events")
             && !exists("/.dockerenv")
             && !exists("/run/.containerenv")
     }
 
-    /// A machine with only these files, by path and text. It lasts as long as the folder.
+    /// A fake host with only the given files, as pairs of path and text. The files exist until the
+    /// returned directory is dropped.
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let root = tempfile::tempdir().unwrap();
@@ -194,7 +198,7 @@ impl Host {
         (root, host)
     }
 
-    /// Changes a file of a machine from [`with_files`](Self::with_files).
+    /// Writes a file on a fake host from [`with_files`](Self::with_files).
     #[cfg(test)]
     pub(crate) fn write(&self, path: &str, text: &str) {
         let path = self.path(path);
@@ -202,14 +206,14 @@ impl Host {
         fs::write(path, text).unwrap();
     }
 
-    /// Writes `list` as the inspector of a machine from [`with_files`](Self::with_files).
+    /// Writes `list` as the inspector of a fake host would.
     #[cfg(test)]
     pub(crate) fn write_inspection(&self, list: &resources_core::contract::List) {
         let path = format!("inspector/{}.json", list.kind);
         self.write(&path, &serde_json::to_string(list).unwrap());
     }
 
-    /// Makes that list of `kind` stale.
+    /// Makes the inspector's list of `kind` stale.
     #[cfg(test)]
     pub(crate) fn age_inspection(&self, kind: &str) {
         let file = File::open(self.path(&format!("inspector/{kind}.json"))).unwrap();
@@ -230,6 +234,6 @@ fn text(file: &File) -> io::Result<String> {
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
     file.take(MOST_BYTES).read_to_end(&mut bytes)?;
     let bytes = bytes.trim_ascii();
-    // The check of `from_utf8` is several times as fast.
+    // Try `from_utf8` first, as it is several times faster than the lossy conversion.
     Ok(str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes).into(), str::to_owned))
 }

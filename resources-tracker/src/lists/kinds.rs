@@ -1,4 +1,5 @@
-//! Decides which lists a sample carries, from what was sent of each kind. No threads, no clock.
+//! Decides which lists a sample carries, based on what was last sent for each kind. This module
+//! uses no threads and reads no clock.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::time::{Duration, Instant};
@@ -7,10 +8,10 @@ use resources_core::contract::List;
 
 use super::repair::repair;
 
-/// A list is sent again after this time at the latest, for readers that have just started.
+/// Even an unchanged list is sent again after this time, for hub services that have just started.
 const LONGEST_PAUSE: Duration = Duration::from_secs(60);
 
-/// The kinds that this tracker has sent, and has not ended.
+/// The kinds of lists that this tracker has sent and not yet ended.
 #[derive(Debug, Default)]
 pub(super) struct Kinds {
     known: Vec<Kind>,
@@ -20,18 +21,19 @@ pub(super) struct Kinds {
 
 #[derive(Debug)]
 struct Kind {
-    /// The index of its source.
+    /// The index of the source that reports this kind.
     source: usize,
-    /// Its last list, without items.
+    /// The last list, without items.
     outline: List,
-    /// When it was last sent, and a hash of its items then.
+    /// When the list was last sent, and the hash of its items then.
     sent: Option<(Instant, u64)>,
-    /// The key of the problem that was logged.
+    /// The key of the last logged problem, so that it is logged only once.
     problem: Option<String>,
 }
 
 impl Kinds {
-    /// Takes all lists of `source`, which is read every `period`.
+    /// Takes the current lists of `source`, which is read every `period`. Kinds that are missing
+    /// from them have ended.
     pub(super) fn update(
         &mut self,
         source: usize,
@@ -69,17 +71,19 @@ impl Kinds {
         self.known.iter_mut().for_each(|kind| kind.sent = None);
     }
 
-    /// The lists for a sample. Those that it has no room for wait for the next one.
+    /// Takes the lists for a sample. Lists beyond the limit of one measure wait for the next
+    /// sample.
     pub(super) fn take_due(&mut self) -> Vec<List> {
         let rest = self.due.split_off(self.due.len().min(List::MOST));
         std::mem::replace(&mut self.due, rest)
     }
 
-    /// Replaces the lists whose kinds `source` cannot have by one list that names the first of them.
+    /// Removes the lists whose kind is invalid, taken or one too many. Adds the list `invalid`,
+    /// whose error names the first of them.
     fn refuse_kinds(&self, source: usize, lists: &mut Vec<List>) {
         let others = || self.known.iter().filter(|kind| kind.source != source);
         let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
-        // One place stays free for the list that names the mistake.
+        // One slot stays free for the list `invalid`.
         let room = (List::MOST - 1).saturating_sub(others().count());
         let mut mistake = None;
         for list in std::mem::take(lists) {
@@ -119,7 +123,7 @@ impl Kinds {
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(mistake));
         let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
-        // Until the next reading.
+        // An unchanged list can wait if the next reading still comes within the pause.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
             hash == hash_sent && now.saturating_duration_since(sent) + period <= pause
         });
@@ -152,7 +156,8 @@ fn has_kind(lists: &[List], kind: &str) -> bool {
     lists.iter().any(|list| &*list.kind == kind)
 }
 
-/// Changes when an item comes or goes, or gets another state, text, problem or value.
+/// A hash that changes when an item is added or removed, or its state, text, problem or values
+/// change.
 fn hash_of_items(list: &List) -> u64 {
     let mut hasher = DefaultHasher::new();
     for item in &list.items {

@@ -1,7 +1,8 @@
-//! Reads sources on another thread, so that no sample waits for them.
+//! Reads the sources on another thread, so that no sample waits for them.
 //!
-//! All sources share one thread. While a slow source holds it, a further thread reads the others; that
-//! thread ends when it is no longer needed. So a source that hangs or panics costs one thread at most.
+//! All sources share one thread. While a slow source occupies it, an extra thread reads the other
+//! sources, and ends when it is no longer needed. So a source that hangs or panics costs at most
+//! one thread.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -11,7 +12,8 @@ use resources_core::contract::List;
 use super::source::Source;
 use crate::collect::background::Background;
 
-/// Where a source is. A thread takes it out while it reads, so no lock is held for long.
+/// A source and the stage of its reading. A thread takes the source out while it reads, so the lock
+/// is never held for long.
 enum Stage {
     Idle(Box<dyn Source>),
     Requested(Box<dyn Source>),
@@ -19,7 +21,7 @@ enum Stage {
     Read(Box<dyn Source>, Vec<List>),
 }
 
-/// What a source has for a sample.
+/// The progress of a source's reading, as the sampler sees it.
 pub(super) enum Progress {
     Idle,
     Requested,
@@ -38,8 +40,9 @@ impl Readers {
         Self { stages: stages.collect(), threads: Vec::new() }
     }
 
-    /// Asks for a reading of the source at `index`, unless one is under way or not needed. Returns
-    /// whether it asked. A reading that no sample has taken moves to `late`.
+    /// Requests a reading of the source at `index`, unless one is in progress or not needed.
+    /// Returns whether it was requested. A finished reading that no sample has taken is moved to
+    /// `late`.
     pub(super) fn request(&self, index: usize, now: Instant, late: &mut Option<Vec<List>>) -> bool {
         let mut stage = lock(&self.stages[index]);
         if let Stage::Idle(source) = &mut *stage
@@ -59,7 +62,7 @@ impl Readers {
         is_requested
     }
 
-    /// Has a free thread begin the readings that wait. Returns whether any did wait.
+    /// Lets an idle thread start the requested readings. Returns whether there were any.
     pub(super) fn start(&mut self) -> bool {
         if !self.stages.iter().any(|stage| matches!(*lock(stage), Stage::Requested(_))) {
             return false;
@@ -112,7 +115,7 @@ impl Readers {
         }
     }
 
-    /// Whether a reading waits or is under way.
+    /// Whether any reading is requested or in progress.
     pub(super) fn is_busy(&self) -> bool {
         let is_busy = |stage| matches!(*lock(stage), Stage::Requested(_) | Stage::Reading(_));
         self.stages.iter().any(is_busy)

@@ -1,11 +1,10 @@
-//! Makes a list follow the contract, so that a mistake costs as little as it can.
-
 use resources_core::contract::{Item, List};
 
-/// Repairs `list`, whose kind and period are valid. Returns the first mistake in an item.
+/// Makes `list` satisfy the contract while losing as little as possible. Its kind and period must
+/// be valid. Returns the first error in an item.
 ///
-/// A wrong item keeps its name, state and problem, and its text names the mistake. A wrong description makes
-/// the list one with an error.
+/// An invalid item keeps its name, state and problem, and its text describes the error. If the
+/// list's own fields are invalid, it is replaced by a list with that error.
 pub(super) fn repair(list: &mut List) -> Option<String> {
     list.keep_items(list.room());
     let mistake = list.validate().err()?.to_string();

@@ -1,6 +1,7 @@
 //! Quotes names for the commands that alerts suggest. The tracker never runs them, but people paste them.
 
-/// `text` as one word of a POSIX shell.
+/// Quotes `text` as one POSIX shell word, for the commands that alerts suggest. The tracker never
+/// runs these commands, but people paste them.
 pub(crate) fn shell_word(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-./:@,+".contains(c);
     if !text.is_empty() && text.chars().all(is_plain) {

@@ -4,36 +4,37 @@ use std::time::Duration;
 
 use resources_core::contract::List;
 
-/// Yields lists, whose kinds may be known only at run time.
+/// Anything that yields lists: a collector, an exporter, or the directory of script files. The
+/// kinds of its lists may be known only at run time.
 pub(crate) trait Source: Send {
-    /// A list without items. Its `every_ms` is the time between two readings. It is also sent, with an
-    /// error, if a reading hangs while the source has no list.
+    /// A list without items, whose `every_ms` is the time between two readings. It is also sent,
+    /// with an error, if a reading hangs before the source has any list.
     fn outline(&self) -> List;
 
-    /// All lists that the source has now; a kind that is no longer among them has ended. Runs on
-    /// another thread, so it may wait.
+    /// Reads all current lists of the source. A kind that is no longer among them has ended. This
+    /// runs on another thread, so it may block.
     ///
-    /// The `every_ms` of a list may be longer than that of the outline. The list is then sent only
-    /// that often, but at least once a minute, and when an item changes.
+    /// A list's `every_ms` may be longer than the outline's. The list is then sent only that often,
+    /// but at least once a minute, and whenever an item changes.
     fn read(&mut self) -> Vec<List>;
 
-    /// Its lists get an error while a reading takes longer than this.
+    /// The source's lists are sent with an error while a reading takes longer than this.
     fn timeout(&self) -> Duration {
         super::TIMEOUT
     }
 
-    /// Whether the reading at this period can find anything new. If not, no thread is woken. The
-    /// sampler calls this itself, so it must not wait.
+    /// Whether this period's reading could find anything new. If not, no thread is woken. The
+    /// sampler calls this directly, so it must not block.
     fn is_due(&mut self) -> bool {
         true
     }
 
-    /// Whether an event has left a change in memory. The sampler then calls [`read`](Self::read) itself,
-    /// for the sample that it is taking, so that reading must not wait.
+    /// Whether an event has changed the source's lists. If so, the sampler calls
+    /// [`read`](Self::read) directly for the current sample, so that reading must not block.
     fn has_news(&self) -> bool {
         false
     }
 
-    /// Called when the tracker stops, unless a reading is under way.
+    /// Called when the tracker stops, unless a reading is in progress.
     fn stop(&mut self) {}
 }

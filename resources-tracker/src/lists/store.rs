@@ -1,4 +1,4 @@
-//! The state of collectors that outlasts a restart: one file of JSON for each.
+//! Stores the state that collectors need across restarts, in one JSON file for each collector.
 
 use std::fs::{self};
 use std::io::{self};
@@ -8,7 +8,7 @@ use resources_service::atomic_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// A problem with a file is logged, and never keeps a collector from working.
+/// The directory of the state files. Errors are logged, and never stop a collector from working.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Store {
     folder: Option<PathBuf>,
@@ -17,22 +17,22 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    /// Without a folder nothing is stored.
+    /// Without a directory, nothing is stored.
     pub(crate) fn new(folder: Option<PathBuf>) -> Self {
         Self { folder, ..Self::default() }
     }
 
-    /// The same for `--once`, beside which a tracker may be running.
+    /// Disables saving. `--once` needs that, as a tracker may be running at the same time.
     pub(crate) fn read_only(self) -> Self {
         Self { is_read_only: true, ..self }
     }
 
-    /// Whether it has a folder.
+    /// Whether saved state survives a restart.
     pub(crate) const fn lasts(&self) -> bool {
         self.folder.is_some()
     }
 
-    /// What the collector `kind` has saved.
+    /// Loads the state that the collector `kind` has saved.
     pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
         let path = self.path(kind)?;
         let state = fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
@@ -43,7 +43,7 @@ impl Store {
         state.ok()
     }
 
-    /// Replaces the file of `kind` in one step, and waits for the disk.
+    /// Replaces the state file of `kind` atomically, and syncs it to disk.
     pub(crate) fn save(&mut self, kind: &str, state: &impl Serialize) {
         let Some(path) = self.path(kind).filter(|_| !self.is_read_only) else { return };
         let saved = serde_json::to_vec(state)

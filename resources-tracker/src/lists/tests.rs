@@ -44,7 +44,7 @@ fn list(kind: &str, every_ms: u64, state: ItemState) -> List {
     list
 }
 
-/// Takes samples by a clock of its own.
+/// Takes samples with a simulated clock.
 struct Samples {
     lists: Lists,
     now: Instant,
@@ -72,7 +72,7 @@ impl Samples {
         lists
     }
 
-    /// Which of the next samples have lists.
+    /// Takes `count` samples, and returns the indexes of those that have lists.
     fn with_lists(&mut self, count: usize) -> Vec<usize> {
         (0..count).filter(|_| !self.next().is_empty()).collect()
     }

@@ -1,4 +1,4 @@
-//! Unconfirmed samples in memory and on disk, and the count of dropped ones.
+//! Stores the outbox's unconfirmed samples in memory and in the spool, and counts dropped samples.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,38 +15,40 @@ use super::queue::{Entry, Priority, Queue};
 use crate::sample::{Sample, renamed};
 use crate::spool::{Recovered, Spool};
 
-/// How long a sample may wait for its confirm, with the link up, before it is written to disk.
-/// With confirms in time a tracker writes nothing.
+/// While the link is up, a sample is written to disk after waiting this long for its confirm. So a
+/// tracker whose confirms are prompt writes nothing.
 const UNCONFIRMED_LIMIT: Duration = Duration::from_secs(2);
 
-/// A sample of more bytes leaves memory as soon as it is on disk. Memory has room for a count of samples,
-/// and an hour of those with a thousand checks would exceed the limit of the service.
+/// A larger sample is removed from memory as soon as it is on disk. The capacity counts samples,
+/// not bytes, and an hour of samples with a thousand checks would exceed the service's memory
+/// limit.
 const LARGE_BYTES: usize = 32 * 1024;
 
-/// Wait before a disk that could not be read is tried again.
+/// How long to wait before retrying after a failed read from disk.
 const READ_RETRY_PERIOD: Duration = Duration::from_secs(5);
 
-/// Holds each sample until it is confirmed or, for lack of room, dropped.
+/// Keeps each sample until it is confirmed, or is dropped because the buffer is full.
 #[derive(Debug)]
 pub(super) struct Buffer {
     pub(super) queue: Queue<Sample>,
     hosts: Hosts,
     pub(super) spool: Option<Spool>,
-    /// Samples from disk are published as those of this host; `None` leaves them as they are.
+    /// The host name under which samples from disk are published; `None` keeps their stored name.
     pub(super) host: Option<HostName>,
-    /// Samples in memory that are not on disk yet, with the time they came. Empty without a spool.
+    /// The samples that are not on disk yet, by id, with the time they were added. Empty without a
+    /// spool.
     unwritten: BTreeMap<u64, Instant>,
-    /// Forces written samples to the disk.
+    /// The running task that syncs written samples to disk.
     syncing: Option<JoinHandle<io::Result<()>>>,
-    /// The last read from disk failed.
+    /// Whether the last read from disk failed.
     read_failed: bool,
     /// Nothing is read from disk before this moment.
     read_again_at: Option<Instant>,
     confirmed: u64,
     dropped: u64,
-    /// Dropped samples that no sample reports.
+    /// The number of dropped samples that no later sample reports yet.
     pub(super) unreported_drops: u64,
-    /// Samples dropped since the last confirm.
+    /// The number of samples dropped since the last confirm.
     dropped_lately: u64,
 }
 
@@ -70,7 +72,8 @@ impl Buffer {
         let Recovered { samples, dropped } = recovered.unwrap_or_default();
         for stored in samples {
             let id = buffer.queue.push(Entry::new(None, Some(stored.location), stored.dropped));
-            // A spool is that of one host, unless reading shows otherwise.
+            // Assume that all samples are from one host. `can_join` verifies that before they are
+            // joined.
             id.checked_sub(1).into_iter().for_each(|before| buffer.queue.link(before, id));
         }
         for stored in dropped {
@@ -84,12 +87,12 @@ impl Buffer {
         OutboxCounts { confirmed: self.confirmed, held, dropped: self.dropped }
     }
 
-    /// Adds a sample. When memory is full, the oldest one stays on disk only or is dropped.
+    /// Adds a sample. If memory is full, the oldest sample is moved to disk or dropped.
     pub(super) fn push(&mut self, sample: Sample, now: Instant) {
         let reported_drops = sample.dropped;
         self.unreported_drops = self.unreported_drops.saturating_sub(reported_drops);
         self.make_room(now);
-        // Deferred samples must leave room for those in flight.
+        // Deferred samples may take only half of the capacity, as samples in flight need the rest.
         let waits = sample.can_wait && self.hosts.deferred() < self.queue.capacity() / 2;
         let id = self.queue.next_id();
         let (before, group) = self.hosts.add(&sample.message.topic, id, now);
@@ -110,14 +113,15 @@ impl Buffer {
         self.hosts.release(group).into_iter().for_each(|id| self.queue.requeue(id));
     }
 
-    /// Lets deferred samples be published, oldest first, while they are due by the time they came.
+    /// Releases deferred samples for publishing, oldest first, while `is_due` accepts the time at
+    /// which they were added.
     pub(super) fn release_while(&mut self, is_due: impl Fn(Instant) -> bool) {
         while let Some((group, _)) = self.hosts.oldest().filter(|(_, since)| is_due(*since)) {
             self.release(group);
         }
     }
 
-    /// Since when the oldest deferred sample waits.
+    /// When the oldest deferred sample was added.
     pub(super) fn deferred_since(&self) -> Option<Instant> {
         self.hosts.oldest().map(|(_, since)| since)
     }
@@ -126,8 +130,8 @@ impl Buffer {
         self.hosts.deferred()
     }
 
-    /// Makes the newest sample and all later ones live, and all others backlog. Deferred ones stay
-    /// live: behind a newer sample, the rules would pass over them.
+    /// Makes the newest sample and all later ones live, and all others backlog. Deferred samples
+    /// stay live, because the alert rules would ignore them if they arrived after a newer sample.
     pub(super) fn newest_is_live(&mut self) {
         self.queue.newest_is_live();
         if let Some((first, _)) = self.hosts.oldest() {
@@ -155,8 +159,9 @@ impl Buffer {
         self.queue.next(priority).filter(|id| disk_is_readable || in_memory(*id))
     }
 
-    /// Marks the samples of the next message as in flight; returns them and that message. Live
-    /// samples are joined only if they waited for each other, those of the backlog up to `together`.
+    /// Builds the next message and marks its samples as in flight. Returns their ids and the
+    /// message. Live samples are joined only if they were deferred, and backlog samples up to
+    /// `together` at a time.
     pub(super) fn start_next(
         &mut self,
         priority: Priority,
@@ -193,8 +198,8 @@ impl Buffer {
         self.queue.get(id).and_then(|entry| entry.sample.as_ref()).is_some_and(|it| it.can_wait)
     }
 
-    /// The message of sample `id`. `None` when it cannot be read from disk: then it waits, or is
-    /// dropped if the disk has lost it.
+    /// Returns the message of sample `id`, or `None` if it cannot be read from disk. The sample is
+    /// then queued again, or dropped if the disk has lost it.
     fn read(&mut self, id: u64, now: Instant) -> Option<Message> {
         let entry = self.queue.get(id)?;
         if let Some(sample) = &entry.sample {
@@ -225,7 +230,7 @@ impl Buffer {
         None
     }
 
-    /// The broker has sample `id`.
+    /// Removes sample `id`, which the broker has confirmed.
     pub(super) fn confirm(&mut self, id: u64) {
         if self.remove(id).is_some() {
             self.confirmed += 1;
@@ -248,7 +253,7 @@ impl Buffer {
         }
     }
 
-    /// Counts a dropped sample. The drops it reported are unreported again.
+    /// Counts a dropped sample. The drops that it would have reported become unreported again.
     fn count_dropped(&mut self, reported_drops: u64) {
         if self.dropped_lately == 0 {
             let capacity = self.queue.capacity();
@@ -272,8 +277,8 @@ impl Buffer {
         }
     }
 
-    /// Writes samples to disk that have waited too long for their confirm, or all of them while
-    /// the link is down.
+    /// Writes samples to disk that have waited too long for their confirm, or all samples while the
+    /// link is down. Starts a sync if one is due.
     pub(super) fn write_due(&mut self, now: Instant, link_is_up: bool) {
         self.write_while(now, |since| !link_is_up || since + UNCONFIRMED_LIMIT <= now);
         if let (None, Some(spool)) = (&self.syncing, &mut self.spool)
@@ -284,8 +289,8 @@ impl Buffer {
         }
     }
 
-    /// Writes samples to disk, oldest first, while they are due by the time they came and the disk
-    /// accepts them.
+    /// Writes samples to disk, oldest first, while `is_due` accepts the time at which they were
+    /// added and the disk accepts them.
     fn write_while(&mut self, now: Instant, is_due: impl Fn(Instant) -> bool) {
         while let Some((&id, &since)) = self.unwritten.first_key_value()
             && is_due(since)
@@ -294,7 +299,7 @@ impl Buffer {
                 if self.spool.as_ref().is_some_and(|spool| spool.is_paused(now)) {
                     return;
                 }
-                // It is too large for the disk, now and later.
+                // The sample is too large for the spool, so a retry would not help.
                 self.unwritten.remove(&id);
             }
         }
@@ -332,7 +337,7 @@ impl Buffer {
         write_at.into_iter().chain(sync_at).chain(read_at).min()
     }
 
-    /// Resolves when a sync has ended; never when none runs.
+    /// Resolves when the running sync has ended, and never if none is running.
     pub(super) async fn synced(&mut self) {
         let Some(syncing) = &mut self.syncing else { return std::future::pending().await };
         let outcome = syncing.await.unwrap_or_else(|panic| Err(io::Error::other(panic)));
@@ -362,12 +367,12 @@ impl Buffer {
     }
 }
 
-/// Whether both are JSON objects of one host.
+/// Whether both messages are JSON objects from the same host.
 fn can_join(one: &Message, other: &Message) -> bool {
     one.topic == other.topic && [one, other].iter().all(|message| message.body.ends_with(b"}"))
 }
 
-/// Whether the disk no longer has what was written; other errors may pass.
+/// Whether `error` means that the data is gone. Other errors may be temporary.
 fn is_lost(error: &io::Error) -> bool {
     use io::ErrorKind::{InvalidData, NotFound, UnexpectedEof};
     matches!(error.kind(), NotFound | UnexpectedEof | InvalidData)

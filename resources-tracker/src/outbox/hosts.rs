@@ -1,15 +1,16 @@
-//! Which samples of an outbox are of one host, and which of them wait for a later one.
+//! Groups an outbox's samples by host, and tracks which of them are deferred until a later sample.
+//! The simulator sends many hosts through one outbox.
 
 use std::collections::{BTreeMap, HashMap};
 
 use resources_core::contract::Topic;
 use tokio::time::Instant;
 
-/// The ids of the samples of each host.
+/// The newest sample and the deferred samples of each host.
 #[derive(Debug, Default)]
 pub(super) struct Hosts {
     by_topic: HashMap<Topic, Host>,
-    /// By the id of their first sample, and so by their time.
+    /// The groups by the id of their first sample, and so in order of time.
     groups: BTreeMap<u64, Group>,
     deferred: usize,
 }
@@ -17,11 +18,11 @@ pub(super) struct Hosts {
 #[derive(Debug)]
 struct Host {
     newest: u64,
-    /// Its newest group, which may be released already.
+    /// The id of the host's newest group, which may have been released already.
     group: u64,
 }
 
-/// Deferred samples of one host.
+/// Deferred samples of one host, which are released together.
 #[derive(Debug)]
 struct Group {
     since: Instant,
@@ -29,8 +30,8 @@ struct Group {
 }
 
 impl Hosts {
-    /// Adds sample `id`, which is deferred until its group is released. Returns the sample of this
-    /// topic before it, and its group.
+    /// Adds sample `id`, which is deferred until its group is released. Returns the id of the
+    /// previous sample with this topic, and the id of the group.
     pub(super) fn add(&mut self, topic: &Topic, id: u64, now: Instant) -> (Option<u64>, u64) {
         let (before, group) = if let Some(host) = self.by_topic.get_mut(topic) {
             if !self.groups.contains_key(&host.group) {
@@ -51,12 +52,12 @@ impl Hosts {
         self.deferred
     }
 
-    /// The oldest group, and since when it waits.
+    /// The id of the oldest group, and when it was started.
     pub(super) fn oldest(&self) -> Option<(u64, Instant)> {
         self.groups.first_key_value().map(|(&first, group)| (first, group.since))
     }
 
-    /// Ends `group` and returns its samples.
+    /// Removes `group`, and returns the ids of its samples.
     pub(super) fn release(&mut self, group: u64) -> Vec<u64> {
         let ids = self.groups.remove(&group).map(|group| group.ids).unwrap_or_default();
         self.deferred -= ids.len();

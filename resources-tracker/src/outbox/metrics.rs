@@ -1,4 +1,5 @@
-//! Metrics of an outbox; several outboxes in one process add up.
+//! Exports the Prometheus metrics of an outbox. The values of several outboxes in one process add
+//! up.
 
 use std::sync::LazyLock;
 
@@ -27,7 +28,7 @@ struct Metrics {
     dropped: Counter,
 }
 
-/// The share of one outbox in the metrics.
+/// One outbox's contribution to the metrics, which is removed when it is dropped.
 #[derive(Debug)]
 pub(super) struct OutboxMetrics {
     capacity: i64,
@@ -36,7 +37,7 @@ pub(super) struct OutboxMetrics {
 }
 
 impl OutboxMetrics {
-    /// Adds an empty outbox with room for `capacity` samples.
+    /// Adds an empty outbox with the given capacity.
     pub(super) fn new(capacity: usize) -> Self {
         let capacity = i64::try_from(capacity).unwrap_or(i64::MAX);
         METRICS.capacity.add(capacity);

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// How far ahead of its pace the backlog may be: timers are no finer than milliseconds.
+/// How far the backlog may run ahead of its pace, as timers have only millisecond resolution.
 const AHEAD: Duration = Duration::from_millis(10);
 
-/// Lets a number of samples pass per second, evenly. Unused time is not saved up.
+/// A rate limiter that lets samples pass at even intervals. Unused time does not accumulate.
 #[derive(Debug)]
 pub(super) struct Pace {
     gap: Duration,
@@ -21,9 +21,9 @@ impl Pace {
         Self { gap: Duration::from_secs(1) / per_second.get(), due: None }
     }
 
-    /// The earliest moment at which the next sample may pass; `None` is at once.
+    /// The earliest time at which the next sample may pass; `None` means immediately.
     pub(super) fn next_at(&self) -> Option<Instant> {
-        // Just after boot an instant cannot be that early; then there is nothing to wait for.
+        // Just after boot the subtraction can underflow. There is then nothing to wait for.
         self.due.and_then(|due| due.checked_sub(AHEAD))
     }
 
@@ -45,8 +45,8 @@ mod tests {
     use super::*;
 
     proptest! {
-        /// However often it is asked, no more samples pass than the rate and [`AHEAD`] allow, and
-        /// no fewer when it is asked often enough.
+        /// However often the limiter is polled, no more samples pass than the rate and [`AHEAD`]
+        /// allow. If it is polled often enough, no fewer pass.
         #[test]
         fn as_many_pass_as_the_rate_says(
             rate in 1u32..=10_000, waits_us in prop::collection::vec(1u64..5_000, 1..400),

@@ -1,4 +1,5 @@
-//! Unconfirmed samples in order: which is published next, and which leaves a full memory.
+//! Keeps unconfirmed samples in order, and decides which is published next and which is evicted
+//! from memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,12 +15,12 @@ pub(super) enum Priority {
 /// An unconfirmed sample: in memory, on disk, or both.
 #[derive(Debug)]
 pub(super) struct Entry<T> {
-    /// Boxed, as most samples of a long outage are on disk only.
+    /// The sample, if it is in memory. It is boxed because in a long outage most are only on disk.
     pub(super) sample: Option<Box<T>>,
     pub(super) location: Option<Location>,
-    /// The number of dropped samples it reports.
+    /// The number of dropped samples that this sample reports.
     pub(super) reported_drops: u64,
-    /// The id of the next sample of its host, less its own; 0 while there is none.
+    /// The distance from this id to the id of the host's next sample; 0 while there is none.
     pub(super) next_in: u32,
 }
 
@@ -33,8 +34,8 @@ impl<T> Entry<T> {
     }
 }
 
-/// Samples by age. Each has an id, and ids only grow. A sample stays until it is confirmed or
-/// dropped. Memory has room for `capacity` of them; the spool limits those on disk.
+/// The samples by id, which increases with each sample. A sample stays until it is confirmed or
+/// dropped. At most `capacity` samples are in memory, and the spool limits the samples on disk.
 #[derive(Debug)]
 pub(super) struct Queue<T> {
     entries: BTreeMap<u64, Entry<T>>,
@@ -43,12 +44,12 @@ pub(super) struct Queue<T> {
     in_memory: BTreeSet<u64>,
     capacity: usize,
     next_id: u64,
-    /// Samples from this one on are live, older ones are backlog.
+    /// Samples from this id on are live, and older ones are backlog.
     live_from: u64,
 }
 
 impl<T> Queue<T> {
-    /// A queue with room for `capacity` samples in memory, at least one.
+    /// Creates a queue that keeps up to `capacity` samples in memory, and at least one.
     pub(super) fn new(capacity: usize) -> Self {
         Self {
             entries: BTreeMap::new(),
@@ -77,13 +78,14 @@ impl<T> Queue<T> {
         self.entries.get(&id)
     }
 
-    /// The sample that must leave memory before another fits: the oldest that waits. If none
-    /// waits, the oldest in flight, which the broker may have already.
+    /// If memory is full, returns the sample to evict: the oldest waiting sample, or else the
+    /// oldest sample in flight, which the broker may already have.
     pub(super) fn overflow(&self) -> Option<u64> {
         if self.in_memory.len() < self.capacity {
             return None;
         }
-        // Skips only samples in flight, and deferred ones, which are the newest of their hosts.
+        // This search is short. It skips only samples in flight and deferred ones, which are the
+        // newest of their hosts.
         let waiting = self.in_memory.iter().find(|id| self.waiting.contains(*id));
         waiting.or_else(|| self.in_memory.first()).copied()
     }
@@ -105,14 +107,14 @@ impl<T> Queue<T> {
         id
     }
 
-    /// Notes that `next` is the sample of the same host after sample `id`.
+    /// Records that sample `next` follows sample `id` of the same host.
     pub(super) fn link(&mut self, id: u64, next: u64) {
         if let Some(entry) = self.entries.get_mut(&id) {
             entry.next_in = u32::try_from(next - id).unwrap_or_default();
         }
     }
 
-    /// The sample of the same host after sample `id`, if it waits and has this priority.
+    /// The same host's next sample after `id`, if it is waiting and has this priority.
     pub(super) fn next_of_host(&self, id: u64, priority: Priority) -> Option<u64> {
         let next = id + u64::from(self.get(id)?.next_in);
         let has_priority = (next >= self.live_from) == (priority == Priority::Live);
@@ -124,7 +126,7 @@ impl<T> Queue<T> {
         self.live_from = self.entries.last_key_value().map_or(self.next_id, |(&id, _)| id);
     }
 
-    /// Makes this sample and all later ones live, too.
+    /// Extends the live samples back to `id`.
     pub(super) fn make_live_from(&mut self, id: u64) {
         self.live_from = self.live_from.min(id);
     }
@@ -138,19 +140,19 @@ impl<T> Queue<T> {
         .copied()
     }
 
-    /// Sample `id` is in flight, or deferred.
+    /// Marks sample `id` as in flight or deferred, so that it is no longer waiting.
     pub(super) fn start(&mut self, id: u64) {
         self.waiting.remove(&id);
     }
 
-    /// Sample `id` was not published: it waits again, in its old order.
+    /// Makes sample `id` wait again, at its original position.
     pub(super) fn requeue(&mut self, id: u64) {
         if self.entries.contains_key(&id) {
             self.waiting.insert(id);
         }
     }
 
-    /// Sample `id` is on disk now.
+    /// Records where sample `id` is on disk.
     pub(super) fn set_location(&mut self, id: u64, location: Location) {
         if let Some(entry) = self.entries.get_mut(&id) {
             entry.location = Some(location);
@@ -171,8 +173,8 @@ impl<T> Queue<T> {
         self.entries.remove(&id)
     }
 
-    /// Segment `segment` was deleted from the disk. Removes and returns the samples that were
-    /// only there.
+    /// Forgets a segment that was deleted from disk. Removes and returns the samples that were only
+    /// in it.
     pub(super) fn remove_segment(&mut self, segment: u64) -> Vec<Entry<T>> {
         let mut lost = Vec::new();
         for (&id, entry) in &mut self.entries {

@@ -173,7 +173,7 @@ async fn a_bus_closed_with_a_sample_in_flight_ends_the_outbox() {
     let mut outbox = outbox(&bus);
     outbox.check_link().unwrap();
     outbox.push(message(1));
-    // Published while the bus still looked open.
+    // Publish while the bus still looks open.
     outbox.publish_due(Instant::now());
     bus.close().await;
     assert_eq!(outbox.drive().await, BusClosed);
@@ -227,7 +227,7 @@ async fn samples_unconfirmed_for_two_seconds_survive_a_crash() {
     (0..50).for_each(|number| outbox.push(unroutable(number)));
     drive_for(&mut outbox, Duration::from_millis(2500)).await;
     (50..60).for_each(|number| outbox.push(unroutable(number)));
-    // As in a crash.
+    // Dropping the outbox without `finish` simulates a crash.
     drop(outbox);
 
     let outbox = with_spool(&bus, folder.path(), 128);
@@ -351,7 +351,7 @@ async fn without_a_writable_disk_samples_stay_in_memory_until_it_is_back() {
     assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 328, dropped: 72 });
 }
 
-/// In real time, as a paused clock gives both attempts the same moment.
+/// This test uses real time, because a paused clock would give both attempts the same instant.
 #[tokio::test]
 async fn a_stop_retries_a_disk_that_failed_a_moment_ago() {
     let (bus, folder) = (in_memory(), TempDir::new().unwrap());
@@ -393,7 +393,7 @@ async fn a_disk_that_cannot_be_read_for_a_while_loses_no_sample() {
     let segment = folder.path().join("00000000000000000000.segment");
     let away = folder.path().join("away");
     std::fs::rename(&segment, &away).unwrap();
-    // A folder can be opened, but not read.
+    // A directory can be opened, but not read.
     std::fs::create_dir(&segment).unwrap();
     outbox.push(message(5));
     drive_for(&mut outbox, Duration::from_secs(20)).await;

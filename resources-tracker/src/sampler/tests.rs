@@ -65,7 +65,7 @@ proptest! {
         }
     }
 
-    /// Even when each tick is noticed late.
+    /// This holds even if each tick is noticed late.
     #[test]
     fn a_steady_clock_misses_no_tick(
         interval_ms in 100u64..=10_000, start_ms in 0u64..1 << 40, late_ms in 0u64..40,
@@ -146,7 +146,7 @@ async fn a_sample_reports_how_many_were_dropped_before_it() {
         };
         let measure = Measure::decode("me.measure", &sample.message.body, 0).unwrap();
         assert_eq!((measure.sequence, measure.dropped), (Some(sequence), reported));
-        // What hardly ever changes is in the first sample only.
+        // Only the first sample has the labels.
         let role = (sequence == 0).then_some("web");
         assert_eq!(measure.labels.get("role"), role);
         assert_eq!(measure.system.is_some(), role.is_some());

@@ -1,7 +1,7 @@
-//! Sleeping between two samples.
+//! Sleeps between two samples with as few wake-ups as possible.
 //!
-//! tokio's timer wakes its thread twice for a sleep of more than 64 ms, and wake-ups with cold caches
-//! are most of what a tracker costs. A timer of the Linux kernel wakes it once.
+//! tokio's timer wakes its thread twice for a sleep of more than 64 ms, and wake-ups with cold
+//! caches are most of a tracker's CPU cost. A Linux timerfd wakes the thread only once.
 
 use std::time::Duration;
 #[cfg(target_os = "linux")]
@@ -12,13 +12,13 @@ use tokio::io::{Interest, unix::AsyncFd};
 
 #[derive(Debug, Default)]
 pub(super) struct Timer {
-    /// Created for the first sleep.
+    /// The timerfd, which is created at the first sleep.
     #[cfg(target_os = "linux")]
     file: Option<AsyncFd<OwnedFd>>,
 }
 
 impl Timer {
-    /// Sleeps for `time`. After a sleep that was dropped, the next one may end early.
+    /// Sleeps for `time`. After a cancelled sleep, the next one may end early.
     pub(super) async fn sleep(&mut self, time: Duration) {
         #[cfg(target_os = "linux")]
         match self.sleep_in_kernel(time).await {

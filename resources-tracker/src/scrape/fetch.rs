@@ -1,4 +1,5 @@
-//! One request to an exporter. The answer is parsed as it arrives, so only one line is in memory.
+//! Fetches the series of one exporter. The response is parsed as it arrives, so only one line is in
+//! memory at a time.
 
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::time::{Duration, Instant};
@@ -12,9 +13,9 @@ const MOST_REDIRECTS: usize = 3;
 const MOST_BYTES: u64 = 16 << 20;
 const MOST_LINE_BYTES: u64 = 64 << 10;
 
-/// The wanted series of `exporter`. The error has the cause and the remedy.
+/// Fetches the wanted series of `exporter`. An error has the cause and the remedy.
 pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, String> {
-    // A proxy or a redirect to another address would lead away from this machine.
+    // Disable proxies and automatic redirects, which could lead away from this host.
     let agent = Agent::config_builder()
         .proxy(None)
         .max_redirects(0)
@@ -37,7 +38,8 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
     };
     let (origin, begun) = (format!("http://{}", exporter.address), Instant::now());
     let get = |path: &str| {
-        // A probe that knows the timeout reports a silent target before it.
+        // With this header, a probing exporter reports an unresponsive target before our timeout
+        // ends.
         let request = ureq::http::Request::get(format!("{origin}{path}"))
             .header("X-Prometheus-Scrape-Timeout-Seconds", timeout.as_secs());
         let request = agent.configure_request(request.body(&[][..])?);
@@ -68,7 +70,7 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
     Err(format!("it responds with {status}; {remedy}"))
 }
 
-/// The outer error is one of reading `body`, the inner one a mistake in it.
+/// Parses a response body. The outer error is a read failure, and the inner one is invalid content.
 pub(crate) fn parse_answer(
     exporter: &Exporter,
     body: impl Read,

@@ -1,4 +1,4 @@
-//! An exporter as `--scrape` names it.
+//! Parses the values of `--scrape`, each of which describes one exporter.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -10,21 +10,21 @@ use crate::loopback;
 
 const EXAMPLE: &str = "\"node 9100 node_load* node_memory_*_bytes(B)\"";
 
-/// An exporter on this machine, and the series that are wanted from it.
+/// An exporter on this host, and the series that are wanted from it.
 #[derive(Clone)]
 pub struct Exporter {
-    /// The kind of its list.
+    /// The kind of the exporter's list.
     pub(crate) name: Box<str>,
-    /// Always one of loopback, and never a name that a resolver could lead elsewhere.
+    /// Always a loopback address, and never a name that could resolve to another host.
     pub(super) address: SocketAddr,
-    /// With its query, which may hold a secret and is never shown.
+    /// The path with its query. The query may contain a secret, and is never shown.
     pub(super) path: Box<str>,
-    /// Not empty.
+    /// At least one pattern.
     pub(super) wanted: Vec<Wanted>,
 }
 
 impl Exporter {
-    /// Reads `NAME ADDRESS SERIES…`. No error quotes the address, which may hold a secret.
+    /// Parses `NAME ADDRESS SERIES…`. Errors never quote the address, which may contain a secret.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let [name, url, _, ..] = words[..] else {
@@ -61,7 +61,7 @@ fn address_and_path(url: &str) -> Result<(SocketAddr, &str), &'static str> {
     Ok((address, path))
 }
 
-/// Its URL, without the query.
+/// Writes the exporter's URL without the query.
 impl fmt::Display for Exporter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "http://{}{}", self.address, self.path.split('?').next().unwrap_or_default())

@@ -6,7 +6,7 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 
-/// The port of a server that gives these answers, one for each connection.
+/// Starts a server that sends one of `responses` on each connection, and returns its port.
 fn serve(answers: Vec<String>) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -24,7 +24,7 @@ fn ok(body: &str) -> String {
     format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len())
 }
 
-/// The exporter's list and its item in the list `exporter`, for each answer.
+/// The exporter's list and its item in the list `exporter`, for each response.
 fn scrapes(wanted: &str, answers: Vec<String>) -> Vec<(List, Item)> {
     let count = answers.len();
     let setting = format!("node {}/metrics?key=secret {wanted}", serve(answers));

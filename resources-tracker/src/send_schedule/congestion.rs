@@ -1,8 +1,8 @@
 //! Chooses the period for `--send-every auto` from the broker's confirm delay.
 //!
 //! The period grows within seconds and shrinks within minutes. Three things keep a fleet from
-//! oscillating: a range of delays in which nothing changes, a random wait before each step down, and a
-//! wait that doubles whenever a step down had to be taken back.
+//! oscillating: a range of delays in which nothing changes, a random wait before each step down,
+//! and doubling that wait whenever a step down had to be reversed.
 
 use std::time::Duration;
 
@@ -10,31 +10,34 @@ use std::time::Duration;
 const PERIODS_MS: [u64; 4] = [0, 2_000, 5_000, LONGEST_MS];
 pub(super) const LONGEST_MS: u64 = 10_000;
 
-/// The broker is slow above the first delay and prompt below the second, beyond the network's round trip.
+/// The broker counts as slow above `SLOW` and as prompt below `PROMPT`. Both are delays on top of
+/// the network's round trip.
 const SLOW: Duration = Duration::from_millis(500);
 const PROMPT: Duration = Duration::from_millis(200);
 
-/// Above this delay the backlog would grow too much while the periods are tried one by one.
+/// Above this delay, jump to the longest period. The backlog would grow too much during single
+/// steps.
 const OVERLOADED: Duration = Duration::from_secs(2);
 
-/// The most that counts as round trip: a tracker may start while the broker is slow.
+/// The cap on the estimated round trip, since a tracker may start while the broker is slow.
 const LONGEST_ROUND_TRIP: Duration = Duration::from_millis(500);
 
-/// How long the broker must stay slow. A single stall of its disk changes nothing.
+/// How long the broker must stay slow before the period grows. A single disk stall changes nothing.
 const SLOW_FOR_MS: u64 = 3_000;
 
-/// How long the broker must stay prompt: at first, and at most. Each wait is up to three times that.
+/// How long the broker must stay prompt before the period shrinks, initially and at most. Each
+/// actual wait is a random multiple of that, between 1 and 3.
 const FIRST_WAIT_MS: u64 = 60_000;
 const LONGEST_WAIT_MS: u64 = 32 * FIRST_WAIT_MS;
 
 #[derive(Debug)]
 pub(super) struct Congestion {
-    /// Index in [`PERIODS_MS`].
+    /// The index of the current period in [`PERIODS_MS`].
     level: usize,
     round_trip: Duration,
     slow_since_ms: Option<u64>,
     step_down_ms: Option<u64>,
-    /// When the last step was taken, if it went down.
+    /// When the last step was taken, if it was a step down.
     stepped_down_ms: Option<u64>,
     wait_ms: u64,
     random: fastrand::Rng,
@@ -61,7 +64,8 @@ impl Congestion {
             Some(queued) if queued < PROMPT => self.note_prompt(now_ms),
             _ => self.slow_since_ms = None,
         }
-        // A wait that ends while the broker is not prompt begins again, so the fleet stays spread.
+        // A wait that ends while the broker is not prompt starts over, so that the fleet stays
+        // spread out.
         self.step_down_ms.take_if(|due_ms| *due_ms <= now_ms);
         PERIODS_MS[self.level]
     }

@@ -1,33 +1,36 @@
-//! Finds the samples that people or alerts wait for.
+//! Detects significant changes, which are sent immediately because people or alerts are waiting for
+//! them.
 //!
-//! A tracker does not know the rules of its host, so the limits and times here are those of the
-//! observer's default rules. A test of the program `resources` compares the alerts of both ways to
-//! send.
+//! A tracker does not know its host's alert rules, so the thresholds and hold times here mirror the
+//! observer's default rules. A test in `resources-cli` checks that batching does not change the
+//! alerts.
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use resources_core::contract::{ItemState, List, Measure, MeasureMessage};
 
-/// An alert is raised so long after a state has changed, and cleared so long after a recovery.
+/// The default hold time, both for raising an alert and for clearing it.
 const HOLD_MS: u64 = 60_000;
 
-/// The hold of a container's state.
+/// The hold time of a container's state.
 const SHORT_HOLD_MS: u64 = 15_000;
 
-/// Kinds and columns of lists, with the two limits of [`Limits::high`].
+/// The list columns that have default thresholds: the kind, the column, and the thresholds as in
+/// [`Thresholds::high`].
 const COLUMNS: [(&str, &str, [f64; 2]); 2] =
     [("container", "memory_used", [90.0, 85.0]), ("gpu", "temperature", [90.0, 85.0])];
 
-/// When the values of one kind are news.
+/// Defines which values of one metric are significant.
 struct Limits {
-    /// A value is high from the first number on, and stays so down to the second.
+    /// The raise threshold and the clear threshold.
     high: [f64; 2],
-    /// By so much the highest value may differ from the last published one.
+    /// A change of the highest value by this much since the last published sample is significant.
     far: f64,
     values: fn(&Measure, &mut dyn FnMut(f64)),
 }
 
-/// Swap is high only while memory is used to this percentage: a system keeps what it swapped out.
+/// Swap counts as high only while memory usage is at least this percentage, because swapped-out
+/// pages stay in swap after a shortage is over.
 const SWAP_COUNTS_FROM: f64 = 70.0;
 
 const LIMITS: [Limits; 7] = [
@@ -51,7 +54,7 @@ const LIMITS: [Limits; 7] = [
         far: 5.0,
         values: |sample, each| sample.disks.iter().for_each(|it| each(it.percentage())),
     },
-    // The load of each core.
+    // The load average per core.
     Limits {
         high: [2.0, 1.5],
         far: f64::INFINITY,
@@ -73,52 +76,54 @@ const LIMITS: [Limits; 7] = [
     },
 ];
 
-/// What the samples of one host said so far.
+/// Compares each sample of one host with the earlier ones.
 #[derive(Debug, Default)]
 pub(super) struct News {
     values: [Values; LIMITS.len()],
-    /// See [`problems_of`].
+    /// The last result of [`problems_of`].
     problems: u64,
     lists: Vec<KnownList>,
-    /// When holds end; at most two for each sample of the last minute.
+    /// When the running hold times end. There are at most two entries for each sample of the last
+    /// minute.
     holds_end_ms: Vec<u64>,
     timestamp_ms: u64,
 }
 
 #[derive(Debug, Default, Clone, Copy)]
 struct Values {
-    /// The highest one of the last published sample.
+    /// The highest value in the last published sample.
     published: f64,
-    /// How many were high in the last sample.
+    /// How many values were high in the last sample.
     high: usize,
-    /// Until then an alert may be raised, so that the lower limit counts.
+    /// Until this time an alert may be active, so the clear threshold applies.
     alert_until_ms: u64,
 }
 
 #[derive(Debug)]
 struct KnownList {
     kind: u64,
-    /// Hashes of the names of its items, and of those that are not well.
+    /// A hash of the names of all items, followed by a hash of the unhealthy items.
     items: u64,
     problems: u64,
-    /// How many of its values are high.
+    /// How many of the list's values are high.
     high: usize,
 }
 
 impl News {
-    /// Takes the next sample. Returns whether it is published: it `is_due` anyway, or has news.
+    /// Takes the next sample. Returns whether it is published now, either because it `is_due`
+    /// anyway or because it has a significant change.
     pub(super) fn take(&mut self, sample: &MeasureMessage, interval_ms: u64, is_due: bool) -> bool {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
         let before_ms = std::mem::replace(&mut self.timestamp_ms, now_ms);
         let is_set_back = now_ms < before_ms;
-        // After a suspend the host may be called silent.
+        // After a suspend, the hub may consider the host offline.
         let is_back = before_ms > 0 && now_ms > before_ms + 3 * interval_ms;
         if is_set_back {
             self.holds_end_ms.clear();
             self.values.iter_mut().for_each(|values| values.alert_until_ms = 0);
         }
-        // The first sample of a run and of a connection has `system`.
+        // The first sample of a run, and of each connection, has `system`.
         let mut is_news =
             is_due || is_set_back || is_back || measure.system.is_some() || measure.stopping;
         let problems = problems_of(sample);
@@ -128,7 +133,7 @@ impl News {
             let (has_other_items, has_other_problems) = self.take_list(list);
             is_news |= has_other_items;
             begins_hold |= has_other_problems;
-            // Places compare the times of their results while a check fails.
+            // While a check is failing, the hub compares the times of each location's results.
             is_news |= &*list.kind == List::CHECKS
                 && list.items.iter().any(|item| item.state == Some(ItemState::Failed));
             has_short_hold |= has_other_problems && &*list.kind == "container";
@@ -163,12 +168,13 @@ impl News {
         is_news
     }
 
-    /// Returns whether `list` has other items than the last one of its kind, and other problems.
+    /// Records `list`. Returns whether its items, and whether its problems, differ from those in
+    /// the last list of its kind.
     fn take_list(&mut self, list: &List) -> (bool, bool) {
         let kind = hash(&list.kind);
         let before = self.lists.iter().position(|known| known.kind == kind);
         let before = before.map(|at| self.lists.swap_remove(at));
-        // Sums, as the order of items means nothing.
+        // The hashes are added up, so that the order of the items does not matter.
         let (mut items, mut problems) = (0_u64, u64::from(list.error.is_some()));
         for item in &list.items {
             let name = hash(&item.name);
@@ -188,7 +194,7 @@ impl News {
     }
 }
 
-/// How many values of `list` are at a limit of [`COLUMNS`].
+/// How many values of `list` have reached a threshold in [`COLUMNS`].
 fn high_values(list: &List, was_high: bool) -> usize {
     let Some((_, name, limits)) = COLUMNS.iter().find(|it| *it.0 == *list.kind) else { return 0 };
     let Some(at) = list.columns.iter().position(|column| *column.name == **name) else { return 0 };
@@ -196,7 +202,7 @@ fn high_values(list: &List, was_high: bool) -> usize {
     values.filter(|value| *value >= limits[usize::from(was_high)]).count()
 }
 
-/// A hash of the failed services and of what cannot be read; 0 when there are none.
+/// A hash of the failed services and the unreadable sources; 0 if there are none.
 fn problems_of(sample: &MeasureMessage) -> u64 {
     let services = sample.measure.failed_services.iter().map(|unit| hash(&unit.name));
     let unreadable = sample.coverage.unreadable.iter().map(|source| {
@@ -211,7 +217,7 @@ fn hash(text: &str) -> u64 {
     hasher.finish()
 }
 
-/// As an analysis has it.
+/// Rounds as the analyzer does.
 fn rounded(percentage: f64) -> f64 {
     (percentage * 100.0).round() / 100.0
 }

@@ -4,7 +4,7 @@ use resources_core::contract::{
 
 use super::*;
 
-/// The seconds at which a host publishes that sends every minute, from second 1 to 119.
+/// The seconds from 1 to 119 at which a host with a period of one minute publishes.
 fn published(change: impl Fn(u64, &mut MeasureMessage)) -> Vec<u64> {
     let mut schedule = SendSchedule::new(1_000, SendEvery::Fixed(Duration::from_secs(60)), 0);
     let is_published = |second: &u64| {

@@ -1,4 +1,4 @@
-//! The folder of a spool: its lock and its segment files.
+//! Locks the spool directory, and recovers the segment files that an earlier run left in it.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read as _};
@@ -10,25 +10,25 @@ use super::segment::{self, MAGIC, MOST_RECORD_BYTES, StoredSample};
 
 const SUFFIX: &str = ".segment";
 
-/// Largest possible segment, in bytes: nothing behind it is read.
+/// The largest possible segment. Anything beyond this size is not read.
 const MOST_SEGMENT_BYTES: u64 = super::SEGMENT_BYTES + MOST_RECORD_BYTES as u64;
 
-/// Why a folder cannot be used as a spool.
+/// Why a directory cannot be used as a spool.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum SpoolError {
-    /// It does not exist, is no folder, or cannot be written.
+    /// The path does not exist, is not a directory, or is not writable.
     #[error("--spool-dir {}: {source}; give an existing, writable directory", folder.display())]
     Unusable {
-        /// The folder.
+        /// The spool directory.
         folder: PathBuf,
-        /// The error of the system.
+        /// The operating system's error.
         source: io::Error,
     },
-    /// Another process uses it.
+    /// Another process uses the directory.
     #[error("--spool-dir {}: another tracker uses it; give each its own", folder.display())]
     InUse {
-        /// The folder.
+        /// The spool directory.
         folder: PathBuf,
     },
 }
@@ -36,15 +36,15 @@ pub enum SpoolError {
 impl From<SpoolError> for Failure {
     fn from(error: SpoolError) -> Self {
         match error {
-            // The other tracker may end.
+            // The other tracker may exit, so a restart can help.
             SpoolError::InUse { .. } => Self::failed(error),
             SpoolError::Unusable { .. } => Self::caused_by(&error, &error),
         }
     }
 }
 
-/// Locks `folder` for this process while the lock exists. `None` when its disk accepts no file now:
-/// a tracker is needed most on such a machine, so it starts and takes the lock later.
+/// Locks `dir` until the returned lock is dropped. Returns `None` if the disk is full or read-only.
+/// Such a host needs monitoring most, so the tracker starts anyway and takes the lock later.
 pub(super) fn lock(folder: &Path) -> Result<Option<FileLock>, SpoolError> {
     let unusable = |source| SpoolError::Unusable { folder: folder.to_owned(), source };
     let lock = match take_lock(folder) {
@@ -55,7 +55,7 @@ pub(super) fn lock(folder: &Path) -> Result<Option<FileLock>, SpoolError> {
         Err(TryLockError::Error(error)) if accepts_nothing(&error) => return Ok(None),
         Err(TryLockError::Error(error)) => return Err(unusable(error)),
     };
-    // The lock file may be writable in a folder that is not.
+    // The lock file may be writable even if the directory is not.
     let probe = folder.join("probe");
     match fs::write(&probe, b"").and_then(|()| fs::remove_file(&probe)) {
         Err(error) if !accepts_nothing(&error) => Err(unusable(error)),
@@ -67,7 +67,7 @@ pub(super) fn take_lock(folder: &Path) -> Result<FileLock, TryLockError> {
     FileLock::take(&folder.join("lock"))
 }
 
-/// Whether the disk is full, or read-only as after an error.
+/// Whether `error` means that the disk is full, or read-only as it is after a disk error.
 fn accepts_nothing(error: &io::Error) -> bool {
     use io::ErrorKind::{QuotaExceeded, ReadOnlyFilesystem, StorageFull};
 
@@ -93,7 +93,7 @@ pub(super) struct FoundSegment {
     pub(super) samples: Vec<StoredSample>,
 }
 
-/// Data that was not as it had been written.
+/// Counts the damage that was found during recovery.
 #[derive(Debug, Default)]
 struct Damage {
     torn_segments: u64,
@@ -101,8 +101,8 @@ struct Damage {
     damaged_records: u64,
 }
 
-/// Reads every segment in `folder`, oldest first, and cuts off torn writes. Returns the number of
-/// the next segment too.
+/// Reads every segment in `dir`, oldest first, and truncates torn writes. Also returns the number
+/// for the next segment.
 pub(super) fn read(folder: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError> {
     let unusable = |source| SpoolError::Unusable { folder: folder.to_owned(), source };
     let mut numbers = Vec::new();
@@ -127,7 +127,7 @@ pub(super) fn read(folder: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError
     Ok((segments, next_number))
 }
 
-/// Reads the segment at `path`. One without an intact sample is deleted.
+/// Reads the segment at `path`. A segment without any intact sample is deleted.
 fn read_segment(number: u64, path: &Path, damage: &mut Damage) -> io::Result<Option<FoundSegment>> {
     let mut file = File::options().read(true).write(true).open(path)?;
     let length = file.metadata()?.len();
@@ -179,8 +179,8 @@ fn log_found(folder: &Path, segments: &[FoundSegment], damage: &Damage) {
     }
 }
 
-/// Forces the names of new files to the disk.
+/// Syncs the directory, so that the names of new files are on disk.
 pub(super) fn sync(folder: &Path) -> io::Result<()> {
-    // Other systems cannot open a folder, and their file systems do this by themselves.
+    // Other systems cannot open a directory, and their filesystems do this by themselves.
     if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
 }

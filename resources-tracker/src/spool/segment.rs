@@ -1,8 +1,9 @@
-//! The format of a segment file: records, each with its own checksum.
+//! Encodes and decodes segment files, which consist of checksummed records.
 //!
-//! A segment begins with [`MAGIC`]. Each record is the length of its payload and the CRC-32 of
-//! that length and the payload, then the payload: time of the message, number of dropped samples
-//! it reports, trace (as text), length of the key, key, body. All numbers are little-endian.
+//! A segment begins with [`MAGIC`]. Each record has the length of its payload, the CRC-32 of that
+//! length and the payload, and then the payload. The payload has the message's timestamp, the
+//! number of dropped samples that it reports, the trace as text, the length of the routing key, the
+//! key, and the body. All numbers are little-endian.
 
 use resources_core::bus::Message;
 use resources_core::contract::{MAX_BODY_BYTES, Topic, TraceParent};
@@ -12,19 +13,18 @@ use crate::sample::Sample;
 /// The first bytes of every segment; the last of them is the version of the format.
 pub(super) const MAGIC: &[u8; 8] = b"samples1";
 
-/// Length and checksum, in bytes.
+/// The size of a record's length and checksum.
 const HEAD_BYTES: usize = 8;
 
-/// Length of a trace as text, in bytes.
+/// The length of a trace as text.
 const TRACE_BYTES: usize = 55;
 
-/// Largest payload, in bytes: no message is larger.
+/// The size of the payload for the largest allowed message.
 const MOST_PAYLOAD_BYTES: usize = 8 + 8 + TRACE_BYTES + 1 + u8::MAX as usize + MAX_BODY_BYTES;
 
-/// Largest record, in bytes.
 pub(super) const MOST_RECORD_BYTES: usize = HEAD_BYTES + MOST_PAYLOAD_BYTES;
 
-/// The record of `sample`; `None` when it is larger than any message may be.
+/// Encodes `sample` as a record; `None` if it exceeds the size limit of a message.
 pub(super) fn encode(sample: &Sample) -> Option<Vec<u8>> {
     let Message { topic, body, timestamp_ms, trace } = &sample.message;
     let trace = trace.to_string();
@@ -50,7 +50,7 @@ pub(super) fn encode(sample: &Sample) -> Option<Vec<u8>> {
     Some(record)
 }
 
-/// The sample of a whole record; `None` when it is damaged.
+/// Decodes a complete record; `None` if it is damaged.
 pub(super) fn decode(record: &[u8]) -> Option<Sample> {
     let (length, rest) = record.split_first_chunk::<4>()?;
     let (expected, payload) = rest.split_first_chunk::<4>()?;
@@ -83,11 +83,11 @@ fn checksum(length: [u8; 4], payload: &[u8]) -> u32 {
 /// Where a sample is on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Location {
-    /// Number of its segment; older ones have lower numbers.
+    /// The number of the segment. Older segments have lower numbers.
     pub(crate) segment: u64,
-    /// Where its record begins in the segment.
+    /// The offset of the record in the segment.
     pub(super) offset: u32,
-    /// Length of its record, head included.
+    /// The length of the record, including its length and checksum fields.
     pub(super) bytes: u32,
 }
 
@@ -95,23 +95,23 @@ pub(crate) struct Location {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct StoredSample {
     pub(crate) location: Location,
-    /// The number of dropped samples it reports.
+    /// The number of dropped samples that this sample reports.
     pub(crate) dropped: u64,
 }
 
-/// What the bytes of a segment hold.
+/// The result of reading a segment.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Contents {
     /// The intact samples, in order.
     pub(super) samples: Vec<StoredSample>,
-    /// Records with a wrong checksum.
+    /// The number of records with a wrong checksum.
     pub(super) damaged: u64,
-    /// Where the last record ends. Bytes behind it are a torn write.
+    /// The offset at which the last record ends. Any bytes after it are a torn write.
     pub(super) end: usize,
 }
 
-/// Reads segment `segment`. It stops at an impossible length, as the next record could begin
-/// anywhere behind it.
+/// Reads the records in `bytes`, the segment with the number `segment`. Stops at an impossible
+/// length, because the next record could then begin anywhere.
 pub(super) fn read(segment: u64, bytes: &[u8]) -> Contents {
     let mut contents = Contents::default();
     if !bytes.starts_with(MAGIC) {

@@ -219,10 +219,10 @@ fn the_first_sync_is_due_at_once_and_the_next_after_five_seconds() {
 #[derive(Debug, Clone, Copy)]
 enum Event {
     Append,
-    /// Of the needed samples, this one is confirmed.
+    /// The unconfirmed sample with this index is confirmed.
     Release(usize),
     Reopen,
-    /// The process ends in the middle of a write: this many bytes of a record are there.
+    /// The process dies in the middle of a write, after this many bytes of a record.
     TornWrite(usize),
 }
 

@@ -1,4 +1,4 @@
-//! Written data that the kernel has and the disk may not have yet.
+//! Tracks the data that the spool has written but not yet synced to disk, and performs the sync.
 
 use std::fs::File;
 use std::io;
@@ -9,40 +9,40 @@ use tokio::time::Instant;
 
 use super::folder;
 
-/// Least time between two syncs.
+/// The minimum time between two syncs.
 pub(super) const SYNC_PERIOD: Duration = Duration::from_secs(5);
 
-/// Most full segments that wait for a sync. When a disk is that slow, the kernel syncs the others
-/// itself, within half a minute.
+/// The maximum number of full segments that wait for a sync. If a disk is slower than that, the
+/// kernel writes back the others by itself within half a minute.
 const MOST_FULL: usize = 16;
 
-/// What the next sync must force to the disk, and when.
+/// The files that the next sync must cover, and the time of the last sync.
 #[derive(Debug, Default)]
 pub(super) struct Unsynced {
-    /// Full segments.
+    /// The full segments with unsynced records.
     full: Vec<File>,
-    /// The open segment has new records.
+    /// Whether the open segment has unsynced records.
     pub(super) open: bool,
-    /// The folder has a new file.
+    /// Whether a file was created in the directory.
     pub(super) folder: bool,
     last: Option<Instant>,
 }
 
 impl Unsynced {
-    /// `file` was the open segment and is full now.
+    /// Takes over `file`, the formerly open segment, which is now full.
     pub(super) fn close(&mut self, file: File) {
         if std::mem::take(&mut self.open) && self.full.len() < MOST_FULL {
             self.full.push(file);
         }
     }
 
-    /// When the next sync is due; `None` when the disk has everything.
+    /// When the next sync is due; `None` if everything is synced.
     pub(super) fn due_at(&self, now: Instant) -> Option<Instant> {
         let any = self.open || !self.full.is_empty();
         any.then(|| self.last.map_or(now, |last| last + SYNC_PERIOD))
     }
 
-    /// The sync of everything written so far, the open segment included.
+    /// Prepares a sync of everything written so far, including the open segment.
     pub(super) fn begin(
         &mut self,
         folder: &Path,
@@ -58,7 +58,7 @@ impl Unsynced {
     }
 }
 
-/// Forces files to the disk, which may block for long.
+/// Syncs files to disk, which can block for a long time.
 #[derive(Debug, Default)]
 pub(crate) struct SyncTask {
     pub(super) files: Vec<File>,
@@ -66,7 +66,7 @@ pub(crate) struct SyncTask {
 }
 
 impl SyncTask {
-    /// Blocks until the disk has everything.
+    /// Blocks until all data is on disk.
     pub(crate) fn run(self) -> io::Result<()> {
         self.files.iter().try_for_each(File::sync_data)?;
         self.folder.as_deref().map_or(Ok(()), folder::sync)

@@ -1,4 +1,5 @@
-//! What the name and the bytes of a file mean. No I/O, no clock.
+//! Derives a list from the name and the bytes of a script's file. This module does no I/O and reads
+//! no clock.
 
 use std::time::Duration;
 
@@ -8,13 +9,13 @@ use resources_core::text::{decode, parse_duration};
 use super::{json, lines};
 use crate::exposition::{Parser, Reading};
 
-/// How often a script runs that does not say so.
+/// The period of a script whose file does not state one.
 const DEFAULT_PERIOD: &str = "1h";
 
-/// Longest time until the list of an unchanged file is sent again, for readers that begin later.
+/// The list of an unchanged file is sent at least this often, for hub services that start later.
 pub(super) const RESEND: Duration = Duration::from_secs(60);
 
-/// Parts of the names that editors, package managers and scripts give to files on their way.
+/// The extensions that editors, package managers and scripts give to temporary files.
 const TEMPORARY: &str = "tmp temp new old bak orig part swp lock";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,7 +49,7 @@ pub(super) fn is_skipped(name: &str) -> bool {
             && before.split('.').skip(1).any(|it| Format::of(it).is_some()))
 }
 
-/// The kind of the list in the file `name`, and its format.
+/// Derives the kind of the list and the format from the file's `name`.
 pub(super) fn kind_and_format(name: &str) -> Result<(&str, Format), String> {
     let parts = name.rsplit_once('.').and_then(|(kind, end)| Some((kind, Format::of(end)?)));
     let (kind, format) =
@@ -57,24 +58,25 @@ pub(super) fn kind_and_format(name: &str) -> Result<(&str, Format), String> {
     Ok((kind, format))
 }
 
-/// A whole and valid file.
+/// The content of a complete and valid file.
 #[derive(Debug)]
 pub(crate) struct Content {
-    /// The rates in it are unknown.
+    /// The file's list. Rates are still unknown, as they need the previous content.
     pub(crate) list: List,
-    /// How often its script runs.
+    /// How often the script runs.
     pub(super) period: Duration,
-    /// The same as it is written.
+    /// The period as the file states it.
     pub(super) period_text: String,
-    /// Of a file in the format of Prometheus.
+    /// The raw series, if the file is in the Prometheus format.
     pub(super) series: Option<Reading>,
 }
 
 impl Content {
-    /// The error has the cause and the remedy.
+    /// Parses a file. An error has the cause and the remedy.
     pub(crate) fn parse(kind: &str, format: Format, bytes: Vec<u8>) -> Result<Self, String> {
-        // A script that failed, or found the disk full, leaves an empty file. But so do
-        // scripts for node_exporter that have nothing to report.
+        // A script that fails, or finds the disk full, leaves an empty file. For the Prometheus
+        // format that is not an error, as node_exporter scripts also leave one when they have
+        // nothing to report.
         let is_empty = bytes.trim_ascii().is_empty();
         if is_empty && format != Format::Prometheus {
             return Err(
@@ -101,7 +103,7 @@ impl Content {
                 series.insert(parser.finish()).fill(&mut list, None);
             }
             list.title = comments(&text, "title").next().map(Into::into);
-            // Other comments may begin with this word, too.
+            // Ordinary comments may also begin with "every", so require a digit after it.
             let is_period = |text: &&str| text.starts_with(|c: char| c.is_ascii_digit());
             comments(&text, "every").find(is_period).map(str::to_owned)
         };

@@ -1,4 +1,5 @@
-//! One file over time: which of its readings is shown, and when that is stale.
+//! Tracks one script's file over time: which of its readings is reported, and when that becomes
+//! stale. A reading that may be a partial write is held back for a grace period.
 
 use std::fs::Metadata;
 use std::io;
@@ -11,34 +12,34 @@ use super::content::{Content, Format, RESEND};
 use crate::exposition::Reading;
 use crate::regular_file::{modified_ms, read};
 
-/// Largest file, in bytes. A measure can carry no more.
+/// The size limit of a file. A measure cannot carry more.
 const MOST_BYTES: u64 = 256 * 1024;
 
-/// How long a file may be wrong, lack items or be missing before that counts: a script may be
-/// between two of its writes.
+/// How long a file may be invalid, lack items or be missing before that is reported. A script may
+/// be between two of its writes.
 pub(super) const GRACE_MS: u64 = 5_000;
 
-/// The same for a new file while its script holds it open.
+/// The grace period for a new file while its script still has it open.
 const FIRST_RUN_MS: u64 = 3_600_000;
 
-/// Two writes that are closer belong to one run of a script, and give no rate.
+/// Two writes that are closer than this belong to one run of a script, and give no rate.
 const SHORTEST_RUN_MS: u64 = 500;
 
-/// What last happened to a file.
+/// The last event for a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has events"))]
 pub(super) enum Change {
-    /// A program writes it, and has not closed it.
+    /// A program is writing the file, and has not closed it.
     Opened,
-    /// Closed or removed.
+    /// The file was closed or removed.
     Closed,
-    /// Another file was renamed to it, so it is whole.
+    /// Another file was renamed to this name, so the content is complete.
     Replaced,
-    /// It has another time, owner or mode.
+    /// The file's time, owner or mode has changed.
     Touched,
 }
 
-/// What a listing of the folder found under a name.
+/// The result of reading the file with a given name.
 #[derive(Debug)]
 #[expect(clippy::large_enum_variant, reason = "nearly every file has content")]
 pub(super) enum Found {
@@ -46,7 +47,7 @@ pub(super) enum Found {
         content: Content,
         written_ms: u64,
     },
-    /// The cause and the remedy.
+    /// The file is unusable. `reason` has the cause and the remedy.
     Wrong {
         reason: String,
         written_ms: u64,
@@ -54,16 +55,17 @@ pub(super) enum Found {
     Nothing,
 }
 
-/// A file whose name gives a kind of list.
+/// The state of one file in the scripts' directory.
 #[derive(Debug)]
 pub(super) struct File {
     shown: Found,
-    /// A newer reading that may be half a file, and since when the readings are such.
+    /// A newer reading that may be a partial write, and since when the readings have looked like
+    /// that.
     doubted: Option<(Found, u64)>,
-    /// The series of the run before the one that is shown, and their time.
+    /// The series from the run before the reported one, and their time. Rates need them.
     before: Option<(Reading, u64)>,
     last_change: Change,
-    /// Time and size at the last reading; `None` after an event.
+    /// The modification time and size at the last reading; `None` after an event.
     stamp: Option<(u64, u64)>,
 }
 
@@ -109,7 +111,7 @@ impl File {
         self.offer(found, now_ms);
     }
 
-    /// Takes a reading in place of [`refresh`](Self::refresh).
+    /// Takes a reading that the caller has made, instead of calling [`refresh`](Self::refresh).
     pub(super) fn set(&mut self, found: Found, now_ms: u64) {
         self.note(Change::Closed);
         self.offer(found, now_ms);
@@ -134,8 +136,8 @@ impl File {
         }
     }
 
-    /// Shows a doubted reading once it has lasted for `grace_ms`. While a slow script holds the file
-    /// open, the reading before it stays until it is stale.
+    /// Reports an unconfirmed reading once it has lasted for `grace_ms`. While a slow script has
+    /// the file open, the previous reading stays until it is stale.
     pub(super) fn settle(&mut self, now_ms: u64, mut grace_ms: u64) {
         let Some((found, mut since_ms)) = self.doubted.take() else { return };
         if self.last_change == Change::Opened {
@@ -180,7 +182,7 @@ impl File {
         matches!((&self.shown, &self.doubted), (Found::Nothing, None))
     }
 
-    /// The shown list, or why it is unknown. `None` while nothing is shown.
+    /// The list to report, or the reason why it is unknown; `None` if there is nothing to report.
     pub(super) fn content(&self, now_ms: u64) -> Option<Result<&List, String>> {
         match &self.shown {
             Found::Content { content, written_ms } => {
@@ -200,7 +202,7 @@ impl File {
         }
     }
 
-    /// The list of `kind` while it is unknown. A stale one keeps its title.
+    /// Builds the list of `kind` with the error `reason`. A stale list keeps its title.
     pub(super) fn unknown_list(&self, kind: &str, reason: &str) -> List {
         let mut list = List::new(kind, RESEND.as_millis() as u64);
         if let Found::Content { content, .. } = &self.shown {
@@ -210,7 +212,8 @@ impl File {
     }
 }
 
-/// Why a file or the folder cannot be read; `mode` is the one that would let the tracker read it.
+/// Explains why a file or the directory cannot be read. `mode` is the `chmod` mode that would fix
+/// it.
 pub(super) fn unreadable(error: &io::Error, mode: &str) -> String {
     match error.kind() {
         io::ErrorKind::PermissionDenied => {

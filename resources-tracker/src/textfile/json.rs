@@ -1,4 +1,5 @@
-//! A list as JSON. It is the list of a measure, with less to write and with typing mistakes refused.
+//! Parses a script's `.json` file. The format is that of a list in a measure, but most fields are
+//! optional, and unknown fields are rejected to catch typos.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ struct Written {
     kind: Option<String>,
     title: Option<String>,
     item_title: Option<Box<str>>,
-    /// Such as `5m`.
+    /// The script's period, such as `5m`.
     every: Option<String>,
     every_ms: Option<u64>,
     #[serde(default)]
@@ -48,7 +49,7 @@ struct WrittenItem {
     facts: BTreeMap<String, String>,
 }
 
-/// Fills `list` from `text`. Returns the period of the script, as it is written.
+/// Fills `list` from `text`. Returns the script's period as the file states it.
 pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String> {
     let written: Written = parse_object(text.as_bytes()).map_err(|error| match error {
         Rejection::Malformed(reason) if reason.contains("EOF while parsing") => {
@@ -100,8 +101,8 @@ fn item(written: WrittenItem) -> Result<Item, &'static str> {
     Ok(item)
 }
 
-/// The state that `word` is. Unlike a message, a file is never newer than its reader, so an unknown
-/// word is a mistake.
+/// Parses a state. Unlike a message, a file is never from a newer version than its reader, so an
+/// unknown state is an error.
 pub(super) fn state(word: &str) -> Option<ItemState> {
     let states = [ItemState::Ok, ItemState::Warning, ItemState::Failed, ItemState::Unknown];
     states.into_iter().find(|state| state.as_str().eq_ignore_ascii_case(word))

@@ -1,11 +1,12 @@
-//! Lines of `name number [unit]` and `name state [text]`. An item may have one line of each.
+//! Parses a script's `.txt` file, whose lines are `name number [unit]` or `name state [text]`. An
+//! item may have one line of each form.
 
 use resources_core::contract::{Item, List};
 
 use super::json::state;
 use crate::exposition::{known, value_column};
 
-/// Fills `list` from `text`. The error has the number of the line, and nothing of its text.
+/// Fills `list` from `text`. An error has the line's number, but never its text.
 pub(super) fn read(text: &str, list: &mut List) -> Result<(), String> {
     for (i, line) in text.lines().map(str::trim).enumerate() {
         if !line.is_empty() && !line.starts_with('#') {
@@ -31,7 +32,7 @@ fn add(line: &str, list: &mut List) -> Result<(), &'static str> {
         item.text = Item::new(name).with_text(rest).text.filter(|text| !text.is_empty());
         item.state.replace(state).is_some()
     } else {
-        // As `df` prints it.
+        // Accept `42%` without a space, as `df` prints it.
         let percentage = word.strip_suffix('%').filter(|_| rest.is_empty());
         let (number, unit) = percentage.map_or((word, rest), |number| (number, "%"));
         let number = number.parse().map_err(
@@ -50,7 +51,7 @@ fn add(line: &str, list: &mut List) -> Result<(), &'static str> {
     if is_repeated {
         return Err("repeats a name; replace the file with `>`, and do not append with `>>`");
     }
-    // Bounds the search above. The worst items stay.
+    // Trim the list early to bound the search above. The items in the worst states are kept.
     if list.items.len() >= 2 * List::MOST_ITEMS {
         list.keep_items(List::MOST_ITEMS);
     }

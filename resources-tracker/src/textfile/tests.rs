@@ -5,7 +5,8 @@ use tempfile::TempDir;
 
 use super::*;
 
-/// A folder and its source, with a clock that the test moves. Without a runtime there are no events.
+/// A directory and its source, with a simulated clock. There are no inotify events without a
+/// runtime.
 struct Folder {
     folder: TempDir,
     source: Textfiles,
@@ -181,7 +182,7 @@ fn files_that_can_have_no_list_are_named_with_a_remedy() {
 #[test]
 fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
     let mut folder = Folder::new();
-    // Without `service`, `textfile` and `invalid`.
+    // The kinds `service`, `textfile` and `invalid` take three slots.
     let room = List::MOST - 3;
     (0..room).for_each(|n| folder.write(&format!("b{n}.txt"), "a 1\n"));
     folder.after(0);
@@ -221,7 +222,7 @@ fn links_and_pipes_are_named_and_not_read() {
     assert_has(&lists, "pipe: FOLDER/pipe.txt: it is not a regular file");
     assert!(!lists.concat().contains("secret"));
 
-    // The same when they replace a regular file between its listing and its opening.
+    // They are also rejected if they replace a regular file between listing and opening it.
     let regular = folder.path(".password").metadata().unwrap();
     for name in ["link.txt", "pipe.txt"] {
         assert!(crate::regular_file::read(&folder.path(name), &regular, 1024).is_err(), "{name}");
@@ -248,13 +249,13 @@ async fn only_events_make_an_absent_or_empty_folder_due() {
     let path = root.path().join("a/b");
     let mut source = Textfiles::new(path.clone(), Vec::new());
     assert_has(&next(&mut source, now_ms).await, "it does not exist");
-    // The instances of inotify of this user may all be in use.
+    // All inotify instances of this user may be in use.
     if !source.is_watched {
         return resources_core::test_support::skip("no inotify");
     }
     fs::create_dir_all(&path).unwrap();
     assert!(next(&mut source, now_ms).await.is_empty());
-    // The end of the watch above the folder is an event.
+    // Removing the watch on the parent directory is an event too.
     next(&mut source, now_ms).await;
     fs::write(path.join("queue.tmp"), "a 1\n").unwrap();
     tokio::task::yield_now().await;

@@ -1,7 +1,7 @@
-//! The events of the folder, from inotify.
+//! Watches the scripts' directory with inotify.
 //!
-//! The watcher of resources-core would cost every tracker a thread. Here the runtime notes that events
-//! wait, so asking for them takes no system call while there are none.
+//! The file watcher in `resources-core` would cost every tracker a thread. Here the tokio runtime
+//! tracks whether events are pending, so polling takes no system call while there are none.
 
 use std::io;
 use std::mem::MaybeUninit;
@@ -13,18 +13,18 @@ use tokio::io::{Interest, unix::AsyncFd};
 
 use super::file::Change;
 
-/// Most events that one call takes. The kernel holds the others, or reports that it lost some.
+/// The maximum number of events per call. The kernel queues the rest, or reports an overflow.
 const MOST_EVENTS: usize = 1024;
 
 #[derive(Debug)]
 pub(super) struct Watch {
     file: AsyncFd<OwnedFd>,
-    /// The watch, and whether it is one of the folder itself.
+    /// The watch descriptor, and whether it watches the directory itself rather than an ancestor.
     watched: Option<(i32, bool)>,
 }
 
 impl Watch {
-    /// `None` without a runtime, or when the user has no instance of inotify left.
+    /// Returns `None` outside a tokio runtime, or if the user has no inotify instance left.
     #[expect(deprecated, reason = "sound for an `OwnedFd`, and the replacement is `unsafe`")]
     pub(super) fn new() -> Option<Self> {
         tokio::runtime::Handle::try_current().ok()?;
@@ -32,7 +32,7 @@ impl Watch {
         Some(Self { file: AsyncFd::with_interest(file, Interest::READABLE).ok()?, watched: None })
     }
 
-    /// Watches `folder`, or while that is absent the nearest folder above it. Call this before each
+    /// Watches `dir`, or its nearest existing ancestor while it is missing. Call this before each
     /// listing, as the path may lead elsewhere by then. Returns whether changes will be noticed.
     pub(super) fn renew(&mut self, folder: &Path) -> bool {
         let ends = WatchFlags::ONLYDIR | WatchFlags::MOVE_SELF | WatchFlags::DELETE_SELF;
@@ -54,15 +54,17 @@ impl Watch {
             break;
         }
         if let Some((old, _)) = before.filter(|_| before != self.watched) {
-            // The kernel has removed the watch of a deleted folder.
+            // This fails if the directory was deleted, as the kernel has then removed the watch
+            // itself.
             inotify::remove_watch(&self.file, old).ok();
         }
-        // The next folder appeared before the watch began, or is a link that leads nowhere yet.
+        // Changes may be missed if the missing child appeared before the watch began, or is a
+        // dangling link.
         self.watched.is_some() && below.is_none_or(|path| path.symlink_metadata().is_err())
     }
 
-    /// Passes each change to `note` with the name of its file, or without one if any file may have
-    /// changed. Never waits.
+    /// Passes each change to `on_change`, with the file's name, or with `None` if any file may have
+    /// changed. Never blocks.
     pub(super) fn take(&self, note: &mut dyn FnMut(Option<&str>, Change)) {
         let mut buffer = [MaybeUninit::uninit(); 1024];
         let read = self.file.try_io(Interest::READABLE, |file| {

@@ -1,4 +1,4 @@
-//! The service's log: a file of limited size, and the one before it.
+//! Writes the Windows service's log to a file of limited size, and keeps one rotated file.
 
 use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader, Read, Write as _};
@@ -22,7 +22,7 @@ impl LogFile {
     /// Errors are ignored, as a full disk must not stop the tracker.
     pub(super) fn append(&self, line: &[u8]) {
         let is_full = self.0.metadata().is_ok_and(|file| file.len() >= MAX_FILE_BYTES);
-        // Windows does not rename a file that a viewer has open.
+        // Windows cannot rename a file that a viewer has open, so fall back to truncating it.
         if is_full
             && fs::rename(&self.0, self.0.with_extension("old.log")).is_err()
             && File::create(&self.0).is_err()

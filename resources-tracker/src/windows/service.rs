@@ -1,4 +1,4 @@
-//! Reports to the service control manager, and runs the process that samples.
+//! Reports to the Windows service control manager, and supervises the child process that samples.
 
 use std::ffi::OsString;
 use std::io;
@@ -38,7 +38,7 @@ pub fn run_service() -> Result<(), Failure> {
     })
 }
 
-/// Cancels `stop` when the service closes the input of this process, or ends.
+/// Cancels `stop` when the service closes this process's standard input, or exits.
 pub fn stop_with_service(stop: CancellationToken) {
     std::thread::spawn(move || {
         io::copy(&mut io::stdin(), &mut io::sink()).ok();

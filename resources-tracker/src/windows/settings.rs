@@ -1,5 +1,5 @@
-//! The service's settings, from the directory of its program. Below `Program Files` only
-//! administrators can create one, unlike below `ProgramData`.
+//! Reads the Windows service's settings from the program's directory. Only administrators can
+//! create directories below `Program Files`, unlike below `ProgramData`.
 
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -10,7 +10,7 @@ use resources_core::service::read_text;
 /// The only directory that the service can write to.
 pub(super) const DATA: &str = "data";
 
-/// The environment variables of the tracker. Of two with the same name, the later one counts.
+/// The environment variables for the tracker. If a name occurs twice, the later value wins.
 pub(super) fn variables(directory: &Path) -> Result<Vec<(String, OsString)>, String> {
     let mut variables = vec![
         ("RESOURCES_BROKER_URL_FILE".to_owned(), directory.join("tracker-broker-url").into()),
@@ -27,7 +27,7 @@ pub(super) fn variables(directory: &Path) -> Result<Vec<(String, OsString)>, Str
             if line.is_empty() || line.starts_with(['#', ';']) {
                 continue;
             }
-            // The line is not quoted, as it may have a password.
+            // The error does not quote the line, as it may contain a password.
             let (name, value) = assignment(line).ok_or_else(|| {
                 format!("line {number} of {} is not NAME=VALUE; correct it", path.display())
             })?;
@@ -37,7 +37,8 @@ pub(super) fn variables(directory: &Path) -> Result<Vec<(String, OsString)>, Str
     Ok(variables)
 }
 
-/// Quotes around the value are optional, and a backslash is an ordinary character.
+/// Parses `NAME=VALUE`. Quotes around the value are optional, and a backslash is an ordinary
+/// character.
 fn assignment(line: &str) -> Option<(&str, &str)> {
     let (name, value) = line.split_once('=').map(|(name, value)| (name.trim(), value.trim()))?;
     let unquoted = |quote| value.strip_prefix(quote)?.strip_suffix(quote);

@@ -1,4 +1,4 @@
-//! The tracker as a library over a bus, and as a program.
+//! Tests the tracker as a library over a bus, and as a program.
 #![expect(clippy::unwrap_used, reason = "a failed step ends the test")]
 
 mod over_the_bus;

@@ -1,4 +1,4 @@
-//! Measures in the queue `resources.measures`.
+//! Tests that a tracker's measures arrive in the queue `resources.measures`, also across outages.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU16;
@@ -65,7 +65,7 @@ async fn measures_arrive_in_order(bus: Bus) {
         assert!(delivery.trace.is_some());
         assert_eq!(measure.host.as_str(), "web-1.eu");
         assert_eq!(measure.interval_ms, Some(100));
-        // The time need not be on the grid: a busy machine may sample late.
+        // The time need not be on the grid, as a busy host may sample late.
         assert!(measure.timestamp_ms > last_ms, "one after another");
         last_ms = measure.timestamp_ms;
         assert!(measure.system.is_some() || measure.sequence != Some(0));
@@ -124,7 +124,7 @@ async fn with_send_every_the_start_and_the_stop_go_at_once_and_no_sample_is_miss
     let tracker = tokio::spawn(resources_tracker::run(settings, bus.clone(), stop.clone()));
     let mut samples = samples_of(&next(&mut measures).await.0);
     assert_eq!(samples.len(), 1);
-    // How many wait depends on how busy this machine is.
+    // How many samples are deferred depends on how busy this host is.
     while samples.last().is_some_and(|sample| !sample.stopping) {
         samples.extend(samples_of(&next(&mut measures).await.0));
         if samples.len() > 6 {
@@ -193,7 +193,8 @@ async fn a_broker_that_was_away_has_every_sample() {
     let settings = settings("--host me --interval 100ms --replay-rate 25");
     let tracker = tokio::spawn(resources_tracker::run(settings, bus.clone(), stop.clone()));
 
-    // Samples taken before the outage are in the queue, those of the outage wait in the tracker.
+    // Samples from before the outage are in the queue, and those from the outage wait in the
+    // tracker.
     let reader = open_bus(shared_broker(), &exchange);
     let everything = Source::Patterns(vec![Pattern::new("#").unwrap()]);
     let mut received = reader.subscribe(everything, PREFETCH);
@@ -203,7 +204,7 @@ async fn a_broker_that_was_away_has_every_sample() {
     proxy.set(Mode::Cut);
     let mut link = bus.link();
     in_time("the link is down", link.wait_for(|link| !link.state.is_up())).await.unwrap();
-    // The outage is a time, in which twenty samples are taken.
+    // Wait for a fixed time, because the outage must last for twenty samples.
     tokio::time::sleep(Duration::from_secs(2)).await;
     proxy.set(Mode::Pass);
 
@@ -218,7 +219,7 @@ async fn a_broker_that_was_away_has_every_sample() {
         let sequence = measure.sequence.unwrap();
         if measure.timestamp_ms > came_back_ms {
             let late_ms = now_ms().saturating_sub(measure.timestamp_ms);
-            // Only a busy machine may delay it.
+            // Only a busy host may delay a live sample.
             assert!(late_ms < 15_000, "a live sample waited for {late_ms} ms");
         }
         sequences.extend(samples_of(&delivery).iter().filter_map(|sample| sample.sequence));

@@ -1,4 +1,4 @@
-//! The program: its output and exit codes.
+//! Tests the program's output and exit codes.
 
 use std::io::{BufRead as _, BufReader};
 use std::num::NonZeroU16;
@@ -64,7 +64,7 @@ fn sysinfo_is_selected_by_flag_or_variable() {
         let output = run(&mut command);
         assert!(output.status.success(), "{output:?}");
         let measure = Measure::decode("me.measure", &output.stdout, 0).unwrap();
-        // Only the native reader knows the cache and the modes of the CPU.
+        // Only the native backend reports the cache and the CPU modes.
         assert_eq!(measure.memory.unwrap().cached_bytes, None);
         assert_eq!(measure.cpu_modes_percentage, None);
     }
@@ -203,7 +203,8 @@ fn lines_for_the_journal_have_a_priority_and_no_time() {
     assert!(log("--interval x", true).starts_with("<3>resources-tracker: "));
 }
 
-/// The unit is the tracker's sandbox, and the fault in an LXC container shows only there.
+/// The systemd unit is the tracker's sandbox. A wrong setting in it would show only in an LXC
+/// container.
 #[test]
 fn the_unit_has_a_static_user_and_mounts_no_new_proc() {
     let unit = include_str!("../../../deploy/resources-tracker.service");

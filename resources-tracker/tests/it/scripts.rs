@@ -1,4 +1,4 @@
-//! Files of scripts and exporters, in the measures of a running tracker.
+//! Tests that script files and exporters reach the measures of a running tracker.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;

@@ -1,4 +1,4 @@
-//! Samples that survive the program that took them.
+//! Tests that spooled samples survive the tracker process that took them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead as _, BufReader};
@@ -34,7 +34,8 @@ impl Tracker {
         Self(command.spawn().unwrap())
     }
 
-    /// A tracker whose files cannot grow beyond `blocks` of 512 bytes, and the lines of its log.
+    /// Starts a tracker whose files cannot grow beyond `blocks` of 512 bytes. Also returns its log
+    /// lines.
     fn start_on_a_full_disk(
         url: &str,
         exchange: &str,
@@ -58,7 +59,7 @@ impl Tracker {
         (Self(child), lines)
     }
 
-    /// Ends it as `kill -9` does.
+    /// Kills the tracker as `kill -9` does.
     fn kill_at_once(mut self) {
         self.0.kill().unwrap();
         self.0.wait().unwrap();
@@ -71,7 +72,7 @@ impl Tracker {
 }
 
 impl Drop for Tracker {
-    /// Ends the tracker of a failed test too.
+    /// Ends the tracker even if the test fails.
     fn drop(&mut self) {
         self.0.kill().ok();
         self.0.wait().ok();
@@ -87,7 +88,7 @@ fn on_disk(folder: &Path) -> usize {
         .sum()
 }
 
-/// The samples received of one run.
+/// The samples that were received from one run of the tracker.
 #[derive(Default)]
 struct Run {
     sequences: BTreeSet<u64>,
@@ -101,12 +102,12 @@ impl Run {
     }
 }
 
-/// Receives measures up to the one of host `end`.
+/// Receives measures until the marker from the host `end` arrives.
 async fn receive_all(measures: &mut Subscription, runs: &mut BTreeMap<Box<str>, Run>) {
     while receive(measures, runs).await {}
 }
 
-/// Receives one measure; `false` when it is the one of host `end`.
+/// Receives one measure. Returns `false` if it is the marker from the host `end`.
 async fn receive(measures: &mut Subscription, runs: &mut BTreeMap<Box<str>, Run>) -> bool {
     let delivery = in_time("a measure arrives", measures.next()).await.unwrap();
     measures.acknowledge_through(delivery.receipt).await;
@@ -120,7 +121,7 @@ async fn receive(measures: &mut Subscription, runs: &mut BTreeMap<Box<str>, Run>
     true
 }
 
-/// The measure that is published last.
+/// The marker that is published after all other measures.
 fn end() -> Message {
     let measure = Measure::new(HostName::new("end").unwrap(), 1, 1.0);
     let topic = Topic::new("end.measure").unwrap();
@@ -149,7 +150,7 @@ async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
 
     proxy.set(Mode::Pass);
     let mut runs = BTreeMap::new();
-    // This one is killed during the replay.
+    // This tracker is killed during the replay.
     let tracker = Tracker::start(&url, &exchange, folder.path(), 10);
     while runs.len() < 3 || runs.values().map(|run: &Run| run.sequences.len()).sum::<usize>() < 20 {
         receive(&mut measures, &mut runs).await;
@@ -187,7 +188,7 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
     assert!(in_time("the queue is there", measures.ready()).await);
     proxy.set(Mode::Cut);
 
-    // One disk has no room at all, the other has room for some samples and a part of the next.
+    // One disk has no space at all. The other has space for a few samples and part of the next.
     let folders = [TempDir::new().unwrap(), TempDir::new().unwrap()];
     let trackers = [(1, &folders[0]), (20, &folders[1])].map(|(blocks, folder)| {
         Tracker::start_on_a_full_disk(&url, &exchange, folder.path(), blocks)

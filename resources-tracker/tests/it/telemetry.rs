@@ -1,4 +1,4 @@
-//! Metrics and traces of the program, which are off by default.
+//! Tests the program's metrics and traces, which are off by default.
 #![cfg(unix)]
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
@@ -87,7 +87,7 @@ fn no_port_is_opened_by_default() {
     stop(child, log);
 }
 
-/// Every listening TCP socket of this machine, as named in `/proc/<pid>/fd`.
+/// Every listening TCP socket on this host, as named in `/proc/<pid>/fd`.
 #[cfg(target_os = "linux")]
 fn listening_sockets() -> Vec<String> {
     let tables = ["/proc/net/tcp", "/proc/net/tcp6"];
@@ -101,7 +101,7 @@ fn listening_sockets() -> Vec<String> {
 #[test]
 fn an_unreachable_collector_is_one_warning_and_delays_nothing() {
     let line = format!("{LINE} --otlp-endpoint http://127.0.0.1:1 --otlp-sampling-ratio 1");
-    // A batch every 50 ms, so that many are lost.
+    // Export a batch every 50 ms, so that many are lost.
     let (child, mut log) = start(tracker(&line).env("OTEL_BSP_SCHEDULE_DELAY", "50"));
     let warning = line_with(&mut log, "does not accept them");
     assert!(warning.contains("http://127.0.0.1:1/v1/traces"), "{warning}");

@@ -1,4 +1,4 @@
-//! The month's traffic across runs of the tracker.
+//! Tests that the month's traffic count survives a restart of the tracker.
 
 use std::num::NonZeroU16;
 

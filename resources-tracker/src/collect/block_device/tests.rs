@@ -2,7 +2,8 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// A server with partitions, a volume and an array on them, images, and a disk that is not used.
+/// A server with partitions, an LVM volume and a RAID array on them, loop devices, and an unused
+/// disk.
 const SERVER: &str = "\
    7       0 loop0 14 0 34 0 0 0 0 0 0 4 0 0 0 0 0 0 0
  259       0 nvme0n1 1000 5 80000 900 2000 7 160000 4000 0 5000 4900 0 0 0 0 3 1
@@ -25,7 +26,7 @@ fn names(text: &str) -> Vec<String> {
 #[test]
 fn disks_are_listed_without_their_partitions_and_what_is_built_on_them() {
     assert_eq!(names(SERVER), ["nvme0n1", "nvme1n1", "sda", "sdaa"]);
-    // As some virtual machines have it.
+    // Some virtual machines have partitions but no disk.
     assert_eq!(
         names("202 1 xvda1 1 0 8 1 0 0 0 0 0 1 1\n202 2 xvda2 1 0 8 1 0 0 0 0 0 1 1\n").len(),
         2

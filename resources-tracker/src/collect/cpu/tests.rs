@@ -21,7 +21,7 @@ fn snapshot(text: &str) -> Snapshot {
     parse(text).unwrap()
 }
 
-/// With a second between them.
+/// The usage between two snapshots that are one second apart.
 fn between(before: &Snapshot, now: &Snapshot) -> Option<CpuUse> {
     super::between(before, now, 1_200)
 }
@@ -72,8 +72,8 @@ fn after_a_core_was_removed_one_sample_lists_no_cores() {
 
 #[test]
 fn a_core_that_is_switched_off_and_on_does_not_distort_the_figure() {
-    // Without a core, its idle time counts from the start of the machine, and with it from when it
-    // was switched on.
+    // While a core is offline, the kernel counts its idle time from the boot. While it is online,
+    // the kernel counts from the moment it came online.
     let on = "cpu 200 0 0 300\ncpu0 100 0 0 200\ncpu1 100 0 0 100\n";
     let off = "cpu 250 0 0 900250\ncpu0 150 0 0 250\n";
     let on_again = "cpu 280 0 0 400\ncpu0 170 0 0 330\ncpu1 110 0 0 70\n";
@@ -91,12 +91,13 @@ fn a_decreasing_iowait_does_not_distort_the_figure() {
 #[test]
 fn counters_that_fall_give_no_figure_instead_of_a_full_cpu() {
     let before = parse("cpu 1000 0 500 90000 200 0 0 0\n").unwrap();
-    // The container was restarted, the machine was moved, only idle time fell.
+    // The container was restarted, the virtual machine was migrated, or only the idle time
+    // decreased.
     for after in [
         "cpu 9 0 5 70 0 0 0 0",
         "cpu 1050 0 520 0 300 0 0 0",
         "cpu 1100 0 500 89900 200 0 0 0",
-        // Below 0, in ticks and in nanoseconds.
+        // A counter underflowed, in ticks and in nanoseconds.
         "cpu 1050 0 500 18446744073709551600 200 0 0 0",
         "cpu 1050 0 500 1844674407370 200 0 0 0",
     ] {

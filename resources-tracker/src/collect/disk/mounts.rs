@@ -1,4 +1,5 @@
-//! The table of mounts: selects the disks, each device once.
+//! Parses the kernel's mount table, and selects the mounts that are reported as disks. Each device
+//! is reported once.
 
 use std::collections::HashMap;
 use std::ffi::OsString;
@@ -9,61 +10,62 @@ use std::time::Duration;
 use crate::collect::text;
 use crate::filter::NameFilter;
 
-/// Below this folder an operator mounts disks a second time that the tracker may not reach where
-/// they are. Mounts there give no name.
+/// If the tracker has no permission for a disk's mount point, the operator can bind-mount the disk
+/// below this directory. Such a mount is only used for reading, and never names the disk.
 pub(super) const OPEN_FOLDER: &str = "/run/resources-disks";
 
-/// Longest name of a disk, in bytes. It keeps the message of a host with many disks small.
+/// The maximum length of a disk's name, in bytes. It keeps the messages of a host with many disks
+/// small.
 const LONGEST_NAME: usize = 1024;
 
 /// One line of `/proc/self/mountinfo`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Mount {
     id: u64,
-    /// The mount that it is on.
+    /// The id of the mount that contains this mount point.
     parent: u64,
-    /// `major:minor` of the file system; the same for all its mounts, subvolumes included.
+    /// The filesystem's `major:minor`, which all its mounts share, including subvolumes.
     device: Box<str>,
-    /// The folder of the file system that is mounted.
+    /// The directory within the filesystem that is mounted.
     root: Box<[u8]>,
     mount_point: PathBuf,
     fs_type: Box<str>,
-    /// A device, a share, or any word.
+    /// A device, a network share, or an arbitrary word.
     source: Box<str>,
-    /// Nobody can write to the file system, however it is mounted.
+    /// Whether the filesystem itself is read-only, regardless of the options of this mount.
     is_read_only: bool,
-    /// It is an image, see [`mark_images`].
+    /// Whether the filesystem is a read-only image; see [`mark_images`].
     is_image: bool,
-    /// After this time without access, an automount unmounts what is on it.
+    /// For an automount point: the idle time after which its filesystem is unmounted.
     idle_timeout: Duration,
 }
 
-/// Which side answers when a file system is read.
+/// Whether reading a filesystem can block.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MountKind {
-    /// The kernel, at once.
+    /// The kernel responds immediately.
     Local,
-    /// A server or another process, which may never answer.
+    /// A server or another process has to respond, and may never do so.
     Remote,
 }
 
 /// A disk to read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DiskMount {
-    /// Where it is mounted for this process.
+    /// The mount point as this process sees it.
     pub(super) path: PathBuf,
-    /// Its file system, as there may soon be another one at the same place.
+    /// Identifies the filesystem, as another one may later be mounted at the same path.
     pub(super) device: Box<str>,
-    /// Another place of a local disk, to read it there if `path` is closed to this user.
+    /// A second mount point of a local disk, which is read if this user may not enter `path`.
     pub(super) open_path: Option<PathBuf>,
-    /// Its mount point in a measure.
+    /// The mount point that measures report.
     pub(super) name: Box<str>,
     pub(super) kind: MountKind,
-    /// Shortest time between two readings. Each one keeps an automount from unmounting it.
+    /// The minimum time between two readings, since each reading resets an automount's idle timer.
     pub(super) rest: Duration,
-    /// If it is full, it is an image that another process shows.
+    /// A read-only FUSE mount that is completely full is an image, and is not reported.
     pub(super) is_read_only_fuse: bool,
-    /// Its name in ZFS, which begins with that of its pool.
+    /// The name of its ZFS dataset, which begins with the name of the pool.
     pub(super) dataset: Option<Box<str>>,
 }
 
@@ -72,9 +74,11 @@ pub(super) fn parse(table: &[u8]) -> Vec<Mount> {
     table.split(|byte| *byte == b'\n').filter_map(parse_line).collect()
 }
 
+/// Parses one line, which has this format:
+///
 /// `<id> <parent> <major:minor> <root> <mount point> <options> <tags>… - <type> <source> <options>`
 ///
-/// The last options are those of the file system, the first ones those of this mount of it.
+/// The first options belong to this mount, and the last to the filesystem.
 fn parse_line(line: &[u8]) -> Option<Mount> {
     let mut fields = line.split(|byte| *byte == b' ');
     let id = number(fields.next()?)?;
@@ -103,7 +107,7 @@ fn parse_line(line: &[u8]) -> Option<Mount> {
     })
 }
 
-/// A longer timeout of an automount, in seconds, counts as this.
+/// The idle timeout of an automount is capped at this value.
 const MOST_IDLE_SECONDS: u64 = 24 * 60 * 60;
 
 fn number(field: &[u8]) -> Option<u64> {
@@ -136,9 +140,9 @@ const CONTAINER_FILES: &[&str] =
     &["/dev/termination-log", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
 
 impl Mount {
-    /// `None` when it is no disk.
+    /// Classifies the mount; `None` if it is not a disk.
     fn kind(&self, is_root: bool) -> Option<MountKind> {
-        // A snapshot of ZFS is mounted whenever somebody looks into it, and has no free room.
+        // ZFS mounts a snapshot whenever somebody looks into it, and a snapshot has no free space.
         if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
             return None;
         }
@@ -159,9 +163,9 @@ impl Mount {
             | "fuse" | "fuseblk" | "gfs2" | "glusterfs" | "gpfs" | "lustre" | "ncpfs" | "nfs"
             | "nfs4" | "ocfs2" | "orangefs" | "panfs" | "prl_fs" | "pvfs2" | "smb3" | "smbfs"
             | "vboxsf" | "virtiofs" | "vmhgfs" => Some(MountKind::Remote),
-            // Their source is not named `/dev/…`.
+            // These are on local storage, although their source is not named `/dev/…`.
             "jffs2" | "ubifs" | "yaffs2" | "zfs" => Some(MountKind::Local),
-            // A system writes to its root, whatever that is made of, unless it is an image.
+            // A writable root filesystem can fill up, so it counts regardless of its type.
             "aufs" | "overlay" | "tmpfs" | "unionfs" if is_root && !self.is_read_only => {
                 Some(MountKind::Local)
             }
@@ -177,7 +181,7 @@ impl Mount {
         matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
     }
 
-    /// Its mount point as the host sees it; `None` when the host does not.
+    /// The mount point as the host sees it; `None` if the mount cannot name a disk of the host.
     fn name(&self, host_root: Option<&Path>) -> Option<String> {
         let place = match host_root {
             Some(root) => Path::new("/").join(self.mount_point.strip_prefix(root).ok()?),
@@ -189,16 +193,17 @@ impl Mount {
         has_name.then(|| text(place.as_os_str().as_bytes()).into_owned())
     }
 
-    /// Whether `df` names a device after this mount rather than after `other`, which is before it
-    /// in the table: it does if this one is nearer to the root and not only a folder of the device.
+    /// Whether `df` would name the device after this mount rather than after `other`, which comes
+    /// earlier in the table. It does if this mount point is shorter, unless it mounts a deeper
+    /// subdirectory of the device.
     fn names_before(&self, other: &Self) -> bool {
         let length = |mount: &Self| mount.mount_point.as_os_str().len();
         length(self) < length(other) && self.root.len() <= other.root.len()
     }
 }
 
-/// Marks file systems on a device that nobody can write to: they were made as full as they are. A
-/// disk that was mounted read-only, or is so since an error, is none.
+/// Marks filesystems on read-only devices as images, which are full by design. A disk that was
+/// merely mounted read-only, or became read-only after an error, is not an image.
 pub(super) fn mark_images(mounts: &mut [Mount], sys: &Path) {
     let is_device_read_only = |path: PathBuf| {
         std::fs::read(path.join("ro")).ok().map(|answer| answer.trim_ascii() == b"1")
@@ -206,17 +211,17 @@ pub(super) fn mark_images(mounts: &mut [Mount], sys: &Path) {
     let may_be_image = |mount: &&mut Mount| mount.is_read_only && mount.kind(false).is_some();
     for mount in mounts.iter_mut().filter(may_be_image) {
         let name = mount.source.rsplit('/').next().unwrap_or_default();
-        // Some file systems have a number of their own instead of the device's.
+        // Some filesystems have their own device number, so also look the device up by its name.
         mount.is_image = is_device_read_only(sys.join("dev/block").join(&*mount.device))
             .or_else(|| is_device_read_only(sys.join("class/block").join(name)))
             .unwrap_or(false);
     }
 }
 
-/// Which mount is on which.
+/// An index of the parent and child relations between mounts.
 struct Tree<'a> {
     by_id: HashMap<u64, &'a Mount>,
-    /// By the mount that they are on, and the mount point.
+    /// The mounts by the id of their parent and their mount point.
     by_place: HashMap<(u64, &'a Path), &'a Mount>,
 }
 
@@ -229,7 +234,7 @@ impl<'a> Tree<'a> {
         }
     }
 
-    /// `mount`, the one that it is on, and so on down to the root.
+    /// Yields `mount`, its parent, and so on up to the root mount.
     fn down_from(&self, mount: &'a Mount) -> impl Iterator<Item = &'a Mount> {
         let below = move |mount: &&'a Mount| {
             self.by_id.get(&mount.parent).copied().filter(|below| below.id != mount.id)
@@ -237,7 +242,8 @@ impl<'a> Tree<'a> {
         std::iter::successors(Some(mount), below).take(self.by_id.len())
     }
 
-    /// Whether its mount point leads to `mount`: nothing is mounted over it or a folder above it.
+    /// Whether the mount point still leads to `mount`, because nothing is mounted over it or over
+    /// one of its parent directories.
     fn is_visible(&self, mount: &'a Mount) -> bool {
         let on_top = self.by_place.get(&(mount.id, mount.mount_point.as_path()));
         let is_covered = |mount: &'a Mount| {
@@ -248,8 +254,9 @@ impl<'a> Tree<'a> {
     }
 }
 
-/// The disks that `filter` admits, by name: each device once, under the name that `df` gives it.
-/// With `host_root` only those mounted there, named as the host names them.
+/// Selects the disks that `filter` admits, sorted by name. Each device appears once, under the name
+/// that `df` gives it. With `host_root`, only the mounts below it count, and they get the host's
+/// names.
 pub(super) fn select(
     mounts: &[Mount],
     host_root: Option<&Path>,
@@ -264,8 +271,8 @@ pub(super) fn select(
         if !tree.is_visible(mount) {
             continue;
         }
-        // A path through a remote mount hangs with it, and one through an automount may have to wait
-        // until that has mounted the disk.
+        // A path through a remote mount hangs when that mount hangs. A path through an automount
+        // may have to wait until the disk is mounted.
         let may_wait = |mount: &Mount| {
             &*mount.fs_type == "autofs" || mount.kind(false) == Some(MountKind::Remote)
         };
@@ -278,7 +285,8 @@ pub(super) fn select(
             }
             continue;
         };
-        // A bind-mounted file or socket is no disk. A remote mount is not examined, as that may hang.
+        // A bind-mounted file or socket is not a disk. Remote mounts are not examined, as that may
+        // hang.
         if kind == MountKind::Local
             && *mount.root != *b"/"
             && mount.mount_point.metadata().is_ok_and(|it| !it.is_dir())
@@ -296,7 +304,7 @@ pub(super) fn select(
             open_path: None,
             name: shortened(name).into(),
             kind,
-            // An idle one is unmounted before the next reading.
+            // Give the automounter time to unmount an idle disk before the next reading.
             rest: idle_timeout.unwrap_or_default() * 2,
             is_read_only_fuse: mount.is_read_only
                 && mount.fs_type.split('.').next() == Some("fuse"),
@@ -313,7 +321,7 @@ pub(super) fn select(
     disks
 }
 
-/// A name that is too long with a checksum instead of its middle, which keeps two of them apart.
+/// Replaces the middle of an overlong name with a checksum, so that two such names stay distinct.
 fn shortened(name: String) -> String {
     if name.len() <= LONGEST_NAME {
         return name;

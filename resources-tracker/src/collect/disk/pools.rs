@@ -1,13 +1,16 @@
-//! Makes each pool of ZFS one disk.
+//! Reports each ZFS pool as one disk.
 //!
-//! A dataset reports only its own files as used, and the room of the whole pool as free. So no dataset shows
-//! a pool that zvols or snapshots fill, and in the end all of them reach 100 % together.
+//! A dataset counts only its own files as used, but the free space of the whole pool as free. So no
+//! dataset reveals that zvols or snapshots are filling the pool, and in the end all datasets reach
+//! 100 % together.
 //!
-//! - The root dataset stands for the pool. If that is not mounted, a disk such as `/tank (pool)` does, as
-//!   long as the inspector reports it. Rules and filters take only names that begin as a mount point does.
-//! - Other datasets keep their numbers, which are right for quotas and for rules on bytes. They are left out
-//!   only while they would repeat the alert about their pool. The tracker does not know the rules, so `/`
-//!   and the datasets that the operator includes always stay, as do all if the pool's disk is excluded.
+//! - The root dataset represents the pool. If it is not mounted, a disk such as `/tank (pool)` is
+//!   added for as long as the inspector reports the pool. Its name begins with a slash because
+//!   rules and filters accept only names that look like mount points.
+//! - Other datasets keep their values, which are correct for quotas and for rules on bytes. They
+//!   are omitted only while they would duplicate the alert about their pool. The tracker does not
+//!   know the rules, so it always keeps `/` and the datasets that the operator includes, and keeps
+//!   all datasets if the pool's disk is excluded.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -22,10 +25,10 @@ use crate::inspection::Inspection;
 /// How often the inspector's list is read.
 const PERIOD: Duration = Duration::from_secs(15);
 
-/// From this percentage the default rule raises an alert about a disk, once it is rounded.
+/// The usage in percent at which the default rule raises a disk alert, allowing for rounding.
 const FULL: f64 = 89.9;
 
-/// A dataset below this percentage stays, however full its pool is.
+/// A dataset below this percentage is always reported, however full its pool is.
 const FAR_FROM_FULL: f64 = 50.0;
 
 #[derive(Debug)]
@@ -36,15 +39,16 @@ pub(super) struct Pools {
     datasets: Vec<(Box<str>, Box<str>)>,
     /// Pools whose root dataset is mounted, but is not selected as a disk.
     excluded: Vec<Box<str>>,
-    /// Each pool as the inspector last saw it, as a disk with the pool's name. A size outlasts the inspector,
-    /// or its death would end the alert about a full pool as recovered.
+    /// Each pool as the inspector last saw it, as a disk with the pool's name. The size is kept
+    /// when the inspector dies, because the alert about a full pool would otherwise clear as
+    /// recovered.
     inspected: Vec<Disk>,
-    /// Those of them whose use is still known.
+    /// The names of the pools in `inspected` whose usage is up to date.
     current: Vec<Box<str>>,
 }
 
 impl Pools {
-    /// With the folder of the inspector's lists.
+    /// `inspector` is the directory with the inspector's lists.
     pub(super) fn new(inspector: Option<PathBuf>) -> Self {
         let (datasets, excluded, inspected, current) = Default::default();
         Self { inspector, read: None, datasets, excluded, inspected, current }
@@ -59,7 +63,7 @@ impl Pools {
         self.excluded = roots.filter(is_excluded).map(Into::into).collect();
     }
 
-    /// Corrects the datasets among `disks`. `filter` is that of the disks.
+    /// Corrects the ZFS datasets among `disks`. `filter` is the operator's selection of disks.
     pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
@@ -89,7 +93,7 @@ impl Pools {
     }
 
     fn apply_to(&self, pool: &str, disks: &mut Vec<Disk>, filter: &NameFilter) {
-        // The places of its datasets in `disks`, in rising order.
+        // The indexes of the pool's datasets in `disks`, in ascending order.
         let (mut members, mut root) = (Vec::new(), None);
         for (at, disk) in disks.iter().enumerate() {
             let dataset = self.datasets.iter().find(|(name, _)| *name == disk.mount_point);
@@ -117,7 +121,8 @@ impl Pools {
                 disks.push(Disk { mount_point, ..whole.clone() });
                 disks.len() - 1
             }
-            // A quota leaves a dataset less room than the pool has. The largest of the others is the fullest.
+            // A dataset with a quota has less free space than the pool. Among the other datasets,
+            // the one that uses the most is the fullest, so it represents the pool.
             (None, _) => {
                 let Some(most) = members.iter().map(|at| free(&disks[*at])).max() else { return };
                 let sharing = members.iter().filter(|at| shares(&disks[**at], most));
@@ -154,8 +159,8 @@ const fn free(disk: &Disk) -> u64 {
     disk.total_bytes - disk.used_bytes
 }
 
-/// Whether `dataset` is limited by the `room` of its pool, not by a quota. The two are read at different
-/// moments, so they may differ a little.
+/// Whether `dataset` is limited by `pool_free`, the free space of its pool, rather than by a quota.
+/// The two values are read at different moments, so they may differ slightly.
 const fn shares(dataset: &Disk, room: u64) -> bool {
     free(dataset) + dataset.total_bytes / 100 >= room
 }

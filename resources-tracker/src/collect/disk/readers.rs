@@ -1,4 +1,5 @@
-//! Reads the disks: local ones directly, each that may never answer on a thread of its own.
+//! Measures the selected disks. Local disks are read directly. Each remote disk has its own thread,
+//! because it may never respond.
 
 use std::collections::HashMap;
 use std::io;
@@ -18,9 +19,9 @@ type Read = dyn Fn(&Path) -> io::Result<Option<Space>> + Send + Sync;
 #[derive(Debug)]
 struct Reader {
     mount: DiskMount,
-    /// For a remote disk only.
+    /// The thread that reads a remote disk; `None` for a local disk.
     thread: Option<Background<(), io::Result<Option<Space>>>>,
-    /// When it was last read, or asked.
+    /// When the disk was last read, or a reading was requested.
     read: Option<Instant>,
     latest: Option<(Instant, Space)>,
     /// Why the last reading failed.
@@ -42,7 +43,7 @@ impl Reader {
         Ok(Self { mount, thread, read, latest, problem, hang_logged: false, error_logged: false })
     }
 
-    /// Reads a local disk, and asks for a remote one unless it still owes an answer.
+    /// Reads a local disk. For a remote disk, requests a reading unless one is still in progress.
     fn read(&mut self, read: &Read, now: Instant) {
         self.receive(Instant::now());
         if !due(self.read, now, self.mount.rest) {
@@ -69,7 +70,7 @@ impl Reader {
         }
     }
 
-    /// Takes the answer of a thread if it comes until then.
+    /// Takes the thread's response, if it arrives before the deadline `until`.
     fn receive(&mut self, until: Instant) {
         let answer = self.thread.as_mut().and_then(|thread| thread.answer(until));
         if let Some((at, space)) = answer {
@@ -97,7 +98,7 @@ impl Reader {
         };
     }
 
-    /// The disk, if its last reading is new enough.
+    /// The disk's last values, if they are recent enough.
     fn disk(&self, now: Instant) -> Option<Disk> {
         let (at, space) = self.latest?;
         let is_fresh = now.saturating_duration_since(at) <= PERIOD + self.mount.rest * 2;
@@ -107,7 +108,7 @@ impl Reader {
     }
 }
 
-/// What the log says about a disk that cannot be read.
+/// The log message for a disk that cannot be read, with the remedy.
 fn advice(name: &str, error: &io::Error) -> String {
     let advice = match error.kind() {
         io::ErrorKind::PermissionDenied => {
@@ -141,7 +142,7 @@ impl DiskReaders {
         Self { read: Arc::new(read), readers: HashMap::new(), lack_of_threads_logged: false }
     }
 
-    /// Has `mounts` read instead of all others.
+    /// Replaces the set of disks to read. Disks that are still mounted keep their readers.
     pub(super) fn set_mounts(&mut self, mounts: Vec<DiskMount>) {
         let mut before = std::mem::take(&mut self.readers);
         let is_same =
@@ -169,7 +170,7 @@ impl DiskReaders {
         }
     }
 
-    /// The disks whose last reading failed or hangs, by mount point.
+    /// The disks whose last reading failed or hangs, sorted by mount point.
     pub(super) fn unreadable(&self) -> Vec<Unreadable> {
         let source =
             |reader: &Reader| Some(Unreadable::new(reader.problem?, Some(&reader.mount.name)));
@@ -178,7 +179,7 @@ impl DiskReaders {
         sources
     }
 
-    /// The disks that answer in time, or did so recently.
+    /// Returns the disks that respond in time, or did so recently.
     pub(super) fn read(&mut self, now: Instant) -> Vec<Disk> {
         self.readers.values_mut().for_each(|reader| reader.read(&*self.read, now));
         let until = Instant::now() + WAIT;

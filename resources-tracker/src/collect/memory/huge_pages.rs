@@ -1,29 +1,30 @@
-//! Huge pages: memory that is put aside for programs that ask for it, such as virtual machines.
+//! Determines how much memory is in unused huge pages. The kernel reserves huge pages for programs
+//! that request them, such as virtual machines.
 
 use std::path::Path;
 
-/// The folder with a pool for each size of pages.
+/// The directory that has one pool for each page size.
 pub(super) const POOLS: &str = "/sys/kernel/mm/hugepages";
 
-/// The huge pages of `/proc/meminfo`, which counts only those of the default size.
+/// The huge page counters of `/proc/meminfo`, which cover only the default page size.
 #[derive(Debug, Default)]
 pub(super) struct HugePages {
     pub(super) total: u64,
     pub(super) free: u64,
-    /// Free, but promised to a program.
+    /// Pages that are free, but promised to a program.
     pub(super) reserved: u64,
     pub(super) page_bytes: u64,
-    /// The pages of all sizes together; 0 before Linux 4.16.
+    /// The bytes in pages of all sizes; 0 before Linux 4.16.
     pub(super) all_bytes: u64,
 }
 
 impl HugePages {
-    /// The part of `used_bytes` that is huge pages which no program has. `pools` is read only when
-    /// there are pages of other sizes.
+    /// Returns how much of `used_bytes` is in huge pages that no program uses. The directory
+    /// `pools` is read only if there are pages of other sizes than the default.
     pub(super) fn unused_bytes(&self, used_bytes: u64, pools: &Path) -> u64 {
         let default_bytes = self.total.saturating_mul(self.page_bytes);
         let all_bytes = self.all_bytes.max(default_bytes);
-        // A container with memory of its own is shown the pages of its host.
+        // A container with its own memory limit still sees the outer host's huge pages.
         if all_bytes > used_bytes {
             return 0;
         }
@@ -33,7 +34,7 @@ impl HugePages {
     }
 }
 
-/// Each pool is a folder such as `hugepages-2048kB`.
+/// Adds up the unused bytes of all pools. Each pool is a directory such as `hugepages-2048kB`.
 fn unused_in(pools: &Path) -> Option<u64> {
     let unused = |pool: &Path| {
         let size = pool.file_name()?.to_str()?.strip_prefix("hugepages-")?.strip_suffix("kB")?;

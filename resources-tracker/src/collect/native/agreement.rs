@@ -1,7 +1,8 @@
-//! sysinfo and the tracker's own reader agree about the machine that runs the tests.
+//! Tests that the native backend and sysinfo report the same values on the host that runs the
+//! tests.
 //!
-//! The machine changes between two readings, and a loaded one much. So a comparison is repeated until
-//! it holds once. A wrong unit or a wrong field never does.
+//! The values change between two readings, especially under load, so each comparison is repeated
+//! until it holds once. With a wrong unit or a wrong field it never holds.
 
 use std::net::UdpSocket;
 use std::path::Path;
@@ -18,7 +19,7 @@ const WINDOW: Duration = Duration::from_millis(300);
 
 const MIB: u64 = 1 << 20;
 
-/// The tracker's own reader, then that of sysinfo.
+/// The native backend and the sysinfo backend, in that order.
 type Both = [Box<dyn Reader>; 2];
 
 fn both() -> Both {
@@ -26,7 +27,7 @@ fn both() -> Both {
     [Box::new(Native::new(&settings)), portable::open(&settings)]
 }
 
-/// Repeats `read` with new readers until its two results agree.
+/// Repeats `read` with new backends until its two results agree.
 #[track_caller]
 fn agree<T: std::fmt::Debug>(
     mut read: impl FnMut(&mut Both) -> [T; 2],
@@ -88,7 +89,7 @@ fn both_read_the_same_cpu() {
 
 #[test]
 fn both_read_the_same_memory_and_swap() {
-    // Only our reader knows that the cache of ZFS is available, and that huge pages are not.
+    // Only the native backend counts the ZFS cache as available, and huge pages as unavailable.
     let has_zfs = Path::new("/proc/spl/kstat/zfs").exists();
     let is_close = |ours: u64, theirs: u64| ours.abs_diff(theirs) < 4 * MIB;
     agree(
@@ -177,7 +178,8 @@ fn both_read_the_same_process() {
                 let cpu = each(readers, |it| it.cpu(Instant::now()).unwrap_or(it.unknown_cpu()));
                 [0, 1].map(|at| tables[at].read_listed(&listed, &cpu[at]).remove(0))
             };
-            // Reading all processes took each table another time, so the first window differs.
+            // The two tables took different times to read all processes, so discard the first
+            // window.
             read();
             read()
         },

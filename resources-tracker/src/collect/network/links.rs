@@ -1,7 +1,8 @@
-//! Which device has which name, and which interfaces count the traffic of others, too.
+//! Tracks which device has which interface name, and which interfaces only repeat the traffic of
+//! others, as bridges and VLANs do.
 //!
-//! The kernel sends this over netlink, and then each change. So most samples make one system call
-//! that finds nothing.
+//! The kernel sends all links over netlink once, and then each change. So most samples need only
+//! one system call, which finds nothing.
 
 use std::collections::{HashMap, HashSet};
 use std::os::fd::OwnedFd;
@@ -15,7 +16,8 @@ use rustix::net::{
 use crate::collect::text;
 use crate::filter::NameFilter;
 
-/// Room for messages, in bytes. The kernel fills at most as much as there is, or 8 KiB.
+/// The size of the receive buffer. The kernel fills up to this much per read, but assumes at least
+/// 8 KiB.
 const BUFFER_BYTES: usize = 16 * 1024;
 
 // From `linux/netlink.h`, `rtnetlink.h`, `if_link.h` and `if_arp.h`.
@@ -34,8 +36,8 @@ const LOWER_NAMESPACE: u16 = 37;
 const LOOPBACK: u16 = 772;
 const NO_HARDWARE: u16 = 0xfffe;
 
-/// Kinds of interfaces that send and receive through others: tunnels, a switch of Open vSwitch, and
-/// what shapes the traffic of another one.
+/// The kinds of interfaces that send and receive through other interfaces: tunnels, Open vSwitch
+/// bridges, and `ifb`, which shapes another interface's traffic.
 const TUNNELS: [&[u8]; 16] = [
     b"erspan",
     b"geneve",
@@ -55,14 +57,14 @@ const TUNNELS: [&[u8]; 16] = [
     b"xfrm",
 ];
 
-/// What an interface connects.
+/// What an interface connects this host to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Role {
-    /// This machine with itself.
+    /// The host itself.
     Loopback,
-    /// This machine with a virtual machine or a container on it.
+    /// A virtual machine or a container on this host.
     Guest,
-    /// This machine with another one, through other interfaces.
+    /// Another host, through other interfaces.
     Tunnel,
     /// Anything else.
     Network,
@@ -72,9 +74,10 @@ enum Role {
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Link {
     name: Box<str>,
-    /// The bridge or bond that it is a port of.
+    /// The index of the bridge or bond that this interface is a port of.
     master: Option<u32>,
-    /// What a VLAN and the like are on, or the other end of a pair.
+    /// The index of the interface below a VLAN or similar device, or of the other end of a veth
+    /// pair.
     lower: Option<u32>,
     role: Role,
 }
@@ -83,17 +86,17 @@ struct Link {
 #[derive(Debug, Default)]
 pub(super) struct Links {
     socket: Option<OwnedFd>,
-    /// Reused for the messages of the kernel.
+    /// The receive buffer, which is reused.
     buffer: Vec<u8>,
-    /// The kernel cannot be asked.
+    /// Whether netlink has failed. It is then not tried again.
     failed: bool,
-    /// By number, which an interface keeps when it gets another name.
+    /// The links by interface index, which survives a rename.
     links: HashMap<u32, Link>,
     duplicates: HashSet<Box<str>>,
 }
 
 impl Links {
-    /// Receives what changed, and returns the names that another device than before has now.
+    /// Receives the pending changes, and returns the names that now belong to a different device.
     pub(super) fn update(&mut self, filter: &NameFilter) -> Vec<Box<str>> {
         if self.failed {
             return Vec::new();
@@ -105,7 +108,7 @@ impl Links {
         })
     }
 
-    /// Whether other interfaces count the traffic of this one, too.
+    /// Whether other interfaces also count the traffic of this interface.
     pub(super) fn is_duplicate(&self, name: &str) -> bool {
         self.duplicates.contains(name)
     }
@@ -132,7 +135,8 @@ impl Links {
                     }
                 }
                 Err(Errno::INTR) => {}
-                // There were more changes than the socket has room for.
+                // The socket's buffer overflowed, so changes were lost. All links are requested
+                // again below.
                 Err(Errno::NOBUFS) => is_incomplete = true,
                 Err(Errno::AGAIN) if is_incomplete => {
                     is_incomplete = false;
@@ -150,7 +154,8 @@ impl Links {
         Ok(renamed)
     }
 
-    /// Returns the name of the link if it had another one, here and in `before`.
+    /// Applies one message. Returns the link's name if the link is new or was renamed. `before` has
+    /// the links that were known before an overflow.
     fn apply(
         &mut self,
         kind: u16,
@@ -181,7 +186,7 @@ fn open() -> Result<OwnedFd> {
 
 /// Asks for a message about each link.
 fn request_all(socket: &OwnedFd) -> Result<()> {
-    // The header has length, kind, flags, number and sender; what follows is all zeros.
+    // The header has length, type, flags, sequence number and sender. The body is all zeros.
     let mut request = [0; 32];
     request[..4].copy_from_slice(&32_u32.to_ne_bytes());
     request[4..6].copy_from_slice(&GET_LINK.to_ne_bytes());
@@ -189,7 +194,7 @@ fn request_all(socket: &OwnedFd) -> Result<()> {
     send(socket, &request, SendFlags::empty()).map(drop)
 }
 
-/// The names of interfaces whose traffic others count, too.
+/// The names of the interfaces whose traffic is also counted by other interfaces.
 fn duplicates(links: &HashMap<u32, Link>) -> HashSet<Box<str>> {
     let masters = |has_guests: bool| -> HashSet<u32> {
         let ports = links.values().filter(|link| has_guests || link.role != Role::Guest);
@@ -199,7 +204,7 @@ fn duplicates(links: &HashMap<u32, Link>) -> HashSet<Box<str>> {
     let carries_tunnels = |link: &Link| matches!(link.role, Role::Network | Role::Guest);
     let has_carrier = links.values().any(carries_tunnels);
     let is_duplicate = |index: u32, link: &Link| {
-        // The ends of a pair have each other as lower one.
+        // The two ends of a veth pair name each other as their lower interface.
         let is_on_other = |lower: &Link| lower.lower != Some(index);
         masters.contains(&index)
             || link.lower.and_then(|lower| links.get(&lower)).is_some_and(is_on_other)
@@ -212,7 +217,7 @@ fn duplicates(links: &HashMap<u32, Link>) -> HashSet<Box<str>> {
     duplicates.map(|(_, link)| link.name.clone()).collect()
 }
 
-/// The number of a link, and the link. `None` for a message that is only about a part of it.
+/// Parses a link and its index. Returns `None` for a message about only one aspect of a link.
 fn parse(body: &[u8]) -> Option<(u32, Link)> {
     let (family, hardware, index) = (*body.first()?, u16_at(body, 2)?, u32_at(body, 4)?);
     let attributes = body.get(16..)?;
@@ -238,7 +243,7 @@ fn parse(body: &[u8]) -> Option<(u32, Link)> {
     Some((index, link))
 }
 
-/// Each message with its kind.
+/// Splits a buffer into netlink messages, and yields the type and the body of each.
 fn messages(mut bytes: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
     std::iter::from_fn(move || {
         let length = usize::try_from(u32_at(bytes, 0)?).ok()?;
@@ -248,7 +253,7 @@ fn messages(mut bytes: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
     })
 }
 
-/// The value of one attribute.
+/// Finds the value of the attribute with the type `wanted`.
 fn attribute(mut bytes: &[u8], wanted: u16) -> Option<&[u8]> {
     loop {
         let length = usize::from(u16_at(bytes, 0)?);

@@ -1,4 +1,4 @@
-//! CPU in use, from the percentages of sysinfo.
+//! Derives the CPU usage from the percentages that sysinfo reports.
 
 use std::time::Instant;
 
@@ -7,14 +7,14 @@ use sysinfo::{MINIMUM_CPU_UPDATE_INTERVAL, System};
 use super::os::Os;
 use crate::collect::{CpuUse, round};
 
-/// Decides when the CPU is read, and whether a reading can be believed.
+/// Decides when the CPU is read, and whether a reading is trustworthy.
 #[derive(Debug)]
 pub(super) struct Cpu {
     os: Os,
     read: Option<Instant>,
     last: Option<CpuUse>,
     cores: usize,
-    /// Whether a reading ever showed that the system counts.
+    /// Whether any reading has shown that the system really measures CPU usage.
     has_counted: bool,
 }
 
@@ -23,13 +23,14 @@ impl Cpu {
         Self { os, read: None, last: None, cores: 0, has_counted: false }
     }
 
-    /// CPU in use since the last reading. sysinfo needs 200 ms between two readings, so an earlier
-    /// call repeats the last one.
+    /// Returns the CPU usage since the last reading. sysinfo needs 200 ms between two readings, so
+    /// an earlier call repeats the last result.
     pub(super) fn read(&mut self, system: &mut System, now: Instant) -> Option<CpuUse> {
         if self.is_due(now) {
             system.refresh_cpu_usage();
             let cores: Vec<f32> = system.cpus().iter().map(sysinfo::Cpu::usage).collect();
-            // Later than the time that sysinfo has noted, so that it skips no reading.
+            // Take the time after sysinfo has taken its own, so that it never finds our next call
+            // too early.
             self.note(system.global_cpu_usage(), &cores, Instant::now());
         }
         self.last.clone()

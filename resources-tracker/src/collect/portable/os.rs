@@ -1,10 +1,11 @@
-//! What the numbers of sysinfo mean on each system. These rules read nothing, so every system tests all.
+//! Interprets the values of sysinfo, whose meaning differs between operating systems. These rules
+//! do no I/O, so the rules for all systems are tested on every system.
 
 use resources_core::contract::Memory;
 
 use crate::collect::{MemoryUse, usage};
 
-/// A system on which sysinfo counts in its own way.
+/// The operating systems whose values need different treatment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Os {
     Mac,
@@ -31,10 +32,11 @@ impl Os {
         Self::Other
     };
 
-    /// Main memory and swap. `swap` gives its total and free bytes.
+    /// Derives the usage of main memory and swap. `swap` returns the total and the free bytes of
+    /// swap.
     pub(super) fn memory(self, ram: Ram, swap: impl FnOnce() -> [u64; 2]) -> MemoryUse {
         let available = match self {
-            // macOS calls the pages that programs are using available, too.
+            // On macOS, `available` includes pages that programs are actively using.
             Self::Mac => ram.total.saturating_sub(ram.used),
             Self::Windows | Self::Other => ram.available,
         };
@@ -42,12 +44,13 @@ impl Os {
             total_bytes: usage.total_bytes,
             used_bytes: usage.used_bytes,
             cached_bytes: None,
-            // On Windows that number includes the cache.
+            // On Windows, `free` includes the cache.
             free_bytes: (self != Self::Windows).then_some(ram.free.min(ram.total)),
         });
         let swap = match self {
             // macOS adds a swap file whenever the last one fills, so swap is always nearly full. On
-            // Windows sysinfo gives the commit beyond main memory, and not the use of the page file.
+            // Windows, sysinfo reports the commit charge beyond main memory, not the usage of the
+            // page file.
             Self::Mac | Self::Windows => None,
             Self::Other => {
                 let [total, free] = swap();
@@ -57,13 +60,13 @@ impl Os {
         MemoryUse { main, swap }
     }
 
-    /// Whether the use of the CPU shows that the system counts it. Without its performance counter,
-    /// Windows stays at exactly 0.
+    /// Whether `percentage` proves that the system measures CPU usage. If its performance counter
+    /// is missing, Windows always reports exactly 0.
     pub(super) fn counts_cpu(self, percentage: f32) -> bool {
         self != Self::Windows || percentage != 0.0
     }
 
-    /// Windows has no load, and sysinfo gives zeros there.
+    /// Windows has no load average, and sysinfo reports zeros there.
     pub(super) fn load(self, average: [f64; 3]) -> Option<[f64; 3]> {
         (self != Self::Windows).then_some(average)
     }
@@ -71,11 +74,12 @@ impl Os {
     /// Whether a volume is reported.
     pub(super) fn is_disk(self, mount_point: &str, file_system: &str, is_read_only: bool) -> bool {
         match self {
-            // On macOS it is read-only, and has the size and the free space of its APFS container.
+            // On macOS `/` is read-only, but has the size and the free space of its APFS container.
             _ if mount_point == "/" => true,
-            // The system's other volumes would repeat that. Read-only ones are images, and full.
+            // The other system volumes repeat the values of `/`. Read-only volumes are images,
+            // which are always full.
             Self::Mac => !is_read_only && !mount_point.starts_with("/System/Volumes/"),
-            // Each container has one, on a disk that is reported already.
+            // Each container has an overlay mount, which is on a disk that is already reported.
             Self::Windows | Self::Other => file_system != "overlay",
         }
     }

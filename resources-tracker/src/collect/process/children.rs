@@ -1,26 +1,29 @@
-//! The CPU of children that have ended.
+//! Attributes the CPU time of exited child processes to their parents, without counting it twice.
 //!
-//! The kernel adds all that a child ever used to its parent when the child ends. Only the part that
-//! no reading has seen is new: all of it for a child that lived between two readings.
+//! When a child exits, the kernel adds all its CPU time to its parent. Only the part that no
+//! reading has seen is new. For a child that started and exited between two readings, that is all
+//! of it.
 
 use std::collections::HashMap;
 
-/// What a process had used when it was read last.
+/// The counters of a process when it was last read.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct LastReading {
     pub(super) parent: u32,
     pub(super) started: u64,
     pub(super) ticks: u64,
-    /// Ticks of all cores at that time.
+    /// The elapsed ticks of all cores at that time.
     pub(super) total_ticks: u64,
-    /// Of its ended children, when all processes were read: only then are its other children known.
+    /// The ticks of its exited children at the last full scan. Only a full scan also sees the
+    /// children that are still running.
     pub(super) children_ticks: u64,
-    /// The same at the last reading.
+    /// The ticks of its exited children at the last reading of any kind.
     pub(super) last_children_ticks: u64,
 }
 
-/// Takes from `gained`, the ticks that parents got from their children since `before`, those that
-/// were known then. `has_ended` says whether a process of `before` is gone.
+/// Subtracts the ticks that were already reported from `gained`, which has the ticks that each
+/// parent has inherited from exited children since `before`. `has_ended` tells whether a process in
+/// `before` has exited.
 pub(super) fn keep_unseen(
     gained: &mut HashMap<u32, u64>,
     before: &HashMap<u32, LastReading>,
@@ -30,7 +33,7 @@ pub(super) fn keep_unseen(
         return;
     }
     for (pid, child) in before {
-        // An ancestor gets the ticks when the parent has ended, too.
+        // If the parent has exited too, a more distant ancestor inherits the ticks.
         let ancestors = || {
             let parent_of = |pid: &u32| before.get(pid).map(|process| process.parent);
             std::iter::successors(Some(child.parent), parent_of).take(MOST_ANCESTORS)
@@ -47,14 +50,15 @@ pub(super) fn keep_unseen(
     }
 }
 
-/// Ends the search for ancestors where a process id that was used again makes a circle.
+/// Bounds the walk through the ancestors, because a reused process id can create a cycle.
 const MOST_ANCESTORS: usize = 64;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// What is left of `gained` when these processes ended. 1 started 2, which started 3 and 4.
+    /// What remains of `gained` after the processes in `ended` have exited. Process 1 started 2,
+    /// which started 3 and 4.
     fn unseen(gained: &[(u32, u64)], ended: &[u32]) -> Vec<u64> {
         let process = |parent, ticks, children_ticks| LastReading {
             parent,

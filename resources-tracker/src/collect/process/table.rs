@@ -1,7 +1,7 @@
-//! CPU and memory of every process, from `/proc/<pid>/stat`. The CPU of children that ended between
-//! two readings counts for their parent.
+//! Reads the CPU and memory usage of every process from `/proc/<pid>/stat`. The CPU time of
+//! children that exited between two readings counts for their parent.
 //!
-//! sysinfo opens four files per process; this one has everything.
+//! That one file has all values, whereas sysinfo opens four files per process.
 
 use std::collections::HashMap;
 use std::ffi::CStr;
@@ -16,41 +16,43 @@ use super::children::{LastReading, keep_unseen};
 use crate::collect::reader::ProcessTable;
 use crate::collect::{CpuUse, ProcessUse};
 
-/// Most bytes read of a line: enough for its first 24 fields, as a name has at most 64 bytes and a
-/// number 20.
+/// How much of the file is read. It is enough for the first 24 fields, as a name has at most 64
+/// bytes and a number 20.
 const LINE_BYTES: usize = 1024;
 
-/// A share up to this counts as 100 %: the processes are read a moment after the CPU.
+/// A share up to this percentage is capped at 100 %. It can occur because processes are read a
+/// moment after the CPU.
 const READ_APART_PERCENTAGE: f64 = 105.0;
 
-/// From this percentage on, the children of a listed process are worth a look at each of them.
+/// From this share of CPU on, it is worth checking which children of a top process have exited.
 const WORTH_A_LOOK: f64 = 0.5;
 
 /// The fields of one process.
 #[derive(Debug, PartialEq, Eq)]
 struct Line<'a> {
     name: &'a [u8],
-    /// CPU used since it started.
+    /// The CPU time that the process has used since it started.
     ticks: u64,
-    /// CPU used by its children that have ended.
+    /// The CPU time of its exited children.
     children_ticks: u64,
     parent: u32,
-    /// When it started, in ticks; distinguishes it from a later process with the same id.
+    /// The start time in ticks, which distinguishes the process from a later one with the same id.
     started: u64,
     resident_pages: u64,
 }
 
-/// The CPU each process had used at its last reading.
+/// Remembers the counters of each process at its last reading.
 #[derive(Debug, Default)]
 pub(in crate::collect) struct Table {
-    /// By process id. Those that ended since all were read are still in it.
+    /// The counters by process id. Processes that exited since the last full scan are still
+    /// included.
     before: HashMap<u32, LastReading>,
-    /// Ticks of all cores when all processes were read.
+    /// The elapsed ticks of all cores at the last full scan.
     total_ticks: u64,
 }
 
 impl Table {
-    /// Takes the first reading of all processes, so that the next one gives figures.
+    /// Scans all processes once, as the baseline for the next reading.
     pub(in crate::collect) fn prime(total_ticks: u64) -> Self {
         let mut table = Self::default();
         table.read(&CpuUse { total_ticks, ..CpuUse::default() });
@@ -68,7 +70,7 @@ impl Table {
         let mut buffer = [0; LINE_BYTES];
         let page_bytes = rustix::param::page_size() as u64;
         for pid in pids {
-            // It may have ended since it was listed.
+            // The process may have exited since it was listed.
             let Ok(text) = read_line(&proc, pid, &mut buffer) else { continue };
             let Some(line) = parse(text) else { continue };
             let Line { started, ticks, parent, children_ticks, .. } = line;
@@ -84,7 +86,7 @@ impl Table {
                 ticks.saturating_sub(before.ticks),
                 total_ticks.saturating_sub(before.total_ticks),
             );
-            // Threads of the kernel have no memory, and most of them are idle.
+            // Skip idle kernel threads, which have no memory.
             if percentage > 0.0 || line.resident_pages > 0 {
                 reading.processes.push(ProcessUse {
                     pid: u64::from(pid),
@@ -103,8 +105,8 @@ impl ProcessTable for Table {
         self.before.len()
     }
 
-    /// Reads all processes: what each used since its last reading, or since its start if that was
-    /// later.
+    /// Scans all processes. Returns the usage of each since its last reading, or since its start if
+    /// that was later.
     fn read(&mut self, cpu: &CpuUse) -> Vec<ProcessUse> {
         let mut reading = self.read_each(pids(), self.before.len(), cpu);
         keep_unseen(&mut reading.gained, &self.before, |pid, before| {
@@ -117,8 +119,8 @@ impl ProcessTable for Table {
         processes
     }
 
-    /// Reads only these processes. While children of one keep ending, their CPU is the average since
-    /// all were read.
+    /// Reads only the `listed` processes. While the children of a process keep exiting, their share
+    /// is averaged over the time since the last full scan.
     fn read_listed(&mut self, listed: &[Process], cpu: &CpuUse) -> Vec<ProcessUse> {
         let pids = listed.iter().filter_map(|process| u32::try_from(process.pid).ok());
         let mut reading = self.read_each(pids, listed.len(), cpu);
@@ -135,23 +137,24 @@ impl ProcessTable for Table {
     }
 }
 
-/// One reading of some processes.
+/// The result of reading some or all processes.
 #[derive(Debug, Default)]
 struct Reading {
-    /// With their own CPU only.
+    /// The usage of each process, not yet including its children.
     processes: Vec<ProcessUse>,
     now: HashMap<u32, LastReading>,
-    /// The ticks that parents got from ended children since all processes were read.
+    /// The ticks that each parent has inherited from exited children since the last full scan.
     gained: HashMap<u32, u64>,
 }
 
 impl Reading {
-    /// The processes, each with what its children used in `elapsed_ticks`.
+    /// Returns the processes, after adding the CPU that their children used within `elapsed_ticks`.
     fn take_processes(&mut self, elapsed_ticks: u64) -> Vec<ProcessUse> {
         for process in &mut self.processes {
             let gained = u32::try_from(process.pid).ok().and_then(|pid| self.gained.get(&pid));
             let children = share(gained.copied().unwrap_or(0), elapsed_ticks);
-            // More than all cores have is the whole life of a child that no reading could see.
+            // More than 100 % must be the whole lifetime of a child that no reading could see, so
+            // ignore it.
             if children <= 100.0 && process.percentage <= 100.0 {
                 process.percentage = (process.percentage + children).min(100.0);
             }
@@ -164,14 +167,14 @@ fn exists(pid: u32) -> bool {
     Path::new(&format!("/proc/{pid}")).exists()
 }
 
-/// Percentage of all cores.
+/// Converts ticks to a percentage of all cores.
 fn share(used_ticks: u64, elapsed_ticks: u64) -> f64 {
     if elapsed_ticks == 0 {
         return 0.0;
     }
     #[expect(clippy::cast_precision_loss, reason = "ticks between readings are far below 2^53")]
     let percentage = used_ticks as f64 / elapsed_ticks as f64 * 100.0;
-    // Both numbers are whole ticks.
+    // Both numbers are whole ticks, so allow for two ticks of rounding.
     if percentage <= READ_APART_PERCENTAGE || used_ticks <= elapsed_ticks + 2 {
         percentage.min(100.0)
     } else {
@@ -190,7 +193,8 @@ fn pids() -> Vec<u32> {
     entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok()).collect()
 }
 
-/// Opens the file from the folder `proc`, which spares the kernel a walk from the root for each process.
+/// Reads `stat` relative to the open directory `proc`, which spares the kernel a path lookup from
+/// the root for each process.
 fn read_line<'a>(proc: &File, pid: u32, buffer: &'a mut [u8; LINE_BYTES]) -> io::Result<&'a [u8]> {
     let mut path = io::Cursor::new([0; 16]);
     write!(path, "{pid}/stat\0")?;
@@ -200,17 +204,17 @@ fn read_line<'a>(proc: &File, pid: u32, buffer: &'a mut [u8; LINE_BYTES]) -> io:
     Ok(&buffer[..length])
 }
 
-/// `<pid> (<name>) <state> …`: a name may hold anything, parentheses included.
+/// Parses `<pid> (<name>) <state> …`. The name may contain anything, including parentheses.
 fn parse(line: &[u8]) -> Option<Line<'_>> {
     let open = line.iter().position(|byte| *byte == b'(')?;
     let close = line.iter().rposition(|byte| *byte == b')')?;
     let name = line.get(open + 1..close)?;
     let mut fields = line.get(close + 2..)?.split(|byte| *byte == b' ');
     let number = |field: Option<&[u8]>| std::str::from_utf8(field?).ok()?.parse::<u64>().ok();
-    // By the numbers of proc_pid_stat(5): the state is 3.
+    // The field numbers are those of proc_pid_stat(5), where the state is field 3.
     let parent = u32::try_from(number(fields.nth(4 - 3))?).ok()?;
     let ticks = number(fields.nth(14 - 5))?.saturating_add(number(fields.next())?);
-    // These have a sign, and some kernels let them fall below 0.
+    // The following fields are signed, and are negative on some kernels.
     let mut signed = |skipped| Some(number(Some(fields.nth(skipped)?)).unwrap_or(0));
     let children_ticks = signed(0)?.saturating_add(signed(0)?);
     let started = signed(22 - 18)?;

@@ -40,7 +40,8 @@ fn without_settings_processes_are_never_read() {
     assert!(processes.table.is_none());
 }
 
-/// Reads after each of these seconds with this use of CPU. Returns when all processes were read.
+/// Takes a reading at each given second, with the given CPU usage. Returns the seconds at which all
+/// processes were scanned.
 fn all_read_after(cpu_percentages: &[(u64, f64)]) -> Vec<u64> {
     let settings = ProcessSettings { above_percentage: 75.0, count: 5 };
     let mut processes = Processes::new(Some(settings), || Some(Box::new(Table::prime(1_000))));

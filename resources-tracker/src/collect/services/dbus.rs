@@ -1,23 +1,22 @@
-//! As much of D-Bus as it takes to call systemd and to wait for its signals.
+//! A minimal D-Bus client that can call systemd and wait for its signals.
 //!
-//! A general client would add its types, executor and introspection to every tracker's memory, for
-//! three calls with texts and integers.
+//! The tracker makes only three calls, with strings and integers. A general client would add its
+//! types, executor and introspection to every tracker's memory.
 
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::Duration;
 
-/// How long an answer may take.
 const ANSWER_LIMIT: Duration = Duration::from_secs(25);
 
-/// Largest message that is read: a list of some thousand units.
+/// The largest message that is read. It is enough for a list of several thousand units.
 const MAX_MESSAGE_BYTES: usize = 1 << 20;
 
-/// Bytes before the fields of a header.
+/// The size of the fixed part of a header, which precedes its fields.
 const FIXED_BYTES: usize = 16;
 
-// Types of messages and codes of header fields, from the D-Bus specification.
+// Message types and header field codes, from the D-Bus specification.
 const CALL: u8 = 1;
 const ERROR: u8 = 3;
 pub(super) const SIGNAL: u8 = 4;
@@ -28,7 +27,7 @@ pub(super) const REPLY_SERIAL: u8 = 5;
 const DESTINATION: u8 = 6;
 const SIGNATURE: u8 = 8;
 
-/// A call of a method.
+/// A method call.
 pub(super) struct Call<'a> {
     pub(super) destination: &'a str,
     pub(super) path: &'a str,
@@ -46,17 +45,17 @@ pub(super) enum Argument<'a> {
 pub(super) struct Connection {
     stream: BufReader<UnixStream>,
     serial: u32,
-    /// Whether a signal came while an answer was awaited.
+    /// Whether a signal arrived while a call was waiting for its reply.
     has_signal: bool,
 }
 
 impl Connection {
-    /// Connects, and logs in as the user of this process.
+    /// Connects, and authenticates as the user of this process.
     pub(super) fn open(socket: &Path) -> io::Result<Self> {
         let stream = UnixStream::connect(socket)?;
         stream.set_read_timeout(Some(ANSWER_LIMIT))?;
         let mut stream = BufReader::new(stream);
-        // Without a name the bus takes the user from the socket.
+        // If no identity is sent, the bus takes the user from the socket's credentials.
         stream.get_mut().write_all(b"\0AUTH EXTERNAL\r\nDATA\r\n")?;
         for expected in ["DATA", "OK"] {
             let mut line = String::new();
@@ -80,7 +79,8 @@ impl Connection {
         self.call(&of_bus("RemoveMatch", &[Argument::Text(rule)]))?.map(drop)
     }
 
-    /// The outer error is that of the connection, the inner one the answer of the method.
+    /// Calls a method. The outer error is a connection failure, and the inner one is an error
+    /// reply.
     pub(super) fn call(&mut self, call: &Call<'_>) -> io::Result<io::Result<Message>> {
         self.serial = self.serial.checked_add(1).unwrap_or(1);
         self.stream.get_mut().write_all(&encode(call, self.serial))?;
@@ -99,7 +99,7 @@ impl Connection {
         }
     }
 
-    /// Returns when a signal came since the last return.
+    /// Blocks until a signal arrives. Returns immediately if one has arrived since the last call.
     pub(super) fn wait_for_signal(&mut self) -> io::Result<()> {
         self.stream.get_ref().set_read_timeout(None)?;
         while !std::mem::take(&mut self.has_signal) {
@@ -146,7 +146,7 @@ fn encode(call: &Call<'_>, serial: u32) -> Vec<u8> {
     frame(CALL, serial, &fields, &body)
 }
 
-/// A whole message.
+/// Assembles a message from its header fields and its body.
 pub(super) fn frame(kind: u8, serial: u32, fields: &Writer, body: &Writer) -> Vec<u8> {
     // Little-endian, no flags, version 1.
     let mut message = Writer(vec![b'l', kind, 0, 1]);
@@ -159,7 +159,7 @@ pub(super) fn frame(kind: u8, serial: u32, fields: &Writer, body: &Writer) -> Ve
     message.0
 }
 
-/// Writes values, each at a multiple of its size.
+/// Writes values in the D-Bus wire format, where each is aligned to its size.
 #[derive(Default)]
 pub(super) struct Writer(pub(super) Vec<u8>);
 
@@ -219,7 +219,7 @@ impl Message {
         self.bytes[1]
     }
 
-    /// The number of the call that it answers.
+    /// The serial number of the call to which this message is the reply.
     fn reply_serial(&self) -> io::Result<Option<u32>> {
         let mut fields = Reader { bytes: &self.bytes, at: FIXED_BYTES - 4 };
         let end = fields.begin_structs()?;
@@ -241,7 +241,7 @@ impl Message {
     }
 }
 
-/// Reads the values of a message, in the byte order that its first byte names.
+/// Reads the values of a message, in the byte order that the message's first byte declares.
 pub(super) struct Reader<'a> {
     bytes: &'a [u8],
     at: usize,
@@ -255,7 +255,7 @@ impl<'a> Reader<'a> {
         Ok(taken)
     }
 
-    /// The bytes of a number, the lowest first.
+    /// Reads the bytes of a number, and returns them in little-endian order.
     fn array<const N: usize>(&mut self) -> io::Result<[u8; N]> {
         self.at = self.at.next_multiple_of(N);
         let mut bytes: [u8; N] = self.take(N)?.try_into().map_err(|_| malformed())?;

@@ -1,11 +1,11 @@
-//! What the tracker knows of systemd's units, shared between the thread that asks and the sampler.
+//! Holds the state of systemd's units, which the D-Bus thread writes and the sampler reads.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use resources_core::contract::{FailedService, UnreadableCode};
 
-/// A unit, in the words of systemd.
+/// A unit, with its properties as systemd reports them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Unit {
     pub(crate) name: String,
@@ -16,26 +16,27 @@ pub(crate) struct Unit {
     pub(crate) active_state: String,
     /// Such as `running` or `auto-restart`.
     pub(crate) sub_state: String,
-    /// The type of the job that waits or runs, such as `start`; mostly empty.
+    /// The type of the queued or running job, such as `start`; usually empty.
     pub(crate) job: String,
-    /// Why it failed, such as `exit-code`; may be empty.
+    /// Why the unit failed, such as `exit-code`; may be empty.
     pub(crate) result: String,
-    /// How its main process ended: the `si_code` of `waitid`, and the exit status or signal.
+    /// How the main process ended: the `si_code` of `waitid`, and the exit status or signal.
     pub(crate) exit: Option<(u32, u32)>,
     pub(crate) since_ms: Option<u64>,
     pub(crate) is_wanted: bool,
-    /// With it, `result` and `exit` are those of its last failure.
+    /// If this is set, `result` and `exit` describe the unit's last failure.
     pub(crate) doubt: Option<Doubt>,
-    /// Whether its failure is the end of a restart loop.
+    /// Whether the unit failed at the end of a restart loop.
     pub(crate) has_looped: bool,
 }
 
-/// Why a unit has a problem though systemd does not call it failed.
+/// Why a unit still counts as failed although systemd does not list it as failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Doubt {
-    /// It failed, and its next start or run has not finished.
+    /// The unit failed, and its next start or run has not finished.
     Rerun,
-    /// It keeps crashing, and `Restart=` starts it again. Without another crash that is over at this time.
+    /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`
+    /// unless it crashes again.
     Loop { until_ms: u64 },
 }
 
@@ -55,21 +56,22 @@ impl Unit {
 
 #[derive(Debug, Default)]
 pub(crate) struct Known {
-    /// The failed, doubted and wanted units, in the order of [`FailedService::order`]; `None` until systemd
-    /// has answered.
+    /// The units that have failed, have not recovered yet or are wanted, sorted by
+    /// [`FailedService::order`]; `None` until systemd has replied.
     pub(crate) units: Option<Vec<Unit>>,
     /// Why `units` is not kept up to date.
     #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux has D-Bus"))]
     pub(crate) problem: Option<UnreadableCode>,
-    /// The same as `cause; remedy`.
+    /// The message for `problem`, as `cause; remedy`.
     pub(crate) error: Option<String>,
-    /// Since when the bus answers with errors in place of systemd.
+    /// Since when systemd has been off the bus, so that the bus replies with errors instead.
     pub(crate) away_since: Option<Instant>,
     /// Whether something changed that the collector has not read yet.
     pub(crate) has_news: bool,
 }
 
-/// A handle of what is known. The thread ends at the first signal after the last handle was dropped.
+/// A handle to the shared state. The D-Bus thread ends at the first signal after the last handle is
+/// dropped.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Services(pub(super) Arc<Mutex<Known>>);
 
@@ -78,8 +80,9 @@ impl Services {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The field `failed_services`, with doubted units, so that they recover as failed ones do. It stays
-    /// while the bus is away: an empty one would clear alerts.
+    /// The value of the field `failed_services`. It includes units whose recovery is unconfirmed,
+    /// so that their alerts clear in the same way. The last value is kept while D-Bus is
+    /// unreachable, because an empty list would clear alerts.
     pub(crate) fn failed(&self) -> Vec<FailedService> {
         let known = self.lock();
         let failed = known.units.iter().flatten().filter(|unit| unit.has_problem());

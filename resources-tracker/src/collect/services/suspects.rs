@@ -1,17 +1,21 @@
-//! Follows units after a failure, until they have shown that they work. No I/O, no clock.
+//! Tracks units after a failure until they have proved that they work again. This module does no
+//! I/O and reads no clock.
 //!
-//! systemd forgets a failure when the unit starts again. A nightly job would recover each night, and a
-//! service with `Restart=` could crash forever without reaching the state `failed`.
+//! systemd forgets a failure as soon as the unit starts again. Without this module, a failing
+//! nightly job would recover each night, and a service with `Restart=` could crash forever without
+//! reaching the state `failed`.
 
 use super::known::{Doubt, Unit};
 
-/// Most units that are followed. Each needs a rule at the bus; further ones are listed only while failed.
+/// The maximum number of tracked units, as each needs a D-Bus match rule. Further units are listed
+/// only while they are failed.
 const MOST: usize = 128;
-/// So many crashes without a steady run between them are a loop…
+/// This many crashes without a steady run between them are a restart loop.
 const LOOP_CRASHES: u32 = 3;
-/// … unless they are all within this time: it may be waiting for a database.
+/// Crashes that all fall within this time are not a loop yet. The unit may be waiting for a
+/// database.
 const BURST_MS: u64 = 60_000;
-/// A loop is over when the unit has been started again, and has not crashed for this long.
+/// A loop is over when the unit has been restarted and has not crashed for this long.
 const STEADY_MS: u64 = 10 * 60_000;
 
 #[derive(Debug, Default)]
@@ -19,13 +23,13 @@ pub(super) struct Suspects(Vec<Suspect>);
 
 #[derive(Debug, Default)]
 struct Suspect {
-    /// The unit when it last failed or crashed.
+    /// The unit as it was at its last failure or crash.
     failure: Unit,
-    /// When it was first seen after that.
+    /// When the unit was first seen in another state after that failure.
     restarted_ms: Option<u64>,
-    /// Whether systemd has called it failed, and it has not run since.
+    /// Whether systemd has reported the unit as failed, and it has not run successfully since.
     has_failed: bool,
-    /// Since it last ran steadily.
+    /// The number of crashes since the unit last ran steadily.
     crashes: u32,
     first_crash_ms: u64,
 }
@@ -35,7 +39,7 @@ impl Suspects {
         self.0.iter().map(|suspect| &*suspect.failure.name)
     }
 
-    /// Takes the current state of `units`, and gives each its doubt.
+    /// Takes the current state of `units`, and marks the units whose recovery is unconfirmed.
     pub(super) fn follow(&mut self, units: &mut [Unit], now_ms: u64) {
         let mut before = std::mem::take(&mut self.0);
         for unit in units {
@@ -55,7 +59,8 @@ impl Suspect {
         self.restarted_ms.map_or(u64::MAX, |ms| ms + STEADY_MS)
     }
 
-    /// `None` when the unit works, or was stopped.
+    /// Advances `known` with the unit's current state. Returns `None` if the unit works or was
+    /// stopped.
     fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
         let has_crashed = unit.awaits_restart() && unit.result != "success";
         let is_failed = unit.active_state == "failed" && !unit.awaits_restart();
@@ -70,7 +75,7 @@ impl Suspect {
             return Some(Self { failure: unit.clone(), restarted_ms: None, ..suspect });
         }
         suspect.restarted_ms.get_or_insert(now_ms);
-        // A quick restart resets the result before it is read, so one success ends no loop.
+        // A quick restart resets the result before we read it, so one success does not end a loop.
         let is_followed = if unit.is_running() || unit.awaits_restart() {
             suspect.crashes > 0 && !suspect.has_failed
         } else {
@@ -101,7 +106,8 @@ impl Suspect {
 mod tests {
     use super::*;
 
-    /// The doubt after each step, which is a second and the unit's state then.
+    /// The unit's mark after each step. A step is a time in seconds and the unit's state at that
+    /// time.
     fn doubts(steps: &[(u64, &str)]) -> Vec<Option<Doubt>> {
         let mut suspects = Suspects::default();
         let doubt = |&(second, state): &(u64, &str)| {

@@ -1,4 +1,4 @@
-//! The thread that asks systemd for its units whenever it announces a change.
+//! Runs the thread that queries systemd's units whenever systemd signals a change.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -16,8 +16,8 @@ const SYSTEMD: &str = "org.freedesktop.systemd1";
 const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
 const MANAGER: &str = "org.freedesktop.systemd1.Manager";
 
-/// The signals to wait for: `NFailedUnits` or another property of the manager changed, it has read its
-/// unit files again, and systemd is back on the bus after an upgrade.
+/// The match rules for three signals: a property of the manager such as `NFailedUnits` has changed,
+/// systemd has reloaded its unit files, or systemd is back on the bus after an upgrade.
 const SIGNALS: [&str; 3] = [
     "type='signal',sender='org.freedesktop.systemd1',path='/org/freedesktop/systemd1',\
      member='PropertiesChanged'",
@@ -26,10 +26,9 @@ const SIGNALS: [&str; 3] = [
      arg0='org.freedesktop.systemd1'",
 ];
 
-/// Time until the bus is tried again after a failure.
+/// How long to wait before reconnecting after a failure.
 const RETRY_AFTER: Duration = Duration::from_secs(30);
 
-/// Stack of the thread, in bytes.
 const STACK_BYTES: usize = 128 * 1024;
 
 /// Starts the thread for the bus at `socket`.
@@ -56,7 +55,7 @@ fn keep_following(socket: &Path, wanted: &[String], known: &Weak<Mutex<Known>>) 
     }
 }
 
-/// Gives the list an error, which the frame logs.
+/// Stores the error for the list `service`. [`crate::lists`] logs it.
 fn report(services: &Services, code: UnreadableCode, error: &io::Error) {
     let (mut known, source) = (services.lock(), Unreadable::from(code));
     if known.problem.replace(code) != Some(code) {
@@ -72,22 +71,23 @@ fn why_not_open(error: &io::Error) -> UnreadableCode {
     match error.kind() {
         io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => UnreadableCode::DbusAbsent,
         io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut => UnreadableCode::DbusFailed,
-        // The bus rejects the login, or accepts it and then closes the connection.
+        // The bus rejects our authentication, or accepts it and then closes the connection.
         _ => UnreadableCode::DbusRefused,
     }
 }
 
-/// Updates `known` at each change, until it is dropped.
+/// Updates the shared state at each change, until all handles to it are dropped.
 fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) -> io::Result<()> {
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
     let (mut watched, mut suspects, mut has_answered) = (Vec::new(), Suspects::default(), false);
     loop {
-        // systemd sends no signals without this. It answers a second call with an error.
+        // systemd sends signals only to subscribers. Subscribing twice returns an error, which is
+        // ignored.
         drop(bus.call(&of_manager("Subscribe", &[]))?);
         let units = match units(&mut bus, wanted, &mut watched, &mut suspects)? {
-            // systemd leaves the bus while it is upgraded, and a signal says when it is back.
+            // systemd leaves the bus while it is upgraded, and a signal announces its return.
             Err(_) if has_answered => {
                 if let Some(services) = known.upgrade().map(Services) {
                     services.lock().away_since.get_or_insert_with(Instant::now);
@@ -113,9 +113,10 @@ const fn of_manager<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<
     Call { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member, arguments }
 }
 
-/// The failed, doubted and wanted units. `watched` has the paths of those whose signals the bus passes on.
+/// Queries the units that have failed, have not recovered yet or are wanted. `watched` has the
+/// object paths of the units whose signals we receive.
 ///
-/// The outer error is that of the connection, the inner one an answer of systemd.
+/// The outer error is a connection failure, and the inner one is an error reply to a query.
 fn units(
     bus: &mut Connection,
     wanted: &[String],
@@ -127,7 +128,7 @@ fn units(
         _ => list(bus, "ListUnitsByNames", names),
     };
     let names: Vec<&str> = wanted.iter().map(String::as_str).collect();
-    // A unit may change before its signals are watched, so it is then asked for again.
+    // A unit may change before its match rule is in place, so repeat the query after adding a rule.
     loop {
         let answers = [
             by_names(&names, bus)?,
@@ -138,11 +139,11 @@ fn units(
             Ok(answers) => answers,
             Err(error) => return Ok(Err(error)),
         };
-        // systemd returns the main name of a unit that is wanted under an alias.
+        // If a unit is wanted under an alias, systemd returns its main name.
         let wanted: Vec<String> = answers[0].iter().map(|(unit, _)| unit.name.clone()).collect();
         let (mut units, paths) = with_details(bus, answers.concat(), wanted.len())?;
         suspects.follow(&mut units, now_ms());
-        // The manager itself announces that a failed unit starts again.
+        // A failed unit needs no match rule, as the manager itself signals when it starts again.
         let needs_signals = |unit: &Unit| {
             wanted.contains(&unit.name)
                 || (unit.active_state != "failed" && suspects.names().any(|name| name == unit.name))
@@ -167,7 +168,8 @@ fn list(
     }
 }
 
-/// Has the bus pass on the signals of the units at `paths`, and of no others. Returns whether any is new.
+/// Updates the match rules so that we receive the signals of exactly the units at `paths`. Returns
+/// whether a rule was added.
 fn watch_only(
     bus: &mut Connection,
     paths: Vec<String>,
@@ -189,13 +191,14 @@ fn watch_only(
     Ok(!new.is_empty())
 }
 
-/// Each of the `listed` units once and in order, and their paths.
+/// Sorts and deduplicates the `listed` units, and queries their details. Returns the units and
+/// their object paths.
 fn with_details(
     bus: &mut Connection,
     listed: Vec<(Unit, String)>,
     wanted_count: usize,
 ) -> io::Result<(Vec<Unit>, Vec<String>)> {
-    // A unit may be both wanted and failed, or wanted under two of its names. The later answer counts.
+    // A unit may be both wanted and failed, or wanted under two of its names. The later reply wins.
     let mut unique: Vec<(Unit, String)> = Vec::new();
     for (unit, path) in listed {
         let order = FailedService::order(&unit.name);
@@ -211,7 +214,7 @@ fn with_details(
     Ok(unique.into_iter().unzip())
 }
 
-/// The units in an answer with the signature `a(ssssssouso)`, each with its path.
+/// Parses a reply with the signature `a(ssssssouso)` into units and their object paths.
 fn parse(answer: &Message) -> io::Result<Vec<(Unit, String)>> {
     let mut body = answer.body();
     let mut units = Vec::new();
@@ -230,7 +233,7 @@ fn parse(answer: &Message) -> io::Result<Vec<(Unit, String)>> {
     Ok(units)
 }
 
-/// Asks when the unit got its state, and why it failed. It may be gone by now.
+/// Queries when the unit entered its state, and why it failed. The unit may no longer exist.
 fn add_details(bus: &mut Connection, unit: &mut Unit, path: &str) -> io::Result<()> {
     let mut get = |interface: &str, property| {
         let interface = format!("{SYSTEMD}.{interface}");

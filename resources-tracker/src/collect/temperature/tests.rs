@@ -5,7 +5,7 @@ use rustix::fs::{CWD, FileType, Mode, mknodat};
 
 use super::*;
 
-/// A folder like `/sys/class`.
+/// A fake `/sys/class`.
 struct Sensors(tempfile::TempDir);
 
 impl Sensors {
@@ -13,7 +13,7 @@ impl Sensors {
         Self(tempfile::tempdir().unwrap())
     }
 
-    /// Writes files of a chip, or of another folder.
+    /// Writes files into the directory of a chip, or into any other directory.
     fn write(&self, folder: &str, files: &[(&str, &str)]) {
         for (file, text) in files {
             let file = self.0.path().join(folder).join(file);
@@ -26,7 +26,7 @@ impl Sensors {
         Temperatures::below(self.0.path().to_owned())
     }
 
-    /// The temperatures at once, as a busy machine may be late.
+    /// Reads the temperatures without a thread, which could be late on a busy host.
     fn read(&self) -> Vec<(String, f64)> {
         let chips = sensors::list(self.0.path());
         let all = chips.iter().flat_map(measure);
@@ -38,7 +38,7 @@ fn labels(temperatures: &[Temperature]) -> Vec<&str> {
     temperatures.iter().map(|temperature| &*temperature.label).collect()
 }
 
-/// Reads until it has exactly the `wanted` sensors: a busy machine may be late.
+/// Reads until the result has exactly the `wanted` sensors, as threads can be late on a busy host.
 fn until(temperatures: &mut Temperatures, now: Instant, wanted: &[&str]) {
     let begun = Instant::now();
     loop {
@@ -141,7 +141,7 @@ fn a_chip_that_hangs_delays_no_sample_and_no_other_chip() {
         temperatures.read(begun);
     }
     assert!(reads.elapsed() < WAIT * 90, "samples waited for a sensor known to hang");
-    // Time passes for the periods, and really until the reading counts as hung.
+    // The periods use simulated time, but a reading counts as hung only after real time has passed.
     let hung = Instant::now();
     while !temperatures.readers[0].thread.hangs() {
         assert!(hung.elapsed() < Duration::from_secs(60));
@@ -149,16 +149,16 @@ fn a_chip_that_hangs_delays_no_sample_and_no_other_chip() {
     }
     until(&mut temperatures, begun + PERIOD, &["fine temp1"]);
     assert_eq!(temperatures.readers.len(), 2);
-    // It answers again, as soon as the pipe has a writer.
+    // The chip responds again as soon as the pipe has a writer.
     fs::write(&pipe, "30000").unwrap();
     until(&mut temperatures, begun + PERIOD, &["fine temp1", "stuck temp1"]);
-    // Its thread ends with it.
+    // Removing the chip ends its thread.
     fs::remove_dir_all(sensors.0.path().join("hwmon/hwmon0")).unwrap();
     temperatures.list();
     assert_eq!((temperatures.chips.len(), temperatures.readers.len()), (1, 1));
 }
 
-/// Whether a second reading of a chip after `wait` asks for it.
+/// Whether the chip is measured again after `wait`.
 fn is_read_again(chip: &mut ChipState, begun: Instant, wait: Duration) -> bool {
     chip.request(begun + wait).is_some()
 }

@@ -8,7 +8,7 @@ fn write(host: &Host, file: &str, text: impl ToString) {
     host.write(&format!("{FOLDER}/1-a/{file}"), &text.to_string());
 }
 
-/// A mirror of twice 100 GiB, whose 4 GiB of metadata are nearly used up.
+/// A mirror of two 100 GiB devices, whose 4 GiB of metadata are nearly used up.
 fn mirror() -> (tempfile::TempDir, Host) {
     let (root, host) = Host::with_files(&[("/sys/fs/btrfs/features/raid56", "0")]);
     write(&host, "label", "data\n");
@@ -30,7 +30,7 @@ fn mirror() -> (tempfile::TempDir, Host) {
     (root, host)
 }
 
-/// The file system and its errors, from a tracker that has just started.
+/// The items for the filesystem and for its errors, as a newly started tracker reports them.
 fn read(host: &mut Host, now_ms: u64) -> [Item; 2] {
     Btrfs::default().read_at(host, now_ms).unwrap().try_into().unwrap()
 }

@@ -1,4 +1,4 @@
-//! Finds the cgroups of containers and guests, in version 2 and 1.
+//! Finds the cgroups of containers and guests, with cgroups v2 and v1.
 
 use std::fs;
 use std::path::Path;
@@ -7,13 +7,13 @@ use crate::lists::{Host, ReadError};
 
 const ROOT: &str = "/sys/fs/cgroup";
 
-/// Deepest cgroup that is looked at. Rootless Podman puts a container of a pod at depth 6.
+/// The maximum depth of the search. Rootless Podman puts the containers of a pod at depth 6.
 const DEEPEST: usize = 8;
 
-/// Most containers that are read.
+/// The maximum number of containers that are read.
 const MOST: usize = 2048;
 
-/// The names of cgroups with the id of a container, as a prefix before that id, and whose they are.
+/// The prefixes that engines put before a container's id to name its cgroup, each with its engine.
 const PREFIXES: [(&str, &str); 6] = [
     ("docker-", "Docker"),
     ("libpod-", "Podman"),
@@ -32,7 +32,7 @@ pub(super) enum Version {
 /// The cgroup of one container.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Cgroup {
-    /// Below the root of each hierarchy, with a leading `/`.
+    /// The path below the root of each hierarchy, with a leading `/`.
     pub(super) path: String,
     pub(super) engine: &'static str,
     /// The id of a container, or the name of a guest.
@@ -41,7 +41,7 @@ pub(super) struct Cgroup {
 }
 
 impl Version {
-    /// A hybrid system has version 2 in a subfolder and without controllers, so it counts as version 1.
+    /// A hybrid system mounts v2 in a subdirectory and without controllers, so it counts as v1.
     pub(super) fn of(host: &Host) -> Option<Self> {
         let has = |name| host.path(&format!("{ROOT}/{name}")).exists();
         if has("cgroup.controllers") {
@@ -51,7 +51,7 @@ impl Version {
         }
     }
 
-    /// The path of the file `name` of a cgroup. In version 1 its controller has a hierarchy of its own.
+    /// The path of a cgroup's file `name`. In v1, each controller has its own hierarchy.
     pub(super) fn file(self, cgroup: &str, name: &str) -> String {
         match (self, name.split_once('.')) {
             (Self::Two, _) => format!("{ROOT}{cgroup}/{name}"),
@@ -70,7 +70,7 @@ impl Version {
         text.lines().find(|line| line.starts_with(start)).map(str::to_owned)
     }
 
-    /// The cgroups of all containers. Those inside a container are part of it.
+    /// Finds the cgroups of all containers. Nested cgroups count as part of their container.
     pub(super) fn search(self, host: &Host) -> Result<Vec<Cgroup>, ReadError> {
         let root = self.file("", "");
         host.names(&root)?;
@@ -91,12 +91,13 @@ impl Version {
         Ok(found)
     }
 
-    /// A process of the cgroup, usually its first. Systemd and some runtimes keep theirs further down.
+    /// Finds a process in the cgroup, usually its first. systemd and some runtimes keep their
+    /// processes in child cgroups.
     pub(super) fn process(self, host: &Host, cgroup: &str) -> Option<u32> {
         let mut open = vec![(cgroup.to_owned(), 0)];
         while let Some((path, depth)) = open.pop() {
             let pids = host.text(&self.file(&path, "cgroup.procs")).unwrap_or_default();
-            // A process outside the tracker's namespace has the number 0.
+            // A process outside the tracker's PID namespace is listed as 0.
             let pid = pids.lines().filter_map(|line| line.parse().ok()).find(|pid| *pid > 0);
             if pid.is_some() {
                 return pid;
@@ -111,7 +112,8 @@ impl Version {
 }
 
 fn subfolders(folder: &Path) -> Vec<String> {
-    // A folder without subfolders has two links. That saves listing the 70 files of most cgroups.
+    // A directory without subdirectories has a link count of 2. Checking that saves listing the 70
+    // files of most cgroups.
     #[cfg(unix)]
     if folder.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 2) {
         return Vec::new();
@@ -121,12 +123,12 @@ fn subfolders(folder: &Path) -> Vec<String> {
     folders.filter_map(|entry| entry.file_name().into_string().ok()).collect()
 }
 
-/// The engine and id of the cgroup `name` in `parent`, and whether it is a guest.
+/// Identifies the cgroup `name` in `parent`. Returns its engine, its id, and whether it is a guest.
 fn recognise(parent: &str, name: &str) -> Option<(&'static str, String, bool)> {
     let is_id = |id: &&str| id.len() == 64 && id.bytes().all(|byte| byte.is_ascii_hexdigit());
     let is_number = |text: &str| text.parse::<u32>().is_ok();
     let name = name.strip_suffix(".scope").unwrap_or(name);
-    // Without a systemd that it can ask, containerd joins the slice, its own name and the id by colons.
+    // If containerd cannot reach systemd, it names the cgroup `SLICE:RUNTIME:ID`.
     let joined = name.split_once(".slice:").map(|(_, rest)| rest.replace(':', "-"));
     let name = joined.as_deref().unwrap_or(name);
     let with_prefix = PREFIXES
@@ -139,7 +141,7 @@ fn recognise(parent: &str, name: &str) -> Option<(&'static str, String, bool)> {
         _ if is_id(&name) && parent.ends_with("/docker") => {
             return Some(("Docker", name.to_owned(), false));
         }
-        // Podman's own cgroups of pods have bare ids, too.
+        // Podman's cgroups for pods also have bare ids, but are not containers.
         _ if is_id(&name) && !parent.contains("libpod") => {
             return Some(("containerd", name.to_owned(), false));
         }

@@ -1,4 +1,4 @@
-//! What the list of containers has.
+//! Describes the columns and states of the list `container`.
 
 use std::time::Duration;
 

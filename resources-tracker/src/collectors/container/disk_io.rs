@@ -1,16 +1,18 @@
-//! The bytes that a cgroup read and wrote. The kernel lists them again for each layer of LVM, LUKS or RAID.
+//! Adds up the bytes that a cgroup has read and written. The kernel lists the same bytes again for
+//! each layer of LVM, LUKS or RAID, so these duplicates are subtracted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::lists::Host;
 
-/// Most layers below a device that are followed.
+/// The maximum number of layers that are searched below a device.
 const MOST_LAYERS: u8 = 6;
 
-/// Bytes by `major:minor`.
+/// The bytes read and written, by the device's `major:minor`.
 type Devices<'a> = BTreeMap<&'a str, [u64; 2]>;
 
-/// The sums of the numbers after the two `keys`. A device counts only what did not come from a layer above.
+/// Adds up the numbers that follow each of the two `keys` in `text`. A device counts only the bytes
+/// that did not come from a device stacked on it.
 pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
     let mut listed = Devices::new();
     for (device, rest) in text.lines().filter_map(|line| line.split_once(' ')) {

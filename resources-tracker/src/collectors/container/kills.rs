@@ -1,29 +1,30 @@
-//! The kills for lack of memory in one container. No I/O, no clock.
+//! Determines the OOM kills in one container. This module does no I/O and reads no clock.
 //!
-//! No source is enough alone. The counter of a cgroup vanishes with a container whose main process was
-//! killed, Podman may not report such a kill, and the kernel's total does not say whom it hit.
+//! It combines three sources, as none is enough alone. A cgroup's counter vanishes with a container
+//! whose main process was killed, Podman may not report such a kill, and the kernel's total does
+//! not name the victim.
 
 use std::collections::VecDeque;
 
-/// How long a kill counts.
+/// How long a kill is included in the count.
 pub(super) const RECENT_MS: u64 = 10 * 60_000;
 
-/// Reports that are this near are about the same kill.
+/// Two reports within this time are about the same kill.
 const SAME_KILL_MS: u64 = 15_000;
 
 #[derive(Debug, Default)]
 pub(super) struct Kills {
-    /// When, and how many: at most one entry for each reading within [`RECENT_MS`].
+    /// The time and the number of kills, with at most one entry per reading within [`RECENT_MS`].
     recent: VecDeque<(u64, u64)>,
-    /// The container that its engine still had after the last kill.
+    /// The id of the container that the engine still had after the last kill.
     survivor: Option<Box<str>>,
-    /// How many were added since [`take_new`](Self::take_new).
+    /// The number of kills since the last call of [`take_new`](Self::take_new).
     new: u64,
     /// Whether the last kill is too old to be a failure.
     has_passed: bool,
 }
 
-/// The last kills that the kernel counted and that no cgroup accounts for.
+/// The latest kills in the kernel's total that no cgroup's counter accounts for.
 #[derive(Debug, Default)]
 pub(super) struct Unexplained {
     at_ms: u64,
@@ -37,7 +38,8 @@ impl Unexplained {
         }
     }
 
-    /// An engine reports a kill at `at_ms`. Such an engine reports all, so no other is suspected.
+    /// Discards the kills near `at_ms`, for which an engine has reported a victim. Such an engine
+    /// reports all its kills, so no other container is suspected.
     pub(super) fn explain(&mut self, at_ms: u64) {
         self.count -= self.near(at_ms);
     }
@@ -48,7 +50,7 @@ impl Unexplained {
 }
 
 impl Kills {
-    /// The counter of its cgroup rose by `count`.
+    /// Records that the cgroup's counter rose by `count`.
     pub(super) fn counted(&mut self, count: u64, at_ms: u64) {
         if count > 0 {
             self.recent.push_back((at_ms, count));
@@ -57,14 +59,15 @@ impl Kills {
         }
     }
 
-    /// Its engine reports a kill at `at_ms`, which the counter may have shown already.
+    /// Records a kill that the engine reports, unless the cgroup's counter has already shown it.
     pub(super) fn reported(&mut self, at_ms: u64) {
         if self.is_new(at_ms) {
             self.counted(1, at_ms);
         }
     }
 
-    /// It ended at `at_ms` as if it was killed. That counts if it can take an unexplained kill of that time.
+    /// Records that the container ended at `at_ms` as if it had been killed. That counts as a kill
+    /// if there is an unexplained kill near that time.
     pub(super) fn suspected(&mut self, at_ms: u64, unexplained: &mut Unexplained) {
         if self.is_new(at_ms) && unexplained.near(at_ms) > 0 {
             unexplained.count -= 1;
@@ -76,8 +79,8 @@ impl Kills {
         self.last_ms().is_none_or(|last_ms| at_ms > last_ms + SAME_KILL_MS)
     }
 
-    /// Forgets old kills, and those of a container that a person has since removed or replaced. `id` is the
-    /// container of this name that the engine has now.
+    /// Forgets old kills, and the kills of a container that somebody has since removed or replaced.
+    /// `id` is the container that now has this name in the engine.
     pub(super) fn follow(&mut self, id: Option<&str>, now_ms: u64) {
         if self.survivor.is_some() && self.survivor.as_deref() != id {
             *self = Self::default();
@@ -100,7 +103,7 @@ impl Kills {
         self.recent.iter().map(|(_, count)| count).sum()
     }
 
-    /// Since when the container is failed because of its kills.
+    /// Since when the container has been failed because of kills; `None` if it is not.
     pub(super) fn first_ms(&self) -> Option<u64> {
         self.recent.front().filter(|_| !self.has_passed).map(|(at_ms, _)| *at_ms)
     }

@@ -1,4 +1,4 @@
-//! The containers that run, by their cgroups alone.
+//! Tracks the running containers from their cgroups alone, without help from an engine.
 
 use std::time::{Duration, Instant};
 
@@ -7,7 +7,8 @@ use super::usage::{Usage, Values};
 use crate::collect::network;
 use crate::lists::{Host, ReadError};
 
-/// Cgroups are searched when their number changes, and after this time: one may come as another goes.
+/// Cgroups are searched whenever their number changes, and also after this time, because one may
+/// appear just as another disappears.
 const SEARCH_EVERY: Duration = Duration::from_secs(120);
 
 /// Kubernetes links the log of each container here, as `POD_NAMESPACE_CONTAINER-ID.log`.
@@ -16,7 +17,7 @@ const POD_LOGS: &str = "/var/log/containers";
 #[derive(Debug, Default)]
 pub(super) struct Runs {
     pub(super) all: Vec<Run>,
-    /// The last search: when, the version of cgroups, and their census.
+    /// The time of the last search, the cgroup version, and the result of `count_marker` then.
     searched: Option<(Instant, Version, Option<String>)>,
     cores: usize,
 }
@@ -25,26 +26,26 @@ pub(super) struct Runs {
 #[derive(Debug)]
 pub(super) struct Run {
     pub(super) cgroup: Cgroup,
-    /// The best name without an engine. The name that an engine gives replaces it.
+    /// The best name that is known without an engine, until an engine's name replaces it.
     pub(super) name: String,
     pub(super) namer: Namer,
-    /// For how long it has run, at least.
+    /// A lower bound on how long the container has been running.
     pub(super) age: Duration,
     pub(super) values: Values,
-    /// Kills for lack of memory since the reading before; `None` if the kernel counts none.
+    /// The OOM kills since the previous reading; `None` if the kernel does not count them.
     pub(super) kills: Option<u64>,
-    /// Whether it ended since the reading before. It stays for this one reading.
+    /// Whether the container has ended since the previous reading. It is removed at the next one.
     pub(super) has_ended: bool,
-    /// Whether it ended, or was started again, while it had a limit of memory.
+    /// Whether the container ended or was restarted while it had a memory limit.
     pub(super) may_be_killed: bool,
     last: Option<(Usage, Instant)>,
     pid: Option<u32>,
 }
 
-/// Where the name of a run is from.
+/// Where the name of a run comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Namer {
-    /// From its program and id.
+    /// The name is made up of the container's program and its id.
     Guess,
     Guest,
     Pod {
@@ -54,7 +55,8 @@ pub(super) enum Namer {
 }
 
 impl Runs {
-    /// Reads all containers. `is_missing` says that an engine runs a new one which is not among them.
+    /// Reads all containers. `is_missing` forces a search, because an engine reports a new
+    /// container whose cgroup is not known yet.
     pub(super) fn read(
         &mut self,
         host: &mut Host,
@@ -76,7 +78,7 @@ impl Runs {
         if self.all.is_empty() {
             return Ok(());
         }
-        // The host's own traffic is no container's.
+        // Containers in the host's network namespace get no traffic values.
         let mut networks: Vec<u64> = network_id(host, 1).into_iter().collect();
         for run in &mut self.all {
             run.read(host, version, &mut networks, self.cores, now);
@@ -103,7 +105,8 @@ impl Runs {
         for cgroup in cgroups {
             let (name, namer) = match logs.iter().find_map(|log| pod(log, &cgroup.id)) {
                 Some(named) => named,
-                // The sandbox of a pod has no log. That of a new container comes a moment after its cgroup.
+                // The sandbox container of a pod has no log, so skip it. A new container's log
+                // appears a moment after its cgroup.
                 None if !logs.is_empty() && cgroup.path.contains("kubepods") => continue,
                 None if cgroup.is_guest => (cgroup.id.clone(), Namer::Guest),
                 None => (String::new(), Namer::Guess),
@@ -136,7 +139,7 @@ impl Runs {
 }
 
 impl Run {
-    /// `networks` has the namespaces whose traffic is counted already.
+    /// Reads the cgroup's usage. `networks` has the namespaces whose traffic is already counted.
     fn read(
         &mut self,
         host: &Host,
@@ -182,8 +185,8 @@ impl Run {
     }
 }
 
-/// A number for the network namespace of a process. `ns/net` is closed to other users, but each namespace
-/// has its own inode for `net/dev`.
+/// Identifies the network namespace of a process. Other users may not read `ns/net`, but each
+/// namespace has its own inode for `net/dev`.
 fn network_id(host: &Host, pid: u32) -> Option<u64> {
     let file = host.path(&format!("/proc/{pid}/net/dev")).metadata().ok()?;
     #[cfg(unix)]
@@ -200,7 +203,7 @@ fn age(host: &Host, pid: u32) -> Option<Duration> {
     Duration::try_from_secs_f64(uptime - ticks / TICKS_PER_SECOND).ok()
 }
 
-/// `NAMESPACE/POD/CONTAINER`, if `log` is that of the container `id`.
+/// Derives the name `NAMESPACE/POD/CONTAINER` from `log`, if that is the log of the container `id`.
 fn pod(log: &str, id: &str) -> Option<(String, Namer)> {
     let (pod, rest) =
         log.strip_suffix(".log")?.strip_suffix(id)?.strip_suffix('-')?.split_once('_')?;

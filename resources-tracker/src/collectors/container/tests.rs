@@ -4,7 +4,7 @@ use super::*;
 
 const START_MS: u64 = 1_800_000_000_000;
 
-/// A machine with cgroups of version 2 and two cores, whose clock moves by 5 s at each reading.
+/// A host with cgroups v2 and two cores, whose clock advances by 5 s at each reading.
 struct Stage {
     host: Host,
     collector: Container,
@@ -86,7 +86,7 @@ impl Stage {
         self.collector.read_at(&mut self.host, now, now_ms).unwrap()
     }
 
-    /// `NAME STATE` of each item, with `+` if it has numbers.
+    /// Describes each item as `NAME STATE`, with `+` if it has metrics.
     fn said(&mut self) -> String {
         let said = self.read().into_iter().map(|item| {
             let numbers = if item.values.is_empty() { "" } else { "+" };

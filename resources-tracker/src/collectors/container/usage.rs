@@ -1,4 +1,4 @@
-//! What the kernel says that one container uses.
+//! Reads the CPU, memory and I/O usage of one container from its cgroup.
 
 use std::time::Duration;
 
@@ -6,17 +6,17 @@ use super::cgroups::Version;
 use super::disk_io;
 use crate::lists::Host;
 
-/// Version 1 writes "no limit" as a number near 2^63.
+/// cgroups v1 writes "no limit" as a number near 2^63.
 const NO_LIMIT_FROM: u64 = 1 << 53;
 
-/// One reading. A controller that the machine lacks costs only its own numbers.
+/// One reading of a cgroup. If a controller is missing, only its values are `None`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Usage {
     pub(super) cpu_us: u64,
-    /// The periods of its CPU quota in which it ran, and those in which it was throttled.
+    /// The number of CPU quota periods in which the cgroup ran, and in which it was throttled.
     periods: Option<[u64; 2]>,
     memory_bytes: Option<u64>,
-    /// The file cache within that. The kernel drops it before it kills a process.
+    /// The file cache within `memory_bytes`. The kernel drops it before it kills a process.
     active_cache_bytes: u64,
     pub(super) limit_bytes: Option<u64>,
     pub(super) kills: Option<u64>,
@@ -26,11 +26,11 @@ pub(super) struct Usage {
     pub(super) network: Option<[u64; 2]>,
 }
 
-/// The numbers of an item that come from its cgroup, in the order of the columns.
+/// The values of an item that come from its cgroup, in the order of the columns.
 pub(super) type Values = [Option<f64>; 9];
 
 impl Usage {
-    /// `None` when the cgroup is gone.
+    /// Returns `None` if the cgroup no longer exists.
     pub(super) fn read(host: &Host, version: Version, cgroup: &str) -> Option<Self> {
         let text = |name| host.text(&version.file(cgroup, name)).ok();
         let number = |name| text(name)?.parse::<u64>().ok();
@@ -55,7 +55,8 @@ impl Usage {
             ),
         };
         let memory = text("memory.stat").unwrap_or_default();
-        // Only the cache that is cheap to drop is left out: tmpfs and shared memory count as cache, too.
+        // Subtract only the cache that is cheap to drop, since tmpfs and shared memory also count
+        // as cache.
         let memory_bytes = || Some(number(used)?.saturating_sub(field(&memory, cache)?));
         let periods = field(&cpu, "nr_periods").filter(|periods| *periods > 0);
         Some(Self {
@@ -72,7 +73,8 @@ impl Usage {
         })
     }
 
-    /// Its values, with rates if there is a reading of the same run from some time `before`.
+    /// Computes the column values. Rates need `before`: an earlier reading of the same run, and the
+    /// time since then.
     pub(super) fn values(&self, before: Option<(&Self, Duration)>, cores: usize) -> Values {
         let before = before.filter(|(_, elapsed)| !elapsed.is_zero());
         let seconds = before.map_or(1.0, |(_, elapsed)| elapsed.as_secs_f64());

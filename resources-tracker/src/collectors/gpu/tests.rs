@@ -5,7 +5,7 @@ use super::*;
 const AMD: &str = "0000:03:00.0";
 const NVIDIA: &str = "0000:01:00.0";
 
-/// A machine with one AMD card. Attributes are given as `name=text`, with spaces between them.
+/// A host with one AMD card. Its attributes are space-separated and look like `name=text`.
 fn machine(attributes: &str) -> (tempfile::TempDir, Host) {
     let (root, host) = Host::with_files(&[
         ("/sys/class/drm/card1/dev", ""),

@@ -1,14 +1,15 @@
-//! Months in UTC. Times are seconds since 1970.
+//! Computes billing months and dates in UTC. All times are seconds since 1970.
 
 const DAY: u64 = 86_400;
 
-/// When the month that contains `time` began, if months begin on `day` or else on their last day.
+/// The start of the billing month that contains `time`. Billing months begin on `day`, or on the
+/// last day of a shorter month.
 pub(super) fn month_start(time: u64, day: u8) -> u64 {
     let starts = months().map(|month| (month.first + month.days.min(day.into()) - 1) * DAY);
     starts.take_while(|start| *start <= time).last().unwrap_or(0)
 }
 
-/// Such as `2026-01-31`.
+/// Formats the date of `time`, as in `2026-01-31`.
 pub(super) fn date(time: u64) -> String {
     let today = time / DAY;
     let month = months().take_while(|month| month.first <= today).last().unwrap_or_default();
@@ -19,12 +20,12 @@ pub(super) fn date(time: u64) -> String {
 struct Month {
     year: u64,
     number: u64,
-    /// Its first day, counted from 1970.
+    /// The first day of the month, in days since 1970.
     first: u64,
     days: u64,
 }
 
-/// Counting through them once a minute costs less than a library for dates.
+/// Yields all months from 1970 on. Iterating once a minute is cheaper than linking a date library.
 fn months() -> impl Iterator<Item = Month> {
     (1970 * 12..10_000 * 12).scan(0, |next: &mut u64, index: u64| {
         let (year, number) = (index / 12, index % 12 + 1);

@@ -1,7 +1,8 @@
-//! Adds up the kernel's counters to the traffic of a month. No files, no clock; times are in seconds.
+//! Accumulates the kernel's interface counters into a month's traffic. This module does no I/O and
+//! reads no clock, and its times are in seconds.
 //!
-//! The counters are stored with the count. So a restart of the tracker loses nothing, however long it takes,
-//! and after a reboot the counters are the traffic since then.
+//! The last counters are stored with the count. So a restart of the tracker loses nothing, however
+//! long it takes. After a reboot, the counters themselves are the traffic since the boot.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,70 +12,71 @@ use crate::collect::counter;
 /// A gap in the count, or a step of the clock, of up to this length is ignored.
 const TOLERANCE: u64 = 3600;
 
-/// A clock that shows an earlier month is believed after this time. A machine without a battery for its
-/// clock starts in 1970, and is corrected long before.
+/// A clock that shows an earlier month is trusted only after this time. A host without a
+/// battery-backed clock starts in 1970, and is corrected long before then.
 const DISTRUST: u64 = 86_400;
 
-/// The machine at one moment.
+/// The host's clocks and counters at one moment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Reading {
-    /// Differs after each reboot.
+    /// The kernel's boot id, which changes at each reboot.
     pub(super) boot: String,
     pub(super) time: u64,
     pub(super) uptime: u64,
     pub(super) counters: Vec<Counters>,
 }
 
-/// One interface.
+/// The counters of one interface.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Counters {
-    /// An interface keeps it when it gets another name.
+    /// The interface index, which survives a rename.
     pub(super) index: u64,
-    /// Received and transmitted.
+    /// The bytes received and transmitted.
     pub(super) bytes: [u64; 2],
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Month {
     pub(super) start: u64,
-    /// When the count began.
+    /// When counting began in this month.
     pub(super) since: u64,
-    /// For how long after that nothing was counted.
+    /// The time since `since` during which nothing was counted.
     pub(super) gap: u64,
-    /// Received and transmitted.
+    /// The bytes received and transmitted.
     pub(super) bytes: [u64; 2],
 }
 
-/// What is stored.
+/// The traffic count, as it is stored in the state file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Count {
     pub(super) month: Month,
-    /// The month that a jump of the clock has ended. It goes on if the clock comes back.
+    /// The month that a clock jump has ended. It is resumed if the clock jumps back.
     interrupted: Option<Month>,
     last: Reading,
-    /// Whether this run of the tracker has taken the last reading.
+    /// Whether the last reading was taken by the current run of the tracker.
     #[serde(skip)]
     is_running: bool,
-    /// The uptime since which the clock shows an earlier month.
+    /// The uptime at which the clock began to show an earlier month.
     #[serde(skip)]
     behind_since: Option<u64>,
 }
 
 impl Count {
-    /// Begins with the traffic since the boot, if that was in this month.
+    /// Starts a count. It includes the traffic since the boot, if the host booted in this month.
     pub(super) fn new(reading: Reading, day: u8) -> Self {
         let month = Month::after_boot(month_start(reading.time, day), &reading);
         Self { month, interrupted: None, last: reading, is_running: true, behind_since: None }
     }
 
-    /// The count after `reading`, for months that begin on `day`.
+    /// Adds `reading` to the count. Billing months begin on `day`.
     pub(super) fn advanced(mut self, mut reading: Reading, day: u8) -> Self {
         let start = month_start(reading.time, day);
         if let Some(mut month) = self.interrupted.take_if(|month| month.start == start) {
             month.add(self.month.bytes);
             self.month = month;
         } else if (start..=reading.time).contains(&self.month.since) {
-            // If the day was changed, all that was counted still belongs to this month.
+            // The setting `day` may have changed, but all counted traffic still belongs to this
+            // month.
             self.month.start = start;
         }
         if start >= self.month.start {
@@ -126,7 +128,7 @@ impl Month {
         month
     }
 
-    /// Whether the count began with the month.
+    /// Whether the count covers the month from its start.
     pub(super) const fn is_whole(&self) -> bool {
         self.since.saturating_sub(self.start) <= TOLERANCE
     }
@@ -145,7 +147,7 @@ impl Reading {
         self.boot != last.boot || self.uptime < last.uptime
     }
 
-    /// The time between `last`, or `start` if that is later, and a reboot.
+    /// The uncounted time before a reboot, measured from `last`, or from `start` if that is later.
     fn gap_since(&self, last: &Self, start: u64) -> u64 {
         let gap = self.booted().saturating_sub(last.time.max(start));
         if self.is_after_reboot(last) && gap > TOLERANCE { gap } else { 0 }
@@ -158,7 +160,8 @@ impl Reading {
                 Some(moved) => moved.map(|bytes| bytes as u64),
                 None => now.bytes,
             },
-            // It may have existed for months without being selected.
+            // A newly selected interface may have been counting for months, so start from its
+            // current value.
             None => [0; 2],
         };
         self.counters.iter().map(moved).fold([0; 2], sum)

@@ -1,8 +1,9 @@
-//! The interfaces on which each byte that leaves or reaches the machine is counted once.
+//! Selects the interfaces that together count each byte to or from the host exactly once.
 //!
-//! Those are the interfaces with a device behind them, real or of a hypervisor. Bridges, bonds, VLANs,
-//! tunnels and the interfaces of guests have none. The sum of rates in a measure is less strict: it also has
-//! a bridge whose ports are not reported, so a container's download would count twice.
+//! These are the interfaces that are backed by a physical or virtual device. Bridges, bonds, VLANs,
+//! tunnels and guest interfaces have no device. The total rate in a measure is less strict, and
+//! includes a bridge whose ports are not reported. Using it would count a container's download
+//! twice.
 
 use super::count::Counters;
 use crate::filter::NameFilter;
@@ -10,7 +11,7 @@ use crate::lists::{Host, ReadError};
 
 const NET: &str = "/sys/class/net";
 
-/// The `named` interfaces, or else the network cards among those that are `reported`.
+/// Selects the `named` interfaces, or by default the network cards among the `reported` ones.
 pub(super) fn select(
     host: &Host,
     named: Option<&NameFilter>,
@@ -25,13 +26,13 @@ pub(super) fn select(
     if !cards.is_empty() {
         return Ok(cards);
     }
-    // A container, as in LXC or OpenVZ, has no card.
+    // A container, as in LXC or OpenVZ, has no network card, so use its default route.
     let uplink = default_route(host);
     names.retain(|name| Some(name) == uplink.as_ref());
     Ok(names)
 }
 
-/// `None` for an interface that has just gone.
+/// Returns `None` if the interface has just disappeared.
 pub(super) fn counters(host: &Host, name: &str) -> Option<Counters> {
     let number = |file| number(host, name, file);
     let bytes = [number("statistics/rx_bytes")?, number("statistics/tx_bytes")?];
@@ -44,8 +45,8 @@ fn number(host: &Host, name: &str, file: &str) -> Option<u64> {
 
 fn is_card(host: &Host, name: &str) -> bool {
     let has = |file| host.path(&format!("{NET}/{name}/{file}")).exists();
-    // On Azure a card's master is a card, too, and counts for both. A port of a built-in switch has the
-    // index of the card that it is on as its `iflink`.
+    // On Azure, a card's master is also a card, and counts the traffic of both. A port of a
+    // built-in switch has the index of its underlying card as its `iflink`.
     has("device")
         && !has("master/device")
         && number(host, name, "iflink")
@@ -54,7 +55,8 @@ fn is_card(host: &Host, name: &str) -> bool {
 
 /// The interface of the first default route.
 fn default_route(host: &Host) -> Option<String> {
-    // Each file with the columns of the name and of the mask, which is all zeros for that route.
+    // Each file is listed with the columns of the interface name and of the mask. The mask of a
+    // default route is all zeros.
     [("/proc/net/route", 0, 7), ("/proc/net/ipv6_route", 9, 1)].into_iter().find_map(
         |(file, name, mask)| {
             host.text(file).ok()?.lines().find_map(|line| {

@@ -3,8 +3,8 @@ use super::*;
 /// 2026-03-01 at 00:00.
 const MARCH: u64 = 1_772_323_200;
 
-/// A machine with these interfaces, each with further files such as `device`. Interface `n`, from 1, has
-/// received `n` bytes.
+/// A host with the given interfaces, each with extra files such as `device`. Interface number `n`,
+/// counting from 1, has received `n` bytes.
 fn machine(interfaces: &[(&str, &str)]) -> (tempfile::TempDir, Host) {
     let (root, host) = Host::with_files(&[("/proc/uptime", "60.25 99.00\n")]);
     for ((name, files), index) in interfaces.iter().zip(1..) {

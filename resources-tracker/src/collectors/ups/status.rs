@@ -1,4 +1,5 @@
-//! The states of a UPS and of its battery, from the variables of NUT. No I/O, no clock.
+//! Derives the states of a UPS and its battery from the NUT variables. This module does no I/O and
+//! reads no clock.
 
 use std::time::{Duration, Instant};
 
@@ -6,7 +7,8 @@ use resources_core::contract::{Item, ItemState};
 
 use crate::nut::Device;
 
-/// A new battery fault is a warning for this long: some models report one for seconds during a self-test.
+/// A new battery fault is only a warning for this long, because some models report one for a few
+/// seconds during a self-test.
 const FLICKER: Duration = Duration::from_secs(60);
 
 /// Below this input voltage there is no mains power.
@@ -15,17 +17,17 @@ const DEAD_VOLTS: f64 = 50.0;
 /// A self-test uses fewer percentage points of charge than this.
 const TEST_USES: f64 = 10.0;
 
-/// What earlier readings of one UPS found.
+/// The state of one UPS from earlier readings.
 #[derive(Default)]
 pub(super) struct Trend {
-    /// The highest charge since it began to report `DISCHRG`.
+    /// The highest charge since the UPS began to report `DISCHRG`.
     discharging_from: Option<f64>,
-    /// When its battery last had no fault.
+    /// When the battery was last seen without a fault.
     battery_ok: Option<Instant>,
 }
 
 impl Trend {
-    /// The UPS and its battery.
+    /// Builds the items for the UPS and for its battery.
     pub(super) fn items(&mut self, device: &Device, now: Instant) -> [Item; 2] {
         let variable = |name: &str| {
             let found = device.variables.iter().flatten().find(|(other, _)| other == name);
@@ -48,7 +50,7 @@ impl Trend {
         let is_on_battery = says("OB") || (says("DISCHRG") && self.drains(charge, volts));
         let is_down_to =
             |percent| is_on_battery && !says("CAL") && charge.is_some_and(|it| it <= percent);
-        // The words of the status, and those that follow from other variables.
+        // Tests for a flag of `ups.status`, or for a flag that is derived from other variables.
         let has = |word| match word {
             "OB" => is_on_battery,
             "HALF" => is_down_to(50.0),
@@ -90,7 +92,8 @@ impl Trend {
         [ups.with_state(state).with_text(&text), battery]
     }
 
-    /// Whether a UPS that reports `OL DISCHRG` runs on its battery. Some report that whenever they are full.
+    /// Whether a UPS that reports `OL DISCHRG` really runs on battery. Some models report that
+    /// status whenever they are fully charged.
     fn drains(&self, charge: Option<f64>, volts: Option<f64>) -> bool {
         let has_fallen =
             self.discharging_from.zip(charge).is_some_and(|(from, now)| from - now >= TEST_USES);
@@ -101,7 +104,8 @@ impl Trend {
         }
     }
 
-    /// `alarm` and the result of the last `test` are in lower case.
+    /// Builds the battery's item. `alarm` and `test`, the last self-test's result, are in lower
+    /// case.
     fn battery(
         &mut self,
         item: Item,
@@ -124,7 +128,7 @@ impl Trend {
             )
         } else if test.contains("progress") && self.battery_ok.is_none_or(|at| now >= at + FLICKER)
         {
-            // A running test hides the failure of the one before.
+            // While a test is running, the previous test's result is not available.
             return item.with_state(ItemState::Unknown).with_text("is being tested");
         } else {
             self.battery_ok = Some(now);
@@ -141,13 +145,14 @@ impl Trend {
     }
 }
 
-/// The worst that the words of `ups.status` say: a state, its severity, and the words after "is".
+/// Finds the most serious condition among the status flags. Returns its state, its severity, and a
+/// description that can follow "is".
 fn judge(has: impl Fn(&'static str) -> bool) -> Option<(ItemState, u32, &'static str)> {
     use ItemState::{Failed, Warning};
     let rules: [(&[&str], _, _, _); 12] = [
         (&["FSD"], Failed, 3, "shutting down its hosts"),
         (&["OB", "LB"], Failed, 2, "on battery and almost empty"),
-        // A UPS measures its runtime by running on battery while it has mains power.
+        // A UPS calibrates its runtime by running on battery while mains power is available.
         (&["CAL"], Warning, 0, "calibrating its battery"),
         (&["OB", "HALF"], Failed, 1, "on battery and half empty"),
         (&["OB", "TEST"], Warning, 0, "testing its battery"),

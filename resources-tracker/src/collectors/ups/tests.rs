@@ -2,7 +2,7 @@ use ItemState::{Failed, Unknown, Warning};
 
 use super::*;
 
-/// A UPS with these variables, written as `ups.status=OL`, with commas between them.
+/// A UPS with the given variables, which are comma-separated and look like `ups.status=OL`.
 fn device(variables: &str) -> Device {
     let pairs = variables.split(", ").filter_map(|it| it.split_once('='));
     Device {

@@ -81,9 +81,9 @@ fn a_full_queue_drops_the_oldest_waiting_sample() {
 enum Event {
     Push,
     Start,
-    /// Of the samples in flight, this one is confirmed.
+    /// The sample in flight with this index is confirmed.
     Confirm(usize),
-    /// Of the samples in flight, this one fails.
+    /// The sample in flight with this index fails.
     Requeue(usize),
     LinkCameBack,
 }

@@ -1,4 +1,4 @@
-//! Several samples in one message.
+//! Tests how the outbox joins several samples into one message.
 
 use resources_core::contract::Earlier;
 use serde_json::{Value, json};
@@ -62,7 +62,7 @@ async fn deferred_samples_are_on_disk_after_two_seconds_and_are_replayed_togethe
     let mut outbox = connected(&bus, Some(folder.path())).await;
     (0..26).for_each(|number| outbox.push(sample("me.measure", number, true)));
     drive_for(&mut outbox, Duration::from_millis(2_001)).await;
-    // As in a crash.
+    // Dropping the outbox without `finish` simulates a crash.
     drop(outbox);
 
     let mut outbox = connected(&bus, Some(folder.path())).await;

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// A desktop: btrfs subvolumes, a bind mount, network mounts, images, no disks.
+/// A desktop with Btrfs subvolumes, a bind mount, network mounts, images and pseudo-filesystems.
 const DESKTOP: &str = r"22 27 0:21 / /proc rw,relatime shared:12 - proc proc rw
 23 27 0:22 / /sys rw,relatime shared:7 - sysfs sysfs rw
 24 27 0:6 / /dev rw,relatime shared:2 - devtmpfs udev rw,size=12334460k
@@ -68,7 +68,7 @@ fn a_disk_keeps_its_name_when_one_of_its_folders_is_mounted_elsewhere() {
                  45 27 8:2 / /p rw - ext4 /dev/sdb1 rw\n";
     assert_eq!(names(table, None, &filter("", "/p")), ["/", "/srv/photos"]);
     assert_eq!(names(table, None, &NameFilter::default()), ["/", "/p"], "as `df` does");
-    // Subvolumes: the root file system is one, too.
+    // The root filesystem is a subvolume too.
     let table = "27 1 0:30 /@rootfs / rw - btrfs /dev/sda2 rw,subvol=/@rootfs\n\
                  28 27 0:30 /@home /home rw - btrfs /dev/sda2 rw,subvol=/@home\n\
                  29 27 0:30 / /mnt/all rw - btrfs /dev/sda2 rw,subvol=/\n";
@@ -134,7 +134,7 @@ fn what_an_automount_mounts_rests_longer_than_its_timeout() {
     let selected = select(&parse(table.as_bytes()), None, &NameFilter::default());
     let rests: Vec<_> = selected.iter().map(|disk| (&*disk.name, disk.rest.as_secs())).collect();
     assert_eq!(rests, [("/", 0), ("/always", 0), ("/nas", 120), ("/net/disk", 600)]);
-    // A reading at the wrong moment has it mounted again, and waits for that.
+    // A reading can trigger the automount and then has to wait for it.
     assert_eq!(selected[3].kind, MountKind::Remote);
 }
 
@@ -147,7 +147,7 @@ fn a_second_mount_in_the_open_folder_is_read_but_gives_no_name() {
     assert_eq!(&*selected[1].name, "/var/lib/database/log");
     assert_eq!(selected[1].open_path.as_deref(), Some(Path::new("/run/resources-disks/log")));
     assert_eq!(selected[0].open_path, None);
-    // Likewise for a container that sees both below the root of its host.
+    // The same holds in a container that sees both mounts below the host root.
     let table = "27 1 8:1 / /host ro - ext4 /dev/sda1 rw\n\
                  28 27 8:2 / /host/var/lib/database/log ro - ext4 /dev/sdb1 rw\n\
                  29 27 8:2 / /host/run/resources-disks/log ro - ext4 /dev/sdb1 rw\n";

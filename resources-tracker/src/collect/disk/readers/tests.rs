@@ -6,7 +6,7 @@ use resources_core::contract::Usage;
 
 use super::*;
 
-/// A server that can go away: reads below `/hung` block until it is back.
+/// A file server that can become unreachable: reads below `/hung` block until it is back.
 #[derive(Default)]
 struct Server {
     gone: Mutex<bool>,
@@ -56,7 +56,7 @@ fn sample(readers: &mut DiskReaders) -> Vec<String> {
     names
 }
 
-/// Samples until it has exactly the `wanted` mounts: a busy machine may be late at first.
+/// Samples until the result has exactly the `wanted` mounts, as threads can be late on a busy host.
 fn until(readers: &mut DiskReaders, wanted: &[&str], what: &str) {
     let begun = Instant::now();
     while sample(readers) != wanted {
@@ -73,7 +73,7 @@ fn a_mount_that_hangs_delays_no_other_and_comes_back() {
     until(&mut readers, &["/fine", "/hung"], "a mount is not shown");
 
     server.set_gone(true);
-    // The last answer counts while it is fresh.
+    // The last response is used while it is fresh.
     until(&mut readers, &["/fine"], "the hung mount is still shown");
     let asked = server.reads.load(Ordering::SeqCst);
     let begun = Instant::now();
@@ -126,7 +126,7 @@ fn a_disk_that_cannot_be_read_is_logged_once() {
     assert_eq!(readers.unreadable(), [denied]);
     let was_logged = |readers: &DiskReaders| readers.readers[Path::new("/db/wal")].error_logged;
     assert!(was_logged(&readers));
-    // The table of mounts is read again now and then.
+    // The mount table is read again periodically.
     readers.set_mounts(vec![mount("/db/wal", MountKind::Local)]);
     assert!(was_logged(&readers), "it would be logged again");
     let advice = advice("/db/wal", &io::ErrorKind::PermissionDenied.into());

@@ -32,7 +32,7 @@ fn link(index: u32, name: &str, kind: &str, more: &[Vec<u8>]) -> Vec<u8> {
     body
 }
 
-/// Sends `bodies` to `links`, and returns the names that have another device now.
+/// Sends `bodies` to `links`, and returns the names that now belong to a different device.
 fn apply(links: &mut Links, kind: u16, bodies: &[Vec<u8>]) -> Vec<Box<str>> {
     let filter = NameFilter::new(&[], &["tap*".to_owned()]).unwrap();
     let mut before = HashMap::new();
@@ -77,7 +77,7 @@ fn both_ends_of_a_pair_count() {
     let pair =
         [link(2, "a", "veth", &[number(LOWER, 3)]), link(3, "b", "veth", &[number(LOWER, 2)])];
     assert!(duplicates_of(&pair).is_empty());
-    // In a container, the number of the other end is one outside.
+    // In a container, the index of a veth pair's other end belongs to another namespace.
     let outside = attribute_of(LOWER_NAMESPACE, &[0; 4]);
     let container = [link(2, "eth0", "veth", &[number(LOWER, 3), outside]), link(3, "x", "", &[])];
     assert!(duplicates_of(&container).is_empty());
@@ -88,7 +88,7 @@ fn the_traffic_of_a_tunnel_counts_at_the_interface_below() {
     let tunnel = link(3, "tun0", "tun", &[]);
     assert_eq!(duplicates_of(&[link(2, "eth0", "", &[]), tunnel.clone()]), ["tun0"]);
     assert!(duplicates_of(&[tunnel]).is_empty(), "nothing else is reported");
-    // An overlay of containers, and Open vSwitch, whose bridge has the address of the machine.
+    // A container overlay network, and Open vSwitch, whose bridge has the host's address.
     let node = [
         link(2, "eth0", "", &[number(MASTER, 3)]),
         link(3, "ovs-system", "openvswitch", &[]),

@@ -9,7 +9,7 @@ const LINE: &[u8] = b"4242 (my (odd) name) S 1 4242 4242 0 -1 4194560 27 0 1 0 1
 fn work() {
     let used = || -> u64 {
         let stat = std::fs::read_to_string("/proc/self/stat").unwrap();
-        // Behind the name, from the state on.
+        // The fields after the name, beginning with the state.
         let (_, fields) = stat.rsplit_once(") ").unwrap();
         fields.split(' ').skip(11).take(2).map(|ticks| ticks.parse::<u64>().unwrap()).sum()
     };
@@ -72,7 +72,7 @@ fn this_process_is_found_with_its_memory_among_all_and_alone() {
 #[test]
 fn a_process_that_is_new_counts_since_all_were_read() {
     let mut table = Table::prime(100);
-    // As if it had started after that.
+    // Pretend that the process started after the full scan.
     table.before.clear();
     work();
     let processes = table.read(&CpuUse { total_ticks: 1_000_100, ..CpuUse::default() });

@@ -14,8 +14,8 @@ const FAILED_AT_MS: u64 = 1_800_000_000_123;
 
 type Names = Arc<Mutex<Vec<&'static str>>>;
 
-/// Answers as the bus and systemd do, with `failed` as the list of failed units. The wanted
-/// `nginx.service` runs unless it is among them. The name `away` takes systemd off the bus.
+/// Replies like the bus and systemd, with `failed` as the list of failed units. The wanted
+/// `nginx.service` is running unless it is in that list. The name `away` takes systemd off the bus.
 fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
     let mut stream = BufReader::new(stream);
     for answer in ["DATA\r\n", "OK 1234\r\n", ""] {

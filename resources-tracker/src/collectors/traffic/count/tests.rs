@@ -5,13 +5,13 @@ const DAY: u64 = 86_400;
 const MARCH: u64 = 1_772_323_200;
 const APRIL: u64 = MARCH + 31 * DAY;
 
-/// One interface that has received and transmitted `bytes`, in a boot that was at `booted`.
+/// A reading of one interface that has received and transmitted `bytes` since a boot at `booted`.
 fn reading(booted: u64, time: u64, bytes: u64) -> Reading {
     let counters = vec![Counters { index: 2, bytes: [bytes; 2] }];
     Reading { boot: booted.to_string(), time, uptime: time - booted, counters }
 }
 
-/// The same after `uptime` of the boot at the start of March, by a clock that shows `time`.
+/// A reading `uptime` after a boot at the start of March, while the clock wrongly shows `time`.
 fn misdated(uptime: u64, time: u64, bytes: u64) -> Reading {
     Reading { time, ..reading(MARCH, MARCH + uptime, bytes) }
 }
@@ -25,7 +25,7 @@ fn restarted(count: &Count) -> Count {
     serde_json::from_str(&serde_json::to_string(count).unwrap()).unwrap()
 }
 
-/// The start of the month, its bytes, and whether it is whole.
+/// The start of the month, its bytes, and whether it is complete.
 fn summary(count: &Count) -> (u64, u64, bool) {
     (count.month.start, count.month.bytes[0], count.month.is_whole())
 }
