@@ -21,7 +21,7 @@ use resources_core::contract::List;
 use self::kinds::Kinds;
 use self::readers::{Progress, Readers};
 
-pub(crate) use self::collector::{Collector, CollectorSource};
+pub(crate) use self::collector::{Collector, CollectorSource, column};
 pub use self::collector::{ColumnDescription, Description};
 pub(crate) use self::host::{Host, ReadError};
 pub(crate) use self::shell::shell_word;

@@ -4,9 +4,17 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
 
 const SUPPLIES: &str = "/sys/class/power_supply";
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("charge", "%", "Charge level.", 60.0..=100.0),
+    column("health", "%", "Capacity, relative to a new battery.", 85.0..=95.0),
+    column("power", "W", "Charging or discharging power.", 0.0..=15.0),
+];
 
 #[derive(Default)]
 pub(super) struct Battery;
@@ -20,26 +28,7 @@ impl Collector for Battery {
             help: "The host's batteries, from `/sys/class/power_supply`. Batteries of mice and \
                    keyboards are ignored.",
             period: Duration::from_secs(30),
-            columns: &[
-                ColumnDescription {
-                    name: "charge",
-                    unit: "%",
-                    help: "Charge level.",
-                    typical: 60.0..=100.0,
-                },
-                ColumnDescription {
-                    name: "health",
-                    unit: "%",
-                    help: "Capacity, relative to a new battery.",
-                    typical: 85.0..=95.0,
-                },
-                ColumnDescription {
-                    name: "power",
-                    unit: "W",
-                    help: "Charging or discharging power.",
-                    typical: 0.0..=15.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (ItemState::Warning, "the host has no mains power, or the battery reports a fault"),
                 (ItemState::Failed, "it is discharging and at 10 % or less, or it is dead"),

@@ -9,7 +9,9 @@ use std::time::Duration;
 use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
 
 const KIND: &str = "btrfs";
 const FOLDER: &str = "/sys/fs/btrfs";
@@ -29,6 +31,23 @@ const MOST_KEPT: usize = 64;
 /// The stored errors of one filesystem: its UUID, the current count, the count before the recent
 /// growth, and the time of that growth. It is a tuple because the state file has it as an array.
 type Errors = (String, u64, u64, u64);
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("missing", "", "Missing devices.", 0.0..=0.0),
+    column("errors", "", "The sum of all counters of `btrfs device stats`.", 0.0..=0.0),
+    column(
+        "metadata",
+        "%",
+        "Metadata usage, relative to the space that metadata can still allocate.",
+        2.0..=3.0,
+    ),
+    column(
+        "unallocated",
+        "B",
+        "Device space that is allocated to neither data nor metadata.",
+        2e11..=2e11,
+    ),
+];
 
 #[derive(Default)]
 pub(super) struct Btrfs {
@@ -56,32 +75,7 @@ impl Collector for Btrfs {
             help: "Mounted Btrfs filesystems, by label or UUID, from `/sys/fs/btrfs`. The errors \
                    of each are reported as `NAME errors`.",
             period: Duration::from_secs(30),
-            columns: &[
-                ColumnDescription {
-                    name: "missing",
-                    unit: "",
-                    help: "Missing devices.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "errors",
-                    unit: "",
-                    help: "The sum of all counters of `btrfs device stats`.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "metadata",
-                    unit: "%",
-                    help: "Metadata usage, relative to the space that metadata can still allocate.",
-                    typical: 2.0..=3.0,
-                },
-                ColumnDescription {
-                    name: "unallocated",
-                    unit: "B",
-                    help: "Device space that is allocated to neither data nor metadata.",
-                    typical: 2e11..=2e11,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (
                     ItemState::Failed,

@@ -9,7 +9,7 @@ use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
 
 use crate::collect::CollectSettings;
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 use crate::regular_file::{self, modified_ms};
 
 /// The size limit of the checker's file.
@@ -32,28 +32,36 @@ pub(super) struct Check {
     has_ended: bool,
 }
 
-const fn column(
+const fn check_column(
     number: Number,
     help: &'static str,
     typical: std::ops::RangeInclusive<f64>,
 ) -> ColumnDescription {
-    ColumnDescription { name: number.name(), unit: number.unit(), help, typical }
+    column(number.name(), number.unit(), help, typical)
 }
 
 const COLUMNS: &[ColumnDescription] = &[
-    column(
+    check_column(
         Number::Duration,
         "Response time without the DNS lookup; for a ping, the round-trip time.",
         60.0..=90.0,
     ),
-    column(Number::Lookup, "DNS lookup time.", 1.0..=5.0),
-    column(Number::Connect, "Connecting.", 10.0..=15.0),
-    column(Number::Tls, "TLS handshake time.", 20.0..=30.0),
-    column(Number::Answer, "Time from the request to the first byte of the response.", 29.0..=40.0),
-    column(Number::Transfer, "Time to read the response body.", 1.0..=5.0),
-    column(Number::CertificateLeft, "Remaining share of the certificate's lifetime.", 60.0..=60.0),
-    column(Number::CertificateDays, "Days until the certificate expires.", 54.0..=54.0),
-    column(Number::Loss, "Packet loss.", 0.0..=0.0),
+    check_column(Number::Lookup, "DNS lookup time.", 1.0..=5.0),
+    check_column(Number::Connect, "Connecting.", 10.0..=15.0),
+    check_column(Number::Tls, "TLS handshake time.", 20.0..=30.0),
+    check_column(
+        Number::Answer,
+        "Time from the request to the first byte of the response.",
+        29.0..=40.0,
+    ),
+    check_column(Number::Transfer, "Time to read the response body.", 1.0..=5.0),
+    check_column(
+        Number::CertificateLeft,
+        "Remaining share of the certificate's lifetime.",
+        60.0..=60.0,
+    ),
+    check_column(Number::CertificateDays, "Days until the certificate expires.", 54.0..=54.0),
+    check_column(Number::Loss, "Packet loss.", 0.0..=0.0),
 ];
 
 impl Check {

@@ -10,7 +10,17 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState};
 
 use crate::collect::sensors::{Chip, Sensor, SleepGuard};
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("speed", "rpm", "Fan speed.", 800.0..=1600.0),
+    column(
+        "min",
+        "rpm",
+        "The minimum speed that is set in the sensor chip, if any.",
+        300.0..=300.0,
+    ),
+];
 
 #[derive(Default)]
 pub(super) struct Fan {
@@ -36,20 +46,7 @@ impl Collector for Fan {
             help: "The fans in `/sys/class/hwmon`. A stopped fan without an alarm has no state, \
                    because its header may be unused. A sleeping graphics card is not woken.",
             period: Duration::from_secs(30),
-            columns: &[
-                ColumnDescription {
-                    name: "speed",
-                    unit: "rpm",
-                    help: "Fan speed.",
-                    typical: 800.0..=1600.0,
-                },
-                ColumnDescription {
-                    name: "min",
-                    unit: "rpm",
-                    help: "The minimum speed that is set in the sensor chip, if any.",
-                    typical: 300.0..=300.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (ItemState::Failed, "its chip reports an alarm or a fault"),
                 (

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState, List};
 
 use crate::collect::sensors::{Chip, SleepGuard};
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 
 const DRM: &str = "/sys/class/drm";
 const NVIDIA_DRIVER: &str = "/sys/bus/pci/drivers/nvidia";
@@ -22,6 +22,20 @@ const IDLE_PAUSE: Duration = Duration::from_secs(60);
 
 const HINT: &str = "NVIDIA cards are measured by the inspector, with `nvidia-smi`. Install that program, \
                     and run `systemctl enable --now resources-inspector`";
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("usage", "%", "GPU utilisation.", 5.0..=90.0),
+    column("memory", "B", "Video memory in use.", 4e9..=12e9),
+    column("memory_used", "%", "Video memory in use, as a share of the total.", 25.0..=75.0),
+    column(
+        "shared_memory",
+        "B",
+        "System memory that an AMD card uses. Integrated graphics use little else.",
+        2e7..=8e7,
+    ),
+    column("temperature", "°C", "GPU temperature.", 40.0..=70.0),
+    column("power", "W", "Power draw.", 30.0..=250.0),
+];
 
 #[derive(Default)]
 pub(super) struct Gpu {
@@ -46,45 +60,7 @@ impl Collector for Gpu {
                    `nvidia-smi` through the inspector. A sleeping card is not woken, and has no \
                    state or values.",
             period: Duration::from_secs(10),
-            columns: &[
-                ColumnDescription {
-                    name: "usage",
-                    unit: "%",
-                    help: "GPU utilisation.",
-                    typical: 5.0..=90.0,
-                },
-                ColumnDescription {
-                    name: "memory",
-                    unit: "B",
-                    help: "Video memory in use.",
-                    typical: 4e9..=12e9,
-                },
-                ColumnDescription {
-                    name: "memory_used",
-                    unit: "%",
-                    help: "Video memory in use, as a share of the total.",
-                    typical: 25.0..=75.0,
-                },
-                ColumnDescription {
-                    name: "shared_memory",
-                    unit: "B",
-                    help: "System memory that an AMD card uses. Integrated graphics use little \
-                           else.",
-                    typical: 2e7..=8e7,
-                },
-                ColumnDescription {
-                    name: "temperature",
-                    unit: "°C",
-                    help: "GPU temperature.",
-                    typical: 40.0..=70.0,
-                },
-                ColumnDescription {
-                    name: "power",
-                    unit: "W",
-                    help: "Power draw.",
-                    typical: 30.0..=250.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (ItemState::Failed, "it fell off the bus, or needs a reset"),
                 (

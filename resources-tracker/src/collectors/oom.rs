@@ -10,13 +10,20 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 
 /// How long a kill counts as recent.
 const RECENT: Duration = Duration::from_secs(600);
 /// How long the item stays failed after a kill. A kill is a single event, and must not look like an
 /// outage of ten minutes.
 pub(super) const FAILED_MS: u64 = 5 * 60_000;
+
+const COLUMNS: &[ColumnDescription] = &[column(
+    "recent",
+    "",
+    "Kills in the last 10 minutes, while the tracker was running.",
+    0.0..=0.0,
+)];
 
 #[derive(Default)]
 pub(super) struct Oom {
@@ -40,12 +47,7 @@ impl Collector for Oom {
             help: "Processes that the kernel's OOM killer ended, including at a cgroup limit, \
                    from `/proc/vmstat`. A container such as LXC reports its own cgroup.",
             period: Duration::from_secs(30),
-            columns: &[ColumnDescription {
-                name: "recent",
-                unit: "",
-                help: "Kills in the last 10 minutes, while the tracker was running.",
-                typical: 0.0..=0.0,
-            }],
+            columns: COLUMNS,
             states: &[(
                 ItemState::Failed,
                 "a process was killed in the last 5 minutes, and the kill is not already reported \

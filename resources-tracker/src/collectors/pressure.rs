@@ -4,9 +4,14 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::Item;
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 
 const RESOURCES: [&str; 3] = ["cpu", "io", "memory"];
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("some", "%", "Time in which at least one task was stalled.", 0.0..=8.0),
+    column("full", "%", "Time in which all non-idle tasks were stalled.", 0.0..=0.5),
+];
 
 #[derive(Default)]
 pub(super) struct Pressure {
@@ -27,20 +32,7 @@ impl Collector for Pressure {
                    which tasks waited for CPU, I/O or memory, from `/proc/pressure`. A container \
                    such as LXC reports its own cgroup.",
             period: Duration::from_secs(30),
-            columns: &[
-                ColumnDescription {
-                    name: "some",
-                    unit: "%",
-                    help: "Time in which at least one task was stalled.",
-                    typical: 0.0..=8.0,
-                },
-                ColumnDescription {
-                    name: "full",
-                    unit: "%",
-                    help: "Time in which all non-idle tasks were stalled.",
-                    typical: 0.0..=0.5,
-                },
-            ],
+            columns: COLUMNS,
             states: &[],
             examples: &RESOURCES,
         }

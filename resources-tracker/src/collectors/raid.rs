@@ -7,7 +7,17 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("disks", "", "Expected members.", 2.0..=2.0),
+    column("active", "", "Members that are working and in sync.", 2.0..=2.0),
+    column("failed", "", "Members that failed and were not removed.", 0.0..=0.0),
+    column("spare", "", "Spare members.", 0.0..=0.0),
+    column("progress", "%", "Progress of a running rebuild, resync, reshape or check.", 0.0..=0.0),
+];
 
 #[derive(Default)]
 pub(super) struct Raid {
@@ -45,38 +55,7 @@ impl Collector for Raid {
             item_title: "RAID array",
             help: "Software RAID (md) arrays, from `/proc/mdstat`.",
             period: Duration::from_secs(15),
-            columns: &[
-                ColumnDescription {
-                    name: "disks",
-                    unit: "",
-                    help: "Expected members.",
-                    typical: 2.0..=2.0,
-                },
-                ColumnDescription {
-                    name: "active",
-                    unit: "",
-                    help: "Members that are working and in sync.",
-                    typical: 2.0..=2.0,
-                },
-                ColumnDescription {
-                    name: "failed",
-                    unit: "",
-                    help: "Members that failed and were not removed.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "spare",
-                    unit: "",
-                    help: "Spare members.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "progress",
-                    unit: "%",
-                    help: "Progress of a running rebuild, resync, reshape or check.",
-                    typical: 0.0..=0.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (ItemState::Failed, "it is degraded, including during a rebuild, or is inactive"),
                 (ItemState::Warning, "it is complete, but a failed member is still attached"),

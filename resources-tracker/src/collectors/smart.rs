@@ -4,7 +4,45 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
+
+const COLUMNS: &[ColumnDescription] = &[
+    column(
+        "temperature",
+        "°C",
+        "Drive temperature; absent while the drive is asleep or idle.",
+        30.0..=42.0,
+    ),
+    column("wear", "%", "The used share of an SSD's rated endurance; may exceed 100.", 3.0..=3.0),
+    column("spare", "%", "Available spare blocks of an NVMe drive.", 100.0..=100.0),
+    column("hours", "", "Power-on hours.", 9000.0..=9000.0),
+    column(
+        "reallocated",
+        "",
+        "Reallocated sectors: ATA attribute 5, or SCSI grown defects.",
+        0.0..=0.0,
+    ),
+    column(
+        "pending",
+        "",
+        "Unreadable sectors that are pending reallocation: ATA attribute 197.",
+        0.0..=0.0,
+    ),
+    column(
+        "uncorrectable",
+        "",
+        "Sectors that the drive's offline scan could not read: ATA attribute 198.",
+        0.0..=0.0,
+    ),
+    column(
+        "media_errors",
+        "",
+        "Errors that the drive could not correct; on ATA, attribute 187.",
+        0.0..=0.0,
+    ),
+];
 
 #[derive(Default)]
 pub(super) struct Smart;
@@ -18,57 +56,7 @@ impl Collector for Smart {
             help: "The SMART health of each drive, by model and serial number, from `smartctl` \
                    through the inspector.",
             period: Duration::from_secs(15),
-            columns: &[
-                ColumnDescription {
-                    name: "temperature",
-                    unit: "°C",
-                    help: "Drive temperature; absent while the drive is asleep or idle.",
-                    typical: 30.0..=42.0,
-                },
-                ColumnDescription {
-                    name: "wear",
-                    unit: "%",
-                    help: "The used share of an SSD's rated endurance; may exceed 100.",
-                    typical: 3.0..=3.0,
-                },
-                ColumnDescription {
-                    name: "spare",
-                    unit: "%",
-                    help: "Available spare blocks of an NVMe drive.",
-                    typical: 100.0..=100.0,
-                },
-                ColumnDescription {
-                    name: "hours",
-                    unit: "",
-                    help: "Power-on hours.",
-                    typical: 9000.0..=9000.0,
-                },
-                ColumnDescription {
-                    name: "reallocated",
-                    unit: "",
-                    help: "Reallocated sectors: ATA attribute 5, or SCSI grown defects.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "pending",
-                    unit: "",
-                    help: "Unreadable sectors that are pending reallocation: ATA attribute 197.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "uncorrectable",
-                    unit: "",
-                    help: "Sectors that the drive's offline scan could not read: ATA attribute \
-                           198.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "media_errors",
-                    unit: "",
-                    help: "Errors that the drive could not correct; on ATA, attribute 187.",
-                    typical: 0.0..=0.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (
                     ItemState::Failed,

@@ -16,7 +16,7 @@ use resources_model::quantity::decimal_size;
 use self::count::{Count, Month, Reading};
 use crate::collect::{CollectSettings, CollectorArgs, Direction};
 use crate::filter::NameFilter;
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 
 const KIND: &str = "traffic";
 
@@ -26,6 +26,13 @@ const WARNING_FROM: f64 = 90.0;
 /// The seconds between two writes of the count. A crash of the host loses at most this much
 /// traffic.
 const SAVE_PERIOD: u64 = 3600;
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("received", "B", "Received this month.", 2e11..=2e11),
+    column("transmitted", "B", "Transmitted this month.", 6e11..=6e11),
+    column("total", "B", "Both together.", 8e11..=8e11),
+    column("quota_used", "%", "The share of the quota that is used, if one is set.", 40.0..=40.0),
+];
 
 #[derive(Default)]
 pub(super) struct Traffic {
@@ -47,32 +54,7 @@ impl Collector for Traffic {
             help: "Traffic on the host's physical interfaces this month, from `/sys/class/net`. \
                    It has a state only with `--traffic-quota`.",
             period: Duration::from_secs(60),
-            columns: &[
-                ColumnDescription {
-                    name: "received",
-                    unit: "B",
-                    help: "Received this month.",
-                    typical: 2e11..=2e11,
-                },
-                ColumnDescription {
-                    name: "transmitted",
-                    unit: "B",
-                    help: "Transmitted this month.",
-                    typical: 6e11..=6e11,
-                },
-                ColumnDescription {
-                    name: "total",
-                    unit: "B",
-                    help: "Both together.",
-                    typical: 8e11..=8e11,
-                },
-                ColumnDescription {
-                    name: "quota_used",
-                    unit: "%",
-                    help: "The share of the quota that is used, if one is set.",
-                    typical: 40.0..=40.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (ItemState::Warning, "90 % of the quota is used"),
                 (ItemState::Failed, "the quota is exceeded"),

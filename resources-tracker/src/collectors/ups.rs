@@ -14,7 +14,9 @@ use resources_core::contract::{Item, ItemState, List};
 
 use self::status::Trend;
 use crate::collect::CollectSettings;
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
 use crate::nut::{self, Device};
 
 const KIND: &str = "ups";
@@ -23,6 +25,12 @@ const TIME_LIMIT: Duration = Duration::from_secs(3);
 
 /// How often the list is sent while nothing in it changes, in milliseconds.
 const QUIET_PERIOD_MS: u64 = 30_000;
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("charge", "%", "Battery charge level.", 100.0..=100.0),
+    column("runtime", "s", "Remaining battery runtime at the current load.", 1500.0..=2100.0),
+    column("load", "%", "Load, as a share of its capacity.", 20.0..=35.0),
+];
 
 #[derive(Default)]
 pub(super) struct Ups {
@@ -45,26 +53,7 @@ impl Collector for Ups {
             help: "Each UPS of the NUT server on this host, with its battery as `NAME battery`. \
                    The state is unknown while that server does not respond.",
             period: Duration::from_secs(2),
-            columns: &[
-                ColumnDescription {
-                    name: "charge",
-                    unit: "%",
-                    help: "Battery charge level.",
-                    typical: 100.0..=100.0,
-                },
-                ColumnDescription {
-                    name: "runtime",
-                    unit: "s",
-                    help: "Remaining battery runtime at the current load.",
-                    typical: 1500.0..=2100.0,
-                },
-                ColumnDescription {
-                    name: "load",
-                    unit: "%",
-                    help: "Load, as a share of its capacity.",
-                    typical: 20.0..=35.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (
                     ItemState::Failed,

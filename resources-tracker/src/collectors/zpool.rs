@@ -8,9 +8,26 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState, List};
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, shell_word};
+use crate::lists::{
+    Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
+};
 
 const FOLDER: &str = "/proc/spl/kstat/zfs";
+
+const COLUMNS: &[ColumnDescription] = &[
+    column("used", "%", "Used space, including zvols, snapshots and reservations.", 55.0..=56.0),
+    column("size", "B", "Usable size, without parity.", 4e12..=4e12),
+    column("free", "B", "Available space.", 1.76e12..=1.8e12),
+    column("device_errors", "", "Read, write and checksum errors since `zpool clear`.", 0.0..=0.0),
+    column("data_errors", "", "Data errors that could not be repaired.", 0.0..=0.0),
+    column(
+        "scrub_age",
+        "s",
+        "Time since the last complete scrub; absent before the first.",
+        864_000.0..=864_000.0,
+    ),
+    column("progress", "%", "Progress of a running scrub or resilver.", 0.0..=0.0),
+];
 
 #[derive(Default)]
 pub(super) struct Zpool {
@@ -26,50 +43,7 @@ impl Collector for Zpool {
             help: "The state of each ZFS pool, from `/proc/spl/kstat/zfs`. The inspector adds all \
                    metrics, and reports a pool's errors as `NAME errors`.",
             period: Duration::from_secs(15),
-            columns: &[
-                ColumnDescription {
-                    name: "used",
-                    unit: "%",
-                    help: "Used space, including zvols, snapshots and reservations.",
-                    typical: 55.0..=56.0,
-                },
-                ColumnDescription {
-                    name: "size",
-                    unit: "B",
-                    help: "Usable size, without parity.",
-                    typical: 4e12..=4e12,
-                },
-                ColumnDescription {
-                    name: "free",
-                    unit: "B",
-                    help: "Available space.",
-                    typical: 1.76e12..=1.8e12,
-                },
-                ColumnDescription {
-                    name: "device_errors",
-                    unit: "",
-                    help: "Read, write and checksum errors since `zpool clear`.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "data_errors",
-                    unit: "",
-                    help: "Data errors that could not be repaired.",
-                    typical: 0.0..=0.0,
-                },
-                ColumnDescription {
-                    name: "scrub_age",
-                    unit: "s",
-                    help: "Time since the last complete scrub; absent before the first.",
-                    typical: 864_000.0..=864_000.0,
-                },
-                ColumnDescription {
-                    name: "progress",
-                    unit: "%",
-                    help: "Progress of a running scrub or resilver.",
-                    typical: 0.0..=0.0,
-                },
-            ],
+            columns: COLUMNS,
             states: &[
                 (
                     ItemState::Failed,

@@ -78,20 +78,6 @@ pub struct Description {
     pub examples: &'static [&'static str],
 }
 
-/// Describes one metric of a collector's items.
-#[derive(Debug, Clone)]
-#[non_exhaustive]
-pub struct ColumnDescription {
-    /// The last part of the metric's name.
-    pub name: &'static str,
-    /// Such as `%`, `B` or `rpm`; empty for a count.
-    pub unit: &'static str,
-    /// One sentence on what the metric measures.
-    pub help: &'static str,
-    /// The range of values on a healthy host, for the simulator.
-    pub typical: RangeInclusive<f64>,
-}
-
 impl Description {
     pub(crate) fn column_names(&self) -> impl Iterator<Item = &'static str> + Clone + use<> {
         self.columns.iter().map(|column| column.name)
@@ -106,6 +92,30 @@ impl Description {
         list.columns = self.columns.iter().map(|it| Column::new(it.name, it.unit)).collect();
         list
     }
+}
+
+/// Describes one metric of a collector's items.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct ColumnDescription {
+    /// The last part of the metric's name.
+    pub name: &'static str,
+    /// Such as `%`, `B` or `rpm`; empty for a count.
+    pub unit: &'static str,
+    /// One sentence on what the metric measures.
+    pub help: &'static str,
+    /// The range of values on a healthy host, for the simulator.
+    pub typical: RangeInclusive<f64>,
+}
+
+/// Describes a column. The arguments are the fields of [`ColumnDescription`], in their order.
+pub(crate) const fn column(
+    name: &'static str,
+    unit: &'static str,
+    help: &'static str,
+    typical: RangeInclusive<f64>,
+) -> ColumnDescription {
+    ColumnDescription { name, unit, help, typical }
 }
 
 /// Adapts a collector, together with its view of the host, to a [`Source`].

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use resources_core::contract::Item;
 
-use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError};
+use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
+
+const COLUMNS: &[ColumnDescription] = &[column("count", "", "Open files.", 1000.0..=5000.0)];
 
 #[derive(Default)]
 pub(super) struct OpenFiles;
@@ -17,12 +19,7 @@ impl Collector for OpenFiles {
             item_title: "Open files",
             help: "How many files are open, from `/proc/sys/fs/file-nr`.",
             period: Duration::from_secs(10),
-            columns: &[ColumnDescription {
-                name: "count",
-                unit: "",
-                help: "Open files.",
-                typical: 1000.0..=5000.0,
-            }],
+            columns: COLUMNS,
             states: &[],
             examples: &["system"],
         }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use resources_core::contract::ItemState;
 
-use crate::lists::{ColumnDescription, Description};
+use crate::lists::{Description, column};
 
 pub(super) const CONTAINER: Description = Description {
     kind: "container",
@@ -14,74 +14,39 @@ pub(super) const CONTAINER: Description = Description {
            `/sys/fs/cgroup`. Names, health and restarts come from the inspector.",
     period: Duration::from_secs(5),
     columns: &[
-        ColumnDescription {
-            name: "cpu",
-            unit: "%",
-            help: "CPU usage, as a share of all the host's cores. `docker stats` shows it \
-                   relative to one core.",
-            typical: 0.0..=8.0,
-        },
-        ColumnDescription {
-            name: "memory",
-            unit: "B",
-            help: "Memory usage, excluding inactive file cache.",
-            typical: 2e7..=4e8,
-        },
-        ColumnDescription {
-            name: "memory_limit",
-            unit: "B",
-            help: "The memory limit, if one is set.",
-            typical: 1e9..=1e9,
-        },
-        ColumnDescription {
-            name: "memory_used",
-            unit: "%",
-            help: "Memory usage without any file cache, as a share of the limit.",
-            typical: 2.0..=40.0,
-        },
-        ColumnDescription {
-            name: "throttled",
-            unit: "%",
-            help: "The share of periods in which the CPU quota throttled it, if a quota is set.",
-            typical: 0.0..=2.0,
-        },
-        ColumnDescription {
-            name: "read_bytes",
-            unit: "B/s",
-            help: "Bytes read from disks.",
-            typical: 0.0..=1e5,
-        },
-        ColumnDescription {
-            name: "written_bytes",
-            unit: "B/s",
-            help: "Bytes written to disks.",
-            typical: 0.0..=1e5,
-        },
-        ColumnDescription {
-            name: "received",
-            unit: "B/s",
-            help: "Bytes received. A shared network is counted for one container, and host \
-                   networking for none.",
-            typical: 0.0..=1e5,
-        },
-        ColumnDescription {
-            name: "transmitted",
-            unit: "B/s",
-            help: "Bytes sent, counted in the same way.",
-            typical: 0.0..=1e5,
-        },
-        ColumnDescription {
-            name: "restarts",
-            unit: "",
-            help: "Automatic restarts since it was last started manually.",
-            typical: 0.0..=0.0,
-        },
-        ColumnDescription {
-            name: "oom_kills",
-            unit: "",
-            help: "Out-of-memory kills in the last 10 minutes.",
-            typical: 0.0..=0.0,
-        },
+        column(
+            "cpu",
+            "%",
+            "CPU usage, as a share of all the host's cores. `docker stats` shows it relative to \
+             one core.",
+            0.0..=8.0,
+        ),
+        column("memory", "B", "Memory usage, excluding inactive file cache.", 2e7..=4e8),
+        column("memory_limit", "B", "The memory limit, if one is set.", 1e9..=1e9),
+        column(
+            "memory_used",
+            "%",
+            "Memory usage without any file cache, as a share of the limit.",
+            2.0..=40.0,
+        ),
+        column(
+            "throttled",
+            "%",
+            "The share of periods in which the CPU quota throttled it, if a quota is set.",
+            0.0..=2.0,
+        ),
+        column("read_bytes", "B/s", "Bytes read from disks.", 0.0..=1e5),
+        column("written_bytes", "B/s", "Bytes written to disks.", 0.0..=1e5),
+        column(
+            "received",
+            "B/s",
+            "Bytes received. A shared network is counted for one container, and host networking \
+             for none.",
+            0.0..=1e5,
+        ),
+        column("transmitted", "B/s", "Bytes sent, counted in the same way.", 0.0..=1e5),
+        column("restarts", "", "Automatic restarts since it was last started manually.", 0.0..=0.0),
+        column("oom_kills", "", "Out-of-memory kills in the last 10 minutes.", 0.0..=0.0),
     ],
     states: &[
         (
