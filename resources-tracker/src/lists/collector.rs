@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::{Column, Item, ItemState, List, LogLines};
 
+use super::Source;
 use super::host::{Host, ReadError};
-use super::source::Source;
 use crate::collect::CollectSettings;
 
 /// How long a collector that found nothing is paused. With this value, collectors for absent
@@ -187,5 +187,24 @@ impl Source for CollectorSource {
 
     fn stop(&mut self) {
         self.collector.stop(&mut self.host);
+    }
+}
+
+/// Quotes `text` as one POSIX shell word, for the commands that alerts suggest. The tracker never
+/// runs these commands, but people paste them.
+pub(crate) fn shell_word(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-./:@,+".contains(c);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_names_with_special_characters_are_quoted() {
+        let words = ["a@1.service", r"a\x2db", "it's $(x)", ""].map(super::shell_word);
+        assert_eq!(words, ["a@1.service", r"'a\x2db'", r"'it'\''s $(x)'", "''"]);
     }
 }

@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use resources_core::contract::List;
 
-use super::source::Source;
+use super::Source;
 use crate::collect::background::Background;
 
 /// A source and the stage of its reading. A thread takes the source out while it reads, so the lock
