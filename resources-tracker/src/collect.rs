@@ -152,7 +152,6 @@ pub struct Machine {
 
 impl Machine {
     /// Reads the counters, so that the first [`read`](Self::read) covers the time since now.
-    #[must_use]
     pub fn new(settings: &CollectSettings) -> Self {
         let mut reader: Box<dyn Reader> = match settings.reader {
             #[cfg(target_os = "linux")]
@@ -260,7 +259,6 @@ impl Machine {
     }
 
     /// The description of this host, which rarely changes.
-    #[must_use]
     pub const fn system(&self) -> &System {
         &self.system
     }

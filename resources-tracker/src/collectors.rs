@@ -30,14 +30,12 @@ pub(crate) fn all() -> Vec<Box<dyn Collector>> {
 }
 
 /// The description of each collector, in the order of their names.
-#[must_use]
 pub fn collector_descriptions() -> Vec<Description> {
     all().iter().map(|collector| collector.describe()).collect()
 }
 
 /// The list of each collector without items, in the order of their names. Unlike
 /// [`Description::list`], each has the fields that the collector's `annotate` adds.
-#[must_use]
 pub fn collector_outlines() -> Vec<resources_core::contract::List> {
     let outline = |collector: Box<dyn Collector>| {
         let mut list = collector.describe().list();

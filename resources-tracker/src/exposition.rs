@@ -58,26 +58,6 @@ struct Family {
     unit: Option<Box<str>>,
 }
 
-/// The wanted series of one text.
-#[derive(Debug, Default)]
-pub(crate) struct Reading {
-    /// The series, sorted by name; at most [`List::MOST_ITEMS`].
-    series: Vec<Kept>,
-    omitted: u32,
-    /// For each wanted pattern, whether a series matched it.
-    pub(crate) found: Vec<bool>,
-}
-
-#[derive(Debug)]
-struct Kept {
-    name: Box<str>,
-    value: f64,
-    unit: Option<Box<str>>,
-    is_counter: bool,
-    /// For the `_sum` of a distribution, the names of its `_count` and its `_mean`.
-    mean: Option<[Box<str>; 2]>,
-}
-
 impl<'a> Parser<'a> {
     pub(crate) fn new(wanted: &'a [Wanted]) -> Self {
         let reading = Reading { found: vec![false; wanted.len()], ..Reading::default() };
@@ -211,6 +191,26 @@ fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
         write!(text, "~{:08x}", checksum.finalize()).expect("a string takes any text");
     }
     Item::new(&text).name
+}
+
+/// The wanted series of one text.
+#[derive(Debug, Default)]
+pub(crate) struct Reading {
+    /// The series, sorted by name; at most [`List::MOST_ITEMS`].
+    series: Vec<Kept>,
+    omitted: u32,
+    /// For each wanted pattern, whether a series matched it.
+    pub(crate) found: Vec<bool>,
+}
+
+#[derive(Debug)]
+struct Kept {
+    name: Box<str>,
+    value: f64,
+    unit: Option<Box<str>>,
+    is_counter: bool,
+    /// For the `_sum` of a distribution, the names of its `_count` and its `_mean`.
+    mean: Option<[Box<str>; 2]>,
 }
 
 impl Reading {

@@ -24,7 +24,6 @@ impl NameFilter {
     }
 
     /// Whether `name` passes the filter.
-    #[must_use]
     pub fn admits(&self, name: &str) -> bool {
         let matches = |globs: &[Glob]| globs.iter().any(|glob| glob.matches(name));
         (self.include.is_empty() || matches(&self.include)) && !matches(&self.exclude)

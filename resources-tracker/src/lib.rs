@@ -63,7 +63,6 @@ pub mod fuzz {
     use crate::textfile::{Content, Format};
 
     /// Parses arbitrary bytes as a script's file in each format, and returns the lists.
-    #[must_use]
     pub fn textfile(bytes: &[u8]) -> Vec<List> {
         let read = |format| Some(Content::parse("script", format, bytes.to_vec()).ok()?.list);
         [Format::Json, Format::Lines, Format::Prometheus].into_iter().filter_map(read).collect()
@@ -71,7 +70,6 @@ pub mod fuzz {
 
     /// Parses `setting` as a value of `--scrape`, and `response` as that exporter's response to two
     /// scrapes.
-    #[must_use]
     pub fn scrape(setting: &str, answer: &[u8]) -> Option<List> {
         let exporter = crate::Exporter::parse(setting).ok()?;
         let reading = crate::scrape::parse_answer(&exporter, answer).ok()?.ok()?;
@@ -82,7 +80,6 @@ pub mod fuzz {
 
     /// Parses arbitrary bytes as the responses of a NUT server, and returns the list of its
     /// devices.
-    #[must_use]
     pub fn nut(answers: &[u8]) -> Option<List> {
         let mut list = List::new("ups", 1000);
         let devices = crate::nut::converse(answers, std::io::sink()).ok()?;
@@ -92,13 +89,11 @@ pub mod fuzz {
     }
 
     /// Parses arbitrary text as `/proc/mdstat`.
-    #[must_use]
     pub fn mdstat(text: &str) -> List {
         crate::collectors::fuzz_mdstat(text)
     }
 
     /// Parses arbitrary bytes as a spool segment, and returns the number of samples in it.
-    #[must_use]
     pub fn spool_segment(bytes: &[u8]) -> usize {
         crate::spool::count_samples(bytes)
     }

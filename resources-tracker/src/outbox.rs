@@ -80,7 +80,6 @@ impl OutboxSettings {
     pub const WINDOW: usize = 64;
 
     /// Settings for `capacity` samples in memory, with defaults for the rest.
-    #[must_use]
     pub const fn new(capacity: usize) -> Self {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
         let (replay_together, longest_wait) = (1, Duration::ZERO);
@@ -90,7 +89,6 @@ impl OutboxSettings {
     /// Adapts the settings to `--send-every`, so that each backlog message has one second of the
     /// replay. With a `period` of zero, each message has one sample, because a consumer may not
     /// know the field `earlier`.
-    #[must_use]
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
         Self { replay_together, longest_wait: period, ..self }
@@ -235,26 +233,22 @@ impl Outbox {
     /// The number of dropped samples, of any host, that no sample in this outbox reports yet. Put
     /// it into [`Measure::dropped`](resources_core::contract::Measure::dropped) and
     /// [`Sample::dropped`] of the next sample.
-    #[must_use]
     pub const fn unreported_drops(&self) -> u64 {
         self.buffer.unreported_drops
     }
 
     /// What became of the samples so far.
-    #[must_use]
     pub fn counts(&self) -> OutboxCounts {
         self.buffer.counts()
     }
 
     /// The time from sampling to confirm for the latest live message; `None` until the current
     /// connection has confirmed one.
-    #[must_use]
     pub const fn confirm_delay(&self) -> Option<Duration> {
         self.confirm_delay
     }
 
     /// How many of the buffered samples are waiting for a later sample of their host.
-    #[must_use]
     pub const fn deferred(&self) -> u64 {
         self.buffer.deferred() as u64
     }

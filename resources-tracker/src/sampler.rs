@@ -374,13 +374,11 @@ fn has_room(encoded: &Message, measure: &Measure) -> bool {
 ///
 /// Blocks for one interval but at most a second, or for a few seconds if the CPU counters stand
 /// still.
-#[must_use]
 pub fn measure_once(settings: &Settings) -> Option<Measure> {
     message_once(settings).map(|message| message.measure)
 }
 
 /// Like [`measure_once`], but also returns the lists and the sources that cannot be read.
-#[must_use]
 pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);

@@ -45,7 +45,6 @@ impl SendEvery {
     }
 
     /// The longest period that this setting can result in.
-    #[must_use]
     pub const fn longest(self) -> Duration {
         match self {
             Self::Fixed(period) => period,
@@ -73,7 +72,6 @@ impl SendSchedule {
     /// Creates the schedule for samples that are `interval_ms` apart and are published at least
     /// every `period`, which is rounded down to whole intervals. Hosts with successive `phase`s
     /// publish one after another.
-    #[must_use]
     pub fn new(interval_ms: u64, period: SendEvery, phase: u32) -> Self {
         let phase = phase.into();
         let (period_ms, congestion) = match period {
@@ -101,7 +99,6 @@ impl SendSchedule {
 
     /// If the sample `sequence` ends a period, returns the longest wait of a sample in the next
     /// period.
-    #[must_use]
     pub fn wait_after(&self, sequence: u64) -> Option<Duration> {
         let wait = Duration::from_millis((self.samples - 1) * self.interval_ms);
         (sequence + self.phase).is_multiple_of(self.samples).then_some(wait)

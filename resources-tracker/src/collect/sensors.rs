@@ -24,6 +24,26 @@ pub(crate) struct Chip {
     pub(super) sleep: Sleep,
 }
 
+impl Chip {
+    /// Describes a device whose driver has measurements outside hwmon, for use with a
+    /// [`SleepGuard`].
+    pub(crate) fn of_device(folder: PathBuf) -> Self {
+        let sleep = sleep(&folder, None);
+        Self { device: file_name(&folder), sensors: Vec::new(), sleep, folder }
+    }
+
+    /// Whether the device goes to sleep when it is idle.
+    pub(crate) fn can_sleep(&self) -> bool {
+        self.sleep != Sleep::Never
+    }
+
+    /// Whether the kernel has suspended the device.
+    pub(crate) fn is_off(&self) -> bool {
+        let Sleep::WhenIdle { status, .. } = &self.sleep else { return false };
+        line(status).is_none_or(|status| status.starts_with("suspend"))
+    }
+}
+
 /// One sensor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Sensor {
@@ -34,6 +54,26 @@ pub(crate) struct Sensor {
     /// The file that contains 1 while the sensor is broken.
     fault: Option<PathBuf>,
     is_zone: bool,
+}
+
+impl Sensor {
+    /// The file of an attribute, such as `fan1_min` for `min`.
+    pub(crate) fn file(&self, attribute: &str) -> PathBuf {
+        let input = file_name(&self.input);
+        self.input.with_file_name([input.trim_end_matches("input"), attribute].concat())
+    }
+
+    /// Measures the temperature. Returns `None` if the sensor is broken or its value is
+    /// implausible.
+    pub(super) fn celsius(&self) -> Option<f64> {
+        if self.fault.as_ref().is_some_and(|fault| line(fault).as_deref() == Some("1")) {
+            return None;
+        }
+        let value: f64 = line(&self.input)?.parse().ok()?;
+        let is_in_degrees = self.is_zone && value.abs() < LEAST_THOUSANDTHS;
+        let celsius = if is_in_degrees { value } else { value / 1000.0 };
+        usable(&self.label, round(celsius), CREDIBLE_CELSIUS)
+    }
 }
 
 /// How a device saves power. A measurement would wake it up or keep it awake.
@@ -83,46 +123,6 @@ impl SleepGuard {
         }
         self.read = Some(now);
         true
-    }
-}
-
-impl Chip {
-    /// Describes a device whose driver has measurements outside hwmon, for use with a
-    /// [`SleepGuard`].
-    pub(crate) fn of_device(folder: PathBuf) -> Self {
-        let sleep = sleep(&folder, None);
-        Self { device: file_name(&folder), sensors: Vec::new(), sleep, folder }
-    }
-
-    /// Whether the device goes to sleep when it is idle.
-    pub(crate) fn can_sleep(&self) -> bool {
-        self.sleep != Sleep::Never
-    }
-
-    /// Whether the kernel has suspended the device.
-    pub(crate) fn is_off(&self) -> bool {
-        let Sleep::WhenIdle { status, .. } = &self.sleep else { return false };
-        line(status).is_none_or(|status| status.starts_with("suspend"))
-    }
-}
-
-impl Sensor {
-    /// The file of an attribute, such as `fan1_min` for `min`.
-    pub(crate) fn file(&self, attribute: &str) -> PathBuf {
-        let input = file_name(&self.input);
-        self.input.with_file_name([input.trim_end_matches("input"), attribute].concat())
-    }
-
-    /// Measures the temperature. Returns `None` if the sensor is broken or its value is
-    /// implausible.
-    pub(super) fn celsius(&self) -> Option<f64> {
-        if self.fault.as_ref().is_some_and(|fault| line(fault).as_deref() == Some("1")) {
-            return None;
-        }
-        let value: f64 = line(&self.input)?.parse().ok()?;
-        let is_in_degrees = self.is_zone && value.abs() < LEAST_THOUSANDTHS;
-        let celsius = if is_in_degrees { value } else { value / 1000.0 };
-        usable(&self.label, round(celsius), CREDIBLE_CELSIUS)
     }
 }
 

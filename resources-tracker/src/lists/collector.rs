@@ -84,7 +84,6 @@ impl Description {
     }
 
     /// Creates the collector's list, without items.
-    #[must_use]
     pub fn list(&self) -> List {
         let mut list = List::new(self.kind, self.period.as_millis().try_into().unwrap_or(u64::MAX));
         list.title = Some(self.title.into());

@@ -18,6 +18,13 @@ pub(super) const OPEN_FOLDER: &str = "/run/resources-disks";
 /// small.
 const LONGEST_NAME: usize = 1024;
 
+/// The idle timeout of an automount is capped at this value.
+const MOST_IDLE_SECONDS: u64 = 24 * 60 * 60;
+
+/// Files that container engines mount into every container.
+const CONTAINER_FILES: &[&str] =
+    &["/dev/termination-log", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
+
 /// One line of `/proc/self/mountinfo`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Mount {
@@ -38,6 +45,69 @@ pub(super) struct Mount {
     is_image: bool,
     /// For an automount point: the idle time after which its filesystem is unmounted.
     idle_timeout: Duration,
+}
+
+impl Mount {
+    /// Classifies the mount; `None` if it is not a disk.
+    fn kind(&self, is_root: bool) -> Option<MountKind> {
+        // ZFS mounts a snapshot whenever somebody looks into it, and a snapshot has no free space.
+        if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
+            return None;
+        }
+        if let Some(fuse_type) = self.fs_type.strip_prefix("fuse.") {
+            return match fuse_type {
+                "fuse-overlayfs" if is_root => Some(MountKind::Remote),
+                // An application that mounts itself.
+                _ if fuse_type.to_ascii_lowercase().ends_with(".appimage") => None,
+                // Views of data stored elsewhere, and images.
+                "archivemount" | "dwarfs" | "erofsfuse" | "fuse-overlayfs" | "fuseiso"
+                | "gvfsd-fuse" | "lxcfs" | "portal" | "ratarmount" | "snapfuse" | "squashfuse"
+                | "squashfuse_ll" => None,
+                _ => Some(MountKind::Remote),
+            };
+        }
+        match &*self.fs_type {
+            "9p" | "acfs" | "afs" | "beegfs" | "ceph" | "cifs" | "coda" | "davfs" | "drvfs"
+            | "fuse" | "fuseblk" | "gfs2" | "glusterfs" | "gpfs" | "lustre" | "ncpfs" | "nfs"
+            | "nfs4" | "ocfs2" | "orangefs" | "panfs" | "prl_fs" | "pvfs2" | "smb3" | "smbfs"
+            | "vboxsf" | "virtiofs" | "vmhgfs" => Some(MountKind::Remote),
+            // These are on local storage, although their source is not named `/dev/…`.
+            "jffs2" | "ubifs" | "yaffs2" | "zfs" => Some(MountKind::Local),
+            // A writable root filesystem can fill up, so it counts regardless of its type.
+            "aufs" | "overlay" | "tmpfs" | "unionfs" if is_root && !self.is_read_only => {
+                Some(MountKind::Local)
+            }
+            // Memory, views of other file systems, and images, which are always full.
+            "autofs" | "cramfs" | "devfs" | "devpts" | "devtmpfs" | "erofs" | "iso9660"
+            | "overlay" | "proc" | "ramfs" | "romfs" | "rootfs" | "squashfs" | "swap" | "sysfs"
+            | "tmpfs" | "udf" => None,
+            _ => self.source.starts_with("/dev/").then_some(MountKind::Local),
+        }
+    }
+
+    pub(super) fn dataset(&self) -> Option<&str> {
+        matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
+    }
+
+    /// The mount point as the host sees it; `None` if the mount cannot name a disk of the host.
+    fn name(&self, host_root: Option<&Path>) -> Option<String> {
+        let place = match host_root {
+            Some(root) => Path::new("/").join(self.mount_point.strip_prefix(root).ok()?),
+            None => self.mount_point.clone(),
+        };
+        let is_engines =
+            host_root.is_none() && CONTAINER_FILES.iter().any(|file| place == Path::new(file));
+        let has_name = !is_engines && !place.starts_with(OPEN_FOLDER);
+        has_name.then(|| text(place.as_os_str().as_bytes()).into_owned())
+    }
+
+    /// Whether `df` would name the device after this mount rather than after `other`, which comes
+    /// earlier in the table. It does if this mount point is shorter, unless it mounts a deeper
+    /// subdirectory of the device.
+    fn names_before(&self, other: &Self) -> bool {
+        let length = |mount: &Self| mount.mount_point.as_os_str().len();
+        length(self) < length(other) && self.root.len() <= other.root.len()
+    }
 }
 
 /// Whether reading a filesystem can block.
@@ -107,9 +177,6 @@ fn parse_line(line: &[u8]) -> Option<Mount> {
     })
 }
 
-/// The idle timeout of an automount is capped at this value.
-const MOST_IDLE_SECONDS: u64 = 24 * 60 * 60;
-
 fn number(field: &[u8]) -> Option<u64> {
     std::str::from_utf8(field).ok()?.parse().ok()
 }
@@ -132,73 +199,6 @@ fn unescape(field: &[u8]) -> Vec<u8> {
         };
         bytes.push(byte);
         rest = tail;
-    }
-}
-
-/// Files that container engines mount into every container.
-const CONTAINER_FILES: &[&str] =
-    &["/dev/termination-log", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
-
-impl Mount {
-    /// Classifies the mount; `None` if it is not a disk.
-    fn kind(&self, is_root: bool) -> Option<MountKind> {
-        // ZFS mounts a snapshot whenever somebody looks into it, and a snapshot has no free space.
-        if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
-            return None;
-        }
-        if let Some(fuse_type) = self.fs_type.strip_prefix("fuse.") {
-            return match fuse_type {
-                "fuse-overlayfs" if is_root => Some(MountKind::Remote),
-                // An application that mounts itself.
-                _ if fuse_type.to_ascii_lowercase().ends_with(".appimage") => None,
-                // Views of data stored elsewhere, and images.
-                "archivemount" | "dwarfs" | "erofsfuse" | "fuse-overlayfs" | "fuseiso"
-                | "gvfsd-fuse" | "lxcfs" | "portal" | "ratarmount" | "snapfuse" | "squashfuse"
-                | "squashfuse_ll" => None,
-                _ => Some(MountKind::Remote),
-            };
-        }
-        match &*self.fs_type {
-            "9p" | "acfs" | "afs" | "beegfs" | "ceph" | "cifs" | "coda" | "davfs" | "drvfs"
-            | "fuse" | "fuseblk" | "gfs2" | "glusterfs" | "gpfs" | "lustre" | "ncpfs" | "nfs"
-            | "nfs4" | "ocfs2" | "orangefs" | "panfs" | "prl_fs" | "pvfs2" | "smb3" | "smbfs"
-            | "vboxsf" | "virtiofs" | "vmhgfs" => Some(MountKind::Remote),
-            // These are on local storage, although their source is not named `/dev/…`.
-            "jffs2" | "ubifs" | "yaffs2" | "zfs" => Some(MountKind::Local),
-            // A writable root filesystem can fill up, so it counts regardless of its type.
-            "aufs" | "overlay" | "tmpfs" | "unionfs" if is_root && !self.is_read_only => {
-                Some(MountKind::Local)
-            }
-            // Memory, views of other file systems, and images, which are always full.
-            "autofs" | "cramfs" | "devfs" | "devpts" | "devtmpfs" | "erofs" | "iso9660"
-            | "overlay" | "proc" | "ramfs" | "romfs" | "rootfs" | "squashfs" | "swap" | "sysfs"
-            | "tmpfs" | "udf" => None,
-            _ => self.source.starts_with("/dev/").then_some(MountKind::Local),
-        }
-    }
-
-    pub(super) fn dataset(&self) -> Option<&str> {
-        matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
-    }
-
-    /// The mount point as the host sees it; `None` if the mount cannot name a disk of the host.
-    fn name(&self, host_root: Option<&Path>) -> Option<String> {
-        let place = match host_root {
-            Some(root) => Path::new("/").join(self.mount_point.strip_prefix(root).ok()?),
-            None => self.mount_point.clone(),
-        };
-        let is_engines =
-            host_root.is_none() && CONTAINER_FILES.iter().any(|file| place == Path::new(file));
-        let has_name = !is_engines && !place.starts_with(OPEN_FOLDER);
-        has_name.then(|| text(place.as_os_str().as_bytes()).into_owned())
-    }
-
-    /// Whether `df` would name the device after this mount rather than after `other`, which comes
-    /// earlier in the table. It does if this mount point is shorter, unless it mounts a deeper
-    /// subdirectory of the device.
-    fn names_before(&self, other: &Self) -> bool {
-        let length = |mount: &Self| mount.mount_point.as_os_str().len();
-        length(self) < length(other) && self.root.len() <= other.root.len()
     }
 }
 

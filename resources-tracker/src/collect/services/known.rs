@@ -5,6 +5,16 @@ use std::time::Instant;
 
 use resources_core::contract::{FailedService, UnreadableCode};
 
+/// Why a unit still counts as failed although systemd does not list it as failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Doubt {
+    /// The unit failed, and its next start or run has not finished.
+    Rerun,
+    /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`
+    /// unless it crashes again.
+    Loop { until_ms: u64 },
+}
+
 /// A unit, with its properties as systemd reports them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Unit {
@@ -28,16 +38,6 @@ pub(crate) struct Unit {
     pub(crate) doubt: Option<Doubt>,
     /// Whether the unit failed at the end of a restart loop.
     pub(crate) has_looped: bool,
-}
-
-/// Why a unit still counts as failed although systemd does not list it as failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Doubt {
-    /// The unit failed, and its next start or run has not finished.
-    Rerun,
-    /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`
-    /// unless it crashes again.
-    Loop { until_ms: u64 },
 }
 
 impl Unit {

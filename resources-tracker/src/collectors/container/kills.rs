@@ -12,18 +12,6 @@ pub(super) const RECENT_MS: u64 = 10 * 60_000;
 /// Two reports within this time are about the same kill.
 const SAME_KILL_MS: u64 = 15_000;
 
-#[derive(Debug, Default)]
-pub(super) struct Kills {
-    /// The time and the number of kills, with at most one entry per reading within [`RECENT_MS`].
-    recent: VecDeque<(u64, u64)>,
-    /// The id of the container that the engine still had after the last kill.
-    survivor: Option<Box<str>>,
-    /// The number of kills since the last call of [`take_new`](Self::take_new).
-    new: u64,
-    /// Whether the last kill is too old to be a failure.
-    has_passed: bool,
-}
-
 /// The latest kills in the kernel's total that no cgroup's counter accounts for.
 #[derive(Debug, Default)]
 pub(super) struct Unexplained {
@@ -47,6 +35,18 @@ impl Unexplained {
     const fn near(&self, at_ms: u64) -> u64 {
         if self.at_ms.abs_diff(at_ms) <= SAME_KILL_MS { self.count } else { 0 }
     }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Kills {
+    /// The time and the number of kills, with at most one entry per reading within [`RECENT_MS`].
+    recent: VecDeque<(u64, u64)>,
+    /// The id of the container that the engine still had after the last kill.
+    survivor: Option<Box<str>>,
+    /// The number of kills since the last call of [`take_new`](Self::take_new).
+    new: u64,
+    /// Whether the last kill is too old to be a failure.
+    has_passed: bool,
 }
 
 impl Kills {
