@@ -291,7 +291,7 @@ impl Problems {
     }
 }
 
-/// Encodes `sample`, leaving out invalid values and whatever exceeds the size limit. Returns `None`
+/// Encodes `whole`, leaving out invalid values and whatever exceeds the size limit. Returns `None`
 /// if nothing is left.
 fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> Option<Message> {
     let measure = &mut whole.measure;
@@ -308,48 +308,63 @@ fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> 
         problems.log("no sample: neither CPU nor memory nor disks can be read".to_owned());
         return None;
     }
-    let message = |whole: &MeasureMessage| {
+    encode_within_limit(topic, whole, problems)
+}
+
+/// Encodes `whole`, and drops its least important parts until the message is small enough.
+fn encode_within_limit(
+    topic: &Topic,
+    mut whole: MeasureMessage,
+    problems: &mut Problems,
+) -> Option<Message> {
+    let to_message = |whole: &MeasureMessage| {
         Message::json(topic.clone(), whole, whole.measure.timestamp_ms, begin_trace())
             .inspect_err(|error| tracing::error!(%error, "sample skipped: encoding failed"))
             .ok()
     };
-    let mut encoded = message(&whole)?;
-    while !has_room(&encoded, &whole.measure) {
-        let items = whole.lists.iter_mut().flat_map(|list| &mut list.items);
-        if items.map(|item| std::mem::take(&mut item.log_lines).lines().len()).sum::<usize>() > 0 {
+    loop {
+        let message = to_message(&whole)?;
+        if has_room(&message, &whole.measure) {
+            return Some(message);
+        }
+        if drop_log_lines(&mut whole.lists) {
             problems.log("samples are too large: their log lines are left out".to_owned());
-            encoded = message(&whole)?;
-            continue;
-        }
-        if List::shorten_longest(&mut whole.lists) {
+        } else if List::shorten_longest(&mut whole.lists) {
             problems.log("samples are too large: their longest lists are shortened".to_owned());
-            encoded = message(&whole)?;
-            continue;
-        }
-        let measure = &mut whole.measure;
-        if measure.disks.is_empty() {
+        } else if !whole.measure.disks.is_empty() {
+            problems.log(
+                "samples are too large: disks with long names are left out. Select disks with \
+                 --disks-include and --disks-exclude"
+                    .to_owned(),
+            );
+            drop_half_of_disks(&mut whole.measure);
+        } else {
             problems.log(
                 "samples are too large: networks, temperatures, processes and disk I/O are \
                  omitted. Report fewer with --networks-exclude"
                     .to_owned(),
             );
+            let measure = &mut whole.measure;
             measure.block_devices.clear();
             measure.networks.clear();
             measure.temperatures.clear();
             measure.processes.clear();
-            return message(&whole).filter(|message| message.body.len() <= MAX_BODY_BYTES);
+            return to_message(&whole).filter(|message| message.body.len() <= MAX_BODY_BYTES);
         }
-        problems.log(
-            "samples are too large: disks with long names are left out. Select disks with \
-             --disks-include and --disks-exclude"
-                .to_owned(),
-        );
-        measure.disks.sort_by_key(|disk| disk.mount_point.len());
-        measure.disks.truncate(measure.disks.len() / 2);
-        measure.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
-        encoded = message(&whole)?;
     }
-    Some(encoded)
+}
+
+/// Removes the log lines of all items. Returns whether there were any.
+fn drop_log_lines(lists: &mut [List]) -> bool {
+    let items = lists.iter_mut().flat_map(|list| &mut list.items);
+    items.map(|item| std::mem::take(&mut item.log_lines).lines().len()).sum::<usize>() > 0
+}
+
+/// Keeps the half of the disks that has the shorter names.
+fn drop_half_of_disks(measure: &mut Measure) {
+    measure.disks.sort_by_key(|disk| disk.mount_point.len());
+    measure.disks.truncate(measure.disks.len() / 2);
+    measure.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
 }
 
 /// The maximum number of bytes that the analyzer adds for one level, not counting a disk's name.

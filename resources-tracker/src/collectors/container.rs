@@ -40,6 +40,8 @@ const NO_ENGINE: &str = "The inspector cannot reach the container engine for som
                          they have no names or health status. For Podman, enable `podman.socket` \
                          for the user who runs them.";
 
+type RunsById<'a> = BTreeMap<String, &'a mut Run>;
+
 #[derive(Default)]
 pub(super) struct Container {
     runs: Runs,
@@ -165,26 +167,41 @@ impl Container {
         self.unexplained.add(u64::from(rise).saturating_sub(explained), now_ms);
         // Assign the kills that engines report first, so that no other container is suspected of
         // them.
-        for (inspection, item) in
-            inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
-        {
-            inspection
-                .value(item, "killed_ms")
-                .into_iter()
-                .for_each(|ms| self.unexplained.explain(ms as u64));
+        if let Some(inspection) = inspection {
+            let reported = inspection.list.items.iter();
+            for at_ms in reported.filter_map(|item| inspection.value(item, "killed_ms")) {
+                self.unexplained.explain(at_ms as u64);
+            }
         }
     }
 
     /// Builds an item for each container that an engine reports, and for each other running
     /// container.
     fn join(&mut self, inspection: Option<&Inspection>, now: Instant, now_ms: u64) -> Vec<Item> {
-        let Self { runs, names, unexplained, guessed, hint, .. } = self;
+        let mut all = std::mem::take(&mut self.runs.all);
+        let mut runs: RunsById<'_> =
+            all.iter_mut().map(|run| (run.cgroup.id.clone(), run)).collect();
+        let mut items = match inspection {
+            Some(inspection) => self.reported_items(inspection, &mut runs, now, now_ms),
+            None => Vec::new(),
+        };
+        self.add_unreported(&mut items, runs, inspection, now, now_ms);
+        self.runs.all = all;
+        items
+    }
+
+    /// Builds the items for the containers that engines report, and removes those containers from
+    /// `runs`.
+    fn reported_items(
+        &mut self,
+        inspection: &Inspection,
+        runs: &mut RunsById<'_>,
+        now: Instant,
+        now_ms: u64,
+    ) -> Vec<Item> {
+        let Self { names, unexplained, guessed, .. } = self;
         let mut items = Vec::new();
-        let mut runs: BTreeMap<String, &mut Run> =
-            runs.all.iter_mut().map(|run| (run.cgroup.id.clone(), run)).collect();
-        for (inspection, found) in
-            inspection.iter().flat_map(|it| it.list.items.iter().map(move |item| (it, item)))
-        {
+        for found in &inspection.list.items {
             // An item without an id is an engine, or a container of which only the name is known.
             let Some(id) = id(found) else {
                 let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
@@ -223,6 +240,19 @@ impl Container {
             let run = run.as_deref().filter(|run| !run.has_ended);
             items.push(named.fill(item, run, restarts, now, now_ms));
         }
+        items
+    }
+
+    /// Adds items for `runs`, the containers that no engine reports.
+    fn add_unreported(
+        &mut self,
+        items: &mut Vec<Item>,
+        runs: RunsById<'_>,
+        inspection: Option<&Inspection>,
+        now: Instant,
+        now_ms: u64,
+    ) {
+        let Self { names, unexplained, guessed, hint, .. } = self;
         // Without an engine, an exit is weak evidence of a kill, since a rollout ends many
         // containers at once. So a container is suspected only if it is the only candidate.
         let is_only_end = runs.values().filter(|run| run.may_be_killed).count() == 1;
@@ -265,7 +295,6 @@ impl Container {
             }
             items.push(named.fill(item, Some(run), None, now, now_ms));
         }
-        items
     }
 
     /// Marks containers with a recent OOM kill as failed, and adds items for the containers that a

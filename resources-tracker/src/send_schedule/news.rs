@@ -109,36 +109,78 @@ struct KnownList {
     high: usize,
 }
 
+/// The result of comparing one sample with the earlier ones.
+#[derive(Default)]
+struct Findings {
+    is_significant: bool,
+    /// Whether the observer starts a hold time with this sample, to raise or to clear an alert.
+    begins_hold: bool,
+    /// Whether it also starts the shorter hold time of a container.
+    begins_short_hold: bool,
+}
+
 impl News {
     /// Takes the next sample. Returns whether it is published now, either because it `is_due`
     /// anyway or because it has a significant change.
     pub(super) fn take(&mut self, sample: &MeasureMessage, interval_ms: u64, is_due: bool) -> bool {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
+        let has_clock_jumped = self.advance_clock(now_ms, interval_ms);
+        // The first sample of a run, and of each connection, has `system`.
+        let is_boundary = measure.system.is_some() || measure.stopping;
+        let mut findings = Findings::default();
+        self.compare_states(sample, &mut findings);
+        let highest = self.compare_values(measure, &mut findings);
+        let is_hold_boundary = self.update_holds(&findings, now_ms);
+
+        let is_published = is_due
+            || has_clock_jumped
+            || is_boundary
+            || findings.is_significant
+            || is_hold_boundary;
+        if is_published {
+            self.values.iter_mut().zip(highest).for_each(|(values, it)| values.published = it);
+        }
+        is_published
+    }
+
+    /// Records the time of a sample. Returns whether the clock was set back or has jumped ahead.
+    fn advance_clock(&mut self, now_ms: u64, interval_ms: u64) -> bool {
         let before_ms = std::mem::replace(&mut self.timestamp_ms, now_ms);
         let is_set_back = now_ms < before_ms;
-        // After a suspend, the hub may consider the host offline.
-        let is_back = before_ms > 0 && now_ms > before_ms + 3 * interval_ms;
         if is_set_back {
             self.holds_end_ms.clear();
             self.values.iter_mut().for_each(|values| values.alert_until_ms = 0);
         }
-        // The first sample of a run, and of each connection, has `system`.
-        let mut is_news =
-            is_due || is_set_back || is_back || measure.system.is_some() || measure.stopping;
+        // After a suspend, the hub may consider the host offline.
+        let has_resumed = before_ms > 0 && now_ms > before_ms + 3 * interval_ms;
+        is_set_back || has_resumed
+    }
+
+    /// Compares the failed services, the unreadable sources and the lists with the earlier ones.
+    fn compare_states(&mut self, sample: &MeasureMessage, findings: &mut Findings) {
         let problems = problems_of(sample);
-        let mut begins_hold = std::mem::replace(&mut self.problems, problems) != problems;
-        let mut has_short_hold = false;
+        findings.begins_hold |= std::mem::replace(&mut self.problems, problems) != problems;
         for list in &sample.lists {
             let (has_other_items, has_other_problems) = self.take_list(list);
-            is_news |= has_other_items;
-            begins_hold |= has_other_problems;
             // While a check is failing, the hub compares the times of each location's results.
-            is_news |= &*list.kind == List::CHECKS
+            let has_failing_check = &*list.kind == List::CHECKS
                 && list.items.iter().any(|item| item.state == Some(ItemState::Failed));
-            has_short_hold |= has_other_problems && &*list.kind == "container";
+            findings.is_significant |= has_other_items || has_failing_check;
+            findings.begins_hold |= has_other_problems;
+            findings.begins_short_hold |= has_other_problems && &*list.kind == "container";
         }
-        is_news |= self.lists.iter().any(|list| list.high > 0);
+        findings.is_significant |= self.lists.iter().any(|list| list.high > 0);
+    }
+
+    /// Compares the built-in metrics with their thresholds and with the last published sample.
+    /// Returns the highest value of each metric.
+    fn compare_values(
+        &mut self,
+        measure: &Measure,
+        findings: &mut Findings,
+    ) -> [f64; LIMITS.len()] {
+        let now_ms = measure.timestamp_ms;
         let mut highest = [0.0_f64; LIMITS.len()];
         for ((limits, values), highest) in LIMITS.iter().zip(&mut self.values).zip(&mut highest) {
             let limit = limits.high[usize::from(now_ms < values.alert_until_ms)];
@@ -151,21 +193,25 @@ impl News {
             if high > 0 || was_high > 0 {
                 values.alert_until_ms = now_ms + HOLD_MS + 1;
             }
-            begins_hold |= high < was_high;
-            is_news |= high > 0 || (*highest - values.published).abs() >= limits.far;
+            findings.begins_hold |= high < was_high;
+            findings.is_significant |=
+                high > 0 || (*highest - values.published).abs() >= limits.far;
         }
-        if begins_hold {
+        highest
+    }
+
+    /// Starts the hold times in `findings`. Returns whether a hold time begins or ends now, as the
+    /// observer needs a sample at both moments.
+    fn update_holds(&mut self, findings: &Findings, now_ms: u64) -> bool {
+        if findings.begins_hold {
             self.holds_end_ms.push(now_ms + HOLD_MS);
         }
-        if has_short_hold {
+        if findings.begins_short_hold {
             self.holds_end_ms.push(now_ms + SHORT_HOLD_MS);
         }
-        is_news |= begins_hold || self.holds_end_ms.iter().any(|end_ms| *end_ms <= now_ms);
+        let has_hold_ended = self.holds_end_ms.iter().any(|end_ms| *end_ms <= now_ms);
         self.holds_end_ms.retain(|end_ms| *end_ms > now_ms);
-        if is_news {
-            self.values.iter_mut().zip(highest).for_each(|(values, it)| values.published = it);
-        }
-        is_news
+        findings.begins_hold || has_hold_ended
     }
 
     /// Records `list`. Returns whether its items, and whether its problems, differ from those in
