@@ -101,29 +101,27 @@ impl Supply<'_> {
         let charge = percentage(self.number("capacity").or_else(|| self.share("now", "full")));
         let status = self.text("status")?.to_ascii_lowercase();
         let health = self.text("health")?.to_ascii_lowercase();
-        let (state, text) = match (&*status, &*health) {
-            (_, "dead") => (ItemState::Failed, "dead"),
+        let item = Item::new(&self.name).with_value(charge);
+        let with_state = |state, text: &str| item.with_state(state).with_text(text);
+        let item = match (&*status, &*health) {
+            (_, "dead") => with_state(ItemState::Failed, "dead").with_problem("is dead", 2),
             ("discharging", _) if charge.is_some_and(|charge| charge <= 10.0) => {
-                (ItemState::Failed, "discharging and almost empty")
+                with_state(ItemState::Failed, "discharging and almost empty")
+                    .with_problem("is almost empty", charge.is_some_and(|it| it <= 5.0).into())
             }
-            ("discharging", _) if !has_mains => (ItemState::Warning, "discharging: no mains power"),
+            ("discharging", _) if !has_mains => {
+                with_state(ItemState::Warning, "discharging: no mains power")
+                    .with_problem("is discharging", 1)
+            }
             (_, fault) if !["", "good", "unknown", "warm", "cool"].contains(&fault) => {
-                (ItemState::Warning, fault)
+                with_state(ItemState::Warning, fault).with_problem("reports a fault", 0)
             }
-            ("" | "unknown", _) if charge.is_none() => (ItemState::Unknown, "reports no charge"),
+            ("" | "unknown", _) if charge.is_none() => {
+                with_state(ItemState::Unknown, "reports no charge")
+            }
             // Many batteries have the status `Unknown` or `Not charging` at their charge limit.
-            ("" | "unknown", _) => (ItemState::Ok, "not charging"),
-            (status, _) => (ItemState::Ok, status),
-        };
-        let item = Item::new(&self.name).with_state(state).with_text(text).with_value(charge);
-        let item = match state {
-            ItemState::Failed if health == "dead" => item.with_problem("is dead", 2),
-            ItemState::Failed => {
-                item.with_problem("is almost empty", charge.is_some_and(|it| it <= 5.0).into())
-            }
-            ItemState::Warning if text == health => item.with_problem("reports a fault", 0),
-            ItemState::Warning => item.with_problem("is discharging", 1),
-            _ => item,
+            ("" | "unknown", _) => with_state(ItemState::Ok, "not charging"),
+            (status, _) => with_state(ItemState::Ok, status),
         };
         Ok(item.with_value(percentage(self.share("full", "full_design"))).with_value(self.watts()))
     }

@@ -60,10 +60,7 @@ impl Collector for Service {
         self.has_failures = items.iter().any(|item| item.state == Some(ItemState::Failed));
         if self.has_failures {
             self.logs_ms = host.logs_written_ms(JOURNAL);
-            add_log_lines(
-                &mut items,
-                host.inspected(JOURNAL, std::iter::empty()).unwrap_or_default(),
-            );
+            add_log_lines(&mut items, host);
         }
         Ok(items)
     }
@@ -92,11 +89,17 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     Ok(units.iter().filter(|unit| unit.is_wanted || unit.has_problem()).map(item).collect())
 }
 
-fn add_log_lines(items: &mut [Item], failures: Vec<Item>) {
+/// Attaches the log lines that the inspector has read to the items of their units.
+fn add_log_lines(items: &mut [Item], host: &Host) {
+    let failures = host.inspected(JOURNAL, std::iter::empty()).unwrap_or_default();
+    let known = host.services.lock();
+    let is_looping = |name: &str| {
+        known.units.iter().flatten().any(|unit| unit.name == name && unit.keeps_restarting())
+    };
     for failure in failures {
         let Some(item) = items.iter_mut().find(|item| item.name == failure.name) else { continue };
         // In a restart loop the inspector is always a few runs behind, so accept older lines.
-        if item.problem.as_deref() == Some(LOOPING)
+        if is_looping(&item.name)
             || failure.since_ms.map(|ms| ms.saturating_add(SAME_FAILURE_MS)) >= item.since_ms
         {
             item.log_lines = failure.log_lines;
@@ -147,7 +150,7 @@ fn item(unit: &Unit) -> Item {
     // A unit that systemd has given up on is worse than one that is still being restarted.
     if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
         item.severity = unit.has_looped.into();
-    } else if state == Failed && (unit.awaits_restart() || unit.doubt.is_some()) {
+    } else if unit.keeps_restarting() {
         item = item.with_problem(LOOPING, 0);
     } else if state == Failed {
         item = item.with_problem("is not running", 0);

@@ -52,6 +52,16 @@ impl Unit {
     pub(crate) fn awaits_restart(&self) -> bool {
         self.sub_state.contains("auto-restart")
     }
+
+    /// Whether the unit has crashed and systemd is still restarting it.
+    pub(crate) fn keeps_restarting(&self) -> bool {
+        match self.doubt {
+            _ if self.active_state == "failed" => false,
+            Some(Doubt::Rerun) => false,
+            Some(Doubt::Loop { .. }) => true,
+            None => self.awaits_restart() && !self.is_running() && self.result != "success",
+        }
+    }
 }
 
 #[derive(Debug, Default)]
