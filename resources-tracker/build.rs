@@ -14,8 +14,8 @@ fn main() -> io::Result<()> {
         .filter(|(module, _)| *module != "tests")
         .map(|(module, _)| format!("Box::<{module}::{}>::default(),\n", camel_case(module)))
         .collect();
-    let folder = env::var_os("OUT_DIR").ok_or_else(|| io::Error::other("OUT_DIR is not set"))?;
-    fs::write(Path::new(&folder).join("collectors.rs"), format!("vec![\n{entries}]"))
+    let dir = env::var_os("OUT_DIR").ok_or_else(|| io::Error::other("OUT_DIR is not set"))?;
+    fs::write(Path::new(&dir).join("collectors.rs"), format!("vec![\n{entries}]"))
 }
 
 fn camel_case(module: &str) -> String {

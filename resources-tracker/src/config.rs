@@ -28,7 +28,7 @@ const INTERVALS: std::ops::RangeInclusive<Duration> =
 const LEAST_BUFFER: u32 = 128;
 
 /// The name of the inspector's default directory, within `--textfile-dir`.
-const INSPECTOR_FOLDER: &str = "inspector";
+const INSPECTOR_DIR: &str = "inspector";
 
 const HOUR_MS: u64 = 60 * 60 * 1000;
 
@@ -214,7 +214,7 @@ pub struct TrackerArgs {
         long,
         value_name = "DIR",
         env = "RESOURCES_TEXTFILE_DIR",
-        default_value = textfile::DEFAULT_FOLDER
+        default_value = textfile::DEFAULT_DIR
     )]
     pub textfile_dir: PathBuf,
 
@@ -285,10 +285,8 @@ impl TrackerArgs {
         let interval_ms = self.interval_ms()?;
         let an_hour = u32::try_from(HOUR_MS.div_ceil(interval_ms)).unwrap_or(u32::MAX);
         let capacity = self.buffer.unwrap_or_else(|| an_hour.max(LEAST_BUFFER));
-        let spool = |folder: &PathBuf| SpoolSettings {
-            folder: folder.clone(),
-            limit_bytes: self.spool_bytes,
-        };
+        let spool =
+            |dir: &PathBuf| SpoolSettings { dir: dir.clone(), limit_bytes: self.spool_bytes };
         let exporters = self.exporters();
         let send_every = self.send_every.unwrap_or(SendEvery::SAMPLE);
         Ok(Settings {
@@ -313,8 +311,8 @@ impl TrackerArgs {
     fn textfile_dir(&self) -> Result<Option<PathBuf>, Failure> {
         match self.textfile_dir.to_str().and_then(Word::of) {
             Some(Word::Off) => Ok(None),
-            word if is_unix_default(word, &self.textfile_dir, textfile::DEFAULT_FOLDER) => Ok(None),
-            Some(Word::On) => Ok(Some(textfile::DEFAULT_FOLDER.into())),
+            word if is_unix_default(word, &self.textfile_dir, textfile::DEFAULT_DIR) => Ok(None),
+            Some(Word::On) => Ok(Some(textfile::DEFAULT_DIR.into())),
             _ if self.textfile_dir.has_root() => Ok(Some(self.textfile_dir.clone())),
             _ => std::path::absolute(&self.textfile_dir).map(Some).map_err(|error| {
                 Failure::settings(format!("--textfile-dir: {error}; give an absolute path, or off"))
@@ -324,9 +322,9 @@ impl TrackerArgs {
 
     fn inspector_dir(&self) -> Result<Option<PathBuf>, Failure> {
         let named = self.inspector_dir.as_ref();
-        Ok(match named.map(|folder| folder.to_str().and_then(Word::of)) {
+        Ok(match named.map(|dir| dir.to_str().and_then(Word::of)) {
             Some(Some(Word::Off)) => None,
-            None | Some(Some(Word::On)) => self.textfile_dir()?.map(|it| it.join(INSPECTOR_FOLDER)),
+            None | Some(Some(Word::On)) => self.textfile_dir()?.map(|it| it.join(INSPECTOR_DIR)),
             Some(_) => named.cloned(),
         })
     }
@@ -466,7 +464,7 @@ fn mount_point(glob: &str) -> Result<&str, String> {
         ));
     }
     // Catch the wrong separators in `/home /var` and `/home;/var`.
-    if glob.split('/').any(|folder| folder.ends_with([' ', ';', '\n'])) {
+    if glob.split('/').any(|dir| dir.ends_with([' ', ';', '\n'])) {
         return Err(format!("{glob:?} holds several mount points; write commas between them"));
     }
     let without_end = glob.trim_end_matches('/');

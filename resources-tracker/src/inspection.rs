@@ -25,11 +25,11 @@ pub(crate) struct Inspection {
 
 impl Inspection {
     /// Reads the file for `kind`; `None` if it does not exist.
-    pub(crate) fn read(folder: &Path, kind: &str) -> Option<Self> {
-        if !folder.symlink_metadata().ok()?.is_dir() {
+    pub(crate) fn read(dir: &Path, kind: &str) -> Option<Self> {
+        if !dir.symlink_metadata().ok()?.is_dir() {
             return None;
         }
-        let path = folder.join(format!("{kind}.json"));
+        let path = dir.join(format!("{kind}.json"));
         let read = path.symlink_metadata().and_then(|file| {
             let list: List =
                 serde_json::from_slice(&regular_file::read(&path, &file, MOST_BYTES)?)?;
@@ -38,7 +38,7 @@ impl Inspection {
         });
         Some(match read {
             Ok((false, mut list)) => {
-                let mut logs = read_logs(&Self::logs_path(folder, kind)).unwrap_or_default();
+                let mut logs = read_logs(&Self::logs_path(dir, kind)).unwrap_or_default();
                 for item in &mut list.items {
                     item.log_lines = logs.remove(&item.name).unwrap_or_default();
                 }
@@ -57,8 +57,8 @@ impl Inspection {
     }
 
     /// The file with the log lines of `kind`, which other users cannot read.
-    pub(crate) fn logs_path(folder: &Path, kind: &str) -> PathBuf {
-        folder.join(format!("{kind}.logs"))
+    pub(crate) fn logs_path(dir: &Path, kind: &str) -> PathBuf {
+        dir.join(format!("{kind}.logs"))
     }
 
     /// The value of `item` in the column `name`.

@@ -157,7 +157,7 @@ fn log_capacity(settings: &Settings, sample: &Sample) {
              unreachable, and about {} samples, up to {}, in {}",
             spool.limit_bytes / sample_bytes,
             size(spool.limit_bytes),
-            spool.folder.display()
+            spool.dir.display()
         ),
     }
 }

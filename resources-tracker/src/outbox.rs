@@ -296,7 +296,7 @@ impl Outbox {
                 on_disk,
                 "{unconfirmed} samples were not confirmed by the broker before the tracker \
                  stopped; {on_disk} of them are in {} and will be published after its next start",
-                spool.folder().display()
+                spool.dir().display()
             ),
         }
         counts

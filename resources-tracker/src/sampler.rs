@@ -266,7 +266,7 @@ impl Sampler {
 
 /// Collectors store their state in the spool directory, whose lock keeps other trackers out.
 fn store(settings: &Settings) -> lists::Store {
-    lists::Store::new(settings.outbox.spool.as_ref().map(|spool| spool.folder.clone()))
+    lists::Store::new(settings.outbox.spool.as_ref().map(|spool| spool.dir.clone()))
 }
 
 /// The phase is random, so that trackers that start together do not publish together.

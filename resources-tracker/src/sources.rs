@@ -39,10 +39,10 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
     } else {
         sources.extend(scrape::sources(&settings.exporters, settings.scrape_interval));
     }
-    if let Some(folder) = &settings.textfile_dir {
+    if let Some(dir) = &settings.textfile_dir {
         let others = sources.iter().map(|source| source.outline());
         let taken = others.chain(turned_off.iter().cloned()).map(|list| list.kind).collect();
-        sources.push(Box::new(Textfiles::new(folder.clone(), taken)));
+        sources.push(Box::new(Textfiles::new(dir.clone(), taken)));
     } else {
         turned_off.push(Textfiles::own_list());
     }

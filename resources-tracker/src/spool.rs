@@ -13,7 +13,7 @@
 //! **After a power cut** a file may be truncated anywhere, or end in garbage or zeroes. So the
 //! segments of an earlier run are never appended to.
 
-mod folder;
+mod directory;
 mod segment;
 mod unsynced;
 
@@ -30,7 +30,7 @@ use self::segment::StoredSample;
 use self::unsynced::{SyncTask, Unsynced};
 use crate::sample::Sample;
 
-pub use self::folder::SpoolError;
+pub use self::directory::SpoolError;
 pub(crate) use self::segment::Location;
 
 /// How long to wait before retrying after a failed write.
@@ -47,7 +47,7 @@ const LEAST_SEGMENTS: u64 = 16;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpoolSettings {
     /// The directory, which must exist. Only one spool can use it at a time.
-    pub folder: PathBuf,
+    pub dir: PathBuf,
     /// The maximum size of all segments together; at least [`SpoolSettings::MIN_BYTES`].
     pub limit_bytes: u64,
 }
@@ -64,7 +64,7 @@ impl SpoolSettings {
     /// # Errors
     /// When the directory is missing, not writable, or in use.
     pub fn check(&self) -> Result<(), SpoolError> {
-        folder::lock(&self.folder).map(drop)
+        directory::lock(&self.dir).map(drop)
     }
 }
 
@@ -94,7 +94,7 @@ struct SegmentFile {
 /// Stores samples on disk, up to a size limit.
 #[derive(Debug)]
 pub(crate) struct Spool {
-    folder: PathBuf,
+    dir: PathBuf,
     limit_bytes: u64,
     /// Keeps other trackers out of the directory. Nothing is written without this lock.
     lock: Option<FileLock>,
@@ -122,9 +122,9 @@ impl Spool {
     /// When the directory is missing, not writable, or used by another tracker.
     pub(crate) fn open(settings: &SpoolSettings) -> Result<(Self, Recovered), SpoolError> {
         let mut spool = Self {
-            folder: settings.folder.clone(),
+            dir: settings.dir.clone(),
             limit_bytes: settings.limit_bytes.max(SpoolSettings::LEAST_BYTES),
-            lock: folder::lock(&settings.folder)?,
+            lock: directory::lock(&settings.dir)?,
             segments: BTreeMap::new(),
             bytes: 0,
             next_number: 0,
@@ -142,8 +142,8 @@ impl Spool {
         Ok((spool, recovered))
     }
 
-    pub(crate) fn folder(&self) -> &Path {
-        &self.folder
+    pub(crate) fn dir(&self) -> &Path {
+        &self.dir
     }
 
     pub(crate) const fn limit_bytes(&self) -> u64 {
@@ -151,7 +151,7 @@ impl Spool {
     }
 
     fn recover(&mut self) -> Result<Recovered, SpoolError> {
-        let (segments, next_number) = folder::read(&self.folder)?;
+        let (segments, next_number) = directory::read(&self.dir)?;
         self.next_number = next_number;
         let mut stored = Vec::new();
         for segment in segments {
@@ -244,14 +244,14 @@ impl Spool {
 
     fn create(&mut self) -> io::Result<SegmentFile> {
         if self.lock.is_none() {
-            self.lock = Some(folder::take_lock(&self.folder)?);
+            self.lock = Some(directory::take_lock(&self.dir)?);
         }
         let number = self.next_number;
         // Advance even if creating the file fails, so that the next attempt uses another name.
         self.next_number += 1;
-        let path = folder::segment_path(&self.folder, number);
+        let path = directory::segment_path(&self.dir, number);
         let mut file = File::options().write(true).create_new(true).open(&path)?;
-        self.unsynced.folder = true;
+        self.unsynced.dir = true;
         let bytes = segment::MAGIC.len() as u64;
         self.segments.insert(number, Segment { bytes, needed: 0 });
         self.bytes += bytes;
@@ -271,7 +271,7 @@ impl Spool {
                 %error,
                 "cannot write samples to {}: {error}; they stay in memory only until it can be \
                  written again",
-                self.folder.display()
+                self.dir.display()
             );
         }
     }
@@ -306,7 +306,7 @@ impl Spool {
         let mut reader = match self.reader.take() {
             Some(reader) if reader.number == number => reader,
             _ => {
-                let file = File::open(folder::segment_path(&self.folder, number))?;
+                let file = File::open(directory::segment_path(&self.dir, number))?;
                 SegmentFile { number, file }
             }
         };
@@ -335,7 +335,7 @@ impl Spool {
         self.reader.take_if(|reader| reader.number == number);
         let Some(segment) = self.segments.remove(&number) else { return };
         self.bytes -= segment.bytes;
-        let path = folder::segment_path(&self.folder, number);
+        let path = directory::segment_path(&self.dir, number);
         if let Err(error) = fs::remove_file(&path)
             && error.kind() != io::ErrorKind::NotFound
         {
@@ -353,7 +353,7 @@ impl Spool {
     /// Prepares a sync of everything written so far. Run it on a thread that may block.
     pub(crate) fn begin_sync(&mut self, now: Instant) -> SyncTask {
         let open = self.open.as_ref().map(|open| &open.file);
-        self.unsynced.begin(&self.folder, open, now).unwrap_or_else(|error| {
+        self.unsynced.begin(&self.dir, open, now).unwrap_or_else(|error| {
             self.pause(&error, now);
             SyncTask::default()
         })
@@ -366,7 +366,7 @@ impl Spool {
         } else if self.retry_at.is_none() && std::mem::take(&mut self.write_failed) {
             // `retry_at` is cleared only by a later write. Without one, the synced data may predate
             // the failure.
-            tracing::info!("samples can be written to {} again", self.folder.display());
+            tracing::info!("samples can be written to {} again", self.dir.display());
         }
     }
 }

@@ -30,7 +30,7 @@ pub(crate) const KIND: &str = "textfile";
 
 /// The systemd units, the installers and Compose create this directory. Unlike any other directory,
 /// it may be missing without an error.
-pub(crate) const DEFAULT_FOLDER: &str = "/var/lib/resources-textfile";
+pub(crate) const DEFAULT_DIR: &str = "/var/lib/resources-textfile";
 
 /// The maximum number of files, followed by the maximum including hidden and temporary files.
 const MOST_FILES: usize = 64;
@@ -43,7 +43,7 @@ const TICK_MS: u64 = 5_000;
 /// The source of the lists in the scripts' directory.
 #[derive(Debug)]
 pub(crate) struct Textfiles {
-    folder: PathBuf,
+    dir: PathBuf,
     /// The kinds of the tracker's other lists.
     taken: Vec<Box<str>>,
     #[cfg(target_os = "linux")]
@@ -72,10 +72,10 @@ struct Entry {
 impl Textfiles {
     /// `taken` has the kinds of all other sources. Files can use neither those kinds nor their
     /// slots in a measure.
-    pub(crate) fn new(folder: PathBuf, mut taken: Vec<Box<str>>) -> Self {
+    pub(crate) fn new(dir: PathBuf, mut taken: Vec<Box<str>>) -> Self {
         taken.extend([KIND.into(), List::INVALID.into()]);
         Self {
-            folder,
+            dir,
             taken,
             #[cfg(target_os = "linux")]
             watch: watch::Watch::new(),
@@ -128,7 +128,7 @@ impl Textfiles {
         // over it, or if another host writes to it.
         let is_old = self.listed_ms.is_none_or(|ms| now_ms.abs_diff(ms) >= 12 * TICK_MS);
         if std::mem::take(&mut self.has_changed) || !self.is_watched || is_old {
-            self.list_folder(now_ms);
+            self.list_directory(now_ms);
         }
         self.read_ms = now_ms;
         self.entries.retain_mut(|entry| {
@@ -140,23 +140,23 @@ impl Textfiles {
         self.lists(now_ms)
     }
 
-    fn list_folder(&mut self, now_ms: u64) {
+    fn list_directory(&mut self, now_ms: u64) {
         #[cfg(target_os = "linux")]
         if let Some(watch) = &mut self.watch {
-            self.is_watched = watch.renew(&self.folder);
+            self.is_watched = watch.renew(&self.dir);
         }
         self.listed_ms = Some(now_ms);
         self.error = None;
         let names = self.names().unwrap_or_else(|error| {
             let is_absent = error.kind() == io::ErrorKind::NotFound;
             let reason = match is_absent {
-                true if self.folder == Path::new(DEFAULT_FOLDER) => return Vec::new(),
+                true if self.dir == Path::new(DEFAULT_DIR) => return Vec::new(),
                 true => {
                     "it does not exist; create it, or set RESOURCES_TEXTFILE_DIR=off".to_owned()
                 }
                 false => unreadable(&error, "755"),
             };
-            self.error = Some(format!("{}: {reason}", self.folder.display()));
+            self.error = Some(format!("{}: {reason}", self.dir.display()));
             Vec::new()
         });
         if self.error.is_some() {
@@ -171,7 +171,7 @@ impl Textfiles {
                 self.entries[at].file.set(Found::Nothing, now_ms);
                 continue;
             }
-            let (path, admitted) = (self.folder.join(&name), self.admit(&name, &names));
+            let (path, admitted) = (self.dir.join(&name), self.admit(&name, &names));
             let entry = &mut self.entries[at];
             let reason = match admitted {
                 Ok((kind, format, None)) => {
@@ -193,12 +193,13 @@ impl Textfiles {
     /// The sorted names in the directory, without hidden files, temporary files and subdirectories.
     fn names(&self) -> io::Result<Vec<String>> {
         let mut names: Vec<String> = Vec::new();
-        for (count, entry) in self.folder.read_dir()?.enumerate() {
+        for (count, entry) in self.dir.read_dir()?.enumerate() {
             let entry = entry?;
             let name = entry.file_name().to_string_lossy().into_owned();
             // Skip subdirectories such as `lost+found`.
-            let is_folder = !name.contains('.') && entry.file_type().is_ok_and(|it| it.is_dir());
-            if !is_skipped(&name) && !is_folder {
+            let is_subdirectory =
+                !name.contains('.') && entry.file_type().is_ok_and(|it| it.is_dir());
+            if !is_skipped(&name) && !is_subdirectory {
                 names.insert(names.partition_point(|other| *other < name), name);
             }
             if count >= MOST_ENTRIES || names.len() > MOST_FILES {
@@ -251,14 +252,14 @@ impl Textfiles {
                 (Some(error), _) => file.unknown_list(kind, error),
                 (None, Ok(list)) => list.clone(),
                 (None, Err(reason)) => {
-                    let path = self.folder.join(name);
+                    let path = self.dir.join(name);
                     file.unknown_list(kind, &format!("{}: {reason}", path.display()))
                 }
             });
         }
         if let Some(error) = &self.error {
-            let folder = Item::new(&self.folder.to_string_lossy());
-            own.items.push(folder.with_state(ItemState::Failed).with_text(error));
+            let dir = Item::new(&self.dir.to_string_lossy());
+            own.items.push(dir.with_state(ItemState::Failed).with_text(error));
         }
         if !own.items.is_empty() {
             lists.push(own);

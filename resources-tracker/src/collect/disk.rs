@@ -63,8 +63,8 @@ impl Disks {
     }
 
     /// Also takes the capacity of ZFS pools from the inspector's lists in `dir`.
-    pub(super) fn with_inspector_in(self, folder: Option<PathBuf>) -> Self {
-        Self { pools: Pools::new(folder), ..self }
+    pub(super) fn with_inspector_in(self, dir: Option<PathBuf>) -> Self {
+        Self { pools: Pools::new(dir), ..self }
     }
 
     /// Returns the disks, sorted by mount point. Their values are at most [`PERIOD`] old.

@@ -17,7 +17,7 @@ const LEAST_THOUSANDTHS: f64 = 200.0;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Chip {
     /// The chip's directory in sysfs, which identifies it.
-    pub(crate) folder: PathBuf,
+    pub(crate) dir: PathBuf,
     /// The name of the measured device, or else of the chip's directory.
     device: Box<str>,
     pub(crate) sensors: Vec<Sensor>,
@@ -27,9 +27,9 @@ pub(crate) struct Chip {
 impl Chip {
     /// Describes a device whose driver has measurements outside hwmon, for use with a
     /// [`SleepGuard`].
-    pub(crate) fn of_device(folder: PathBuf) -> Self {
-        let sleep = sleep(&folder, None);
-        Self { device: file_name(&folder), sensors: Vec::new(), sleep, folder }
+    pub(crate) fn of_device(dir: PathBuf) -> Self {
+        let sleep = sleep(&dir, None);
+        Self { device: file_name(&dir), sensors: Vec::new(), sleep, dir }
     }
 
     /// Whether the device goes to sleep when it is idle.
@@ -143,11 +143,11 @@ pub(super) fn list(class: &Path) -> Vec<Chip> {
 }
 
 fn hwmon(class: &Path, prefix: &str) -> Vec<Chip> {
-    entries(&class.join("hwmon")).filter_map(|folder| chip(folder, prefix)).collect()
+    entries(&class.join("hwmon")).filter_map(|dir| chip(dir, prefix)).collect()
 }
 
 fn sorted_and_apart(mut chips: Vec<Chip>) -> Vec<Chip> {
-    chips.sort_by(|a, b| a.folder.cmp(&b.folder));
+    chips.sort_by(|a, b| a.dir.cmp(&b.dir));
     set_apart(&mut chips);
     chips
 }
@@ -165,16 +165,16 @@ fn is_of_board(zone: &Chip, chips: &[Chip]) -> bool {
         && !chips.iter().any(|chip| name(chip) == name_of_zone)
 }
 
-fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> {
-    read_dir(folder).into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()))
+fn entries(dir: &Path) -> impl Iterator<Item = PathBuf> {
+    read_dir(dir).into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()))
 }
 
 /// Reads the chip in `dir`; `None` if it has no sensors of the type `prefix`.
-fn chip(folder: PathBuf, prefix: &str) -> Option<Chip> {
-    let device = folder.join("device");
+fn chip(dir: PathBuf, prefix: &str) -> Option<Chip> {
+    let device = dir.join("device");
     // Old drivers keep the chip's files in the `device` directory.
-    let is_old = !folder.join("name").exists() && device.join("name").exists();
-    let files = if is_old { &device } else { &folder };
+    let is_old = !dir.join("name").exists() && device.join("name").exists();
+    let files = if is_old { &device } else { &dir };
     let name = line(&files.join("name")).unwrap_or_default();
     let model = line(&device.join("model"));
     let sensor = |file: PathBuf| {
@@ -198,23 +198,23 @@ fn chip(folder: PathBuf, prefix: &str) -> Option<Chip> {
     let disk = entries(&device.join("block")).next();
     let measured = disk.clone().or_else(|| read_link(&device).ok());
     Some(Chip {
-        device: file_name(measured.as_deref().unwrap_or(&folder)),
+        device: file_name(measured.as_deref().unwrap_or(&dir)),
         sensors,
         sleep: sleep(&device, disk),
-        folder,
+        dir,
     })
 }
 
 /// Reads the thermal zone in `dir`. Its label is its type.
-fn zone(folder: PathBuf) -> Option<Chip> {
-    let input = Some(folder.join("temp")).filter(|file| file.exists())?;
-    let label = line(&folder.join("type")).filter(|label| !label.is_empty());
-    let label = label.map_or_else(|| file_name(&folder), Into::into);
+fn zone(dir: PathBuf) -> Option<Chip> {
+    let input = Some(dir.join("temp")).filter(|file| file.exists())?;
+    let label = line(&dir.join("type")).filter(|label| !label.is_empty());
+    let label = label.map_or_else(|| file_name(&dir), Into::into);
     Some(Chip {
-        device: file_name(&folder),
+        device: file_name(&dir),
         sensors: vec![Sensor { label, input, fault: None, is_zone: true }],
         sleep: Sleep::Never,
-        folder,
+        dir,
     })
 }
 
@@ -247,12 +247,12 @@ fn set_apart(chips: &mut [Chip]) {
         for sensor in chips.iter().flat_map(|chip| &chip.sensors) {
             *counts.entry(sensor.label.clone()).or_default() += 1;
         }
-        for Chip { folder, device, sensors, .. } in &mut *chips {
+        for Chip { dir, device, sensors, .. } in &mut *chips {
             for sensor in sensors.iter_mut().filter(|sensor| counts[&sensor.label] > 1) {
                 let mark = match attempt {
                     0 => device.clone(),
                     1 => file_name(&sensor.input).trim_end_matches("_input").into(),
-                    _ => file_name(folder),
+                    _ => file_name(dir),
                 };
                 sensor.label = format!("{} ({mark})", sensor.label).into();
             }

@@ -74,8 +74,8 @@ impl Temperatures {
     /// The chips that currently hang.
     pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
         let hanging = self.readers.iter().filter(|reader| reader.thread.hangs());
-        let folders = hanging.filter_map(|reader| reader.only.as_deref());
-        folders.map(|folder| Unreadable::new(UnreadableCode::SensorHangs, folder.to_str()))
+        let dirs = hanging.filter_map(|reader| reader.only.as_deref());
+        dirs.map(|dir| Unreadable::new(UnreadableCode::SensorHangs, dir.to_str()))
     }
 
     /// Returns the latest temperatures, sorted by label.
@@ -101,10 +101,10 @@ impl Temperatures {
             let Some((at, mut answer)) = reader.thread.answer(until) else { continue };
             if let Some(only) = &reader.only {
                 // Another thread has read the other chips in the meantime.
-                answer.retain(|(folder, _)| folder == only);
+                answer.retain(|(dir, _)| dir == only);
             }
-            for (folder, temperatures) in answer {
-                if let Some(state) = self.chips.iter_mut().find(|one| one.chip.folder == folder) {
+            for (dir, temperatures) in answer {
+                if let Some(state) = self.chips.iter_mut().find(|one| one.chip.dir == dir) {
                     state.latest = Some((at, temperatures));
                 }
             }
@@ -135,8 +135,8 @@ impl Temperatures {
             self.readers.iter().filter_map(|reader| reader.only.clone()).collect();
         for reader in self.readers.iter_mut().filter(|reader| !reader.thread.is_busy()) {
             let is_for_reader = |chip: &Chip| match &reader.only {
-                Some(folder) => chip.folder == *folder,
-                None => !alone.contains(&chip.folder),
+                Some(dir) => chip.dir == *dir,
+                None => !alone.contains(&chip.dir),
             };
             let chips = self.chips.iter_mut().filter(|state| is_for_reader(&state.chip));
             let chips: Vec<_> = chips.filter_map(|state| state.request(now)).collect();
@@ -147,7 +147,7 @@ impl Temperatures {
     fn list(&mut self) {
         let mut before = std::mem::take(&mut self.chips);
         for chip in sensors::list(&self.class) {
-            let known = before.iter().position(|state| state.chip.folder == chip.folder);
+            let known = before.iter().position(|state| state.chip.dir == chip.dir);
             let state = match known.map(|at| before.swap_remove(at)) {
                 Some(state) if *state.chip == chip => state,
                 _ => ChipState { chip: Arc::new(chip), guard: SleepGuard::default(), latest: None },
@@ -155,7 +155,7 @@ impl Temperatures {
             self.chips.push(state);
         }
         // Drop the threads of chips that no longer exist. Each ends when its reading returns.
-        let is_there = |folder: &PathBuf| self.chips.iter().any(|one| one.chip.folder == *folder);
+        let is_there = |dir: &PathBuf| self.chips.iter().any(|one| one.chip.dir == *dir);
         self.readers.retain(|reader| reader.only.as_ref().is_none_or(is_there));
     }
 }
@@ -185,7 +185,7 @@ impl Reader {
         let read = move |chips: Vec<Arc<Chip>>| {
             let read = |(at, chip): (usize, &Arc<Chip>)| {
                 progress.store(at, Ordering::Relaxed);
-                (chip.folder.clone(), measure(chip))
+                (chip.dir.clone(), measure(chip))
             };
             chips.iter().enumerate().map(read).collect()
         };
@@ -206,12 +206,12 @@ impl Reader {
             return;
         }
         if let Some(chip) = self.requested.get(self.position.load(Ordering::Relaxed)) {
-            let folder = chip.folder.display();
+            let dir = chip.dir.display();
             tracing::warn!(
-                %folder,
-                "the sensors in {folder} are not responding; samples omit them until they do"
+                folder = %dir,
+                "the sensors in {dir} are not responding; samples omit them until they do"
             );
-            self.only = Some(chip.folder.clone());
+            self.only = Some(chip.dir.clone());
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::lists::{
 };
 
 const KIND: &str = "btrfs";
-const FOLDER: &str = "/sys/fs/btrfs";
+const SYSFS_DIR: &str = "/sys/fs/btrfs";
 const DAY_MS: u64 = 24 * 3_600_000;
 
 /// From this percentage on, metadata counts as full unless another chunk can be allocated. Writes
@@ -102,14 +102,14 @@ impl Collector for Btrfs {
 
 impl Btrfs {
     fn read_at(&mut self, host: &mut Host, now_ms: u64) -> Result<Vec<Item>, ReadError> {
-        let mut uuids = host.names(FOLDER)?;
+        let mut uuids = host.names(SYSFS_DIR)?;
         uuids.retain(|name| name.contains('-'));
         // A container sees the outer host's filesystems, which that host reports itself.
         if uuids.is_empty() || host.is_system_container() {
             return Err(ReadError::Absent);
         }
         let label =
-            |uuid: &String| host.text(&format!("{FOLDER}/{uuid}/label")).unwrap_or_default();
+            |uuid: &String| host.text(&format!("{SYSFS_DIR}/{uuid}/label")).unwrap_or_default();
         let labels: Vec<String> = uuids.iter().map(label).collect();
         let mut items = Vec::new();
         for (uuid, label) in uuids.iter().zip(&labels) {
@@ -150,14 +150,14 @@ impl Btrfs {
 
 impl Devices {
     fn read(host: &Host, uuid: &str) -> Result<Self, ReadError> {
-        let folder = format!("{FOLDER}/{uuid}/devinfo");
-        let numbers = match host.names(&folder) {
+        let dir = format!("{SYSFS_DIR}/{uuid}/devinfo");
+        let numbers = match host.names(&dir) {
             Err(ReadError::Absent) => return Ok(Self::default()),
             numbers => numbers?,
         };
         let (mut devices, mut missing) = (Self::default(), Vec::new());
         for number in numbers {
-            let text = |file: &str| match host.text(&format!("{folder}/{number}/{file}")) {
+            let text = |file: &str| match host.text(&format!("{dir}/{number}/{file}")) {
                 Err(ReadError::Absent) => Ok(String::new()),
                 text => text,
             };
@@ -175,7 +175,7 @@ impl Devices {
 }
 
 fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
-    let disks = host.names(&format!("{FOLDER}/{uuid}/devices")).unwrap_or_default();
+    let disks = host.names(&format!("{SYSFS_DIR}/{uuid}/devices")).unwrap_or_default();
     let missing = devices.missing.as_deref().unwrap_or_default();
     // The size of a missing device is unknown.
     let room = Room::read(host, uuid, &disks).filter(|_| missing.is_empty());
@@ -240,7 +240,7 @@ impl Room {
     /// Returns `None` if the sizes cannot be read, and for mixed block groups, where `df` is
     /// accurate.
     fn read(host: &Host, uuid: &str, disks: &[String]) -> Option<Self> {
-        let number = |file: &str| host.number(&format!("{FOLDER}/{uuid}/{file}")).ok();
+        let number = |file: &str| host.number(&format!("{SYSFS_DIR}/{uuid}/{file}")).ok();
         let allocation = |file: &str| number(&format!("allocation/{file}"));
         let (total, on_disks) =
             (allocation("metadata/total_bytes")?, allocation("metadata/disk_total")?);

@@ -91,7 +91,7 @@ impl Collector for Check {
     }
 
     fn configure(&mut self, settings: &CollectSettings) {
-        self.path = settings.checker_dir.as_ref().map(|folder| folder.join(FILE));
+        self.path = settings.checker_dir.as_ref().map(|dir| dir.join(FILE));
     }
 
     fn read(&mut self, _: &mut Host) -> Result<Vec<Item>, ReadError> {

@@ -30,7 +30,7 @@ pub(super) struct Fan {
 /// The state of one chip from earlier readings.
 #[derive(Default)]
 struct Remembered {
-    folder: PathBuf,
+    dir: PathBuf,
     guard: SleepGuard,
     items: Vec<Item>,
     /// The names of the fans that have been seen spinning, and so are connected.
@@ -65,12 +65,12 @@ impl Collector for Fan {
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         let (chips, now) = (host.chips("fan"), Instant::now());
-        self.chips.retain(|known| chips.iter().any(|chip| chip.folder == known.folder));
+        self.chips.retain(|known| chips.iter().any(|chip| chip.dir == known.dir));
         let mut items = Vec::new();
         for chip in &chips {
-            let at = self.chips.iter().position(|known| known.folder == chip.folder);
+            let at = self.chips.iter().position(|known| known.dir == chip.dir);
             let at = at.unwrap_or_else(|| {
-                self.chips.push(Remembered { folder: chip.folder.clone(), ..Default::default() });
+                self.chips.push(Remembered { dir: chip.dir.clone(), ..Default::default() });
                 self.chips.len() - 1
             });
             items.extend_from_slice(self.chips[at].read(chip, now)?);

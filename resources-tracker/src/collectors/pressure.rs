@@ -46,13 +46,13 @@ impl Collector for Pressure {
 impl Pressure {
     fn read_at(&mut self, host: &mut Host, now: Instant) -> Result<Vec<Item>, ReadError> {
         let is_container = *self.is_container.get_or_insert_with(|| host.is_system_container());
-        let (folder, ending) =
+        let (dir, ending) =
             if is_container { ("/sys/fs/cgroup/", ".pressure") } else { ("/proc/pressure/", "") };
         let (then, mut totals) = self.before.unwrap_or((now, [[None; 2]; 3]));
         let microseconds = now.saturating_duration_since(then).as_secs_f64() * 1e6;
         let mut items = Vec::new();
         for (resource, totals) in RESOURCES.into_iter().zip(&mut totals) {
-            let path = [folder, resource, ending].concat();
+            let path = [dir, resource, ending].concat();
             let text = host.text_kept_open(&path)?;
             let mut item = Item::new(resource);
             for (line, total) in ["some", "full"].into_iter().zip(totals) {

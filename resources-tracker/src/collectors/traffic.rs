@@ -42,7 +42,7 @@ pub(super) struct Traffic {
     /// The uptime at the last write.
     saved: Option<u64>,
     /// Whether part of the month is missing and the count is not stored, which calls for a hint.
-    needs_folder: bool,
+    needs_spool_dir: bool,
 }
 
 impl Collector for Traffic {
@@ -79,7 +79,7 @@ impl Collector for Traffic {
     fn annotate(&self, list: &mut List) {
         let hint = "To keep the count across reboots, give the tracker a directory with \
                     --spool-dir";
-        list.hint = self.needs_folder.then(|| hint.into());
+        list.hint = self.needs_spool_dir.then(|| hint.into());
     }
 
     fn stop(&mut self, host: &mut Host) {
@@ -118,7 +118,7 @@ impl Traffic {
             self.saved = Some(uptime);
             host.store.save(KIND, count);
         }
-        self.needs_folder = !count.month.is_whole() && !host.store.lasts();
+        self.needs_spool_dir = !count.month.is_whole() && !host.store.lasts();
         Ok(item(&count.month, &self.settings).with_fact("interfaces", &names.join(", ")))
     }
 }

@@ -12,7 +12,7 @@ use crate::lists::{
     Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
 };
 
-const FOLDER: &str = "/proc/spl/kstat/zfs";
+const KSTAT_DIR: &str = "/proc/spl/kstat/zfs";
 
 const COLUMNS: &[ColumnDescription] = &[
     column("used", "%", "Used space, including zvols, snapshots and reservations.", 55.0..=56.0),
@@ -75,11 +75,11 @@ impl Collector for Zpool {
             Ok(items) => (items, None),
             Err(error) => (Vec::new(), Some(error)),
         };
-        let names = host.names(FOLDER).unwrap_or_default();
+        let names = host.names(KSTAT_DIR).unwrap_or_default();
         // A container sees the outer host's pools, which that host reports itself.
         if !names.is_empty() && !host.is_system_container() {
             for name in names {
-                let Ok(state) = host.text(&format!("{FOLDER}/{name}/state")) else { continue };
+                let Ok(state) = host.text(&format!("{KSTAT_DIR}/{name}/state")) else { continue };
                 merge(&mut items, &name, &state);
                 // List the errors as unknown while they cannot be read, so that their alert does
                 // not end.

@@ -73,7 +73,7 @@ fn samples_are_stored_on_disk_only_with_a_spool_folder() {
     assert_eq!((outbox.capacity, outbox.replay_rate.get(), outbox.spool), (3600, 10, None));
     let line = "--host me --spool-dir /var/spool/x --replay-rate 10000";
     let outbox = settings(line).unwrap().outbox;
-    let expected = SpoolSettings { folder: "/var/spool/x".into(), limit_bytes: 64 << 20 };
+    let expected = SpoolSettings { dir: "/var/spool/x".into(), limit_bytes: 64 << 20 };
     assert_eq!((outbox.replay_rate.get(), outbox.spool), (10_000, Some(expected)));
 }
 
@@ -132,22 +132,21 @@ fn an_invalid_system_name_is_an_error_that_names_the_setting() {
 
 #[test]
 fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
-    let folder = settings("--host me").unwrap().textfile_dir.unwrap();
+    let dir = settings("--host me").unwrap().textfile_dir.unwrap();
     let unit = include_str!("../../../deploy/resources-tracker.service");
-    assert!(unit.contains(&format!("mkdir -p -m 755 {}\n", folder.display())));
+    assert!(unit.contains(&format!("mkdir -p -m 755 {}\n", dir.display())));
     assert_eq!(settings("--host me --textfile-dir OFF").unwrap().textfile_dir, None);
     assert!(settings("--host me --textfile-dir a").unwrap().textfile_dir.unwrap().is_absolute());
 }
 
 #[test]
 fn the_lists_of_the_inspector_are_in_the_folder_for_scripts_unless_another_is_named() {
-    let folder =
-        |flags: &str| settings(&format!("--host me {flags}")).unwrap().collect.inspector_dir;
-    assert_eq!(folder("--textfile-dir /a"), Some("/a/inspector".into()));
-    assert_eq!(folder("--textfile-dir off --inspector-dir /b"), Some("/b".into()));
-    assert_eq!([folder("--textfile-dir off"), folder("--inspector-dir off")], [None, None]);
+    let dir = |flags: &str| settings(&format!("--host me {flags}")).unwrap().collect.inspector_dir;
+    assert_eq!(dir("--textfile-dir /a"), Some("/a/inspector".into()));
+    assert_eq!(dir("--textfile-dir off --inspector-dir /b"), Some("/b".into()));
+    assert_eq!([dir("--textfile-dir off"), dir("--inspector-dir off")], [None, None]);
 
-    let usual = folder("--interval 1s").unwrap().display().to_string();
+    let usual = dir("--interval 1s").unwrap().display().to_string();
     let tracker = include_str!("../../../deploy/resources-tracker.service");
     let inspector = include_str!("../../../deploy/resources-inspector.service");
     assert!(tracker.contains(&format!("Environment=RESOURCES_INSPECTOR_DIR={usual}\n")));

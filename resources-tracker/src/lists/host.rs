@@ -79,8 +79,8 @@ impl Host {
     }
 
     /// Sets the directory into which the inspector writes its lists.
-    pub(crate) fn with_inspector_in(self, folder: Option<&Path>) -> Self {
-        Self { inspector: folder.map(Path::to_owned), ..self }
+    pub(crate) fn with_inspector_in(self, dir: Option<&Path>) -> Self {
+        Self { inspector: dir.map(Path::to_owned), ..self }
     }
 
     /// The inspector's latest list of `kind`, even if it is stale or has an error.
@@ -156,8 +156,8 @@ impl Host {
     }
 
     /// The sorted names in a directory.
-    pub(crate) fn names(&self, folder: &str) -> Result<Vec<String>, ReadError> {
-        let path = self.path(folder);
+    pub(crate) fn names(&self, dir: &str) -> Result<Vec<String>, ReadError> {
+        let path = self.path(dir);
         let mut names: Vec<String> = Vec::new();
         for entry in fs::read_dir(&path).map_err(|error| ReadError::of(&path, &error))? {
             let entry = entry.map_err(|error| ReadError::of(&path, &error))?;

@@ -11,15 +11,15 @@ use serde::de::DeserializeOwned;
 /// The directory of the state files. Errors are logged, and never stop a collector from working.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Store {
-    folder: Option<PathBuf>,
+    dir: Option<PathBuf>,
     is_read_only: bool,
     has_failed: bool,
 }
 
 impl Store {
     /// Without a directory, nothing is stored.
-    pub(crate) fn new(folder: Option<PathBuf>) -> Self {
-        Self { folder, ..Self::default() }
+    pub(crate) fn new(dir: Option<PathBuf>) -> Self {
+        Self { dir, ..Self::default() }
     }
 
     /// Disables saving. `--once` needs that, as a tracker may be running at the same time.
@@ -29,7 +29,7 @@ impl Store {
 
     /// Whether saved state survives a restart.
     pub(crate) const fn lasts(&self) -> bool {
-        self.folder.is_some()
+        self.dir.is_some()
     }
 
     /// Loads the state that the collector `kind` has saved.
@@ -59,7 +59,7 @@ impl Store {
     }
 
     fn path(&self, kind: &str) -> Option<PathBuf> {
-        Some(self.folder.as_ref()?.join(format!("{kind}.json")))
+        Some(self.dir.as_ref()?.join(format!("{kind}.json")))
     }
 }
 
@@ -69,13 +69,13 @@ mod tests {
 
     #[test]
     fn a_read_only_store_loads_and_never_saves_and_a_damaged_file_counts_as_none() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut store = Store::new(Some(folder.path().to_owned()));
+        let dir = tempfile::tempdir().unwrap();
+        let mut store = Store::new(Some(dir.path().to_owned()));
         store.save("a", &1);
         let mut reader = store.clone().read_only();
         reader.save("a", &2);
         assert_eq!(reader.load("a"), Some(1));
-        fs::write(folder.path().join("a.json"), "\0\0").unwrap();
+        fs::write(dir.path().join("a.json"), "\0\0").unwrap();
         assert_eq!(store.load::<u8>("a"), None);
     }
 }

@@ -35,8 +35,8 @@ fn outbox(bus: &Bus) -> Outbox {
     Outbox::open(bus, OutboxSettings::new(128)).unwrap()
 }
 
-fn with_spool(bus: &Bus, folder: &Path, capacity: usize) -> Outbox {
-    let spool = SpoolSettings { folder: folder.to_owned(), limit_bytes: 1 << 20 };
+fn with_spool(bus: &Bus, dir: &Path, capacity: usize) -> Outbox {
+    let spool = SpoolSettings { dir: dir.to_owned(), limit_bytes: 1 << 20 };
     let settings = OutboxSettings { spool: Some(spool), ..OutboxSettings::new(capacity) };
     Outbox::open(bus, settings).unwrap()
 }
@@ -208,53 +208,49 @@ async fn the_samples_that_arrive_report_every_dropped_one() {
 
 #[tokio::test(start_paused = true)]
 async fn a_healthy_tracker_writes_nothing() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     for number in 0..30 {
         outbox.push(message(number));
         drive_for(&mut outbox, Duration::from_secs(1)).await;
     }
     assert_eq!(outbox.counts().confirmed, 30);
     let names: Vec<_> =
-        std::fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+        std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().file_name()).collect();
     assert_eq!(names, ["lock"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn samples_unconfirmed_for_two_seconds_survive_a_crash() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     (0..50).for_each(|number| outbox.push(unroutable(number)));
     drive_for(&mut outbox, Duration::from_millis(2500)).await;
     (50..60).for_each(|number| outbox.push(unroutable(number)));
     // Dropping the outbox without `finish` simulates a crash.
     drop(outbox);
 
-    let outbox = with_spool(&bus, folder.path(), 128);
+    let outbox = with_spool(&bus, dir.path(), 128);
     assert_eq!(outbox.counts().held, 50);
     let mut received = subscribe_to_all(&bus);
     assert_eq!(outbox.finish().await, OutboxCounts { confirmed: 50, held: 0, dropped: 0 });
     assert!(arrived(&mut received).await.into_iter().eq(std::iter::once(49).chain(0..49)));
-    assert_eq!(
-        with_spool(&bus, folder.path(), 128).counts().held,
-        0,
-        "confirmed samples are deleted"
-    );
+    assert_eq!(with_spool(&bus, dir.path(), 128).counts().held, 0, "confirmed samples are deleted");
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_stop_stores_unconfirmed_samples_for_the_next_start() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     (0..5).for_each(|number| outbox.push(unroutable(number)));
     assert_eq!(outbox.finish().await.held, 5);
-    assert_eq!(with_spool(&bus, folder.path(), 128).counts().held, 5);
+    assert_eq!(with_spool(&bus, dir.path(), 128).counts().held, 5);
 }
 
 #[tokio::test(start_paused = true)]
 async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     for sequence in 0..3 {
         let topic = Topic::new("shop-01.measure").unwrap();
         let measure = full_measure("shop-01", sequence);
@@ -265,7 +261,7 @@ async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
 
     let mut received = bus.subscribe(Source::Measures, PREFETCH);
     let host = HostName::new("store-01").unwrap();
-    let outbox = with_spool(&bus, folder.path(), 128).for_host(host);
+    let outbox = with_spool(&bus, dir.path(), 128).for_host(host);
     assert_eq!(outbox.finish().await.confirmed, 3);
     for sequence in [2, 0, 1] {
         let delivery = received.next().await.unwrap();
@@ -276,8 +272,8 @@ async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
 
 #[tokio::test(start_paused = true)]
 async fn with_a_spool_more_samples_fit_than_in_memory() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     push_reporting(&mut outbox, 2000);
     assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 2000, dropped: 0 });
     let mut received = subscribe_to_all(&bus);
@@ -290,8 +286,8 @@ async fn with_a_spool_more_samples_fit_than_in_memory() {
 
 #[tokio::test(start_paused = true)]
 async fn a_large_sample_waits_on_disk_only() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     let mut large = Sample::from(unroutable(0));
     large.message.body = vec![b' '; 40_000].into();
     outbox.push(large);
@@ -317,8 +313,8 @@ async fn arrived_all(received: &mut Subscription, count: usize) -> Vec<u64> {
 
 #[tokio::test(start_paused = true)]
 async fn a_full_spool_drops_the_oldest_samples_and_later_ones_report_them() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     push_reporting(&mut outbox, 20_000);
     let counts = outbox.counts();
     assert_eq!(counts.held + counts.dropped, 20_000);
@@ -334,17 +330,17 @@ async fn a_full_spool_drops_the_oldest_samples_and_later_ones_report_them() {
 
 #[tokio::test(start_paused = true)]
 async fn without_a_writable_disk_samples_stay_in_memory_until_it_is_back() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let spool = folder.path().join("spool");
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let spool = dir.path().join("spool");
     std::fs::create_dir(&spool).unwrap();
     let mut outbox = with_spool(&bus, &spool, 128);
-    std::fs::rename(&spool, folder.path().join("away")).unwrap();
+    std::fs::rename(&spool, dir.path().join("away")).unwrap();
     (0..200).for_each(|number| outbox.push(unroutable(number)));
     drive_for(&mut outbox, Duration::from_secs(10)).await;
     assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 128, dropped: 72 });
     assert_eq!(outbox.buffer.unwritten(), 128);
 
-    std::fs::rename(folder.path().join("away"), &spool).unwrap();
+    std::fs::rename(dir.path().join("away"), &spool).unwrap();
     drive_for(&mut outbox, Duration::from_secs(10)).await;
     assert_eq!(outbox.buffer.unwritten(), 0, "all are on disk, although none was added");
     (0..200).for_each(|number| outbox.push(unroutable(number)));
@@ -354,15 +350,15 @@ async fn without_a_writable_disk_samples_stay_in_memory_until_it_is_back() {
 /// This test uses real time, because a paused clock would give both attempts the same instant.
 #[tokio::test]
 async fn a_stop_retries_a_disk_that_failed_a_moment_ago() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let spool = folder.path().join("spool");
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let spool = dir.path().join("spool");
     std::fs::create_dir(&spool).unwrap();
     let mut outbox = with_spool(&bus, &spool, 128);
     (0..5).for_each(|number| outbox.push(unroutable(number)));
-    std::fs::rename(&spool, folder.path().join("away")).unwrap();
+    std::fs::rename(&spool, dir.path().join("away")).unwrap();
     outbox.buffer.write_due(Instant::now(), false);
     assert_eq!(outbox.buffer.unwritten(), 5, "the disk accepts nothing");
-    std::fs::rename(folder.path().join("away"), &spool).unwrap();
+    std::fs::rename(dir.path().join("away"), &spool).unwrap();
     assert_eq!(outbox.buffer.write_all(), 5);
     drop(outbox);
     assert_eq!(with_spool(&bus, &spool, 128).counts().held, 5);
@@ -370,12 +366,12 @@ async fn a_stop_retries_a_disk_that_failed_a_moment_ago() {
 
 #[tokio::test(start_paused = true)]
 async fn samples_lost_from_the_disk_count_as_dropped() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     (0..5).for_each(|number| outbox.push(unroutable(number)));
     outbox.finish().await;
-    let outbox = with_spool(&bus, folder.path(), 128);
-    for entry in std::fs::read_dir(&folder).unwrap() {
+    let outbox = with_spool(&bus, dir.path(), 128);
+    for entry in std::fs::read_dir(&dir).unwrap() {
         std::fs::remove_file(entry.unwrap().path()).unwrap();
     }
     let _received = subscribe_to_all(&bus);
@@ -384,14 +380,14 @@ async fn samples_lost_from_the_disk_count_as_dropped() {
 
 #[tokio::test(start_paused = true)]
 async fn a_disk_that_cannot_be_read_for_a_while_loses_no_sample() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     (0..5).for_each(|number| outbox.push(unroutable(number)));
     outbox.finish().await;
-    let mut outbox = with_spool(&bus, folder.path(), 128);
+    let mut outbox = with_spool(&bus, dir.path(), 128);
     let mut received = subscribe_to_all(&bus);
-    let segment = folder.path().join("00000000000000000000.segment");
-    let away = folder.path().join("away");
+    let segment = dir.path().join("00000000000000000000.segment");
+    let away = dir.path().join("away");
     std::fs::rename(&segment, &away).unwrap();
     // A directory can be opened, but not read.
     std::fs::create_dir(&segment).unwrap();
@@ -430,8 +426,8 @@ proptest! {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time().start_paused(true).build().unwrap();
         runtime.block_on(async {
-            let (bus, folder) = (in_memory(), TempDir::new().unwrap());
-            let mut outbox = with_spool(&bus, folder.path(), 128);
+            let (bus, dir) = (in_memory(), TempDir::new().unwrap());
+            let mut outbox = with_spool(&bus, dir.path(), 128);
             let mut pushed = 0;
             for event in events {
                 match event {
@@ -445,7 +441,7 @@ proptest! {
                     Event::Restart => {
                         outbox.buffer.write_all();
                         drop(outbox);
-                        outbox = with_spool(&bus, folder.path(), 128);
+                        outbox = with_spool(&bus, dir.path(), 128);
                     }
                 }
                 assert_eq!(outbox.counts().held, pushed);

@@ -18,12 +18,12 @@ fn sample(number: u64, body_bytes: usize) -> Sample {
     message.into()
 }
 
-fn settings(folder: &TempDir) -> SpoolSettings {
-    SpoolSettings { folder: folder.path().to_owned(), limit_bytes: SpoolSettings::LEAST_BYTES }
+fn settings(dir: &TempDir) -> SpoolSettings {
+    SpoolSettings { dir: dir.path().to_owned(), limit_bytes: SpoolSettings::LEAST_BYTES }
 }
 
-fn open(folder: &TempDir) -> (Spool, Recovered) {
-    Spool::open(&settings(folder)).unwrap()
+fn open(dir: &TempDir) -> (Spool, Recovered) {
+    Spool::open(&settings(dir)).unwrap()
 }
 
 /// The numbers of the samples at `locations`, read from disk.
@@ -37,9 +37,9 @@ fn recovered_numbers(spool: &mut Spool, recovered: &Recovered) -> Vec<u64> {
 }
 
 /// The segment files, by name.
-fn files(folder: &TempDir) -> Vec<PathBuf> {
+fn files(dir: &TempDir) -> Vec<PathBuf> {
     let mut files: Vec<PathBuf> =
-        fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().path()).collect();
+        fs::read_dir(dir.path()).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "segment"));
     files.sort();
     files
@@ -47,8 +47,8 @@ fn files(folder: &TempDir) -> Vec<PathBuf> {
 
 #[test]
 fn appended_samples_are_read_in_order_after_a_restart() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, recovered) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, recovered) = open(&dir);
     assert!(recovered.samples.is_empty());
     let now = Instant::now();
     let locations: Vec<Location> =
@@ -56,43 +56,43 @@ fn appended_samples_are_read_in_order_after_a_restart() {
     assert_eq!(numbers(&mut spool, &locations), [0, 1, 2, 3, 4]);
     drop(spool);
 
-    let (mut spool, recovered) = open(&folder);
+    let (mut spool, recovered) = open(&dir);
     assert_eq!(recovered_numbers(&mut spool, &recovered), [0, 1, 2, 3, 4]);
     spool.append(&sample(5, 10), now).unwrap();
     drop(spool);
-    let (mut spool, recovered) = open(&folder);
+    let (mut spool, recovered) = open(&dir);
     assert_eq!(recovered_numbers(&mut spool, &recovered), [0, 1, 2, 3, 4, 5]);
 }
 
 #[test]
 fn a_segment_is_deleted_with_its_last_sample() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, _) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, _) = open(&dir);
     let now = Instant::now();
     let locations: Vec<Location> =
         (0..100).map(|number| spool.append(&sample(number, 2000), now).unwrap()).collect();
-    assert!(files(&folder).len() > 2, "{:?}", files(&folder));
+    assert!(files(&dir).len() > 2, "{:?}", files(&dir));
     let (last, others) = locations.split_last().unwrap();
     for location in others {
         spool.release(*location);
     }
-    assert_eq!(files(&folder).len(), 1);
+    assert_eq!(files(&dir).len(), 1);
     spool.release(*last);
-    assert!(files(&folder).is_empty());
+    assert!(files(&dir).is_empty());
     assert_eq!(spool.bytes, 0);
 }
 
 #[test]
 fn a_full_spool_drops_its_oldest_segment() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, _) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, _) = open(&dir);
     let mut gone = BTreeSet::new();
     let mut locations = Vec::new();
     for number in 0..1000 {
         locations.push(spool.append(&sample(number, 2000), Instant::now()).unwrap());
         gone.extend(spool.take_dropped_segments());
     }
-    let bytes: u64 = files(&folder).iter().map(|path| path.metadata().unwrap().len()).sum();
+    let bytes: u64 = files(&dir).iter().map(|path| path.metadata().unwrap().len()).sum();
     assert_eq!(bytes, spool.bytes);
     assert!(bytes <= SpoolSettings::LEAST_BYTES && bytes > SpoolSettings::LEAST_BYTES * 9 / 10);
     locations.retain(|location| !gone.contains(&location.segment));
@@ -102,14 +102,14 @@ fn a_full_spool_drops_its_oldest_segment() {
 
 #[test]
 fn a_lower_limit_drops_the_oldest_samples_at_the_next_start() {
-    let folder = TempDir::new().unwrap();
-    let large = SpoolSettings { limit_bytes: 4 << 20, ..settings(&folder) };
+    let dir = TempDir::new().unwrap();
+    let large = SpoolSettings { limit_bytes: 4 << 20, ..settings(&dir) };
     let (mut spool, _) = Spool::open(&large).unwrap();
     for number in 0..1000 {
         spool.append(&sample(number, 2000), Instant::now()).unwrap();
     }
     drop(spool);
-    let (mut spool, recovered) = open(&folder);
+    let (mut spool, recovered) = open(&dir);
     assert_eq!(recovered.dropped.len() + recovered.samples.len(), 1000);
     assert_eq!(
         recovered_numbers(&mut spool, &recovered).first(),
@@ -119,21 +119,21 @@ fn a_lower_limit_drops_the_oldest_samples_at_the_next_start() {
 
 #[test]
 fn a_folder_in_use_is_refused() {
-    let folder = TempDir::new().unwrap();
-    let (spool, _) = open(&folder);
-    let error = Spool::open(&settings(&folder)).unwrap_err().to_string();
+    let dir = TempDir::new().unwrap();
+    let (spool, _) = open(&dir);
+    let error = Spool::open(&settings(&dir)).unwrap_err().to_string();
     assert!(error.contains("another tracker uses it"), "{error}");
     drop(spool);
-    drop(open(&folder));
+    drop(open(&dir));
 }
 
 #[test]
 fn the_error_names_an_unusable_folder() {
     let file = tempfile::NamedTempFile::new().unwrap();
-    for folder in ["/no/such/folder".into(), "/proc".into(), file.path().to_owned()] {
-        let settings = SpoolSettings { folder: folder.clone(), limit_bytes: 1 << 20 };
+    for dir in ["/no/such/folder".into(), "/proc".into(), file.path().to_owned()] {
+        let settings = SpoolSettings { dir: dir.clone(), limit_bytes: 1 << 20 };
         let error = Spool::open(&settings).unwrap_err().to_string();
-        assert!(error.contains(&folder.display().to_string()), "{error}");
+        assert!(error.contains(&dir.display().to_string()), "{error}");
         assert!(error.contains("give an existing, writable directory"), "{error}");
         assert_eq!(error.lines().count(), 1);
     }
@@ -141,53 +141,53 @@ fn the_error_names_an_unusable_folder() {
 
 #[test]
 fn a_torn_write_is_cut_off_and_later_samples_go_to_another_segment() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, _) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, _) = open(&dir);
     for number in 0..3 {
         spool.append(&sample(number, 100), Instant::now()).unwrap();
     }
     drop(spool);
-    let path = files(&folder).remove(0);
+    let path = files(&dir).remove(0);
     let length = path.metadata().unwrap().len();
     File::options().write(true).open(&path).unwrap().set_len(length - 5).unwrap();
 
-    let (mut spool, recovered) = open(&folder);
+    let (mut spool, recovered) = open(&dir);
     assert_eq!(recovered_numbers(&mut spool, &recovered), [0, 1]);
     assert_eq!(path.metadata().unwrap().len(), spool.bytes, "the torn write is cut off");
     spool.append(&sample(3, 100), Instant::now()).unwrap();
     drop(spool);
-    let (mut spool, recovered) = open(&folder);
+    let (mut spool, recovered) = open(&dir);
     assert_eq!(recovered_numbers(&mut spool, &recovered), [0, 1, 3]);
 }
 
 #[test]
 fn other_files_and_other_versions_are_not_touched() {
-    let folder = TempDir::new().unwrap();
-    let other = segment_file(&folder, 7);
+    let dir = TempDir::new().unwrap();
+    let other = segment_file(&dir, 7);
     fs::write(&other, b"samples2 and more").unwrap();
-    fs::write(folder.path().join("notes.txt"), b"mine").unwrap();
-    fs::write(segment_file(&folder, 8), b"sam").unwrap();
-    let (mut spool, recovered) = open(&folder);
+    fs::write(dir.path().join("notes.txt"), b"mine").unwrap();
+    fs::write(segment_file(&dir, 8), b"sam").unwrap();
+    let (mut spool, recovered) = open(&dir);
     assert!(recovered.samples.is_empty());
     let location = spool.append(&sample(1, 1), Instant::now()).unwrap();
     assert_eq!(location.segment, 9, "numbers go on behind what is there");
-    assert!(other.exists() && folder.path().join("notes.txt").exists());
-    assert!(!segment_file(&folder, 8).exists(), "it holds no sample");
+    assert!(other.exists() && dir.path().join("notes.txt").exists());
+    assert!(!segment_file(&dir, 8).exists(), "it holds no sample");
 }
 
-fn segment_file(folder: &TempDir, number: u64) -> PathBuf {
-    folder::segment_path(folder.path(), number)
+fn segment_file(dir: &TempDir, number: u64) -> PathBuf {
+    directory::segment_path(dir.path(), number)
 }
 
 #[test]
 fn a_failed_write_is_retried_after_a_pause() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, _) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, _) = open(&dir);
     let now = Instant::now();
     let before = spool.append(&sample(0, 10), now).unwrap();
     spool.close();
     // A file name that exists makes the write fail.
-    fs::create_dir(segment_file(&folder, 1)).unwrap();
+    fs::create_dir(segment_file(&dir, 1)).unwrap();
     assert_eq!(spool.append(&sample(1, 10), now), None);
     let retry_at = spool.retry_at().unwrap();
     assert_eq!(spool.append(&sample(1, 10), now), None, "not yet");
@@ -202,14 +202,14 @@ fn a_failed_write_is_retried_after_a_pause() {
 
 #[test]
 fn the_first_sync_is_due_at_once_and_the_next_after_five_seconds() {
-    let folder = TempDir::new().unwrap();
-    let (mut spool, _) = open(&folder);
+    let dir = TempDir::new().unwrap();
+    let (mut spool, _) = open(&dir);
     let now = Instant::now();
     assert_eq!(spool.sync_at(now), None);
     spool.append(&sample(0, 10), now).unwrap();
     assert_eq!(spool.sync_at(now), Some(now));
     let sync = spool.begin_sync(now);
-    assert_eq!((sync.files.len(), sync.folder.is_some()), (1, true));
+    assert_eq!((sync.files.len(), sync.dir.is_some()), (1, true));
     sync.run().unwrap();
     assert_eq!(spool.sync_at(now), None);
     spool.append(&sample(1, 10), now).unwrap();
@@ -241,8 +241,8 @@ proptest! {
     /// a segment with a needed one.
     #[test]
     fn needed_samples_survive(events in prop::collection::vec(event(), 1..60)) {
-        let folder = TempDir::new().unwrap();
-        let (mut spool, _) = open(&folder);
+        let dir = TempDir::new().unwrap();
+        let (mut spool, _) = open(&dir);
         let mut needed: Vec<(u64, Location)> = Vec::new();
         for (number, event) in (0..).zip(events) {
             match event {
@@ -258,7 +258,7 @@ proptest! {
                         open.file.write_all(&record[..bytes]).unwrap();
                     }
                     drop(spool);
-                    let (reopened, recovered) = open(&folder);
+                    let (reopened, recovered) = open(&dir);
                     spool = reopened;
                     let again = recovered_numbers(&mut spool, &recovered);
                     prop_assert!(again.is_sorted());

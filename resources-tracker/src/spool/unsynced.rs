@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::folder;
+use super::directory;
 
 /// The minimum time between two syncs.
 pub(super) const SYNC_PERIOD: Duration = Duration::from_secs(5);
@@ -24,7 +24,7 @@ pub(super) struct Unsynced {
     /// Whether the open segment has unsynced records.
     pub(super) open: bool,
     /// Whether a file was created in the directory.
-    pub(super) folder: bool,
+    pub(super) dir: bool,
     last: Option<Instant>,
 }
 
@@ -45,7 +45,7 @@ impl Unsynced {
     /// Prepares a sync of everything written so far, including the open segment.
     pub(super) fn begin(
         &mut self,
-        folder: &Path,
+        dir: &Path,
         open: Option<&File>,
         now: Instant,
     ) -> io::Result<SyncTask> {
@@ -53,8 +53,8 @@ impl Unsynced {
         let open = open.filter(|_| self.open).map(File::try_clone).transpose()?;
         self.open = false;
         let files = std::mem::take(&mut self.full).into_iter().chain(open).collect();
-        let folder = std::mem::take(&mut self.folder).then(|| folder.to_owned());
-        Ok(SyncTask { files, folder })
+        let dir = std::mem::take(&mut self.dir).then(|| dir.to_owned());
+        Ok(SyncTask { files, dir })
     }
 }
 
@@ -62,13 +62,13 @@ impl Unsynced {
 #[derive(Debug, Default)]
 pub(crate) struct SyncTask {
     pub(super) files: Vec<File>,
-    pub(super) folder: Option<PathBuf>,
+    pub(super) dir: Option<PathBuf>,
 }
 
 impl SyncTask {
     /// Blocks until all data is on disk.
     pub(crate) fn run(self) -> io::Result<()> {
         self.files.iter().try_for_each(File::sync_data)?;
-        self.folder.as_deref().map_or(Ok(()), folder::sync)
+        self.dir.as_deref().map_or(Ok(()), directory::sync)
     }
 }

@@ -7,21 +7,21 @@ use super::*;
 
 /// A directory and its source, with a simulated clock. There are no inotify events without a
 /// runtime.
-struct Folder {
-    folder: TempDir,
+struct Fixture {
+    dir: TempDir,
     source: Textfiles,
     now_ms: u64,
 }
 
-impl Folder {
+impl Fixture {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let source = Textfiles::new(folder.path().to_owned(), vec!["service".into()]);
-        Self { folder, source, now_ms: 1_790_000_000_000 }
+        let dir = tempfile::tempdir().unwrap();
+        let source = Textfiles::new(dir.path().to_owned(), vec!["service".into()]);
+        Self { dir, source, now_ms: 1_790_000_000_000 }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
     fn write(&self, name: &str, text: &str) {
@@ -38,8 +38,8 @@ impl Folder {
     fn after(&mut self, seconds: u64) -> Vec<String> {
         self.now_ms += seconds * 1000;
         let lists = self.source.read_at(self.now_ms);
-        let folder = self.folder.path().to_str().unwrap();
-        lists.iter().map(|list| shown(list).replace(folder, "FOLDER")).collect()
+        let dir = self.dir.path().to_str().unwrap();
+        lists.iter().map(|list| shown(list).replace(dir, "FOLDER")).collect()
     }
 }
 
@@ -63,88 +63,88 @@ fn assert_has(lists: &[String], words: &str) {
 
 #[test]
 fn each_file_is_a_list_until_it_is_removed() {
-    let mut folder = Folder::new();
-    assert!(folder.after(0).is_empty());
-    folder.write("queue.txt", "mail 3\n");
-    folder.write("queue.txt.tmp", "mai");
-    folder.write(".hidden.txt", "a 1\n");
-    fs::create_dir(folder.path("lost+found")).unwrap();
+    let mut dir = Fixture::new();
+    assert!(dir.after(0).is_empty());
+    dir.write("queue.txt", "mail 3\n");
+    dir.write("queue.txt.tmp", "mai");
+    dir.write(".hidden.txt", "a 1\n");
+    fs::create_dir(dir.path("lost+found")).unwrap();
     let lists = ["queue: mail 3", "textfile: queue.txt ok"];
-    assert_eq!(folder.after(1), lists);
-    fs::remove_file(folder.path("queue.txt")).unwrap();
-    assert_eq!(folder.after(1), lists, "its script may be about to write it again");
-    assert!(folder.after(5).is_empty());
+    assert_eq!(dir.after(1), lists);
+    fs::remove_file(dir.path("queue.txt")).unwrap();
+    assert_eq!(dir.after(1), lists, "its script may be about to write it again");
+    assert!(dir.after(5).is_empty());
 }
 
 #[test]
 fn a_file_is_stale_after_three_periods_also_if_its_time_is_in_the_future() {
     for ahead_ms in [0, 86_400_000] {
-        let mut folder = Folder::new();
-        folder.now_ms += ahead_ms;
-        folder.write("queue.txt", "# every 10s\nmail 3\n");
-        folder.now_ms -= ahead_ms;
-        folder.after(0);
-        assert_eq!(folder.after(30)[0], "queue: mail 3");
-        let lists = folder.after(1);
+        let mut dir = Fixture::new();
+        dir.now_ms += ahead_ms;
+        dir.write("queue.txt", "# every 10s\nmail 3\n");
+        dir.now_ms -= ahead_ms;
+        dir.after(0);
+        assert_eq!(dir.after(30)[0], "queue: mail 3");
+        let lists = dir.after(1);
         assert_has(&lists, "queue: FOLDER/queue.txt: it is stale, older than three periods of 10s");
         assert_has(&lists, "textfile: queue.txt failed (it is stale");
-        folder.write("queue.txt", "mail 4\n");
-        assert_eq!(folder.after(1), ["queue: mail 4", "textfile: queue.txt ok"]);
+        dir.write("queue.txt", "mail 4\n");
+        assert_eq!(dir.after(1), ["queue: mail 4", "textfile: queue.txt ok"]);
     }
 }
 
 #[test]
 fn a_file_that_is_being_written_does_not_flap_and_one_that_stays_half_is_named() {
-    let mut folder = Folder::new();
-    folder.write("queue.txt", "a 1\nb 1\n");
-    let whole = folder.after(60);
+    let mut dir = Fixture::new();
+    dir.write("queue.txt", "a 1\nb 1\n");
+    let whole = dir.after(60);
     for part in ["", "a 2", "a 2\n"] {
-        folder.write("queue.txt", part);
-        assert_eq!(folder.after(1), whole, "{part:?}");
+        dir.write("queue.txt", part);
+        assert_eq!(dir.after(1), whole, "{part:?}");
     }
-    folder.write("queue.txt", "a 2\nb 2\n");
-    assert_eq!(folder.after(1)[0], "queue: a 2 b 2");
-    folder.write("queue.txt", "a 3\nb 3");
-    assert_eq!(folder.after(4)[0], "queue: a 2 b 2");
-    assert_has(&folder.after(1), "queue: FOLDER/queue.txt: it is half-written");
+    dir.write("queue.txt", "a 2\nb 2\n");
+    assert_eq!(dir.after(1)[0], "queue: a 2 b 2");
+    dir.write("queue.txt", "a 3\nb 3");
+    assert_eq!(dir.after(4)[0], "queue: a 2 b 2");
+    assert_has(&dir.after(1), "queue: FOLDER/queue.txt: it is half-written");
 }
 
 #[test]
 fn an_item_is_gone_after_a_moment_or_at_once_when_the_file_was_renamed() {
-    let mut folder = Folder::new();
-    folder.write("queue.txt", "a 1\nb 1\nc 1\n");
-    folder.after(1);
-    folder.write("queue.txt", "a 1\nb 1\n");
-    assert_eq!(folder.after(5)[0], "queue: a 1 b 1");
-    folder.write("queue.txt", "a 1\n");
-    folder.note("queue.txt", Change::Replaced);
-    assert_eq!(folder.after(0)[0], "queue: a 1");
+    let mut dir = Fixture::new();
+    dir.write("queue.txt", "a 1\nb 1\nc 1\n");
+    dir.after(1);
+    dir.write("queue.txt", "a 1\nb 1\n");
+    assert_eq!(dir.after(5)[0], "queue: a 1 b 1");
+    dir.write("queue.txt", "a 1\n");
+    dir.note("queue.txt", Change::Replaced);
+    assert_eq!(dir.after(0)[0], "queue: a 1");
 }
 
 #[test]
 fn a_slow_script_that_holds_its_file_open_keeps_its_last_list_until_that_is_stale() {
-    let mut folder = Folder::new();
-    folder.after(0);
-    folder.write("size.txt", "");
-    folder.note("size.txt", Change::Opened);
-    assert!(folder.after(600).is_empty());
-    folder.write("size.txt", "# every 1m\nhome 5\n");
-    folder.note("size.txt", Change::Closed);
-    let whole = folder.after(60);
-    folder.write("size.txt", "");
-    folder.note("size.txt", Change::Opened);
-    assert_eq!(folder.after(120), whole);
-    assert_has(&folder.after(5), "it is empty");
+    let mut dir = Fixture::new();
+    dir.after(0);
+    dir.write("size.txt", "");
+    dir.note("size.txt", Change::Opened);
+    assert!(dir.after(600).is_empty());
+    dir.write("size.txt", "# every 1m\nhome 5\n");
+    dir.note("size.txt", Change::Closed);
+    let whole = dir.after(60);
+    dir.write("size.txt", "");
+    dir.note("size.txt", Change::Opened);
+    assert_eq!(dir.after(120), whole);
+    assert_has(&dir.after(5), "it is empty");
 }
 
 #[test]
 fn counters_are_rates_by_the_times_of_the_file() {
-    let mut folder = Folder::new();
+    let mut dir = Fixture::new();
     let mut run = |total, seconds: u64| {
-        folder.write("mail.prom", &format!("# TYPE sent counter\nsent {total}\n"));
-        let list = folder.after(1).remove(0);
-        folder.note("mail.prom", Change::Touched);
-        assert_eq!(folder.after(seconds - 1)[0], list, "a second reading is no second run");
+        dir.write("mail.prom", &format!("# TYPE sent counter\nsent {total}\n"));
+        let list = dir.after(1).remove(0);
+        dir.note("mail.prom", Change::Touched);
+        assert_eq!(dir.after(seconds - 1)[0], list, "a second reading is no second run");
         list
     };
     let lists = [run(100, 20), run(150, 10), run(7, 10), run(17, 10)];
@@ -153,14 +153,14 @@ fn counters_are_rates_by_the_times_of_the_file() {
 
 #[test]
 fn files_that_can_have_no_list_are_named_with_a_remedy() {
-    let mut folder = Folder::new();
+    let mut dir = Fixture::new();
     for name in
         ["a b.txt", "a.csv", "disk.txt", "service.txt", "textfile.txt", "two.txt", "two.prom"]
     {
-        folder.write(name, "a 1\n");
+        dir.write(name, "a 1\n");
     }
-    folder.write("large.txt", &"# comment\n".repeat(30_000));
-    let lists = folder.after(0);
+    dir.write("large.txt", &"# comment\n".repeat(30_000));
+    let lists = dir.after(0);
     assert_eq!(lists.len(), 3, "{lists:?}");
     for words in [
         "large: FOLDER/large.txt: it is larger than 256 KiB",
@@ -174,58 +174,58 @@ fn files_that_can_have_no_list_are_named_with_a_remedy() {
     ] {
         assert_has(&lists, words);
     }
-    fs::remove_file(folder.path("two.prom")).unwrap();
-    folder.after(1);
-    assert_has(&folder.after(5), "two: a 1");
+    fs::remove_file(dir.path("two.prom")).unwrap();
+    dir.after(1);
+    assert_has(&dir.after(5), "two: a 1");
 }
 
 #[test]
 fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
-    let mut folder = Folder::new();
+    let mut dir = Fixture::new();
     // The kinds `service`, `textfile` and `invalid` take three slots.
     let room = List::MOST - 3;
-    (0..room).for_each(|n| folder.write(&format!("b{n}.txt"), "a 1\n"));
-    folder.after(0);
-    folder.write("a.txt", "a 1\n");
-    let lists = folder.after(5);
+    (0..room).for_each(|n| dir.write(&format!("b{n}.txt"), "a 1\n"));
+    dir.after(0);
+    dir.write("a.txt", "a 1\n");
+    let lists = dir.after(5);
     assert_eq!(lists.len(), room + 1);
     assert_has(&lists, "a.txt warning (this host can report 45 files at most");
-    fs::remove_file(folder.path("b0.txt")).unwrap();
-    folder.after(1);
-    folder.after(5);
-    assert_has(&folder.after(1), "a: a 1");
+    fs::remove_file(dir.path("b0.txt")).unwrap();
+    dir.after(1);
+    dir.after(5);
+    assert_has(&dir.after(1), "a: a 1");
 }
 
 #[test]
 fn a_folder_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
-    let mut folder = Folder::new();
-    folder.write("queue.txt", "mail 3\n");
-    folder.after(0);
-    (0..MOST_FILES).for_each(|n| folder.write(&format!("{n}.log"), ""));
-    let lists = folder.after(1);
+    let mut dir = Fixture::new();
+    dir.write("queue.txt", "mail 3\n");
+    dir.after(0);
+    (0..MOST_FILES).for_each(|n| dir.write(&format!("{n}.log"), ""));
+    let lists = dir.after(1);
     assert_has(&lists, "queue: FOLDER: it has more than 64 files");
     assert_has(&lists, "textfile: queue.txt unknown FOLDER failed");
-    fs::remove_dir_all(folder.path("")).unwrap();
-    assert_has(&folder.after(1), "queue: FOLDER: it does not exist; create it");
+    fs::remove_dir_all(dir.path("")).unwrap();
+    assert_has(&dir.after(1), "queue: FOLDER: it does not exist; create it");
     assert!(unreadable(&io::ErrorKind::PermissionDenied.into(), "644").contains("chmod 644"));
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 fn links_and_pipes_are_named_and_not_read() {
-    let mut folder = Folder::new();
-    folder.write(".password", "secret 1\n");
-    std::os::unix::fs::symlink(".password", folder.path("link.txt")).unwrap();
-    rustix::fs::mkfifoat(rustix::fs::CWD, folder.path("pipe.txt"), rustix::fs::Mode::RWXU).unwrap();
-    let lists = folder.after(0);
+    let mut dir = Fixture::new();
+    dir.write(".password", "secret 1\n");
+    std::os::unix::fs::symlink(".password", dir.path("link.txt")).unwrap();
+    rustix::fs::mkfifoat(rustix::fs::CWD, dir.path("pipe.txt"), rustix::fs::Mode::RWXU).unwrap();
+    let lists = dir.after(0);
     assert_has(&lists, "link: FOLDER/link.txt: it is a symbolic link");
     assert_has(&lists, "pipe: FOLDER/pipe.txt: it is not a regular file");
     assert!(!lists.concat().contains("secret"));
 
     // They are also rejected if they replace a regular file between listing and opening it.
-    let regular = folder.path(".password").metadata().unwrap();
+    let regular = dir.path(".password").metadata().unwrap();
     for name in ["link.txt", "pipe.txt"] {
-        assert!(crate::regular_file::read(&folder.path(name), &regular, 1024).is_err(), "{name}");
+        assert!(crate::regular_file::read(&dir.path(name), &regular, 1024).is_err(), "{name}");
     }
 }
 

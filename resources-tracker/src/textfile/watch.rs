@@ -34,14 +34,14 @@ impl Watch {
 
     /// Watches `dir`, or its nearest existing ancestor while it is missing. Call this before each
     /// listing, as the path may lead elsewhere by then. Returns whether changes will be noticed.
-    pub(super) fn renew(&mut self, folder: &Path) -> bool {
+    pub(super) fn renew(&mut self, dir: &Path) -> bool {
         let ends = WatchFlags::ONLYDIR | WatchFlags::MOVE_SELF | WatchFlags::DELETE_SELF;
         let above = ends | WatchFlags::CREATE | WatchFlags::MOVED_TO;
         let inside = above | WatchFlags::MOVED_FROM | WatchFlags::DELETE | WatchFlags::ATTRIB;
         let inside = inside | WatchFlags::MODIFY | WatchFlags::CLOSE_WRITE;
         let before = self.watched.take();
         let mut below = None;
-        for path in folder.ancestors() {
+        for path in dir.ancestors() {
             let flags = if below.is_none() { inside } else { above };
             match inotify::add_watch(&self.file, path, flags) {
                 Ok(watch) => self.watched = Some((watch, below.is_none())),

@@ -160,8 +160,8 @@ async fn a_login_for_another_host_is_reported_with_the_refused_key() {
     assert!(in_time("the queue is declared", measures.ready()).await);
     let user = broker.add_user(["^$", "^resources$", "^$"]);
     broker.ctl(&["set_topic_permissions", &user, "resources", r"^web\.measure$", "^$"]);
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("health");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("health");
     let url = broker.url_of(&user, "secret");
     let line = format!("--host db --broker-url {url} --health-file {}", file.display());
     let mut child = tracker(&line).stderr(Stdio::piped()).spawn().unwrap();
@@ -193,9 +193,8 @@ fn lines_for_the_journal_have_a_priority_and_no_time() {
         command.env("JOURNAL_STREAM", stream).stderr(file.reopen().unwrap()).output().unwrap();
         std::fs::read_to_string(file.path()).unwrap()
     };
-    let folder = tempfile::tempdir().unwrap();
-    let warns =
-        format!("--once --host me --interval 100ms --host-root {}", folder.path().display());
+    let dir = tempfile::tempdir().unwrap();
+    let warns = format!("--once --host me --interval 100ms --host-root {}", dir.path().display());
     if cfg!(target_os = "linux") {
         assert!(log(&warns, true).starts_with("<4>WARN resources_tracker"));
         assert!(log(&warns, false).starts_with("20"), "another stream has the time");

@@ -46,8 +46,8 @@ async fn a_scraped_series_and_each_new_value_of_a_script_are_published() {
             stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\nload 2\n").ok();
         }
     });
-    let folder = tempfile::tempdir().unwrap();
-    let textfile = format!("--textfile-dir={}", folder.path().display());
+    let dir = tempfile::tempdir().unwrap();
+    let textfile = format!("--textfile-dir={}", dir.path().display());
     let line =
         ["test", "--host=me", "--interval=100ms", "--scrape-interval=1s", &scrape, &textfile];
     let settings = Line::parse_from(line).tracker.settings().unwrap();
@@ -60,7 +60,7 @@ async fn a_scraped_series_and_each_new_value_of_a_script_are_published() {
     arrives(&mut measures, "exporter", "node", None).await;
     arrives(&mut measures, "node", "load", Some(2.0)).await;
     for value in [3.0, 4.0] {
-        std::fs::write(folder.path().join("queue.txt"), format!("mail {value}\n")).unwrap();
+        std::fs::write(dir.path().join("queue.txt"), format!("mail {value}\n")).unwrap();
         arrives(&mut measures, "queue", "mail", Some(value)).await;
     }
     stop.cancel();

@@ -24,13 +24,13 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(64).unwrap();
 struct Tracker(Child);
 
 impl Tracker {
-    fn start(url: &str, exchange: &str, folder: &Path, replay_rate: u32) -> Self {
+    fn start(url: &str, exchange: &str, dir: &Path, replay_rate: u32) -> Self {
         let line = format!(
             "--host me --interval 100ms --replay-rate {replay_rate} --broker-url {url} \
              --exchange {exchange}"
         );
         let mut command = tracker(&line);
-        command.arg("--spool-dir").arg(folder).stderr(Stdio::null());
+        command.arg("--spool-dir").arg(dir).stderr(Stdio::null());
         Self(command.spawn().unwrap())
     }
 
@@ -39,14 +39,14 @@ impl Tracker {
     fn start_on_a_full_disk(
         url: &str,
         exchange: &str,
-        folder: &Path,
+        dir: &Path,
         blocks: u32,
     ) -> (Self, mpsc::Receiver<String>) {
         let line = format!(
             "--host me --interval 100ms --replay-rate 1000 --broker-url {url} --exchange {exchange}"
         );
         let mut tracker = tracker(&line);
-        tracker.arg("--spool-dir").arg(folder);
+        tracker.arg("--spool-dir").arg(dir);
         // A write beyond the limit fails, as on a full disk.
         let script = "trap '' XFSZ; ulimit -f \"$0\"; exec \"$@\"";
         let mut command = Command::new("/bin/sh");
@@ -79,9 +79,9 @@ impl Drop for Tracker {
     }
 }
 
-/// How many samples are in `folder`.
-fn on_disk(folder: &Path) -> usize {
-    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+/// How many samples are in `dir`.
+fn on_disk(dir: &Path) -> usize {
+    let paths = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
     paths
         .filter(|path| path.extension().is_some_and(|extension| extension == "segment"))
         .map(|path| resources_tracker::fuzz::spool_segment(&std::fs::read(path).unwrap()))
@@ -132,7 +132,7 @@ fn end() -> Message {
 async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
     let proxy = Proxy::of_shared_broker().await;
     let (url, exchange) = (proxy.url(""), unique_exchange());
-    let folder = TempDir::new().unwrap();
+    let dir = TempDir::new().unwrap();
     let reader = open_bus(shared_broker(), &exchange);
     let mut measures = reader.subscribe(Source::Measures, PREFETCH);
     assert!(in_time("the queue is there", measures.ready()).await);
@@ -140,10 +140,10 @@ async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
 
     let mut stored = 0;
     for samples in [20, 40] {
-        let tracker = Tracker::start(&url, &exchange, folder.path(), 10);
-        eventually("samples are on disk", || async { on_disk(folder.path()) >= samples }).await;
+        let tracker = Tracker::start(&url, &exchange, dir.path(), 10);
+        eventually("samples are on disk", || async { on_disk(dir.path()) >= samples }).await;
         tracker.kill_at_once();
-        let now = on_disk(folder.path());
+        let now = on_disk(dir.path());
         assert!(now > stored, "the samples of the run before are still there");
         stored = now;
     }
@@ -151,18 +151,18 @@ async fn every_sample_of_trackers_killed_during_an_outage_arrives_after_it() {
     proxy.set(Mode::Pass);
     let mut runs = BTreeMap::new();
     // This tracker is killed during the replay.
-    let tracker = Tracker::start(&url, &exchange, folder.path(), 10);
+    let tracker = Tracker::start(&url, &exchange, dir.path(), 10);
     while runs.len() < 3 || runs.values().map(|run: &Run| run.sequences.len()).sum::<usize>() < 20 {
         receive(&mut measures, &mut runs).await;
     }
     tracker.kill_at_once();
 
-    let tracker = Tracker::start(&url, &exchange, folder.path(), 1000);
+    let tracker = Tracker::start(&url, &exchange, dir.path(), 1000);
     while runs.len() < 4 {
         receive(&mut measures, &mut runs).await;
     }
     eventually("confirmed samples are deleted from the disk", || async {
-        on_disk(folder.path()) == 0
+        on_disk(dir.path()) == 0
     })
     .await;
     tracker.stop();
@@ -189,10 +189,9 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
     proxy.set(Mode::Cut);
 
     // One disk has no space at all. The other has space for a few samples and part of the next.
-    let folders = [TempDir::new().unwrap(), TempDir::new().unwrap()];
-    let trackers = [(1, &folders[0]), (20, &folders[1])].map(|(blocks, folder)| {
-        Tracker::start_on_a_full_disk(&url, &exchange, folder.path(), blocks)
-    });
+    let dirs = [TempDir::new().unwrap(), TempDir::new().unwrap()];
+    let trackers = [(1, &dirs[0]), (20, &dirs[1])]
+        .map(|(blocks, dir)| Tracker::start_on_a_full_disk(&url, &exchange, dir.path(), blocks));
     let mut logs = Vec::new();
     for (_, lines) in &trackers {
         let limit = Duration::from_secs(60);
@@ -202,8 +201,8 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
         }
         logs.push(log);
     }
-    assert_eq!(on_disk(folders[0].path()), 0);
-    assert!(on_disk(folders[1].path()) > 0, "samples written before it was full are intact");
+    assert_eq!(on_disk(dirs[0].path()), 0);
+    assert!(on_disk(dirs[1].path()) > 0, "samples written before it was full are intact");
 
     proxy.set(Mode::Pass);
     let mut runs = BTreeMap::new();
@@ -230,10 +229,10 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
 
 #[test]
 fn a_folder_in_use_is_refused_in_one_line() {
-    let folder = TempDir::new().unwrap();
-    let lock = std::fs::File::create(folder.path().join("lock")).unwrap();
+    let dir = TempDir::new().unwrap();
+    let lock = std::fs::File::create(dir.path().join("lock")).unwrap();
     lock.lock().unwrap();
-    let run = |line: &str| tracker(line).arg("--spool-dir").arg(folder.path()).output().unwrap();
+    let run = |line: &str| tracker(line).arg("--spool-dir").arg(dir.path()).output().unwrap();
     let refused = run("--host me --broker-url memory:");
     let error = String::from_utf8(refused.stderr).unwrap();
     assert_eq!(refused.status.code(), Some(1), "the other one may end: {error}");
@@ -246,7 +245,7 @@ fn a_folder_in_use_is_refused_in_one_line() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
-    let folder = TempDir::new().unwrap();
+    let dir = TempDir::new().unwrap();
     let script = r#"
         mount -t tmpfs -o nr_inodes=4 none "$1/disk" || exit 0
         echo mounted
@@ -259,11 +258,11 @@ fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
         until ls "$1/disk/"*.segment; do kill -0 $! || exit 1; sleep 0.1; done
         ls "$1/disk/lock"
     "#;
-    std::fs::create_dir(folder.path().join("disk")).unwrap();
+    std::fs::create_dir(dir.path().join("disk")).unwrap();
     let output = Command::new("timeout")
         .args(["120", "unshare", "--mount", "sh", "-c", script])
         .arg(env!("CARGO_BIN_EXE_resources-tracker"))
-        .arg(folder.path())
+        .arg(dir.path())
         .env_clear()
         .envs(std::env::var_os("PATH").map(|path| ("PATH", path)))
         .output()
@@ -272,5 +271,5 @@ fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
         resources_core::test_support::skip("only root can mount a full disk");
         return;
     }
-    assert!(output.status.success(), "{:?}", std::fs::read_to_string(folder.path().join("log")));
+    assert!(output.status.success(), "{:?}", std::fs::read_to_string(dir.path().join("log")));
 }

@@ -27,8 +27,8 @@ async fn a_tracker_that_stops_stores_the_traffic_since_its_last_reading() {
         write(&format!("sys/class/net/eth0/{file}"), "1");
     }
     write("proc/uptime", "0.00 0.00");
-    let folders = ["host-root", "spool-dir"].map(|it| format!("--{it}={}", root.path().display()));
-    let line = ["test", "--host=me", "--interval=100ms", &folders[0], &folders[1]];
+    let dirs = ["host-root", "spool-dir"].map(|it| format!("--{it}={}", root.path().display()));
+    let line = ["test", "--host=me", "--interval=100ms", &dirs[0], &dirs[1]];
     let settings = Line::parse_from(line).tracker.settings().unwrap();
     let bus = Bus::open(BusConfig::in_memory("test"));
     let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MAX);

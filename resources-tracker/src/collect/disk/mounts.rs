@@ -12,7 +12,7 @@ use crate::filter::NameFilter;
 
 /// If the tracker has no permission for a disk's mount point, the operator can bind-mount the disk
 /// below this directory. Such a mount is only used for reading, and never names the disk.
-pub(super) const OPEN_FOLDER: &str = "/run/resources-disks";
+pub(super) const FALLBACK_DIR: &str = "/run/resources-disks";
 
 /// The maximum length of a disk's name, in bytes. It keeps the messages of a host with many disks
 /// small.
@@ -97,7 +97,7 @@ impl Mount {
         };
         let is_engines =
             host_root.is_none() && CONTAINER_FILES.iter().any(|file| place == Path::new(file));
-        let has_name = !is_engines && !place.starts_with(OPEN_FOLDER);
+        let has_name = !is_engines && !place.starts_with(FALLBACK_DIR);
         has_name.then(|| text(place.as_os_str().as_bytes()).into_owned())
     }
 
@@ -127,7 +127,7 @@ pub(super) struct DiskMount {
     /// Identifies the filesystem, as another one may later be mounted at the same path.
     pub(super) device: Box<str>,
     /// A second mount point of a local disk, which is read if this user may not enter `path`.
-    pub(super) open_path: Option<PathBuf>,
+    pub(super) fallback_path: Option<PathBuf>,
     /// The mount point that measures report.
     pub(super) name: Box<str>,
     pub(super) kind: MountKind,
@@ -248,7 +248,7 @@ impl<'a> Tree<'a> {
         let on_top = self.by_place.get(&(mount.id, mount.mount_point.as_path()));
         let is_covered = |mount: &'a Mount| {
             let mut above = mount.mount_point.ancestors().skip(1);
-            above.any(|folder| self.by_place.contains_key(&(mount.parent, folder)))
+            above.any(|dir| self.by_place.contains_key(&(mount.parent, dir)))
         };
         on_top.is_none_or(|top| top.id == mount.id) && !self.down_from(mount).any(is_covered)
     }
@@ -264,7 +264,7 @@ pub(super) fn select(
 ) -> Vec<DiskMount> {
     let tree = Tree::new(mounts);
     let mut devices: HashMap<&str, (&Mount, DiskMount)> = HashMap::new();
-    let mut open_paths: HashMap<&str, &Path> = HashMap::new();
+    let mut fallback_paths: HashMap<&str, &Path> = HashMap::new();
     for mount in mounts {
         let is_root = mount.mount_point == host_root.unwrap_or(Path::new("/"));
         let Some(mut kind) = mount.kind(is_root) else { continue };
@@ -281,7 +281,7 @@ pub(super) fn select(
         }
         let Some(name) = mount.name(host_root) else {
             if kind == MountKind::Local {
-                open_paths.insert(&mount.device, &mount.mount_point);
+                fallback_paths.insert(&mount.device, &mount.mount_point);
             }
             continue;
         };
@@ -301,7 +301,7 @@ pub(super) fn select(
         let disk = DiskMount {
             path: mount.mount_point.clone(),
             device: mount.device.clone(),
-            open_path: None,
+            fallback_path: None,
             name: shortened(name).into(),
             kind,
             // Give the automounter time to unmount an idle disk before the next reading.
@@ -312,11 +312,11 @@ pub(super) fn select(
         };
         devices.insert(&mount.device, (mount, disk));
     }
-    let with_open_path = |(device, (_, disk)): (&str, (&Mount, DiskMount))| {
-        let open_path = open_paths.get(device).filter(|_| disk.kind == MountKind::Local);
-        DiskMount { open_path: open_path.map(PathBuf::from), ..disk }
+    let with_fallback_path = |(device, (_, disk)): (&str, (&Mount, DiskMount))| {
+        let fallback_path = fallback_paths.get(device).filter(|_| disk.kind == MountKind::Local);
+        DiskMount { fallback_path: fallback_path.map(PathBuf::from), ..disk }
     };
-    let mut disks: Vec<DiskMount> = devices.into_iter().map(with_open_path).collect();
+    let mut disks: Vec<DiskMount> = devices.into_iter().map(with_fallback_path).collect();
     disks.sort_by(|a, b| a.name.cmp(&b.name));
     disks
 }

@@ -67,7 +67,7 @@ impl Pools {
     pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
-            self.take(self.inspector.as_ref().and_then(|folder| Inspection::read(folder, "zpool")));
+            self.take(self.inspector.as_ref().and_then(|dir| Inspection::read(dir, "zpool")));
         }
         let mut pools: Vec<&str> = Vec::new();
         let names = self.datasets.iter().map(|(_, dataset)| pool_of(dataset));

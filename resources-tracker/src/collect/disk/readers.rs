@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use resources_core::contract::{Disk, Unreadable, UnreadableCode};
 
-use super::mounts::{DiskMount, MountKind, OPEN_FOLDER};
+use super::mounts::{DiskMount, FALLBACK_DIR, MountKind};
 use super::{PERIOD, Space, disk, due};
 use crate::collect::background::{Background, WAIT};
 
@@ -52,7 +52,7 @@ impl Reader {
         self.read = Some(now);
         let Some(thread) = &mut self.thread else {
             let space = read(&self.mount.path);
-            let space = match &self.mount.open_path {
+            let space = match &self.mount.fallback_path {
                 Some(path) if space.is_err() => read(path).or(space),
                 _ => space,
             };
@@ -114,7 +114,7 @@ fn advice(name: &str, error: &io::Error) -> String {
         io::ErrorKind::PermissionDenied => {
             format!(
                 "This user has no permission for its directory: also bind-mount it below \
-                 {OPEN_FOLDER}, or"
+                 {FALLBACK_DIR}, or"
             )
         }
         _ => "If that is to be expected,".to_owned(),

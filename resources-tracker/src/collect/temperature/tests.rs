@@ -14,9 +14,9 @@ impl Sensors {
     }
 
     /// Writes files into the directory of a chip, or into any other directory.
-    fn write(&self, folder: &str, files: &[(&str, &str)]) {
+    fn write(&self, dir: &str, files: &[(&str, &str)]) {
         for (file, text) in files {
-            let file = self.0.path().join(folder).join(file);
+            let file = self.0.path().join(dir).join(file);
             fs::create_dir_all(file.parent().unwrap()).unwrap();
             fs::write(file, format!("{text}\n")).unwrap();
         }
@@ -69,11 +69,11 @@ fn a_sensor_is_called_after_chip_label_and_model() {
 fn sensors_of_equal_names_stay_apart() {
     let sensors = Sensors::new();
     for (number, celsius) in [("0", "38000"), ("1", "84000")] {
-        let folder = format!("hwmon/hwmon{number}");
-        sensors.write(&folder, &[("name", "nvme"), ("temp1_input", celsius)]);
+        let dir = format!("hwmon/hwmon{number}");
+        sensors.write(&dir, &[("name", "nvme"), ("temp1_input", celsius)]);
         sensors.write(&format!("nvme/nvme{number}"), &[("model", "SSD")]);
         let device = Path::new("../../nvme").join(format!("nvme{number}"));
-        std::os::unix::fs::symlink(device, sensors.0.path().join(folder).join("device")).unwrap();
+        std::os::unix::fs::symlink(device, sensors.0.path().join(dir).join("device")).unwrap();
     }
     sensors.write("hwmon/hwmon2", &[("name", "a"), ("temp1_label", "x"), ("temp1_input", "1000")]);
     sensors.write("hwmon/hwmon2", &[("temp2_label", "x"), ("temp2_input", "2000")]);

@@ -5,7 +5,7 @@ use super::*;
 const GIB: u64 = 1 << 30;
 
 fn write(host: &Host, file: &str, text: impl ToString) {
-    host.write(&format!("{FOLDER}/1-a/{file}"), &text.to_string());
+    host.write(&format!("{SYSFS_DIR}/1-a/{file}"), &text.to_string());
 }
 
 /// A mirror of two 100 GiB devices, whose 4 GiB of metadata are nearly used up.

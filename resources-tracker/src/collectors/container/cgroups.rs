@@ -76,7 +76,7 @@ impl Version {
         host.names(&root)?;
         let (mut found, mut open) = (Vec::new(), vec![(String::new(), 1)]);
         while let Some((parent, depth)) = open.pop() {
-            for name in subfolders(&host.path(&self.file(&parent, ""))) {
+            for name in subdirectories(&host.path(&self.file(&parent, ""))) {
                 let path = format!("{parent}/{name}");
                 match recognise(&parent, &name) {
                     Some((engine, id, is_guest)) if found.len() < MOST => {
@@ -102,7 +102,7 @@ impl Version {
             if pid.is_some() {
                 return pid;
             }
-            let mut names = subfolders(&host.path(&self.file(&path, "")));
+            let mut names = subdirectories(&host.path(&self.file(&path, "")));
             names.sort_by_key(|name| name == "init.scope");
             let below = names.into_iter().map(|name| (format!("{path}/{name}"), depth + 1));
             open.extend(below.filter(|_| depth < 3));
@@ -111,16 +111,16 @@ impl Version {
     }
 }
 
-fn subfolders(folder: &Path) -> Vec<String> {
+fn subdirectories(dir: &Path) -> Vec<String> {
     // A directory without subdirectories has a link count of 2. Checking that saves listing the 70
     // files of most cgroups.
     #[cfg(unix)]
-    if folder.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 2) {
+    if dir.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::nlink(&it) == 2) {
         return Vec::new();
     }
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let folders = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
-    folders.filter_map(|entry| entry.file_name().into_string().ok()).collect()
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    let dirs = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    dirs.filter_map(|entry| entry.file_name().into_string().ok()).collect()
 }
 
 /// Identifies the cgroup `name` in `parent`. Returns its engine, its id, and whether it is a guest.

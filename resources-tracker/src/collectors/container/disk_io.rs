@@ -36,10 +36,10 @@ pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
 
 /// The nearest `listed` devices that `device` is built on.
 fn below<'a>(host: &Host, device: &str, listed: &Devices<'a>, layers: u8) -> BTreeSet<&'a str> {
-    let (folder, mut found) = (format!("/sys/dev/block/{device}/slaves"), BTreeSet::new());
-    for name in host.names(&folder).unwrap_or_default() {
+    let (dir, mut found) = (format!("/sys/dev/block/{device}/slaves"), BTreeSet::new());
+    for name in host.names(&dir).unwrap_or_default() {
         // Cgroups count a partition as its disk.
-        let number = |file| host.text(&format!("{folder}/{name}/{file}"));
+        let number = |file| host.text(&format!("{dir}/{name}/{file}"));
         let Ok(lower) =
             number("partition").and_then(|_| number("../dev")).or_else(|_| number("dev"))
         else {

@@ -17,7 +17,7 @@ fn id_of(number: u32) -> String {
     format!("{number:012}{}", "f".repeat(52))
 }
 
-fn folder(number: u32) -> String {
+fn dir(number: u32) -> String {
     format!("/sys/fs/cgroup/kubepods/docker-{}.scope", id_of(number))
 }
 
@@ -62,11 +62,11 @@ impl Stage {
 
     fn set(&self, number: u32, file: &str) {
         let (name, text) = file.split_once('=').unwrap();
-        self.host.write(&format!("{}/{name}", folder(number)), text);
+        self.host.write(&format!("{}/{name}", dir(number)), text);
     }
 
     fn stop(&self, number: u32) {
-        std::fs::remove_dir_all(self.host.path(&folder(number))).unwrap();
+        std::fs::remove_dir_all(self.host.path(&dir(number))).unwrap();
     }
 
     fn kernel_kills(&self, total: u32) {

@@ -16,7 +16,7 @@ fn sample(key: &str, number: u64, can_wait: bool) -> Sample {
 
 /// An outbox that knows that its link is up.
 async fn connected(bus: &Bus, spool: Option<&Path>) -> Outbox {
-    let spool = spool.map(|it| SpoolSettings { folder: it.to_owned(), limit_bytes: 1 << 20 });
+    let spool = spool.map(|it| SpoolSettings { dir: it.to_owned(), limit_bytes: 1 << 20 });
     let settings = OutboxSettings { spool, ..OutboxSettings::new(128) }.sending_every(PERIOD);
     let mut outbox = Outbox::open(bus, settings).unwrap();
     drive_for(&mut outbox, MOMENT).await;
@@ -57,15 +57,15 @@ async fn a_sample_that_cannot_wait_takes_those_of_its_host_along() {
 
 #[tokio::test(start_paused = true)]
 async fn deferred_samples_are_on_disk_after_two_seconds_and_are_replayed_together() {
-    let (bus, folder) = (in_memory(), TempDir::new().unwrap());
+    let (bus, dir) = (in_memory(), TempDir::new().unwrap());
     let mut measures = bus.subscribe(Source::Measures, PREFETCH);
-    let mut outbox = connected(&bus, Some(folder.path())).await;
+    let mut outbox = connected(&bus, Some(dir.path())).await;
     (0..26).for_each(|number| outbox.push(sample("me.measure", number, true)));
     drive_for(&mut outbox, Duration::from_millis(2_001)).await;
     // Dropping the outbox without `finish` simulates a crash.
     drop(outbox);
 
-    let mut outbox = connected(&bus, Some(folder.path())).await;
+    let mut outbox = connected(&bus, Some(dir.path())).await;
     assert_eq!(messages(&mut measures).await, [vec![25], (0..10).collect()]);
     drive_for(&mut outbox, Duration::from_millis(1_500)).await;
     assert_eq!(messages(&mut measures).await, [Vec::from_iter(10..20)], "ten samples a second");

@@ -145,8 +145,8 @@ fn a_second_mount_in_the_open_folder_is_read_but_gives_no_name() {
                  29 27 8:2 / /run/resources-disks/log ro - ext4 /dev/sdb1 rw\n";
     let selected = select(&parse(table.as_bytes()), None, &NameFilter::default());
     assert_eq!(&*selected[1].name, "/var/lib/database/log");
-    assert_eq!(selected[1].open_path.as_deref(), Some(Path::new("/run/resources-disks/log")));
-    assert_eq!(selected[0].open_path, None);
+    assert_eq!(selected[1].fallback_path.as_deref(), Some(Path::new("/run/resources-disks/log")));
+    assert_eq!(selected[0].fallback_path, None);
     // The same holds in a container that sees both mounts below the host root.
     let table = "27 1 8:1 / /host ro - ext4 /dev/sda1 rw\n\
                  28 27 8:2 / /host/var/lib/database/log ro - ext4 /dev/sdb1 rw\n\

@@ -27,9 +27,9 @@ struct Rig(tempfile::TempDir, Pools);
 
 impl Rig {
     fn new(list: Option<&List>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let pools = Pools::new(Some(folder.path().to_owned()));
-        let rig = Self(folder, pools);
+        let dir = tempfile::tempdir().unwrap();
+        let pools = Pools::new(Some(dir.path().to_owned()));
+        let rig = Self(dir, pools);
         list.inspect(|list| rig.write(list));
         rig
     }

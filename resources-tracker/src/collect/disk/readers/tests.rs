@@ -36,7 +36,7 @@ fn mount(path: &str, kind: MountKind) -> DiskMount {
     DiskMount {
         path: path.into(),
         device: path.into(),
-        open_path: None,
+        fallback_path: None,
         name: path.into(),
         kind,
         rest: Duration::ZERO,
@@ -130,7 +130,7 @@ fn a_disk_that_cannot_be_read_is_logged_once() {
     readers.set_mounts(vec![mount("/db/wal", MountKind::Local)]);
     assert!(was_logged(&readers), "it would be logged again");
     let advice = advice("/db/wal", &io::ErrorKind::PermissionDenied.into());
-    for named in ["/db/wal", OPEN_FOLDER, "--disks-exclude"] {
+    for named in ["/db/wal", FALLBACK_DIR, "--disks-exclude"] {
         assert!(advice.contains(named), "{advice}");
     }
 }
@@ -142,7 +142,7 @@ fn a_disk_in_a_closed_folder_is_read_where_it_is_open() {
         if is_open { Ok(Some(SPACE)) } else { Err(io::ErrorKind::PermissionDenied.into()) }
     });
     let closed = mount("/closed/wal", MountKind::Local);
-    readers.set_mounts(vec![DiskMount { open_path: Some("/open/wal".into()), ..closed }]);
+    readers.set_mounts(vec![DiskMount { fallback_path: Some("/open/wal".into()), ..closed }]);
     assert_eq!(sample(&mut readers), ["/closed/wal"]);
     assert_eq!(readers.unreadable(), []);
 }

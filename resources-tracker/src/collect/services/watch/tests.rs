@@ -74,8 +74,8 @@ fn units(names: &[&str], state: &str) -> Writer {
 #[tokio::test]
 async fn the_list_follows_the_signals_of_systemd() {
     let root = tempfile::tempdir().unwrap();
-    for folder in ["run/systemd/system", "run/dbus"] {
-        std::fs::create_dir_all(root.path().join(folder)).unwrap();
+    for dir in ["run/systemd/system", "run/dbus"] {
+        std::fs::create_dir_all(root.path().join(dir)).unwrap();
     }
     let listener = UnixListener::bind(root.path().join("run/dbus/system_bus_socket")).unwrap();
     let services = follow(root.path(), &["nginx.service".into()]);
@@ -106,8 +106,8 @@ async fn the_list_follows_the_signals_of_systemd() {
 
 #[tokio::test]
 async fn a_bus_that_is_absent_or_refuses_is_named() {
-    let folder = tempfile::tempdir().unwrap();
-    let socket = folder.path().join("socket");
+    let dir = tempfile::tempdir().unwrap();
+    let socket = dir.path().join("socket");
     let services = start(socket.clone(), Vec::new());
     let is_absent = async || services.lock().problem == Some(UnreadableCode::DbusAbsent);
     eventually("the bus is absent", is_absent).await;

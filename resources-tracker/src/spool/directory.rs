@@ -18,18 +18,18 @@ const MOST_SEGMENT_BYTES: u64 = super::SEGMENT_BYTES + MOST_RECORD_BYTES as u64;
 #[non_exhaustive]
 pub enum SpoolError {
     /// The path does not exist, is not a directory, or is not writable.
-    #[error("--spool-dir {}: {source}; give an existing, writable directory", folder.display())]
+    #[error("--spool-dir {}: {source}; give an existing, writable directory", dir.display())]
     Unusable {
         /// The spool directory.
-        folder: PathBuf,
+        dir: PathBuf,
         /// The operating system's error.
         source: io::Error,
     },
     /// Another process uses the directory.
-    #[error("--spool-dir {}: another tracker uses it; give each its own", folder.display())]
+    #[error("--spool-dir {}: another tracker uses it; give each its own", dir.display())]
     InUse {
         /// The spool directory.
-        folder: PathBuf,
+        dir: PathBuf,
     },
 }
 
@@ -45,26 +45,26 @@ impl From<SpoolError> for Failure {
 
 /// Locks `dir` until the returned lock is dropped. Returns `None` if the disk is full or read-only.
 /// Such a host needs monitoring most, so the tracker starts anyway and takes the lock later.
-pub(super) fn lock(folder: &Path) -> Result<Option<FileLock>, SpoolError> {
-    let unusable = |source| SpoolError::Unusable { folder: folder.to_owned(), source };
-    let lock = match take_lock(folder) {
+pub(super) fn lock(dir: &Path) -> Result<Option<FileLock>, SpoolError> {
+    let unusable = |source| SpoolError::Unusable { dir: dir.to_owned(), source };
+    let lock = match take_lock(dir) {
         Ok(lock) => lock,
         Err(TryLockError::WouldBlock) => {
-            return Err(SpoolError::InUse { folder: folder.to_owned() });
+            return Err(SpoolError::InUse { dir: dir.to_owned() });
         }
         Err(TryLockError::Error(error)) if accepts_nothing(&error) => return Ok(None),
         Err(TryLockError::Error(error)) => return Err(unusable(error)),
     };
     // The lock file may be writable even if the directory is not.
-    let probe = folder.join("probe");
+    let probe = dir.join("probe");
     match fs::write(&probe, b"").and_then(|()| fs::remove_file(&probe)) {
         Err(error) if !accepts_nothing(&error) => Err(unusable(error)),
         _ => Ok(Some(lock)),
     }
 }
 
-pub(super) fn take_lock(folder: &Path) -> Result<FileLock, TryLockError> {
-    FileLock::take(&folder.join("lock"))
+pub(super) fn take_lock(dir: &Path) -> Result<FileLock, TryLockError> {
+    FileLock::take(&dir.join("lock"))
 }
 
 /// Whether `error` means that the disk is full, or read-only as it is after a disk error.
@@ -74,8 +74,8 @@ fn accepts_nothing(error: &io::Error) -> bool {
     matches!(error.kind(), StorageFull | QuotaExceeded | ReadOnlyFilesystem)
 }
 
-pub(super) fn segment_path(folder: &Path, number: u64) -> PathBuf {
-    folder.join(format!("{number:020}{SUFFIX}"))
+pub(super) fn segment_path(dir: &Path, number: u64) -> PathBuf {
+    dir.join(format!("{number:020}{SUFFIX}"))
 }
 
 /// The number of a segment, from its file name; `None` for other files.
@@ -103,10 +103,10 @@ struct Damage {
 
 /// Reads every segment in `dir`, oldest first, and truncates torn writes. Also returns the number
 /// for the next segment.
-pub(super) fn read(folder: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError> {
-    let unusable = |source| SpoolError::Unusable { folder: folder.to_owned(), source };
+pub(super) fn read(dir: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError> {
+    let unusable = |source| SpoolError::Unusable { dir: dir.to_owned(), source };
     let mut numbers = Vec::new();
-    for entry in fs::read_dir(folder).map_err(unusable)? {
+    for entry in fs::read_dir(dir).map_err(unusable)? {
         let name = entry.map_err(unusable)?.file_name();
         numbers.extend(name.to_str().and_then(segment_number));
     }
@@ -115,7 +115,7 @@ pub(super) fn read(folder: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError
     let mut damage = Damage::default();
     let mut segments = Vec::new();
     for number in numbers {
-        let path = segment_path(folder, number);
+        let path = segment_path(dir, number);
         match read_segment(number, &path, &mut damage) {
             Ok(segment) => segments.extend(segment),
             Err(error) => {
@@ -123,7 +123,7 @@ pub(super) fn read(folder: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError
             }
         }
     }
-    log_found(folder, &segments, &damage);
+    log_found(dir, &segments, &damage);
     Ok((segments, next_number))
 }
 
@@ -160,27 +160,27 @@ fn is_of_another_version(bytes: &[u8]) -> bool {
     bytes.len() >= MAGIC.len() && bytes.starts_with(name) && !bytes.starts_with(MAGIC)
 }
 
-fn log_found(folder: &Path, segments: &[FoundSegment], damage: &Damage) {
+fn log_found(dir: &Path, segments: &[FoundSegment], damage: &Damage) {
     let samples: usize = segments.iter().map(|segment| segment.samples.len()).sum();
     let Damage { torn_segments, torn_bytes, damaged_records } = *damage;
-    let folder = folder.display();
+    let dir = dir.display();
     if torn_segments + damaged_records > 0 {
         tracing::warn!(
             samples,
             torn_segments,
             torn_bytes,
             damaged_records,
-            "{samples} samples of an earlier run are in {folder}; cut off incomplete writes at \
+            "{samples} samples of an earlier run are in {dir}; cut off incomplete writes at \
              the end of {torn_segments} files ({torn_bytes} bytes) and skipped {damaged_records} \
              damaged samples"
         );
     } else if samples > 0 {
-        tracing::info!(samples, "{samples} samples of an earlier run are in {folder}");
+        tracing::info!(samples, "{samples} samples of an earlier run are in {dir}");
     }
 }
 
 /// Syncs the directory, so that the names of new files are on disk.
-pub(super) fn sync(folder: &Path) -> io::Result<()> {
+pub(super) fn sync(dir: &Path) -> io::Result<()> {
     // Other systems cannot open a directory, and their filesystems do this by themselves.
-    if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
+    if cfg!(unix) { File::open(dir)?.sync_all() } else { Ok(()) }
 }
