@@ -70,9 +70,9 @@ pub mod fuzz {
 
     /// Parses `setting` as a value of `--scrape`, and `response` as that exporter's response to two
     /// scrapes.
-    pub fn scrape(setting: &str, answer: &[u8]) -> Option<List> {
+    pub fn scrape(setting: &str, response: &[u8]) -> Option<List> {
         let exporter = crate::Exporter::parse(setting).ok()?;
-        let reading = crate::scrape::parse_answer(&exporter, answer).ok()?.ok()?;
+        let reading = crate::scrape::parse_response(&exporter, response).ok()?.ok()?;
         let mut list = List::new(&exporter.name, 1000);
         reading.fill(&mut list, Some((&reading, std::time::Duration::from_secs(1))));
         Some(list)
@@ -80,9 +80,9 @@ pub mod fuzz {
 
     /// Parses arbitrary bytes as the responses of a NUT server, and returns the list of its
     /// devices.
-    pub fn nut(answers: &[u8]) -> Option<List> {
+    pub fn nut(responses: &[u8]) -> Option<List> {
         let mut list = List::new("ups", 1000);
-        let devices = crate::nut::converse(answers, std::io::sink()).ok()?;
+        let devices = crate::nut::converse(responses, std::io::sink()).ok()?;
         list.items =
             devices.iter().map(|it| resources_core::contract::Item::new(&it.name)).collect();
         Some(list)

@@ -15,14 +15,14 @@ const MOST_DEVICES: usize = 64;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Device {
     pub(crate) name: String,
-    pub(crate) variables: Answer,
+    pub(crate) variables: ListResponse,
 }
 
 /// The names and values in a response, or the server's error code, such as `DATA-STALE`.
-pub(crate) type Answer = Result<Vec<(String, String)>, String>;
+pub(crate) type ListResponse = Result<Vec<(String, String)>, String>;
 
 /// Queries all devices of the server at `address`, within `timeout`.
-pub(crate) fn ask(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device>> {
+pub(crate) fn query(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device>> {
     let end = Instant::now() + limit;
     let stream = TcpStream::connect_timeout(&address, limit)?;
     stream.set_write_timeout(Some(limit))?;
@@ -30,9 +30,9 @@ pub(crate) fn ask(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device
 }
 
 /// Queries all devices over any connection.
-pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Result<Vec<Device>> {
-    let mut answers = BufReader::new(answers.take(MOST_BYTES));
-    let names = list("UPS", &mut answers, &mut requests)?;
+pub(crate) fn converse(responses: impl Read, mut requests: impl Write) -> io::Result<Vec<Device>> {
+    let mut responses = BufReader::new(responses.take(MOST_BYTES));
+    let names = list("UPS", &mut responses, &mut requests)?;
     let names =
         names.map_err(|word| io::Error::other(format!("it responds with ERR {word:.40}")))?;
     if names.len() > MOST_DEVICES {
@@ -43,9 +43,9 @@ pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Resu
         // Validate the name, because it is inserted into the next request.
         let is_word = name.len() <= 128 && name.bytes().all(|byte| byte.is_ascii_graphic());
         if !is_word || devices.iter().any(|other| other.name == name) {
-            return Err(foreign());
+            return Err(protocol_error());
         }
-        let variables = list(&format!("VAR {name}"), &mut answers, &mut requests)?;
+        let variables = list(&format!("VAR {name}"), &mut responses, &mut requests)?;
         devices.push(Device { name, variables });
     }
     Ok(devices)
@@ -54,31 +54,31 @@ pub(crate) fn converse(answers: impl Read, mut requests: impl Write) -> io::Resu
 /// Requests one list. Each line of the response has the `subject`, a name, and a quoted value.
 fn list(
     subject: &str,
-    answers: &mut impl BufRead,
+    responses: &mut impl BufRead,
     requests: &mut impl Write,
-) -> io::Result<Answer> {
+) -> io::Result<ListResponse> {
     let request = format!("LIST {subject}\n");
     requests.write_all(request.as_bytes())?;
     let is_mark = |line: &str, mark| line.strip_prefix(mark) == Some(request.trim_end());
-    let first = line(answers)?;
+    let first = line(responses)?;
     if let Some(word) = first.strip_prefix("ERR ") {
         return Ok(Err(word.to_owned()));
     } else if !is_mark(&first, "BEGIN ") {
-        return Err(foreign());
+        return Err(protocol_error());
     }
     let mut entries = Vec::new();
     loop {
-        let line = line(answers)?;
+        let line = line(responses)?;
         if is_mark(&line, "END ") {
             return Ok(Ok(entries));
         }
-        entries.push(line.strip_prefix(subject).and_then(entry).ok_or_else(foreign)?);
+        entries.push(line.strip_prefix(subject).and_then(entry).ok_or_else(protocol_error)?);
     }
 }
 
-fn line(answers: &mut impl BufRead) -> io::Result<String> {
+fn line(responses: &mut impl BufRead) -> io::Result<String> {
     let mut line = Vec::new();
-    answers.read_until(b'\n', &mut line)?;
+    responses.read_until(b'\n', &mut line)?;
     if !line.ends_with(b"\n") {
         return Err(io::Error::other("its response is cut off, or larger than 1 MiB"));
     }
@@ -98,7 +98,7 @@ fn entry(text: &str) -> Option<(String, String)> {
     }
 }
 
-fn foreign() -> io::Error {
+fn protocol_error() -> io::Error {
     io::Error::other("it does not speak the NUT protocol")
 }
 

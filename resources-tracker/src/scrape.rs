@@ -13,7 +13,7 @@ use self::fetch::fetch;
 use crate::exposition::Reading;
 use crate::lists::{self, Source};
 
-pub(crate) use self::fetch::parse_answer;
+pub(crate) use self::fetch::parse_response;
 pub use self::target::Exporter;
 
 /// The kind of the list with the status of each exporter.

@@ -23,7 +23,7 @@ const STACK_BYTES: usize = 512 * 1024;
 #[derive(Debug)]
 pub(crate) struct Background<Q, A> {
     requests: SyncSender<Q>,
-    answers: Receiver<(Instant, A)>,
+    responses: Receiver<(Instant, A)>,
     /// When the reading in progress was requested.
     requested: Option<Instant>,
     /// Whether the last response was late or is still missing. If so, no sample waits for the next.
@@ -37,18 +37,18 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
         mut read: impl FnMut(Q) -> A + Send + 'static,
     ) -> io::Result<Self> {
         let (requests, incoming) = sync_channel(1);
-        let (sender, answers) = sync_channel(1);
-        let answer_requests = move || {
+        let (sender, responses) = sync_channel(1);
+        let serve = move || {
             while let Ok(request) = incoming.recv() {
-                let answer = read(request);
-                if sender.send((Instant::now(), answer)).is_err() {
+                let response = read(request);
+                if sender.send((Instant::now(), response)).is_err() {
                     return;
                 }
             }
         };
         let thread = std::thread::Builder::new().name(name.to_owned()).stack_size(STACK_BYTES);
-        thread.spawn(answer_requests)?;
-        Ok(Self { requests, answers, requested: None, late: false })
+        thread.spawn(serve)?;
+        Ok(Self { requests, responses, requested: None, late: false })
     }
 
     /// Requests a reading, unless one is in progress.
@@ -60,16 +60,17 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
 
     /// Waits for the response until the deadline `until`, and returns it with the time at which the
     /// reading finished.
-    pub(crate) fn answer(&mut self, until: Instant) -> Option<(Instant, A)> {
+    pub(crate) fn response(&mut self, until: Instant) -> Option<(Instant, A)> {
         let requested = self.requested?;
         let left = until.saturating_duration_since(Instant::now());
-        let answer = self.answers.recv_timeout(if self.late { Duration::ZERO } else { left }).ok();
-        let at = answer.as_ref().map_or_else(Instant::now, |(at, _)| *at);
+        let response =
+            self.responses.recv_timeout(if self.late { Duration::ZERO } else { left }).ok();
+        let at = response.as_ref().map_or_else(Instant::now, |(at, _)| *at);
         self.late = at.saturating_duration_since(requested) >= WAIT;
-        if answer.is_some() {
+        if response.is_some() {
             self.requested = None;
         }
-        answer
+        response
     }
 
     /// Whether a reading is in progress.

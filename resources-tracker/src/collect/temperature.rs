@@ -44,12 +44,12 @@ struct ChipState {
 }
 
 /// The temperatures of each chip that a thread has read, with the chip's directory.
-type Answer = Vec<(PathBuf, Vec<Temperature>)>;
+type ChipTemperatures = Vec<(PathBuf, Vec<Temperature>)>;
 
 /// A thread that reads chips.
 #[derive(Debug)]
 struct Reader {
-    thread: Background<Vec<Arc<Chip>>, Answer>,
+    thread: Background<Vec<Arc<Chip>>, ChipTemperatures>,
     /// The chips in the last request.
     requested: Vec<Arc<Chip>>,
     /// The index in `requested` of the chip that is being read.
@@ -98,12 +98,12 @@ impl Temperatures {
     /// Takes the responses that arrive before the deadline `until`.
     fn receive(&mut self, until: Instant) {
         for reader in &mut self.readers {
-            let Some((at, mut answer)) = reader.thread.answer(until) else { continue };
+            let Some((at, mut response)) = reader.thread.response(until) else { continue };
             if let Some(only) = &reader.only {
                 // Another thread has read the other chips in the meantime.
-                answer.retain(|(dir, _)| dir == only);
+                response.retain(|(dir, _)| dir == only);
             }
-            for (dir, temperatures) in answer {
+            for (dir, temperatures) in response {
                 if let Some(state) = self.chips.iter_mut().find(|one| one.chip.dir == dir) {
                     state.latest = Some((at, temperatures));
                 }

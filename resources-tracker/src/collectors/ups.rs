@@ -82,7 +82,7 @@ impl Collector for Ups {
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        self.read_with(host, |address| nut::ask(address, TIME_LIMIT))
+        self.read_with(host, |address| nut::query(address, TIME_LIMIT))
     }
 
     fn annotate(&self, list: &mut List) {
@@ -94,20 +94,20 @@ impl Ups {
     fn read_with(
         &mut self,
         host: &mut Host,
-        ask: impl FnOnce(SocketAddr) -> io::Result<Vec<Device>>,
+        query: impl FnOnce(SocketAddr) -> io::Result<Vec<Device>>,
     ) -> Result<Vec<Item>, ReadError> {
         let had_ups = *self.had_ups.get_or_insert_with(|| host.store.load(KIND) == Some(true));
         let has_nut = || had_ups || host.path("/run/nut").exists();
         let usual = || has_nut().then(|| (Ipv4Addr::LOCALHOST, USUAL_PORT).into());
         let address = self.server.or_else(usual).ok_or(ReadError::Absent)?;
         let is_refused = |error: &io::Error| error.kind() == io::ErrorKind::ConnectionRefused;
-        let answer = ask(address);
-        let has_ups = answer.as_ref().map_or(had_ups, |devices| !devices.is_empty());
+        let response = query(address);
+        let has_ups = response.as_ref().map_or(had_ups, |devices| !devices.is_empty());
         if self.server.is_none() && has_ups != had_ups {
             self.had_ups = Some(has_ups);
             host.store.save(KIND, &has_ups);
         }
-        let devices = match answer {
+        let devices = match response {
             Ok(devices) if devices.is_empty() => return Err(ReadError::Absent),
             // `/run/nut` also exists on a host that has only the NUT client.
             Err(error) if self.server.is_none() && !had_ups && is_refused(&error) => {

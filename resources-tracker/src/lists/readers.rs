@@ -69,7 +69,7 @@ impl Readers {
         }
         let mut has_free = false;
         self.threads.retain_mut(|thread| {
-            thread.answer(Instant::now());
+            thread.response(Instant::now());
             thread.is_busy() || !std::mem::replace(&mut has_free, true)
         });
         if !has_free && self.threads.len() <= self.stages.len() {

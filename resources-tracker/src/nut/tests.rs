@@ -7,10 +7,10 @@ use super::*;
 
 #[test]
 fn an_error_about_one_device_costs_no_other() {
-    let answers = "BEGIN LIST UPS\nUPS a \"Rack\"\nUPS b \"\"\nEND LIST UPS\nERR DATA-STALE\n\
+    let responses = "BEGIN LIST UPS\nUPS a \"Rack\"\nUPS b \"\"\nEND LIST UPS\nERR DATA-STALE\n\
                    BEGIN LIST VAR b\r\nVAR b ups.status \"OL CHRG\"\r\nEND LIST VAR b\r\n";
     let mut requests = Vec::new();
-    let devices = converse(answers.as_bytes(), &mut requests).unwrap();
+    let devices = converse(responses.as_bytes(), &mut requests).unwrap();
     assert_eq!(requests, b"LIST UPS\nLIST VAR a\nLIST VAR b\n");
     assert_eq!(devices[0].variables, Err("DATA-STALE".into()));
     assert_eq!(devices[1].variables, Ok(vec![("ups.status".into(), "OL CHRG".into())]));
@@ -18,13 +18,13 @@ fn an_error_about_one_device_costs_no_other() {
 
 #[test]
 fn a_foreign_cut_or_endless_answer_is_an_error() {
-    for (answers, cause) in [
+    for (responses, cause) in [
         ("HTTP/1.1 400 Bad Request\r\n", "not speak the NUT protocol"),
         ("BEGIN LIST UPS\nUPS a b \"\"\nEND LIST UPS\n", "not speak the NUT protocol"),
         ("BEGIN LIST UPS\nUPS a \"\"\nEND LIST UPS\nBEGIN LIST VAR a\n", "cut off"),
         ("ERR ACCESS-DENIED\n", "ERR ACCESS-DENIED"),
     ] {
-        let error = converse(answers.as_bytes(), io::sink()).unwrap_err().to_string();
+        let error = converse(responses.as_bytes(), io::sink()).unwrap_err().to_string();
         assert!(error.contains(cause), "{error}");
     }
     assert!(converse(io::repeat(b'x'), io::sink()).unwrap_err().to_string().contains("1 MiB"));
@@ -33,7 +33,7 @@ fn a_foreign_cut_or_endless_answer_is_an_error() {
 #[test]
 fn a_server_that_never_answers_is_given_up() {
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
-    let error = ask(server.local_addr().unwrap(), Duration::from_millis(20)).unwrap_err();
+    let error = query(server.local_addr().unwrap(), Duration::from_millis(20)).unwrap_err();
     assert_eq!(error.kind(), io::ErrorKind::TimedOut);
 }
 
@@ -49,7 +49,7 @@ proptest! {
     #[test]
     fn any_names_give_a_valid_list_or_an_error(names in prop::collection::vec("a|.{0,3}", 0..4)) {
         let lines: String = names.iter().map(|name| format!("UPS {name} \"\"\n")).collect();
-        let answers = format!("BEGIN LIST UPS\n{lines}END LIST UPS\n{}", "ERR X\n".repeat(4));
-        prop_assert!(crate::fuzz::nut(answers.as_bytes()).is_none_or(|it| it.validate().is_ok()));
+        let responses = format!("BEGIN LIST UPS\n{lines}END LIST UPS\n{}", "ERR X\n".repeat(4));
+        prop_assert!(crate::fuzz::nut(responses.as_bytes()).is_none_or(|it| it.validate().is_ok()));
     }
 }

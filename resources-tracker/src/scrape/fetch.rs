@@ -45,22 +45,23 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
         let request = agent.configure_request(request.body(&[][..])?);
         agent.run(request.timeout_global(Some(timeout.saturating_sub(begun.elapsed()))).build())
     };
-    let mut answer = get(&exporter.path).map_err(failed)?;
+    let mut response = get(&exporter.path).map_err(failed)?;
     // Many frameworks redirect `/metrics` to `/metrics/`.
     for _ in 0..MOST_REDIRECTS {
         let location =
-            answer.headers().get("location").and_then(|it| it.to_str().ok()).unwrap_or_default();
+            response.headers().get("location").and_then(|it| it.to_str().ok()).unwrap_or_default();
         let path = location.strip_prefix(&origin).unwrap_or(location);
-        if !answer.status().is_redirection() || !path.starts_with('/') || path.starts_with("//") {
+        if !response.status().is_redirection() || !path.starts_with('/') || path.starts_with("//") {
             break;
         }
-        answer = get(path).map_err(failed)?;
+        response = get(path).map_err(failed)?;
     }
-    let status = answer.status();
+    let status = response.status();
     let remedy = match status.as_u16() {
         200 => {
-            let body = answer.into_body().into_reader();
-            return parse_answer(exporter, body).unwrap_or_else(|error| Err(failed(error.into())));
+            let body = response.into_body().into_reader();
+            return parse_response(exporter, body)
+                .unwrap_or_else(|error| Err(failed(error.into())));
         }
         300..=399 => "redirects are not followed to another address, so give the final path",
         401 | 403 => "let it serve on loopback without authentication",
@@ -71,7 +72,7 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
 }
 
 /// Parses a response body. The outer error is a read failure, and the inner one is invalid content.
-pub(crate) fn parse_answer(
+pub(crate) fn parse_response(
     exporter: &Exporter,
     body: impl Read,
 ) -> io::Result<Result<Reading, String>> {

@@ -7,14 +7,14 @@ use proptest::test_runner::RngSeed;
 use super::*;
 
 /// Starts a server that sends one of `responses` on each connection, and returns its port.
-fn serve(answers: Vec<String>) -> u16 {
+fn serve(responses: Vec<String>) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     std::thread::spawn(move || {
-        for answer in answers {
+        for response in responses {
             let (mut stream, _) = listener.accept().unwrap();
             BufReader::new(&stream).lines().map_while(Result::ok).find(String::is_empty);
-            stream.write_all(answer.as_bytes()).ok();
+            stream.write_all(response.as_bytes()).ok();
         }
     });
     port
@@ -25,9 +25,9 @@ fn ok(body: &str) -> String {
 }
 
 /// The exporter's list and its item in the list `exporter`, for each response.
-fn scrapes(wanted: &str, answers: Vec<String>) -> Vec<(List, Item)> {
-    let count = answers.len();
-    let setting = format!("node {}/metrics?key=secret {wanted}", serve(answers));
+fn scrapes(wanted: &str, responses: Vec<String>) -> Vec<(List, Item)> {
+    let count = responses.len();
+    let setting = format!("node {}/metrics?key=secret {wanted}", serve(responses));
     let mut sources = sources(&[Exporter::parse(&setting).unwrap()], Duration::from_secs(15));
     let scrape = |_| (sources[0].read().remove(0), sources[1].read().remove(0).items.remove(0));
     let scrapes: Vec<_> = (0..count).map(scrape).collect();
@@ -68,7 +68,7 @@ fn a_wrong_answer_fails_the_exporter_and_makes_its_list_unknown() {
         (ok("a 1\nb 2\n").replace("b 2\n", ""), "the request failed"),
         (ok(&format!("#{}\n", "x".repeat(70_000))), "longer than 64 KiB"),
     ];
-    let scrapes = scrapes("a", cases.iter().map(|(answer, _)| answer.clone()).collect());
+    let scrapes = scrapes("a", cases.iter().map(|(response, _)| response.clone()).collect());
     for ((list, item), (_, words)) in scrapes.iter().zip(cases) {
         let error = list.error.as_deref().unwrap();
         assert!(error.starts_with("http://127.0.0.1:") && error.contains(words), "{error}");
@@ -93,7 +93,7 @@ fn an_answer_is_bounded_in_time_and_size() {
 
     let comment = format!("{:60000}\n", "#").repeat(280);
     let endless = comment.as_bytes().chain(std::io::repeat(b'\n'));
-    assert!(parse_answer(&exporter, endless).unwrap().unwrap_err().contains("16 MiB"));
+    assert!(parse_response(&exporter, endless).unwrap().unwrap_err().contains("16 MiB"));
 }
 
 #[test]

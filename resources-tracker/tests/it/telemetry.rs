@@ -38,9 +38,9 @@ fn stop(mut child: Child, mut log: BufReader<ChildStderr>) -> String {
 fn ask(address: &str, request: &str) -> String {
     let mut stream = TcpStream::connect(address).unwrap();
     stream.write_all(request.as_bytes()).unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    answer
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response
 }
 
 #[test]
@@ -49,10 +49,10 @@ fn metrics_are_served_at_the_given_address() {
     let line: serde_json::Value =
         serde_json::from_str(&line_with(&mut log, "serving metrics")).unwrap();
     let address = line["metrics"].as_str().unwrap();
-    let answer = ask(address, "GET /metrics HTTP/1.0\r\n\r\n");
-    assert!(answer.starts_with("HTTP/1.0 200"), "{answer}");
+    let response = ask(address, "GET /metrics HTTP/1.0\r\n\r\n");
+    assert!(response.starts_with("HTTP/1.0 200"), "{response}");
     for name in ["resources_outbox_capacity_samples 3600", "process_resident_memory_bytes "] {
-        assert!(answer.contains(&format!("\n{name}")), "{name} in {answer}");
+        assert!(response.contains(&format!("\n{name}")), "{name} in {response}");
     }
     assert!(ask(address, "GET / HTTP/1.0\r\n\r\n").starts_with("HTTP/1.0 404"));
     assert!(ask(address, "POST /metrics HTTP/1.0\r\n\r\n").starts_with("HTTP/1.0 405"));

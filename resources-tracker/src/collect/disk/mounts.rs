@@ -205,9 +205,8 @@ fn unescape(field: &[u8]) -> Vec<u8> {
 /// Marks filesystems on read-only devices as images, which are full by design. A disk that was
 /// merely mounted read-only, or became read-only after an error, is not an image.
 pub(super) fn mark_images(mounts: &mut [Mount], sys: &Path) {
-    let is_device_read_only = |path: PathBuf| {
-        std::fs::read(path.join("ro")).ok().map(|answer| answer.trim_ascii() == b"1")
-    };
+    let is_device_read_only =
+        |path: PathBuf| std::fs::read(path.join("ro")).ok().map(|flag| flag.trim_ascii() == b"1");
     let may_be_image = |mount: &&mut Mount| mount.is_read_only && mount.kind(false).is_some();
     for mount in mounts.iter_mut().filter(may_be_image) {
         let name = mount.source.rsplit('/').next().unwrap_or_default();

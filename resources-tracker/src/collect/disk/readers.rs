@@ -72,8 +72,8 @@ impl Reader {
 
     /// Takes the thread's response, if it arrives before the deadline `until`.
     fn receive(&mut self, until: Instant) {
-        let answer = self.thread.as_mut().and_then(|thread| thread.answer(until));
-        if let Some((at, space)) = answer {
+        let response = self.thread.as_mut().and_then(|thread| thread.response(until));
+        if let Some((at, space)) = response {
             self.take(at, space);
         }
     }

@@ -8,7 +8,7 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::Duration;
 
-const ANSWER_LIMIT: Duration = Duration::from_secs(25);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// The largest message that is read. It is enough for a list of several thousand units.
 const MAX_MESSAGE_BYTES: usize = 1 << 20;
@@ -53,7 +53,7 @@ impl Connection {
     /// Connects, and authenticates as the user of this process.
     pub(super) fn open(socket: &Path) -> io::Result<Self> {
         let stream = UnixStream::connect(socket)?;
-        stream.set_read_timeout(Some(ANSWER_LIMIT))?;
+        stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
         let mut stream = BufReader::new(stream);
         // If no identity is sent, the bus takes the user from the socket's credentials.
         stream.get_mut().write_all(b"\0AUTH EXTERNAL\r\nDATA\r\n")?;
@@ -84,7 +84,7 @@ impl Connection {
     pub(super) fn call(&mut self, call: &Call<'_>) -> io::Result<io::Result<Message>> {
         self.serial = self.serial.checked_add(1).unwrap_or(1);
         self.stream.get_mut().write_all(&encode(call, self.serial))?;
-        self.stream.get_ref().set_read_timeout(Some(ANSWER_LIMIT))?;
+        self.stream.get_ref().set_read_timeout(Some(REPLY_TIMEOUT))?;
         loop {
             let message = Message::read(&mut self.stream)?;
             self.has_signal |= message.kind() == SIGNAL;

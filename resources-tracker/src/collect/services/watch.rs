@@ -81,14 +81,14 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
-    let (mut watched, mut suspects, mut has_answered) = (Vec::new(), Suspects::default(), false);
+    let (mut watched, mut suspects, mut has_replied) = (Vec::new(), Suspects::default(), false);
     loop {
         // systemd sends signals only to subscribers. Subscribing twice returns an error, which is
         // ignored.
         drop(bus.call(&of_manager("Subscribe", &[]))?);
         let units = match units(&mut bus, wanted, &mut watched, &mut suspects)? {
             // systemd leaves the bus while it is upgraded, and a signal announces its return.
-            Err(_) if has_answered => {
+            Err(_) if has_replied => {
                 if let Some(services) = known.upgrade().map(Services) {
                     services.lock().away_since.get_or_insert_with(Instant::now);
                 }
@@ -97,7 +97,7 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
             }
             units => Some(units?),
         };
-        has_answered = true;
+        has_replied = true;
         let Some(services) = known.upgrade().map(Services) else { return Ok(()) };
         let mut known = services.lock();
         if known.units != units || known.problem.is_some() || known.away_since.is_some() {
@@ -130,18 +130,18 @@ fn units(
     let names: Vec<&str> = wanted.iter().map(String::as_str).collect();
     // A unit may change before its match rule is in place, so repeat the query after adding a rule.
     loop {
-        let answers = [
+        let replies = [
             by_names(&names, bus)?,
             by_names(&suspects.names().collect::<Vec<_>>(), bus)?,
             list(bus, "ListUnitsFiltered", &["failed", "auto-restart", "auto-restart-queued"])?,
         ];
-        let answers = match answers.into_iter().collect::<io::Result<Vec<_>>>() {
-            Ok(answers) => answers,
+        let replies = match replies.into_iter().collect::<io::Result<Vec<_>>>() {
+            Ok(replies) => replies,
             Err(error) => return Ok(Err(error)),
         };
         // If a unit is wanted under an alias, systemd returns its main name.
-        let wanted: Vec<String> = answers[0].iter().map(|(unit, _)| unit.name.clone()).collect();
-        let (mut units, paths) = with_details(bus, answers.concat(), wanted.len())?;
+        let wanted: Vec<String> = replies[0].iter().map(|(unit, _)| unit.name.clone()).collect();
+        let (mut units, paths) = with_details(bus, replies.concat(), wanted.len())?;
         suspects.follow(&mut units, now_ms());
         // A failed unit needs no match rule, as the manager itself signals when it starts again.
         let needs_signals = |unit: &Unit| {
@@ -163,7 +163,7 @@ fn list(
     texts: &[&str],
 ) -> io::Result<io::Result<Vec<(Unit, String)>>> {
     match bus.call(&of_manager(method, &[Argument::Texts(texts)]))? {
-        Ok(answer) => parse(&answer).map(Ok),
+        Ok(reply) => parse(&reply).map(Ok),
         Err(error) => Ok(Err(error)),
     }
 }
@@ -215,8 +215,8 @@ fn with_details(
 }
 
 /// Parses a reply with the signature `a(ssssssouso)` into units and their object paths.
-fn parse(answer: &Message) -> io::Result<Vec<(Unit, String)>> {
-    let mut body = answer.body();
+fn parse(reply: &Message) -> io::Result<Vec<(Unit, String)>> {
+    let mut body = reply.body();
     let mut units = Vec::new();
     let end = body.begin_structs()?;
     while body.has_struct_before(end) {
@@ -241,24 +241,24 @@ fn add_details(bus: &mut Connection, unit: &mut Unit, path: &str) -> io::Result<
         let interface = "org.freedesktop.DBus.Properties";
         bus.call(&Call { destination: SYSTEMD, path, interface, member: "Get", arguments })
     };
-    if let Ok(answer) = get("Unit", "StateChangeTimestamp")? {
-        let mut body = answer.body();
+    if let Ok(reply) = get("Unit", "StateChangeTimestamp")? {
+        let mut body = reply.body();
         body.signature()?;
         unit.since_ms = Some(body.u64()? / 1_000).filter(|ms| (1..=MAX_TIME_MS).contains(ms));
     }
     let kind = unit.name.rsplit('.').next().and_then(|kind| kind.split_at_checked(1));
     if let Some((first, rest)) =
         kind.filter(|_| unit.active_state == "failed" || unit.awaits_restart())
-        && let Ok(answer) = get(&(first.to_ascii_uppercase() + rest), "Result")?
+        && let Ok(reply) = get(&(first.to_ascii_uppercase() + rest), "Result")?
     {
-        let mut body = answer.body();
+        let mut body = reply.body();
         let result = body.signature().and_then(|_| body.text()).unwrap_or_default();
         result.clone_into(&mut unit.result);
     }
     if matches!(&*unit.result, "exit-code" | "signal" | "core-dump" | "start-limit-hit") {
-        let number = |answer: io::Result<Message>| {
-            let answer = answer.ok()?;
-            let mut body = answer.body();
+        let number = |reply: io::Result<Message>| {
+            let reply = reply.ok()?;
+            let mut body = reply.body();
             body.signature().and_then(|_| body.u32()).ok()
         };
         unit.exit =

@@ -79,7 +79,7 @@ fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
     std::fs::remove_dir_all(host.path("/run/nut")).unwrap();
     assert!(matches!(ups.read_with(&mut host, refused), Err(ReadError::Failed(_))));
 
-    let mut restarted = |ask: fn(_) -> _| Ups::default().read_with(&mut host, ask);
+    let mut restarted = |query: fn(_) -> _| Ups::default().read_with(&mut host, query);
     assert!(matches!(restarted(refused), Err(ReadError::Failed(_))));
     assert_eq!(restarted(|_| Ok(Vec::new())), Err(ReadError::Absent));
     assert_eq!(restarted(refused), Err(ReadError::Absent), "its UPS was removed");

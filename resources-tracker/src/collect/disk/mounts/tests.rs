@@ -104,11 +104,11 @@ fn a_root_counts_whatever_it_is_made_of() {
 #[test]
 fn read_only_images_are_no_disks_but_disks_mounted_read_only_are() {
     let sys = tempfile::tempdir().unwrap();
-    for (file, answer) in
+    for (file, response) in
         [("dev/block/7:0", "1\n"), ("dev/block/8:1", "0\n"), ("class/block/loop1", "1\n")]
     {
         std::fs::create_dir_all(sys.path().join(file)).unwrap();
-        std::fs::write(sys.path().join(file).join("ro"), answer).unwrap();
+        std::fs::write(sys.path().join(file).join("ro"), response).unwrap();
     }
     let table = "27 1 8:1 / / ro - ext4 /dev/sda1 ro,errors=remount-ro\n\
                  28 27 7:0 / /image rw - ext4 /dev/loop0 ro\n\

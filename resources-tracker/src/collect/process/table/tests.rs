@@ -95,10 +95,10 @@ fn a_script_has_the_cpu_of_its_ended_children() {
     shell.args(["-c", script]).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut shell = shell.spawn().unwrap();
     let (mut input, pid) = (shell.stdin.take().unwrap(), u64::from(shell.id()));
-    let mut answers = BufReader::new(shell.stdout.take().unwrap()).lines();
+    let mut responses = BufReader::new(shell.stdout.take().unwrap()).lines();
     let mut run_child = move || {
         writeln!(input).unwrap();
-        answers.next().unwrap().unwrap();
+        responses.next().unwrap().unwrap();
     };
     let cpu = |total_ticks| CpuUse { total_ticks, ..CpuUse::default() };
     let of_script = |all: Vec<ProcessUse>| all.iter().find(|it| it.pid == pid).unwrap().percentage;

@@ -18,9 +18,9 @@ type Names = Arc<Mutex<Vec<&'static str>>>;
 /// `nginx.service` is running unless it is in that list. The name `away` takes systemd off the bus.
 fn serve(stream: UnixStream, failed: &Names) -> io::Result<()> {
     let mut stream = BufReader::new(stream);
-    for answer in ["DATA\r\n", "OK 1234\r\n", ""] {
+    for reply in ["DATA\r\n", "OK 1234\r\n", ""] {
         stream.read_line(&mut String::new())?;
-        stream.get_mut().write_all(answer.as_bytes())?;
+        stream.get_mut().write_all(reply.as_bytes())?;
     }
     let mut is_watched = false;
     loop {
