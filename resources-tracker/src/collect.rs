@@ -160,7 +160,7 @@ impl Machine {
         };
         // The first reading of a counter is only a baseline.
         drop(reader.cpu(Instant::now()));
-        let mut machine = Self {
+        let mut host_reader = Self {
             processes: Processes::new(settings.processes, || reader.processes()),
             cpu_read: Instant::now(),
             cpu_gap_logged: false,
@@ -176,9 +176,9 @@ impl Machine {
             reader,
         };
         let now = Instant::now();
-        drop(machine.reader.block_devices(now));
-        drop(machine.reader.networks(now));
-        machine
+        drop(host_reader.reader.block_devices(now));
+        drop(host_reader.reader.networks(now));
+        host_reader
     }
 
     /// Reads the metrics into a measure for `host`. Returns `None` if the CPU counters have not
@@ -321,10 +321,10 @@ mod tests {
     use super::*;
 
     /// Takes readings until the kernel's counters have moved.
-    fn measure(machine: &mut Machine) -> Measure {
+    fn measure(host_reader: &mut Machine) -> Measure {
         let host = HostName::new("me").unwrap();
         loop {
-            if let Some(measure) = machine.read(&host, 1) {
+            if let Some(measure) = host_reader.read(&host, 1) {
                 return measure;
             }
             std::thread::sleep(Duration::from_millis(1));
@@ -334,14 +334,14 @@ mod tests {
     #[test]
     fn every_reading_of_this_machine_is_a_valid_measure() {
         for reader in [ReaderKind::default(), ReaderKind::Sysinfo] {
-            let mut machine = Machine::new(&CollectSettings {
+            let mut host_reader = Machine::new(&CollectSettings {
                 reader,
                 processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
                 ..CollectSettings::default()
             });
             for _ in 0..3 {
-                let mut measure = measure(&mut machine);
-                measure.system = Some(machine.system().clone());
+                let mut measure = measure(&mut host_reader);
+                measure.system = Some(host_reader.system().clone());
                 measure.validate().unwrap();
                 assert!(measure.memory.is_some() && measure.uptime_seconds.is_some());
                 assert_eq!(measure.load_average.is_none(), cfg!(windows));
@@ -359,11 +359,11 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
-        let mut machine = Machine::new(&CollectSettings::default());
-        machine.reader = native::Native::with_cpu_file(path);
+        let mut host_reader = Machine::new(&CollectSettings::default());
+        host_reader.reader = native::Native::with_cpu_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
-        assert!(machine.read_at(&host, 1, begun).is_none(), "it may be a short moment");
-        let measure = machine.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
+        assert!(host_reader.read_at(&host, 1, begun).is_none(), "it may be a short moment");
+        let measure = host_reader.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.has_usage());
     }
 
@@ -372,14 +372,14 @@ mod tests {
     fn counters_that_were_reset_cost_only_the_use_of_the_cpu() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
-        let mut machine = Machine::new(&CollectSettings::default());
-        machine.reader =
+        let mut host_reader = Machine::new(&CollectSettings::default());
+        host_reader.reader =
             native::Native::with_cpu_file(file.path().to_str().unwrap().to_owned().leak());
-        machine.reader.cpu(Instant::now());
+        host_reader.reader.cpu(Instant::now());
         std::fs::write(file.path(), "cpu 1 0 0 1\ncpu0 1 0 0 1\n").unwrap();
-        let measure = machine.read(&HostName::new("me").unwrap(), 1).unwrap();
+        let measure = host_reader.read(&HostName::new("me").unwrap(), 1).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
-        assert_eq!(machine.system().cores, Some(1), "the rule for the load needs them");
+        assert_eq!(host_reader.system().cores, Some(1), "the rule for the load needs them");
     }
 
     #[cfg(target_os = "linux")]
@@ -387,14 +387,14 @@ mod tests {
     fn a_cpu_without_counters_is_named_as_unreadable() {
         use resources_core::contract::UnreadableCode;
 
-        let mut machine = Machine::new(&CollectSettings::default());
-        let is_named = |machine: &mut Machine| {
-            let measure = measure(machine);
-            machine.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
+        let mut host_reader = Machine::new(&CollectSettings::default());
+        let is_named = |host_reader: &mut Machine| {
+            let measure = measure(host_reader);
+            host_reader.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
         };
-        assert!(!is_named(&mut machine));
-        machine.reader = native::Native::with_cpu_file("/proc/no-such-file");
-        assert!(is_named(&mut machine));
+        assert!(!is_named(&mut host_reader));
+        host_reader.reader = native::Native::with_cpu_file("/proc/no-such-file");
+        assert!(is_named(&mut host_reader));
     }
 
     #[cfg(target_os = "linux")]

@@ -136,7 +136,7 @@ impl Identity {
 /// Takes samples at the ticks of its grid.
 #[derive(Debug)]
 pub(crate) struct Sampler {
-    machine: Machine,
+    host_reader: Machine,
     lists: Lists,
     identity: Identity,
     grid: Grid,
@@ -158,10 +158,10 @@ pub(crate) struct Sampler {
 
 impl Sampler {
     pub(crate) fn new(settings: &Settings, link: watch::Receiver<Link>) -> Self {
-        let machine = Machine::new(&settings.collect);
+        let host_reader = Machine::new(&settings.collect);
         Self {
-            lists: sources::lists(settings, &machine, &store(settings)),
-            machine,
+            lists: sources::lists(settings, &host_reader, &store(settings)),
+            host_reader,
             identity: Identity::new(settings),
             grid: Grid::new(settings.interval_ms, now_ms()),
             timer: Timer::default(),
@@ -204,15 +204,15 @@ impl Sampler {
     /// Takes a sample that reports `dropped` earlier samples; `None` if there is nothing to report.
     pub(crate) fn sample(&mut self, dropped: u64) -> Option<Sample> {
         self.host_name.check(&self.identity.host);
-        let Some(mut measure) = self.machine.read(&self.identity.host, now_ms()) else {
+        let Some(mut measure) = self.host_reader.read(&self.identity.host, now_ms()) else {
             tracing::debug!("no new figure of the CPU at this tick; no sample");
             return None;
         };
-        self.coverage = self.machine.coverage(&measure);
+        self.coverage = self.host_reader.coverage(&measure);
         let up_since_ms = self.link.borrow().up_since_ms();
         let wait_after = self.send_schedule.wait_after(self.sequence);
         if self.system_schedule.is_due(self.started.elapsed(), up_since_ms, wait_after) {
-            measure.system = Some(self.machine.system().clone());
+            measure.system = Some(self.host_reader.system().clone());
             measure.labels = self.identity.labels.clone();
         }
         let cpu_percentage = measure.cpu_percentage;
@@ -232,7 +232,7 @@ impl Sampler {
     pub(crate) fn last_sample(&mut self, dropped: u64) -> Option<Sample> {
         let cpu_percentage = self.cpu_percentage?;
         let (host, timestamp_ms) = (&self.identity.host, now_ms());
-        let measure = self.machine.read(host, timestamp_ms);
+        let measure = self.host_reader.read(host, timestamp_ms);
         let mut measure =
             measure.unwrap_or_else(|| Measure::new(host.clone(), timestamp_ms, cpu_percentage));
         // Rates over the short time since the last tick mean little.
@@ -397,20 +397,20 @@ pub fn measure_once(settings: &Settings) -> Option<Measure> {
 pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     let wait = Duration::from_millis(settings.interval_ms).min(Duration::from_secs(1));
     let identity = Identity::new(settings);
-    let mut machine = Machine::new(&settings.collect);
-    let mut lists = sources::lists(settings, &machine, &store(settings).read_only());
+    let mut host_reader = Machine::new(&settings.collect);
+    let mut lists = sources::lists(settings, &host_reader, &store(settings).read_only());
     lists.prepare(Instant::now());
     let mut measure = loop {
         std::thread::sleep(wait);
-        if let Some(measure) = machine.read(&identity.host, now_ms()) {
+        if let Some(measure) = host_reader.read(&identity.host, now_ms()) {
             break measure;
         }
     };
     identity.mark(&mut measure, 0);
-    measure.system = Some(machine.system().clone());
+    measure.system = Some(host_reader.system().clone());
     measure.labels = identity.labels;
     measure.remove_invalid();
-    let coverage = machine.coverage(&measure);
+    let coverage = host_reader.coverage(&measure);
     let mut whole = MeasureMessage::new(measure, coverage);
     send_schedule(settings).promise(&mut whole);
     lists.wait();

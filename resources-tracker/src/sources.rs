@@ -15,7 +15,7 @@ const NO_ROOT: &str = "/|";
 
 /// Creates the [`Lists`] with all sources of a tracker. Lists that are turned off are reported as
 /// ended.
-pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Lists {
+pub(crate) fn lists(settings: &Settings, host_reader: &Machine, store: &Store) -> Lists {
     let collect = &settings.collect;
     let root = if cfg!(windows) { Path::new(NO_ROOT) } else { collect.root() };
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
@@ -25,7 +25,7 @@ pub(crate) fn lists(settings: &Settings, machine: &Machine, store: &Store) -> Li
         let description = collector.describe();
         if collect.collectors.admits(description.kind) {
             collector.configure(collect);
-            let mut host = Host::new(root, machine.services.clone())
+            let mut host = Host::new(root, host_reader.services.clone())
                 .with_store(store.clone())
                 .with_inspector_in(collect.inspector_dir.as_deref());
             host.kills_in_containers = Arc::clone(&kills_in_containers);

@@ -105,8 +105,8 @@ mod tests {
     #[test]
     fn lxcfs_is_hidden_when_only_the_first_process_has_it() {
         assert_eq!(examined(proc(LXCFS).path(), true), (false, vec![UnreadableCode::LxcfsHidden]));
-        let outer_machine = "9 8 0:4 / /var/lib/lxcfs rw - fuse.lxcfs lxcfs rw\n";
-        assert_eq!(examined(proc(outer_machine).path(), true), (false, vec![]));
+        let outer_host = "9 8 0:4 / /var/lib/lxcfs rw - fuse.lxcfs lxcfs rw\n";
+        assert_eq!(examined(proc(outer_host).path(), true), (false, vec![]));
     }
 
     #[test]

@@ -6,7 +6,7 @@ const AMD: &str = "0000:03:00.0";
 const NVIDIA: &str = "0000:01:00.0";
 
 /// A host with one AMD card. Its attributes are space-separated and look like `name=text`.
-fn machine(attributes: &str) -> (tempfile::TempDir, Host) {
+fn fake_host(attributes: &str) -> (tempfile::TempDir, Host) {
     let (root, host) = Host::with_files(&[
         ("/sys/class/drm/card1/dev", ""),
         ("/sys/class/drm/card0/device/vendor", "0x8086"),
@@ -33,7 +33,7 @@ fn inspection() -> List {
 
 #[test]
 fn an_amd_card_is_named_by_its_address_and_has_its_values_in_our_units() {
-    let (_root, mut host) = machine(
+    let (_root, mut host) = fake_host(
         "gpu_busy_percent=37 mem_info_vram_used=1024 mem_info_vram_total=4096 mem_info_gtt_used=512 \
          hwmon/hwmon4/temp1_input=51500 hwmon/hwmon4/power1_average=42130000",
     );
@@ -44,7 +44,7 @@ fn an_amd_card_is_named_by_its_address_and_has_its_values_in_our_units() {
 
 #[test]
 fn unsupported_values_are_absent() {
-    let (_root, mut host) = machine("gpu_busy_percent= hwmon/hwmon4/power1_input=9000000");
+    let (_root, mut host) = fake_host("gpu_busy_percent= hwmon/hwmon4/power1_input=9000000");
     let values = Gpu::default().read(&mut host).unwrap().remove(0).values;
     assert_eq!(values, [None, None, None, None, None, Some(9.0)]);
     write(&host, "hwmon/hwmon4/power1_input=");
@@ -53,7 +53,7 @@ fn unsupported_values_are_absent() {
 
 #[test]
 fn a_card_is_neither_woken_nor_kept_awake_while_it_is_idle() {
-    let (_root, host) = machine("power/control=auto power/autosuspend_delay_ms=5000");
+    let (_root, host) = fake_host("power/control=auto power/autosuspend_delay_ms=5000");
     let (mut gpu, start) = (Gpu::default(), Instant::now());
     for (seconds, status, usage, shown) in [
         (0, "suspended", 50, None),
@@ -74,7 +74,7 @@ fn a_card_is_neither_woken_nor_kept_awake_while_it_is_idle() {
 #[test]
 fn an_idle_card_that_cannot_sleep_is_measured_each_time() {
     let (_root, mut host) =
-        machine("power/control=on power/runtime_status=active gpu_busy_percent=0");
+        fake_host("power/control=on power/runtime_status=active gpu_busy_percent=0");
     let mut gpu = Gpu::default();
     gpu.read(&mut host).unwrap();
     write(&host, "gpu_busy_percent=9");
@@ -83,7 +83,7 @@ fn an_idle_card_that_cannot_sleep_is_measured_each_time() {
 
 #[test]
 fn an_amd_card_that_fell_off_the_bus_has_failed() {
-    let (_root, mut host) = machine("gpu_busy_percent=100");
+    let (_root, mut host) = fake_host("gpu_busy_percent=100");
     std::fs::write(host.path(&format!("/sys/devices/{AMD}/config")), [0xff; 64]).unwrap();
     let item = Gpu::default().read(&mut host).unwrap().remove(0);
     assert_eq!((item.state, item.values[0]), (Some(ItemState::Failed), None));
@@ -91,7 +91,7 @@ fn an_amd_card_that_fell_off_the_bus_has_failed() {
 
 #[test]
 fn a_dead_or_failing_inspector_makes_only_the_nvidia_cards_unknown() {
-    let (_root, mut host) = machine("gpu_busy_percent=5");
+    let (_root, mut host) = fake_host("gpu_busy_percent=5");
     let check = |host: &mut Host, state, power| {
         let [amd, nvidia] = &Gpu::default().read(host).unwrap()[..] else {
             panic!("not two cards")

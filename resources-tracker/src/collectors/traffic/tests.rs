@@ -5,7 +5,7 @@ const MARCH: u64 = 1_772_323_200;
 
 /// A host with the given interfaces, each with extra files such as `device`. Interface number `n`,
 /// counting from 1, has received `n` bytes.
-fn machine(interfaces: &[(&str, &str)]) -> (tempfile::TempDir, Host) {
+fn fake_host(interfaces: &[(&str, &str)]) -> (tempfile::TempDir, Host) {
     let (root, host) = Host::with_files(&[("/proc/uptime", "60.25 99.00\n")]);
     for ((name, files), index) in interfaces.iter().zip(1..) {
         let usual = format!(
@@ -25,7 +25,7 @@ fn counted(traffic: &mut Traffic, host: &mut Host) -> String {
 
 #[test]
 fn each_byte_is_counted_on_one_card() {
-    let (_root, mut host) = machine(&[
+    let (_root, mut host) = fake_host(&[
         ("eth0", "device master/ifindex"),
         ("eth1", "device master/ifindex"),
         ("bond0", ""),
@@ -43,7 +43,7 @@ fn each_byte_is_counted_on_one_card() {
 
 #[test]
 fn a_machine_without_a_card_counts_on_its_default_route() {
-    let (_root, mut host) = machine(&[("lxcbr0", ""), ("eth0", "iflink=17"), ("venet0", "")]);
+    let (_root, mut host) = fake_host(&[("lxcbr0", ""), ("eth0", "iflink=17"), ("venet0", "")]);
     assert_eq!(Traffic::default().read(&mut host), Err(ReadError::Absent));
     host.write("/proc/net/ipv6_route", "0 00 0 00 0 f 1 0 2 lo\n0 00 0 00 0 4 1 0 3 venet0");
     assert_eq!(counted(&mut Traffic::default(), &mut host), "venet0");
@@ -57,7 +57,7 @@ fn a_machine_without_a_card_counts_on_its_default_route() {
 
 #[test]
 fn the_settings_select_the_interfaces() {
-    let (_root, mut host) = machine(&[("eth0", "device"), ("eth1", "device"), ("ppp0", "")]);
+    let (_root, mut host) = fake_host(&[("eth0", "device"), ("eth1", "device"), ("ppp0", "")]);
     let only = |name: &str| NameFilter::new(&[name.into()], &[]).unwrap();
     let mut traffic = Traffic { networks: only("eth1"), ..Traffic::default() };
     assert_eq!(counted(&mut traffic, &mut host), "eth1");
@@ -69,7 +69,7 @@ fn the_settings_select_the_interfaces() {
 
 #[test]
 fn the_count_is_written_once_an_hour_and_survives_a_reboot() {
-    let ((_root, mut host), mut traffic) = (machine(&[("eth0", "device")]), Traffic::default());
+    let ((_root, mut host), mut traffic) = (fake_host(&[("eth0", "device")]), Traffic::default());
     for (uptime, bytes, stored) in [(60, 10, 10), (3600, 20, 10), (3660, 30, 30)] {
         host.write("/proc/uptime", &format!("{uptime}.00 0.00"));
         host.write("/sys/class/net/eth0/statistics/rx_bytes", &bytes.to_string());
@@ -83,7 +83,7 @@ fn the_count_is_written_once_an_hour_and_survives_a_reboot() {
 
 #[test]
 fn a_stored_count_of_the_first_format_is_read() {
-    let (_root, mut host) = machine(&[("eth0", "device")]);
+    let (_root, mut host) = fake_host(&[("eth0", "device")]);
     host.write(
         "traffic.json",
         r#"{"month":{"start":1772323200,"since":1772323200,"gap":0,"bytes":[70,5]},"interrupted":null,
