@@ -6,6 +6,7 @@
 //! one entry of the contract needs several counters, an implausible counter is treated as
 //! unchanged. Percentages and rates are rounded to two decimals, which keeps messages small.
 
+mod backend;
 pub(crate) mod background;
 #[cfg(target_os = "linux")]
 mod block_device;
@@ -25,7 +26,6 @@ mod portable;
 #[cfg(target_os = "linux")]
 mod proc_file;
 mod process;
-mod reader;
 #[cfg(target_os = "linux")]
 mod sandbox;
 #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "temperatures come from sysinfo"))]
@@ -45,16 +45,16 @@ use resources_core::contract::{
     Coverage, CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Usage,
 };
 
+use self::backend::Backend;
 use self::load::Load;
 use self::process::Processes;
-use self::reader::Reader;
 use self::services::Services;
 use crate::filter::NameFilter;
 
+pub use self::backend::BackendKind;
 pub use self::collector_args::CollectorArgs;
 pub(crate) use self::collector_args::Direction;
 pub use self::process::ProcessSettings;
-pub use self::reader::ReaderKind;
 
 /// The maximum number of disks, of interfaces and of sensors in one measure. It keeps a message far
 /// below the size limit.
@@ -67,7 +67,7 @@ const CREDIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
 #[derive(Debug, Clone, Default)]
 pub struct CollectSettings {
     /// The backend that reads the built-in metrics.
-    pub reader: ReaderKind,
+    pub backend: BackendKind,
     /// Disks to report, by mount point.
     pub disks: NameFilter,
     /// Network interfaces to report.
@@ -138,7 +138,7 @@ const LONGEST_CPU_GAP: Duration = Duration::from_secs(3);
 /// in between repeat the last values. A measure lists processes only if they were read for it.
 #[derive(Debug)]
 pub struct Machine {
-    reader: Box<dyn Reader>,
+    backend: Box<dyn Backend>,
     /// When the CPU usage was last known.
     cpu_read: Instant,
     cpu_gap_logged: bool,
@@ -153,15 +153,15 @@ pub struct Machine {
 impl Machine {
     /// Reads the counters, so that the first [`read`](Self::read) covers the time since now.
     pub fn new(settings: &CollectSettings) -> Self {
-        let mut reader: Box<dyn Reader> = match settings.reader {
+        let mut backend: Box<dyn Backend> = match settings.backend {
             #[cfg(target_os = "linux")]
-            ReaderKind::Native => Box::new(native::Native::new(settings)),
-            ReaderKind::Sysinfo => portable::open(settings),
+            BackendKind::Native => Box::new(native::Native::new(settings)),
+            BackendKind::Sysinfo => portable::open(settings),
         };
         // The first reading of a counter is only a baseline.
-        drop(reader.cpu(Instant::now()));
+        drop(backend.cpu(Instant::now()));
         let mut host_reader = Self {
-            processes: Processes::new(settings.processes, || reader.processes()),
+            processes: Processes::new(settings.processes, || backend.processes()),
             cpu_read: Instant::now(),
             cpu_gap_logged: false,
             load: Load::default(),
@@ -172,12 +172,12 @@ impl Machine {
             },
             #[cfg(target_os = "linux")]
             sandbox: sandbox::Sandbox::new(settings.processes.is_some()),
-            system: system::read(reader.names(), settings.host_root.as_deref()),
-            reader,
+            system: system::read(backend.names(), settings.host_root.as_deref()),
+            backend,
         };
         let now = Instant::now();
-        drop(host_reader.reader.block_devices(now));
-        drop(host_reader.reader.networks(now));
+        drop(host_reader.backend.block_devices(now));
+        drop(host_reader.backend.networks(now));
         host_reader
     }
 
@@ -192,12 +192,12 @@ impl Machine {
     pub fn read_at(&mut self, host: &HostName, timestamp_ms: u64, now: Instant) -> Option<Measure> {
         let cpu = self.read_cpu(now)?;
         // Read the counters first, because reading disks and sensors may block for a moment.
-        let networks = self.reader.networks(now);
-        let block_devices = self.reader.block_devices(now);
-        let memory = self.reader.memory(now);
+        let networks = self.backend.networks(now);
+        let block_devices = self.backend.block_devices(now);
+        let memory = self.backend.memory(now);
         let memory_percentage = memory.main.map_or(0.0, |memory| memory.percentage());
         let processes = self.processes.read(&cpu, memory_percentage, now).to_vec();
-        self.load.refresh(self.reader.as_mut(), now);
+        self.load.refresh(self.backend.as_mut(), now);
         #[cfg(target_os = "linux")]
         self.sandbox.refresh(now);
         self.system.cores = u64::try_from(cpu.cores).ok().filter(|cores| *cores > 0);
@@ -205,10 +205,10 @@ impl Machine {
             load_average: self.load.average,
             memory: memory.main,
             swap: memory.swap,
-            disks: self.reader.disks(now).to_vec(),
+            disks: self.backend.disks(now).to_vec(),
             block_devices,
             networks,
-            temperatures: self.reader.temperatures(now),
+            temperatures: self.backend.temperatures(now),
             uptime_seconds: self.load.uptime_seconds(now),
             processes,
             failed_services: self.services.failed(),
@@ -223,29 +223,29 @@ impl Machine {
     pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
         use resources_core::contract::{Unreadable, UnreadableCode};
 
-        let cpu = (!self.reader.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
+        let cpu = (!self.backend.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
         let codes = [cpu, memory, self.services.lock().problem].into_iter().flatten();
         // Disks come last, because the number of entries is limited and there may be many disks.
         let unreadable = codes
             .map(Unreadable::from)
             .chain(self.sandbox.unreadable())
-            .chain(self.reader.unreadable());
+            .chain(self.backend.unreadable());
         Coverage::new(unreadable, self.sandbox.has_shared_load)
     }
 
     /// Reports which sources the backend could not read. The other causes exist only on Linux.
     #[cfg(not(target_os = "linux"))]
     pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
-        Coverage::new(self.reader.unreadable(), false)
+        Coverage::new(self.backend.unreadable(), false)
     }
 
     fn read_cpu(&mut self, now: Instant) -> Option<CpuUse> {
-        if let Some(cpu) = self.reader.cpu(now) {
+        if let Some(cpu) = self.backend.cpu(now) {
             self.cpu_read = now;
             return Some(cpu);
         }
-        if self.reader.is_cpu_counted() {
+        if self.backend.is_cpu_counted() {
             if now.saturating_duration_since(self.cpu_read) < LONGEST_CPU_GAP {
                 return None;
             }
@@ -255,7 +255,7 @@ impl Machine {
                 );
             }
         }
-        Some(self.reader.unknown_cpu())
+        Some(self.backend.unknown_cpu())
     }
 
     /// The description of this host, which rarely changes.
@@ -333,9 +333,9 @@ mod tests {
 
     #[test]
     fn every_reading_of_this_machine_is_a_valid_measure() {
-        for reader in [ReaderKind::default(), ReaderKind::Sysinfo] {
+        for backend in [BackendKind::default(), BackendKind::Sysinfo] {
             let mut host_reader = Machine::new(&CollectSettings {
-                reader,
+                backend,
                 processes: Some(ProcessSettings { above_percentage: 0.0, count: 5 }),
                 ..CollectSettings::default()
             });
@@ -360,7 +360,7 @@ mod tests {
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
         let mut host_reader = Machine::new(&CollectSettings::default());
-        host_reader.reader = native::Native::with_cpu_file(path);
+        host_reader.backend = native::Native::with_cpu_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
         assert!(host_reader.read_at(&host, 1, begun).is_none(), "it may be a short moment");
         let measure = host_reader.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
@@ -373,9 +373,9 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
         let mut host_reader = Machine::new(&CollectSettings::default());
-        host_reader.reader =
+        host_reader.backend =
             native::Native::with_cpu_file(file.path().to_str().unwrap().to_owned().leak());
-        host_reader.reader.cpu(Instant::now());
+        host_reader.backend.cpu(Instant::now());
         std::fs::write(file.path(), "cpu 1 0 0 1\ncpu0 1 0 0 1\n").unwrap();
         let measure = host_reader.read(&HostName::new("me").unwrap(), 1).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.memory.is_some());
@@ -393,7 +393,7 @@ mod tests {
             host_reader.coverage(&measure).unreadable.contains(&UnreadableCode::CpuMissing.into())
         };
         assert!(!is_named(&mut host_reader));
-        host_reader.reader = native::Native::with_cpu_file("/proc/no-such-file");
+        host_reader.backend = native::Native::with_cpu_file("/proc/no-such-file");
         assert!(is_named(&mut host_reader));
     }
 

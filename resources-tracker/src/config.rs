@@ -11,7 +11,7 @@ use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, list, parse_percentage, parse_size};
 
-use crate::collect::{CollectSettings, CollectorArgs, ProcessSettings, ReaderKind, services};
+use crate::collect::{BackendKind, CollectSettings, CollectorArgs, ProcessSettings, services};
 use crate::collectors::collector_descriptions;
 use crate::filter::NameFilter;
 use crate::outbox::OutboxSettings;
@@ -189,8 +189,8 @@ pub struct TrackerArgs {
     /// `sysinfo` [default: native on Linux, otherwise sysinfo]
     ///
     /// sysinfo reads fewer metrics at a higher cost. To select collectors, use --collectors-include.
-    #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = ReaderKind::parse)]
-    pub collector: Option<ReaderKind>,
+    #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = BackendKind::parse)]
+    pub collector: Option<BackendKind>,
 
     /// The flags of individual collectors.
     #[command(flatten)]
@@ -408,8 +408,8 @@ impl TrackerArgs {
                 root.display()
             )));
         }
-        let reader = self.collector.unwrap_or_default();
-        if reader == ReaderKind::Sysinfo && self.host_root.is_some() {
+        let backend = self.collector.unwrap_or_default();
+        if backend == BackendKind::Sysinfo && self.host_root.is_some() {
             return Err(Failure::settings(
                 "--host-root needs --collector native, on Linux: sysinfo would report the disks of \
                  the container",
@@ -422,7 +422,7 @@ impl TrackerArgs {
             .wanted_services(&collectors)
             .map_err(|error| Failure::settings(format!("--services-wanted: {error}")))?;
         Ok(CollectSettings {
-            reader,
+            backend,
             disks: filter("disks", mount_point, &self.disks_include, &self.disks_exclude)?,
             networks: filter("networks", interface, networks_include, networks_exclude)?,
             collectors,

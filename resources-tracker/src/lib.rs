@@ -39,7 +39,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::sampler::Sampler;
 
-pub use self::collect::{CollectSettings, CollectorArgs, Machine, ProcessSettings, ReaderKind};
+pub use self::collect::{BackendKind, CollectSettings, CollectorArgs, Machine, ProcessSettings};
 pub use self::collectors::{collector_descriptions, collector_outlines};
 pub use self::command_line::CommandLine;
 pub use self::config::{Settings, TrackerArgs};

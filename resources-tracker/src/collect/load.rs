@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::reader::Reader;
+use super::backend::Backend;
 use super::{due, round, usable};
 
 /// How often load and uptime are read. The kernel updates the load only every five seconds.
@@ -20,11 +20,11 @@ pub(super) struct Load {
 
 impl Load {
     /// Reads load and uptime, unless the last reading is less than [`PERIOD`] old.
-    pub(super) fn refresh(&mut self, reader: &mut dyn Reader, now: Instant) {
+    pub(super) fn refresh(&mut self, backend: &mut dyn Backend, now: Instant) {
         if due(self.read, now, PERIOD) {
             self.read = Some(now);
-            self.average = reader.load_average().and_then(checked);
-            self.uptime_seconds = reader.uptime_seconds();
+            self.average = backend.load_average().and_then(checked);
+            self.uptime_seconds = backend.uptime_seconds();
         }
     }
 
@@ -56,16 +56,16 @@ mod tests {
 
     #[test]
     fn this_machine_has_a_load_and_an_uptime_that_goes_on_between_readings() {
-        let mut reader = Machine::new(&CollectSettings::default()).reader;
+        let mut backend = Machine::new(&CollectSettings::default()).backend;
         let mut load = Load::default();
         let begun = Instant::now();
         assert_eq!(load.uptime_seconds(begun), None);
-        load.refresh(reader.as_mut(), begun);
+        load.refresh(backend.as_mut(), begun);
         assert!(load.average.is_some());
         let up = load.uptime_seconds(begun).unwrap();
         assert!(up > 0);
         let later = begun + Duration::from_secs(3);
-        load.refresh(reader.as_mut(), later);
+        load.refresh(backend.as_mut(), later);
         assert_eq!(load.read, Some(begun));
         assert_eq!(load.uptime_seconds(later), Some(up + 3));
     }

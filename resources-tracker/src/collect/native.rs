@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use resources_core::contract::{BlockDevice, Disk, Network, Temperature, Unreadable};
 
+use super::backend::{Backend, ProcessTable, SystemNames};
 use super::block_device::BlockDevices;
 use super::cpu::Cpu;
 use super::disk::Disks;
@@ -14,7 +15,6 @@ use super::memory::MemoryReader;
 use super::network::Networks;
 use super::proc_file::ProcFile;
 use super::process::Table;
-use super::reader::{Names, ProcessTable, Reader};
 use super::system::release_value;
 use super::temperature::Temperatures;
 use super::{CollectSettings, CpuUse, MemoryUse, portable};
@@ -48,12 +48,12 @@ impl Native {
 
     /// A backend that reads the CPU counters from `path`.
     #[cfg(test)]
-    pub(super) fn with_cpu_file(path: &'static str) -> Box<dyn Reader> {
+    pub(super) fn with_cpu_file(path: &'static str) -> Box<dyn Backend> {
         Box::new(Self { cpu: Cpu::from_file(path), ..Self::new(&CollectSettings::default()) })
     }
 }
 
-impl Reader for Native {
+impl Backend for Native {
     fn cpu(&mut self, _: Instant) -> Option<CpuUse> {
         self.cpu.read()
     }
@@ -103,12 +103,12 @@ impl Reader for Native {
 
     /// Calls sysinfo only for names that the usual files lack, such as the model of an Arm
     /// processor, because a single call keeps 64 KiB of its code resident.
-    fn names(&self) -> Names {
+    fn names(&self) -> SystemNames {
         let release = fs::read_to_string("/etc/os-release").unwrap_or_default();
         let os = release_value(&release, "NAME").zip(release_value(&release, "VERSION_ID"));
         let cpus = File::open("/proc/cpuinfo").ok().filter(|_| cfg!(target_arch = "x86_64"));
         let cpu_model = cpus.and_then(|file| model_name(BufReader::new(file)));
-        Names {
+        SystemNames {
             os: os.map(|(name, version)| format!("{name} {version}")).or_else(portable::os_name),
             kernel: rustix::system::uname().release().to_str().ok().map(str::to_owned),
             cpu_model: cpu_model.or_else(portable::cpu_model),

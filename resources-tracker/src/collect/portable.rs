@@ -19,8 +19,8 @@ use sysinfo::{
 
 use self::cpu::Cpu;
 use self::os::{Os, Ram};
+use super::backend::{Backend, ProcessTable, SystemNames};
 use super::network::{Counters, Rates};
-use super::reader::{Names, ProcessTable, Reader};
 use super::{
     CREDIBLE_CELSIUS, CollectSettings, CpuUse, MOST_LISTED, MemoryUse, ProcessUse, due, round,
     usable, usage,
@@ -50,7 +50,7 @@ struct Portable {
 
 /// Creates the sysinfo backend.
 #[inline(never)]
-pub(super) fn open(settings: &CollectSettings) -> Box<dyn Reader> {
+pub(super) fn open(settings: &CollectSettings) -> Box<dyn Backend> {
     let unreadable = |error: &sysinfo::Error| tracing::warn!(%error, "cannot read CPU and memory");
     Box::new(Portable {
         system: System::new().inspect_err(unreadable).ok(),
@@ -81,7 +81,7 @@ pub(super) fn cpu_model() -> Option<String> {
     system.cpus().first().map(|cpu| cpu.brand().to_owned())
 }
 
-impl Reader for Portable {
+impl Backend for Portable {
     fn cpu(&mut self, now: Instant) -> Option<CpuUse> {
         self.cpu.read(self.system.as_mut()?, now)
     }
@@ -164,8 +164,8 @@ impl Reader for Portable {
         Some(Box::new(table))
     }
 
-    fn names(&self) -> Names {
-        Names { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
+    fn names(&self) -> SystemNames {
+        SystemNames { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
     }
 
     /// sysinfo silently omits what it cannot read.

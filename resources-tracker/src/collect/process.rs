@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::{MAX_INTEGER, Process};
 
-use super::reader::ProcessTable;
+use super::backend::ProcessTable;
 use super::{CpuUse, ProcessUse, due, round, usable};
 
 #[cfg(target_os = "linux")]

@@ -5,7 +5,7 @@ use std::path::{Component, Path, PathBuf};
 
 use resources_core::contract;
 
-use super::reader::Names;
+use super::backend::SystemNames;
 
 /// The maximum length of each name, in characters, so that a damaged file cannot fill the message.
 const LONGEST_TEXT: usize = 200;
@@ -15,7 +15,7 @@ const MOST_LINKS: usize = 40;
 
 /// Builds the description without the number of cores, which each reading updates. With
 /// `host_root`, the name of the operating system is read below that directory.
-pub(super) fn read(names: Names, host_root: Option<&Path>) -> contract::System {
+pub(super) fn read(names: SystemNames, host_root: Option<&Path>) -> contract::System {
     let text = |text: String| {
         let text: String = text.trim().chars().take(LONGEST_TEXT).collect();
         (!text.is_empty()).then(|| text.into())
@@ -91,7 +91,10 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         std::fs::create_dir(root.path().join("etc")).unwrap();
         std::fs::write(root.path().join("etc/os-release"), "PRETTY_NAME=\"Host OS 7\"\n").unwrap();
-        assert_eq!(read(Names::default(), Some(root.path())).os.as_deref(), Some("Host OS 7"));
+        assert_eq!(
+            read(SystemNames::default(), Some(root.path())).os.as_deref(),
+            Some("Host OS 7")
+        );
     }
 
     #[cfg(unix)]
@@ -107,17 +110,20 @@ mod tests {
         symlink("/etc/static/os-release", at("etc/os-release")).unwrap();
         symlink("/store/etc", at("etc/static")).unwrap();
         symlink("../../../store/release", at("store/etc/os-release")).unwrap();
-        assert_eq!(read(Names::default(), Some(root.path())).os.as_deref(), Some("Linked OS 25"));
+        assert_eq!(
+            read(SystemNames::default(), Some(root.path())).os.as_deref(),
+            Some("Linked OS 25")
+        );
         // A link to itself does not cause an endless loop.
         std::fs::remove_file(at("etc/os-release")).unwrap();
         symlink("/etc/os-release", at("etc/os-release")).unwrap();
-        assert_eq!(read(Names::default(), Some(root.path())).os, None);
+        assert_eq!(read(SystemNames::default(), Some(root.path())).os, None);
     }
 
     #[test]
     fn blank_names_are_left_out_and_the_version_is_added() {
         let (os, kernel) = (Some(" ".to_owned()), Some("6.1\n".to_owned()));
-        let system = read(Names { os, kernel, cpu_model: None }, None);
+        let system = read(SystemNames { os, kernel, cpu_model: None }, None);
         assert_eq!((system.os, system.kernel), (None, Some("6.1".into())));
         assert_eq!(system.tracker_version.as_deref(), Some(env!("CARGO_PKG_VERSION")));
     }

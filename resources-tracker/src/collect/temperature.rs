@@ -30,7 +30,7 @@ const DISK_PERIOD: Duration = Duration::from_secs(600);
 pub(super) struct Temperatures {
     class: PathBuf,
     chips: Vec<ChipState>,
-    readers: Vec<Reader>,
+    readers: Vec<SensorThread>,
     listed: Option<Instant>,
     read: Option<Instant>,
 }
@@ -48,14 +48,14 @@ type ChipTemperatures = Vec<(PathBuf, Vec<Temperature>)>;
 
 /// A thread that reads chips.
 #[derive(Debug)]
-struct Reader {
+struct SensorThread {
     thread: Background<Vec<Arc<Chip>>, ChipTemperatures>,
     /// The chips in the last request.
     requested: Vec<Arc<Chip>>,
     /// The index in `requested` of the chip that is being read.
     position: Arc<AtomicUsize>,
     /// The directory of a chip that once hung. From then on the thread reads only that chip.
-    only: Option<PathBuf>,
+    dedicated_to: Option<PathBuf>,
 }
 
 impl Temperatures {
@@ -74,7 +74,7 @@ impl Temperatures {
     /// The chips that currently hang.
     pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
         let hanging = self.readers.iter().filter(|reader| reader.thread.hangs());
-        let dirs = hanging.filter_map(|reader| reader.only.as_deref());
+        let dirs = hanging.filter_map(|reader| reader.dedicated_to.as_deref());
         dirs.map(|dir| Unreadable::new(UnreadableCode::SensorHangs, dir.to_str()))
     }
 
@@ -99,9 +99,9 @@ impl Temperatures {
     fn receive(&mut self, until: Instant) {
         for reader in &mut self.readers {
             let Some((at, mut response)) = reader.thread.response(until) else { continue };
-            if let Some(only) = &reader.only {
+            if let Some(dedicated_to) = &reader.dedicated_to {
                 // Another thread has read the other chips in the meantime.
-                response.retain(|(dir, _)| dir == only);
+                response.retain(|(dir, _)| dir == dedicated_to);
             }
             for (dir, temperatures) in response {
                 if let Some(state) = self.chips.iter_mut().find(|one| one.chip.dir == dir) {
@@ -124,19 +124,19 @@ impl Temperatures {
         if self.chips.is_empty() {
             return;
         }
-        self.readers.iter_mut().for_each(Reader::keep_what_hangs);
-        if self.readers.iter().all(|reader| reader.only.is_some()) {
-            match Reader::start() {
+        self.readers.iter_mut().for_each(SensorThread::dedicate_if_hung);
+        if self.readers.iter().all(|reader| reader.dedicated_to.is_some()) {
+            match SensorThread::start() {
                 Ok(reader) => self.readers.push(reader),
                 Err(error) => tracing::debug!(%error, "cannot start a thread for sensors"),
             }
         }
-        let alone: Vec<PathBuf> =
-            self.readers.iter().filter_map(|reader| reader.only.clone()).collect();
+        let hung_chips: Vec<PathBuf> =
+            self.readers.iter().filter_map(|reader| reader.dedicated_to.clone()).collect();
         for reader in self.readers.iter_mut().filter(|reader| !reader.thread.is_busy()) {
-            let is_for_reader = |chip: &Chip| match &reader.only {
+            let is_for_reader = |chip: &Chip| match &reader.dedicated_to {
                 Some(dir) => chip.dir == *dir,
-                None => !alone.contains(&chip.dir),
+                None => !hung_chips.contains(&chip.dir),
             };
             let chips = self.chips.iter_mut().filter(|state| is_for_reader(&state.chip));
             let chips: Vec<_> = chips.filter_map(|state| state.request(now)).collect();
@@ -156,7 +156,7 @@ impl Temperatures {
         }
         // Drop the threads of chips that no longer exist. Each ends when its reading returns.
         let is_there = |dir: &PathBuf| self.chips.iter().any(|one| one.chip.dir == *dir);
-        self.readers.retain(|reader| reader.only.as_ref().is_none_or(is_there));
+        self.readers.retain(|reader| reader.dedicated_to.as_ref().is_none_or(is_there));
     }
 }
 
@@ -178,7 +178,7 @@ impl ChipState {
     }
 }
 
-impl Reader {
+impl SensorThread {
     fn start() -> std::io::Result<Self> {
         let position = Arc::new(AtomicUsize::new(0));
         let progress = Arc::clone(&position);
@@ -190,7 +190,7 @@ impl Reader {
             chips.iter().enumerate().map(read).collect()
         };
         let thread = Background::start("sensor-reader", read)?;
-        Ok(Self { thread, requested: Vec::new(), position, only: None })
+        Ok(Self { thread, requested: Vec::new(), position, dedicated_to: None })
     }
 
     fn request(&mut self, chips: Vec<Arc<Chip>>) {
@@ -201,8 +201,8 @@ impl Reader {
     }
 
     /// If a chip hangs, dedicates this thread to that chip.
-    fn keep_what_hangs(&mut self) {
-        if self.only.is_some() || !self.thread.hangs() {
+    fn dedicate_if_hung(&mut self) {
+        if self.dedicated_to.is_some() || !self.thread.hangs() {
             return;
         }
         if let Some(chip) = self.requested.get(self.position.load(Ordering::Relaxed)) {
@@ -211,7 +211,7 @@ impl Reader {
                 folder = %dir,
                 "the sensors in {dir} are not responding; samples omit them until they do"
             );
-            self.only = Some(chip.dir.clone());
+            self.dedicated_to = Some(chip.dir.clone());
         }
     }
 }

@@ -17,7 +17,7 @@ type Read = dyn Fn(&Path) -> io::Result<Option<Space>> + Send + Sync;
 
 /// Reads one disk.
 #[derive(Debug)]
-struct Reader {
+struct DiskReader {
     mount: DiskMount,
     /// The thread that reads a remote disk; `None` for a local disk.
     thread: Option<Background<(), io::Result<Option<Space>>>>,
@@ -30,7 +30,7 @@ struct Reader {
     error_logged: bool,
 }
 
-impl Reader {
+impl DiskReader {
     fn start(mount: DiskMount, read: &Arc<Read>) -> io::Result<Self> {
         let thread = match mount.kind {
             MountKind::Local => None,
@@ -125,7 +125,7 @@ fn advice(name: &str, error: &io::Error) -> String {
 /// Reads all disks.
 pub(super) struct DiskReaders {
     read: Arc<Read>,
-    readers: HashMap<PathBuf, Reader>,
+    readers: HashMap<PathBuf, DiskReader>,
     lack_of_threads_logged: bool,
 }
 
@@ -150,8 +150,10 @@ impl DiskReaders {
         for mount in mounts {
             let name = mount.name.clone();
             let reader = match before.remove(&mount.path) {
-                Some(reader) if is_same(&reader.mount, &mount) => Ok(Reader { mount, ..reader }),
-                _ => Reader::start(mount, &self.read),
+                Some(reader) if is_same(&reader.mount, &mount) => {
+                    Ok(DiskReader { mount, ..reader })
+                }
+                _ => DiskReader::start(mount, &self.read),
             };
             match reader {
                 Ok(reader) => drop(self.readers.insert(reader.mount.path.clone(), reader)),
@@ -173,7 +175,7 @@ impl DiskReaders {
     /// The disks whose last reading failed or hangs, sorted by mount point.
     pub(super) fn unreadable(&self) -> Vec<Unreadable> {
         let source =
-            |reader: &Reader| Some(Unreadable::new(reader.problem?, Some(&reader.mount.name)));
+            |reader: &DiskReader| Some(Unreadable::new(reader.problem?, Some(&reader.mount.name)));
         let mut sources: Vec<_> = self.readers.values().filter_map(source).collect();
         sources.sort_unstable_by(|a, b| a.name.cmp(&b.name));
         sources

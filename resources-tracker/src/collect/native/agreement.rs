@@ -20,7 +20,7 @@ const WINDOW: Duration = Duration::from_millis(300);
 const MIB: u64 = 1 << 20;
 
 /// The native backend and the sysinfo backend, in that order.
-type Both = [Box<dyn Reader>; 2];
+type Both = [Box<dyn Backend>; 2];
 
 fn both() -> Both {
     let settings = CollectSettings::default();
@@ -44,8 +44,8 @@ fn agree<T: std::fmt::Debug>(
     }
 }
 
-fn each<T>(readers: &mut Both, mut read: impl FnMut(&mut dyn Reader) -> T) -> [T; 2] {
-    readers.each_mut().map(|reader| read(reader.as_mut()))
+fn each<T>(backends: &mut Both, mut read: impl FnMut(&mut dyn Backend) -> T) -> [T; 2] {
+    backends.each_mut().map(|backend| read(backend.as_mut()))
 }
 
 /// Whether `theirs` is within this share of `ours`, which is not 0.
@@ -74,10 +74,10 @@ fn both_read_the_same_cpu() {
         return;
     }
     agree(
-        |readers| {
-            assert_eq!(each(readers, |reader| reader.cpu(Instant::now())), [None, None]);
+        |backends| {
+            assert_eq!(each(backends, |backend| backend.cpu(Instant::now())), [None, None]);
             work();
-            each(readers, |reader| reader.cpu(Instant::now()).unwrap_or_default())
+            each(backends, |backend| backend.cpu(Instant::now()).unwrap_or_default())
         },
         |ours, theirs| {
             is_near(ours.percentage, theirs.percentage, 0.1)
@@ -93,7 +93,7 @@ fn both_read_the_same_memory_and_swap() {
     let has_zfs = Path::new("/proc/spl/kstat/zfs").exists();
     let is_close = |ours: u64, theirs: u64| ours.abs_diff(theirs) < 4 * MIB;
     agree(
-        |readers| each(readers, |reader| reader.memory(Instant::now())),
+        |backends| each(backends, |backend| backend.memory(Instant::now())),
         |ours, theirs| {
             let swap = |memory: &MemoryUse| memory.swap.map(|it| (it.total_bytes, it.used_bytes));
             let is_swap_alike = match (swap(ours), swap(theirs)) {
@@ -113,7 +113,7 @@ fn both_read_the_same_memory_and_swap() {
 #[test]
 fn both_read_the_same_free_space() {
     agree(
-        |readers| each(readers, |reader| reader.disks(Instant::now()).to_vec()),
+        |backends| each(backends, |backend| backend.disks(Instant::now()).to_vec()),
         |ours, theirs| {
             let free = |disk: &Disk| disk.total_bytes - disk.used_bytes;
             let is_alike = |ours: &Disk| {
@@ -144,14 +144,14 @@ fn both_read_the_same_traffic() {
     }
     let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
     agree(
-        |readers| {
+        |backends| {
             let begun = Instant::now();
-            assert_eq!(each(readers, |reader| reader.networks(begun)), [[], []]);
+            assert_eq!(each(backends, |backend| backend.networks(begun)), [[], []]);
             for _ in 0..100 {
                 socket.send_to(&[0; 10_000], socket.local_addr().unwrap()).unwrap();
             }
-            each(readers, |reader| {
-                let networks = reader.networks(begun + Duration::from_secs(2));
+            each(backends, |backend| {
+                let networks = backend.networks(begun + Duration::from_secs(2));
                 let loopback = networks.into_iter().find(|network| &*network.interface == "lo");
                 loopback.map_or([0.0; 2], |it| {
                     [it.received_bytes_per_second, it.transmitted_bytes_per_second]
@@ -170,12 +170,12 @@ fn both_read_the_same_process() {
     let pid = u64::from(std::process::id());
     let listed = [Process { pid, name: "".into(), cpu_percentage: 0.0, memory_bytes: 0 }];
     agree(
-        |readers| {
-            each(readers, |reader| reader.cpu(Instant::now()));
-            let mut tables = each(readers, |reader| reader.processes().unwrap());
+        |backends| {
+            each(backends, |backend| backend.cpu(Instant::now()));
+            let mut tables = each(backends, |backend| backend.processes().unwrap());
             let mut read = || {
                 work();
-                let cpu = each(readers, |it| it.cpu(Instant::now()).unwrap_or(it.unknown_cpu()));
+                let cpu = each(backends, |it| it.cpu(Instant::now()).unwrap_or(it.unknown_cpu()));
                 [0, 1].map(|at| tables[at].read_listed(&listed, &cpu[at]).remove(0))
             };
             // The two tables took different times to read all processes, so discard the first
@@ -196,9 +196,10 @@ fn both_read_the_same_process() {
 #[test]
 fn both_read_the_same_load_uptime_and_names() {
     // sysinfo keeps single quotes, which some systems write around their name.
-    let names = |names: Names| Names { os: names.os.map(|os| os.replace('\'', "")), ..names };
+    let names =
+        |names: SystemNames| SystemNames { os: names.os.map(|os| os.replace('\'', "")), ..names };
     agree(
-        |readers| each(readers, |it| (it.load_average(), it.uptime_seconds(), names(it.names()))),
+        |backends| each(backends, |it| (it.load_average(), it.uptime_seconds(), names(it.names()))),
         |ours, theirs| ours == theirs && ours.0.is_some() && ours.1.is_some(),
     );
 }

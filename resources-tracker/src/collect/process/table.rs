@@ -13,7 +13,7 @@ use resources_core::contract::Process;
 use rustix::fs::{Mode, OFlags, openat};
 
 use super::children::{LastReading, keep_unseen};
-use crate::collect::reader::ProcessTable;
+use crate::collect::backend::ProcessTable;
 use crate::collect::{CpuUse, ProcessUse};
 
 /// How much of the file is read. It is enough for the first 24 fields, as a name has at most 64

@@ -10,7 +10,7 @@ use super::{CpuUse, MemoryUse, ProcessUse};
 
 /// Selects the backend that reads CPU, memory, disks, network, temperatures, load and processes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum ReaderKind {
+pub enum BackendKind {
     /// The tracker's own code, which reads `/proc` and `/sys`.
     #[cfg(target_os = "linux")]
     #[default]
@@ -20,7 +20,7 @@ pub enum ReaderKind {
     Sysinfo,
 }
 
-impl ReaderKind {
+impl BackendKind {
     /// Reads the value of `--collector`.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         match text.to_ascii_lowercase().as_str() {
@@ -35,14 +35,14 @@ impl ReaderKind {
 
 /// The names of the operating system, the kernel and the CPU, as far as they are known.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Names {
+pub(super) struct SystemNames {
     pub(super) os: Option<String>,
     pub(super) kernel: Option<String>,
     pub(super) cpu_model: Option<String>,
 }
 
 /// Reads the built-in metrics, which have their own fields in a measure.
-pub(super) trait Reader: Send {
+pub(super) trait Backend: Send {
     /// The CPU usage since the last call; `None` on the first call, and while there is no new
     /// value.
     fn cpu(&mut self, now: Instant) -> Option<CpuUse>;
@@ -74,7 +74,7 @@ pub(super) trait Reader: Send {
     /// Scans all processes once, as the baseline for their CPU usage, and returns the table.
     fn processes(&self) -> Option<Box<dyn ProcessTable>>;
 
-    fn names(&self) -> Names;
+    fn names(&self) -> SystemNames;
 
     /// The sensors and disks that are missing from the last readings, and why.
     fn unreadable(&self) -> Vec<Unreadable>;
@@ -93,9 +93,9 @@ pub(super) trait ProcessTable: Send {
 }
 
 // As a supertrait, `Debug` would link the formatting code of every part into the tracker.
-impl fmt::Debug for dyn Reader {
+impl fmt::Debug for dyn Backend {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Reader")
+        formatter.write_str("Backend")
     }
 }
 
