@@ -116,7 +116,7 @@ impl Textfiles {
         }
         let is_idle = self.is_watched && self.entries.is_empty() && self.error.is_none();
         self.has_changed
-            || self.entries.iter().any(|entry| entry.file.is_doubted())
+            || self.entries.iter().any(|entry| entry.file.is_unconfirmed())
             || (!is_idle && now_ms.abs_diff(self.read_ms) >= TICK_MS)
     }
 

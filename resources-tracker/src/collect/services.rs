@@ -8,13 +8,13 @@
 mod dbus;
 mod known;
 #[cfg(target_os = "linux")]
-mod suspects;
+mod recovery;
 #[cfg(target_os = "linux")]
 mod watch;
 
 use std::path::Path;
 
-pub(crate) use self::known::{Doubt, Services, Unit};
+pub(crate) use self::known::{Services, UnconfirmedRecovery, Unit};
 
 /// The name of the collector. If it is turned off, the tracker does not connect to D-Bus.
 pub(crate) const KIND: &str = "service";

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
 
-use crate::collect::services::{Doubt, KIND, Unit};
+use crate::collect::services::{KIND, UnconfirmedRecovery, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
 /// An upgrade takes systemd off the bus for a moment. After this time its units count as unknown.
@@ -84,7 +84,9 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     // End restart loops here, because no signal announces that a unit has run for long enough.
     let (units, now_ms) = (known.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
     for unit in &mut *units {
-        unit.doubt.take_if(|it| matches!(it, Doubt::Loop { until_ms } if now_ms >= *until_ms));
+        unit.unconfirmed.take_if(
+            |it| matches!(it, UnconfirmedRecovery::Loop { until_ms } if now_ms >= *until_ms),
+        );
     }
     Ok(units.iter().filter(|unit| unit.is_wanted || unit.has_problem()).map(item).collect())
 }
@@ -123,10 +125,10 @@ fn item(unit: &Unit) -> Item {
     use ItemState::{Failed, Ok, Unknown};
 
     let (state, text) = match (&*unit.active_state, &*unit.load_state) {
-        _ if unit.doubt == Some(Doubt::Rerun) => {
+        _ if unit.unconfirmed == Some(UnconfirmedRecovery::Rerun) => {
             (Failed, &*format!("{}, and has been started again", cause(unit)))
         }
-        _ if unit.doubt.is_some() => (Failed, &*cause(unit)),
+        _ if unit.unconfirmed.is_some() => (Failed, &*cause(unit)),
         _ if unit.is_running() => (Ok, &*unit.sub_state),
         ("failed", _) => (Failed, &*cause(unit)),
         _ if unit.awaits_restart() && unit.result == "success" => {
@@ -148,7 +150,7 @@ fn item(unit: &Unit) -> Item {
     let mut item = Item::new(&unit.name).with_state(state).with_text(text);
     item.since_ms = unit.since_ms;
     // A unit that systemd has given up on is worse than one that is still being restarted.
-    if unit.active_state == "failed" || unit.doubt == Some(Doubt::Rerun) {
+    if unit.active_state == "failed" || unit.unconfirmed == Some(UnconfirmedRecovery::Rerun) {
         item.severity = unit.has_looped.into();
     } else if unit.keeps_restarting() {
         item = item.with_problem(LOOPING, 0);
@@ -196,9 +198,10 @@ mod tests {
     fn a_running_unit_is_listed_as_looping_until_it_is_steady() {
         let (_root, host) = Host::with_files(&[]);
         let listed = [u64::MAX, 0].map(|until_ms| {
-            let (active_state, doubt) = ("active".into(), Some(Doubt::Loop { until_ms }));
+            let (active_state, unconfirmed) =
+                ("active".into(), Some(UnconfirmedRecovery::Loop { until_ms }));
             host.services.lock().units =
-                Some(vec![Unit { active_state, doubt, ..Unit::default() }]);
+                Some(vec![Unit { active_state, unconfirmed, ..Unit::default() }]);
             let item = items(&host, Instant::now()).unwrap().pop();
             (item.and_then(|item| item.problem), host.services.failed().len())
         });

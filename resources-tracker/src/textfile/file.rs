@@ -61,7 +61,7 @@ pub(super) struct File {
     shown: Found,
     /// A newer reading that may be a partial write, and since when the readings have looked like
     /// that.
-    doubted: Option<(Found, u64)>,
+    unconfirmed: Option<(Found, u64)>,
     /// The series from the run before the reported one, and their time. Rates need them.
     before: Option<(Reading, u64)>,
     last_change: Change,
@@ -73,7 +73,7 @@ impl File {
     pub(super) const fn new() -> Self {
         Self {
             shown: Found::Nothing,
-            doubted: None,
+            unconfirmed: None,
             before: None,
             last_change: Change::Closed,
             stamp: None,
@@ -128,18 +128,18 @@ impl File {
             (Found::Wrong { written_ms, .. }, _) => (false, *written_ms),
             (Found::Nothing, _) => (false, now_ms),
         };
-        let since_ms = self.doubted.take().map_or(since_ms, |(_, since_ms)| since_ms);
+        let since_ms = self.unconfirmed.take().map_or(since_ms, |(_, since_ms)| since_ms);
         if is_whole {
             self.show(found);
         } else {
-            self.doubted = Some((found, since_ms));
+            self.unconfirmed = Some((found, since_ms));
         }
     }
 
     /// Reports an unconfirmed reading once it has lasted for `grace_ms`. While a slow script has
     /// the file open, the previous reading stays until it is stale.
     pub(super) fn settle(&mut self, now_ms: u64, mut grace_ms: u64) {
-        let Some((found, mut since_ms)) = self.doubted.take() else { return };
+        let Some((found, mut since_ms)) = self.unconfirmed.take() else { return };
         if self.last_change == Change::Opened {
             match self.content(now_ms) {
                 Some(Ok(_)) => since_ms = now_ms,
@@ -151,7 +151,7 @@ impl File {
         if now_ms.abs_diff(since_ms) >= grace_ms {
             self.show(found);
         } else {
-            self.doubted = Some((found, since_ms));
+            self.unconfirmed = Some((found, since_ms));
         }
     }
 
@@ -174,12 +174,12 @@ impl File {
         }
     }
 
-    pub(super) const fn is_doubted(&self) -> bool {
-        self.doubted.is_some()
+    pub(super) const fn is_unconfirmed(&self) -> bool {
+        self.unconfirmed.is_some()
     }
 
     pub(super) const fn is_gone(&self) -> bool {
-        matches!((&self.shown, &self.doubted), (Found::Nothing, None))
+        matches!((&self.shown, &self.unconfirmed), (Found::Nothing, None))
     }
 
     /// The list to report, or the reason why it is unknown; `None` if there is nothing to report.

@@ -7,7 +7,7 @@ use resources_core::contract::{FailedService, UnreadableCode};
 
 /// Why a unit still counts as failed although systemd does not list it as failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Doubt {
+pub(crate) enum UnconfirmedRecovery {
     /// The unit failed, and its next start or run has not finished.
     Rerun,
     /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`
@@ -35,7 +35,7 @@ pub(crate) struct Unit {
     pub(crate) since_ms: Option<u64>,
     pub(crate) is_wanted: bool,
     /// If this is set, `result` and `exit` describe the unit's last failure.
-    pub(crate) doubt: Option<Doubt>,
+    pub(crate) unconfirmed: Option<UnconfirmedRecovery>,
     /// Whether the unit failed at the end of a restart loop.
     pub(crate) has_looped: bool,
 }
@@ -46,7 +46,7 @@ impl Unit {
     }
 
     pub(crate) fn has_problem(&self) -> bool {
-        self.active_state == "failed" || self.doubt.is_some()
+        self.active_state == "failed" || self.unconfirmed.is_some()
     }
 
     pub(crate) fn awaits_restart(&self) -> bool {
@@ -55,10 +55,10 @@ impl Unit {
 
     /// Whether the unit has crashed and systemd is still restarting it.
     pub(crate) fn keeps_restarting(&self) -> bool {
-        match self.doubt {
+        match self.unconfirmed {
             _ if self.active_state == "failed" => false,
-            Some(Doubt::Rerun) => false,
-            Some(Doubt::Loop { .. }) => true,
+            Some(UnconfirmedRecovery::Rerun) => false,
+            Some(UnconfirmedRecovery::Loop { .. }) => true,
             None => self.awaits_restart() && !self.is_running() && self.result != "success",
         }
     }

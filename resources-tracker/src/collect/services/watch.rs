@@ -10,7 +10,7 @@ use resources_core::service::now_ms;
 
 use super::dbus::{Argument, Call, Connection, Message};
 use super::known::{Known, Services, Unit};
-use super::suspects::Suspects;
+use super::recovery::Recoveries;
 
 const SYSTEMD: &str = "org.freedesktop.systemd1";
 const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
@@ -81,12 +81,12 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
-    let (mut watched, mut suspects, mut has_replied) = (Vec::new(), Suspects::default(), false);
+    let (mut watched, mut recoveries, mut has_replied) = (Vec::new(), Recoveries::default(), false);
     loop {
         // systemd sends signals only to subscribers. Subscribing twice returns an error, which is
         // ignored.
         drop(bus.call(&of_manager("Subscribe", &[]))?);
-        let units = match units(&mut bus, wanted, &mut watched, &mut suspects)? {
+        let units = match units(&mut bus, wanted, &mut watched, &mut recoveries)? {
             // systemd leaves the bus while it is upgraded, and a signal announces its return.
             Err(_) if has_replied => {
                 if let Some(services) = known.upgrade().map(Services) {
@@ -121,7 +121,7 @@ fn units(
     bus: &mut Connection,
     wanted: &[String],
     watched: &mut Vec<String>,
-    suspects: &mut Suspects,
+    recoveries: &mut Recoveries,
 ) -> io::Result<io::Result<Vec<Unit>>> {
     let by_names = |names: &[&str], bus: &mut Connection| match names {
         [] => Ok(Ok(Vec::new())),
@@ -132,7 +132,7 @@ fn units(
     loop {
         let replies = [
             by_names(&names, bus)?,
-            by_names(&suspects.names().collect::<Vec<_>>(), bus)?,
+            by_names(&recoveries.names().collect::<Vec<_>>(), bus)?,
             list(bus, "ListUnitsFiltered", &["failed", "auto-restart", "auto-restart-queued"])?,
         ];
         let replies = match replies.into_iter().collect::<io::Result<Vec<_>>>() {
@@ -142,11 +142,12 @@ fn units(
         // If a unit is wanted under an alias, systemd returns its main name.
         let wanted: Vec<String> = replies[0].iter().map(|(unit, _)| unit.name.clone()).collect();
         let (mut units, paths) = with_details(bus, replies.concat(), wanted.len())?;
-        suspects.follow(&mut units, now_ms());
+        recoveries.follow(&mut units, now_ms());
         // A failed unit needs no match rule, as the manager itself signals when it starts again.
         let needs_signals = |unit: &Unit| {
             wanted.contains(&unit.name)
-                || (unit.active_state != "failed" && suspects.names().any(|name| name == unit.name))
+                || (unit.active_state != "failed"
+                    && recoveries.names().any(|name| name == unit.name))
         };
         let needed = units.iter().zip(paths).filter(|(unit, _)| needs_signals(unit));
         if !watch_only(bus, needed.map(|(_, path)| path).collect(), watched)? {

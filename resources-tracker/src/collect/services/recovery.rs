@@ -5,7 +5,7 @@
 //! nightly job would recover each night, and a service with `Restart=` could crash forever without
 //! reaching the state `failed`.
 
-use super::known::{Doubt, Unit};
+use super::known::{UnconfirmedRecovery, Unit};
 
 /// The maximum number of tracked units, as each needs a D-Bus match rule. Further units are listed
 /// only while they are failed.
@@ -19,10 +19,10 @@ const BURST_MS: u64 = 60_000;
 const STEADY_MS: u64 = 10 * 60_000;
 
 #[derive(Debug, Default)]
-pub(super) struct Suspects(Vec<Suspect>);
+pub(super) struct Recoveries(Vec<Recovery>);
 
 #[derive(Debug, Default)]
-struct Suspect {
+struct Recovery {
     /// The unit as it was at its last failure or crash.
     failure: Unit,
     /// When the unit was first seen in another state after that failure.
@@ -34,9 +34,9 @@ struct Suspect {
     first_crash_ms: u64,
 }
 
-impl Suspects {
+impl Recoveries {
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().map(|suspect| &*suspect.failure.name)
+        self.0.iter().map(|recovery| &*recovery.failure.name)
     }
 
     /// Takes the current state of `units`, and marks the units whose recovery is unconfirmed.
@@ -45,16 +45,16 @@ impl Suspects {
         for unit in units {
             let known = before.extract_if(.., |it| it.failure.name == unit.name).next();
             let known = known.filter(|it| it.has_failed || now_ms < it.steady_ms());
-            let Some(suspect) = Suspect::after(known, unit, now_ms) else { continue };
+            let Some(recovery) = Recovery::after(known, unit, now_ms) else { continue };
             if self.0.len() < MOST {
-                suspect.mark(unit);
-                self.0.push(suspect);
+                recovery.mark(unit);
+                self.0.push(recovery);
             }
         }
     }
 }
 
-impl Suspect {
+impl Recovery {
     fn steady_ms(&self) -> u64 {
         self.restarted_ms.map_or(u64::MAX, |ms| ms + STEADY_MS)
     }
@@ -64,34 +64,34 @@ impl Suspect {
     fn after(known: Option<Self>, unit: &Unit, now_ms: u64) -> Option<Self> {
         let has_crashed = unit.awaits_restart() && unit.result != "success";
         let is_failed = unit.active_state == "failed" && !unit.awaits_restart();
-        let mut suspect = known.or_else(|| (has_crashed || is_failed).then(Self::default))?;
-        if has_crashed && (suspect.crashes == 0 || suspect.failure.since_ms != unit.since_ms) {
-            suspect.first_crash_ms =
-                if suspect.crashes == 0 { now_ms } else { suspect.first_crash_ms };
-            suspect.crashes = suspect.crashes.saturating_add(1);
+        let mut recovery = known.or_else(|| (has_crashed || is_failed).then(Self::default))?;
+        if has_crashed && (recovery.crashes == 0 || recovery.failure.since_ms != unit.since_ms) {
+            recovery.first_crash_ms =
+                if recovery.crashes == 0 { now_ms } else { recovery.first_crash_ms };
+            recovery.crashes = recovery.crashes.saturating_add(1);
         }
-        suspect.has_failed |= is_failed;
+        recovery.has_failed |= is_failed;
         if has_crashed || is_failed {
-            return Some(Self { failure: unit.clone(), restarted_ms: None, ..suspect });
+            return Some(Self { failure: unit.clone(), restarted_ms: None, ..recovery });
         }
-        suspect.restarted_ms.get_or_insert(now_ms);
+        recovery.restarted_ms.get_or_insert(now_ms);
         // A quick restart resets the result before we read it, so one success does not end a loop.
         let is_followed = if unit.is_running() || unit.awaits_restart() {
-            suspect.crashes > 0 && !suspect.has_failed
+            recovery.crashes > 0 && !recovery.has_failed
         } else {
             unit.active_state.ends_with("activating") || !unit.job.is_empty()
         };
-        is_followed.then_some(suspect)
+        is_followed.then_some(recovery)
     }
 
     fn mark(&self, unit: &mut Unit) {
         let lasted_ms = self.failure.since_ms.unwrap_or(0).saturating_sub(self.first_crash_ms);
         unit.has_looped = self.has_failed && self.crashes >= LOOP_CRASHES;
-        unit.doubt = match self.crashes {
+        unit.unconfirmed = match self.crashes {
             _ if unit.active_state == "failed" => return,
-            _ if self.has_failed => Some(Doubt::Rerun),
+            _ if self.has_failed => Some(UnconfirmedRecovery::Rerun),
             LOOP_CRASHES.. if lasted_ms >= BURST_MS => {
-                Some(Doubt::Loop { until_ms: self.steady_ms() })
+                Some(UnconfirmedRecovery::Loop { until_ms: self.steady_ms() })
             }
             _ => return,
         };
@@ -108,9 +108,9 @@ mod tests {
 
     /// The unit's mark after each step. A step is a time in seconds and the unit's state at that
     /// time.
-    fn doubts(steps: &[(u64, &str)]) -> Vec<Option<Doubt>> {
-        let mut suspects = Suspects::default();
-        let doubt = |&(second, state): &(u64, &str)| {
+    fn marks(steps: &[(u64, &str)]) -> Vec<Option<UnconfirmedRecovery>> {
+        let mut recoveries = Recoveries::default();
+        let unconfirmed = |&(second, state): &(u64, &str)| {
             let mut words = state.split(' ').map(str::to_owned);
             let [active_state, sub_state, result] =
                 [(); 3].map(|()| words.next().unwrap_or_default());
@@ -121,51 +121,49 @@ mod tests {
                 since_ms: Some(second * 1_000),
                 ..Unit::default()
             }];
-            suspects.follow(&mut units, second * 1_000);
-            units[0].doubt
+            recoveries.follow(&mut units, second * 1_000);
+            units[0].unconfirmed
         };
-        steps.iter().map(doubt).collect()
+        steps.iter().map(unconfirmed).collect()
     }
 
     const CRASH: &str = "activating auto-restart";
-    const CRASHED: Option<Doubt> = Some(Doubt::Loop { until_ms: u64::MAX });
+    const CRASHED: Option<UnconfirmedRecovery> =
+        Some(UnconfirmedRecovery::Loop { until_ms: u64::MAX });
 
     #[test]
     fn a_failed_job_is_doubted_until_its_next_run_has_succeeded() {
         let states =
             ["failed", "activating", CRASH, "failed", "activating", "inactive", "activating"];
-        let rerun = Some(Doubt::Rerun);
-        assert_eq!(
-            doubts(&states.map(|it| (0, it))),
-            [None, rerun, rerun, None, rerun, None, None]
-        );
+        let rerun = Some(UnconfirmedRecovery::Rerun);
+        assert_eq!(marks(&states.map(|it| (0, it))), [None, rerun, rerun, None, rerun, None, None]);
     }
 
     #[test]
     fn the_third_crash_is_a_loop_until_the_unit_has_run_for_ten_minutes_or_is_stopped() {
         let crashes =
             [(0, CRASH), (5, "active"), (40, CRASH), (40, CRASH), (80, CRASH), (85, "active")];
-        let running = Some(Doubt::Loop { until_ms: 685_000 });
-        assert_eq!(doubts(&crashes), [None, None, None, None, CRASHED, running]);
-        for (step, doubt) in [
+        let running = Some(UnconfirmedRecovery::Loop { until_ms: 685_000 });
+        assert_eq!(marks(&crashes), [None, None, None, None, CRASHED, running]);
+        for (step, unconfirmed) in [
             ((600, CRASH), CRASHED),
             ((700, CRASH), None),
             ((90, "inactive"), None),
             ((90, "activating auto-restart success"), running),
         ] {
-            assert_eq!(doubts(&[&crashes[..], &[step]].concat())[6], doubt, "{step:?}");
+            assert_eq!(marks(&[&crashes[..], &[step]].concat())[6], unconfirmed, "{step:?}");
         }
     }
 
     #[test]
     fn a_repaired_unit_that_runs_is_in_no_loop_any_more() {
         let steps = [(0, CRASH), (40, CRASH), (80, CRASH), (90, "failed"), (900, "active")];
-        assert_eq!(doubts(&steps)[4], None);
+        assert_eq!(marks(&steps)[4], None);
     }
 
     #[test]
     fn a_unit_that_runs_after_a_few_quick_crashes_is_in_no_loop() {
         let steps = [(0, CRASH), (5, CRASH), (10, CRASH), (15, "active")];
-        assert_eq!(doubts(&steps), [None; 4]);
+        assert_eq!(marks(&steps), [None; 4]);
     }
 }
