@@ -54,7 +54,7 @@ pub(crate) trait Source: Send {
 
     /// Whether an event has changed the source's lists. If so, the sampler calls
     /// [`read`](Self::read) directly for the current sample, so that reading must not block.
-    fn has_news(&self) -> bool {
+    fn has_update(&self) -> bool {
         false
     }
 

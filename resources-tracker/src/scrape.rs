@@ -26,7 +26,7 @@ pub(crate) const MOST: usize = 8;
 /// Creates one source for each exporter, so that a slow exporter delays no other, and one source
 /// for the list `exporter`.
 pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn Source>> {
-    let states = States { items: vec![None; exporters.len()], has_news: false };
+    let states = States { items: vec![None; exporters.len()], has_update: false };
     let states = Overview(Arc::new(Mutex::new(states)));
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     for (index, exporter) in exporters.iter().cloned().enumerate() {
@@ -105,7 +105,7 @@ impl Source for Scraper {
         let mut list = self.outline();
         let item = Some(self.scrape(&mut list));
         let mut states = self.states.lock();
-        states.has_news |= states.items[self.index] != item;
+        states.has_update |= states.items[self.index] != item;
         states.items[self.index] = item;
         vec![list]
     }
@@ -118,7 +118,7 @@ struct Overview(Arc<Mutex<States>>);
 struct States {
     /// Each exporter's status item; `None` before its first scrape.
     items: Vec<Option<Item>>,
-    has_news: bool,
+    has_update: bool,
 }
 
 impl Overview {
@@ -134,14 +134,14 @@ impl Source for Overview {
 
     fn read(&mut self) -> Vec<List> {
         let (mut list, mut states) = (own_list(), self.lock());
-        states.has_news = false;
+        states.has_update = false;
         list.items = states.items.iter().flatten().cloned().collect();
         // Wait for all exporters, because a list that lacks one would end its alert.
         if list.items.len() < states.items.len() { Vec::new() } else { vec![list] }
     }
 
-    fn has_news(&self) -> bool {
-        self.lock().has_news
+    fn has_update(&self) -> bool {
+        self.lock().has_update
     }
 }
 

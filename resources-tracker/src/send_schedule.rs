@@ -1,8 +1,8 @@
 //! Implements `--send-every`: decides which samples are published immediately, and which wait for a
 //! later one.
 
+mod changes;
 mod congestion;
-mod news;
 
 use std::time::Duration;
 
@@ -10,8 +10,8 @@ use resources_core::contract::MeasureMessage;
 use resources_core::service::parse_duration;
 use resources_core::text::clean;
 
+use self::changes::ChangeDetector;
 use self::congestion::Congestion;
-use self::news::News;
 
 /// The hub's services start reading one minute back in the stream, and must find every host there.
 const LONGEST_PERIOD: Duration = Duration::from_secs(60);
@@ -62,7 +62,7 @@ pub struct SendSchedule {
     /// The offset that is added to a sample's sequence number. An early message does not shift it,
     /// so the hosts of a fleet stay spread out.
     phase: u64,
-    news: News,
+    changes: ChangeDetector,
     /// `None` when the period is fixed.
     congestion: Option<Congestion>,
     has_new_period: bool,
@@ -80,8 +80,8 @@ impl SendSchedule {
             }
             SendEvery::Auto => (0, Some(Congestion::new(phase))),
         };
-        let (samples, news) = (samples_in(period_ms, interval_ms), News::default());
-        Self { interval_ms, samples, phase, news, congestion, has_new_period: false }
+        let (samples, changes) = (samples_in(period_ms, interval_ms), ChangeDetector::default());
+        Self { interval_ms, samples, phase, changes, congestion, has_new_period: false }
     }
 
     /// With `auto`, adapts the period to [`Outbox::confirm_delay`](crate::Outbox::confirm_delay).
@@ -117,7 +117,7 @@ impl SendSchedule {
         }
         let ends_period = self.wait_after(sample.measure.sequence.unwrap_or_default()).is_some();
         let is_due = std::mem::take(&mut self.has_new_period) || ends_period;
-        !self.news.take(sample, self.interval_ms, is_due)
+        !self.changes.observe(sample, self.interval_ms, is_due)
     }
 }
 

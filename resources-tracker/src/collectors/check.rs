@@ -135,7 +135,7 @@ impl Collector for Check {
 
     /// Polls the file with `stat`. The sampler is awake anyway, and that is cheaper than another
     /// inotify instance, of which each user has only a few.
-    fn has_news(&self, _: &Host) -> bool {
+    fn has_update(&self, _: &Host) -> bool {
         self.stamp_now() != self.stamp || self.again.is_some_and(|at| at <= Instant::now())
     }
 }
@@ -156,13 +156,13 @@ mod tests {
         let (root, mut host) = Host::with_files(&[]);
         let path = root.path().join(FILE);
         let mut check = Check { path: Some(path.clone()), ..Check::default() };
-        assert!(!check.has_news(&host));
+        assert!(!check.has_update(&host));
         let mut list = outline(10_000);
         list.items.push(Item::new("shop").with_state(ItemState::Ok).with_value(12.5));
         std::fs::write(&path, serde_json::to_vec(&list).unwrap()).unwrap();
-        assert!(check.has_news(&host));
+        assert!(check.has_update(&host));
         assert_eq!(check.read(&mut host), Ok(list.items.clone()));
-        assert!(!check.has_news(&host));
+        assert!(!check.has_update(&host));
 
         let age = || {
             let file = std::fs::File::options().write(true).open(&path).unwrap();

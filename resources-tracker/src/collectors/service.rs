@@ -65,15 +65,15 @@ impl Collector for Service {
         Ok(items)
     }
 
-    fn has_news(&self, host: &Host) -> bool {
+    fn has_update(&self, host: &Host) -> bool {
         let has_new_lines = self.has_failures && host.logs_written_ms(JOURNAL) != self.logs_ms;
-        has_new_lines || host.services.lock().has_news
+        has_new_lines || host.services.lock().has_update
     }
 }
 
 fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     let mut known = host.services.lock();
-    known.has_news = false;
+    known.has_update = false;
     if let Some(error) = &known.error {
         return Err(ReadError::Failed(error.clone()));
     }
@@ -222,10 +222,10 @@ mod tests {
         let (_root, mut host) = Host::with_files(&[]);
         assert_eq!(Service::default().read(&mut host), Err(ReadError::Absent));
         host.services.lock().units = Some(Vec::new());
-        host.services.lock().has_news = true;
-        assert!(Service::default().has_news(&host));
+        host.services.lock().has_update = true;
+        assert!(Service::default().has_update(&host));
         assert_eq!(Service::default().read(&mut host), Ok(Vec::new()));
-        assert!(!Service::default().has_news(&host));
+        assert!(!Service::default().has_update(&host));
         host.services.lock().error = Some("away".into());
         assert_eq!(Service::default().read(&mut host), Err(ReadError::Failed("away".into())));
     }
@@ -247,7 +247,7 @@ mod tests {
             Some("exited with status 3")
         );
         host.write("inspector/journal.logs", r#"{"a": ["disk full"]}"#);
-        assert!(service.has_news(&host));
+        assert!(service.has_update(&host));
         for (since_ms, lines) in [(1000, ""), (8990, "disk full")] {
             let mut list = resources_core::contract::List::new(JOURNAL, 600_000);
             list.items.push(Item::new("a"));

@@ -46,7 +46,7 @@ pub(crate) trait Collector: Send {
     }
 
     /// For collectors that are driven by events; see [`Source::has_update`].
-    fn has_news(&self, _: &Host) -> bool {
+    fn has_update(&self, _: &Host) -> bool {
         false
     }
 
@@ -180,8 +180,8 @@ impl Source for CollectorSource {
             && self.absent.is_none_or(|since| since.elapsed() >= ABSENT_PAUSE)
     }
 
-    fn has_news(&self) -> bool {
-        self.collector.has_news(&self.host)
+    fn has_update(&self) -> bool {
+        self.collector.has_update(&self.host)
     }
 
     fn stop(&mut self) {

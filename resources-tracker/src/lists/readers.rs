@@ -90,7 +90,7 @@ impl Readers {
         let mut stage = lock(&self.stages[index]);
         let progress;
         (*stage, progress) = match std::mem::replace(&mut *stage, Stage::Reading(now)) {
-            Stage::Idle(mut source) | Stage::Read(mut source, _) if source.has_news() => {
+            Stage::Idle(mut source) | Stage::Read(mut source, _) if source.has_update() => {
                 let lists = source.read();
                 (Stage::Idle(source), Progress::Read(lists))
             }

@@ -10,7 +10,7 @@ use super::*;
 struct Fake {
     every_ms: u64,
     lists: Arc<Mutex<Vec<List>>>,
-    has_news: Arc<AtomicBool>,
+    has_update: Arc<AtomicBool>,
 }
 
 impl Fake {
@@ -29,12 +29,12 @@ impl Source for Fake {
     }
 
     fn read(&mut self) -> Vec<List> {
-        self.has_news.store(false, Ordering::Relaxed);
+        self.has_update.store(false, Ordering::Relaxed);
         self.lists.lock().unwrap().clone()
     }
 
-    fn has_news(&self) -> bool {
-        self.has_news.load(Ordering::Relaxed)
+    fn has_update(&self) -> bool {
+        self.has_update.load(Ordering::Relaxed)
     }
 }
 
@@ -107,7 +107,7 @@ fn an_event_is_in_the_next_sample_and_stretches_no_period() {
     let mut tracker = Samples::new(&[&fake], 1_000);
     assert_eq!(tracker.with_lists(8), [0]);
     fake.set(vec![list("a", 10_000, ItemState::Failed)]);
-    fake.has_news.store(true, Ordering::Relaxed);
+    fake.has_update.store(true, Ordering::Relaxed);
     assert_eq!(tracker.with_lists(5), [0, 2]);
 }
 

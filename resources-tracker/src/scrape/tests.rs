@@ -105,10 +105,10 @@ fn the_list_of_exporters_waits_for_all_of_them_and_has_news_when_a_state_changes
     sources[0].read();
     assert!(sources[2].read().is_empty());
     sources[1].read();
-    assert!(sources[2].has_news());
+    assert!(sources[2].has_update());
     assert_eq!(sources[2].read()[0].items.len(), 2);
     sources[1].read();
-    assert!(!sources[2].has_news());
+    assert!(!sources[2].has_update());
 }
 
 #[test]

@@ -77,7 +77,7 @@ pub(crate) struct Known {
     /// Since when systemd has been off the bus, so that the bus replies with errors instead.
     pub(crate) away_since: Option<Instant>,
     /// Whether something changed that the collector has not read yet.
-    pub(crate) has_news: bool,
+    pub(crate) has_update: bool,
 }
 
 /// A handle to the shared state. The D-Bus thread ends at the first signal after the last handle is

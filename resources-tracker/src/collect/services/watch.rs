@@ -63,7 +63,7 @@ fn report(services: &Services, code: UnreadableCode, error: &io::Error) {
         let error =
             if is_closed { "the bus closed the connection".into() } else { error.to_string() };
         known.error = Some(format!("{} ({error}); {}", source.problem(), source.remedy()));
-        known.has_news = true;
+        known.has_update = true;
     }
 }
 
@@ -101,7 +101,7 @@ fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) ->
         let Some(services) = known.upgrade().map(Services) else { return Ok(()) };
         let mut known = services.lock();
         if known.units != units || known.problem.is_some() || known.away_since.is_some() {
-            *known = Known { units, has_news: true, ..Known::default() };
+            *known = Known { units, has_update: true, ..Known::default() };
         }
         drop(known);
         drop(services);

@@ -94,13 +94,13 @@ async fn the_list_follows_the_signals_of_systemd() {
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
     eventually("systemd is away", async || services.lock().away_since.is_some()).await;
     assert_eq!(services.failed(), both);
-    services.lock().has_news = false;
+    services.lock().has_update = false;
     failed.lock().unwrap().clear();
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
     eventually("none is listed", async || services.failed().is_empty()).await;
     let known = services.lock();
     let [wanted] = known.units.as_deref().unwrap() else { panic!("{known:?}") };
-    assert_eq!((&*wanted.active_state, known.has_news, known.problem), ("active", true, None));
+    assert_eq!((&*wanted.active_state, known.has_update, known.problem), ("active", true, None));
     assert_eq!(known.away_since, None);
 }
 

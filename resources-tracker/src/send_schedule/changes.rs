@@ -25,7 +25,7 @@ struct Limits {
     /// The raise threshold and the clear threshold.
     high: [f64; 2],
     /// A change of the highest value by this much since the last published sample is significant.
-    far: f64,
+    jump: f64,
     values: fn(&Measure, &mut dyn FnMut(f64)),
 }
 
@@ -34,15 +34,15 @@ struct Limits {
 const SWAP_COUNTS_FROM: f64 = 70.0;
 
 const LIMITS: [Limits; 7] = [
-    Limits { high: [90.0, 80.0], far: 25.0, values: |sample, each| each(sample.cpu_percentage) },
+    Limits { high: [90.0, 80.0], jump: 25.0, values: |sample, each| each(sample.cpu_percentage) },
     Limits {
         high: [90.0, 85.0],
-        far: 5.0,
+        jump: 5.0,
         values: |sample, each| sample.memory.iter().for_each(|it| each(it.percentage())),
     },
     Limits {
         high: [80.0, 70.0],
-        far: f64::INFINITY,
+        jump: f64::INFINITY,
         values: |sample, each| {
             let counts =
                 sample.memory.is_none_or(|it| rounded(it.percentage()) >= SWAP_COUNTS_FROM);
@@ -51,13 +51,13 @@ const LIMITS: [Limits; 7] = [
     },
     Limits {
         high: [90.0, 88.0],
-        far: 5.0,
+        jump: 5.0,
         values: |sample, each| sample.disks.iter().for_each(|it| each(it.percentage())),
     },
     // The load average per core.
     Limits {
         high: [2.0, 1.5],
-        far: f64::INFINITY,
+        jump: f64::INFINITY,
         values: |sample, each| {
             let cores = sample.cores_percentage.len() as f64;
             let load = sample.load_average.filter(|_| cores > 0.0);
@@ -66,19 +66,19 @@ const LIMITS: [Limits; 7] = [
     },
     Limits {
         high: [50.0, 30.0],
-        far: 25.0,
+        jump: 25.0,
         values: |sample, each| sample.cpu_modes_percentage.iter().for_each(|it| each(it.iowait)),
     },
     Limits {
         high: [90.0, 85.0],
-        far: 25.0,
+        jump: 25.0,
         values: |sample, each| sample.temperatures.iter().for_each(|it| each(it.celsius)),
     },
 ];
 
 /// Compares each sample of one host with the earlier ones.
 #[derive(Debug, Default)]
-pub(super) struct News {
+pub(super) struct ChangeDetector {
     values: [Values; LIMITS.len()],
     /// The last result of [`problems_of`].
     problems: u64,
@@ -119,10 +119,15 @@ struct Findings {
     begins_short_hold: bool,
 }
 
-impl News {
+impl ChangeDetector {
     /// Takes the next sample. Returns whether it is published now, either because it `is_due`
     /// anyway or because it has a significant change.
-    pub(super) fn take(&mut self, sample: &MeasureMessage, interval_ms: u64, is_due: bool) -> bool {
+    pub(super) fn observe(
+        &mut self,
+        sample: &MeasureMessage,
+        interval_ms: u64,
+        is_due: bool,
+    ) -> bool {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
         let has_clock_jumped = self.advance_clock(now_ms, interval_ms);
@@ -162,7 +167,7 @@ impl News {
         let problems = problems_of(sample);
         findings.begins_hold |= std::mem::replace(&mut self.problems, problems) != problems;
         for list in &sample.lists {
-            let (has_other_items, has_other_problems) = self.take_list(list);
+            let (has_other_items, has_other_problems) = self.observe_list(list);
             // While a check is failing, the hub compares the times of each location's results.
             let has_failing_check = &*list.kind == List::CHECKS
                 && list.items.iter().any(|item| item.state == Some(ItemState::Failed));
@@ -195,7 +200,7 @@ impl News {
             }
             findings.begins_hold |= high < was_high;
             findings.is_significant |=
-                high > 0 || (*highest - values.published).abs() >= limits.far;
+                high > 0 || (*highest - values.published).abs() >= limits.jump;
         }
         highest
     }
@@ -216,7 +221,7 @@ impl News {
 
     /// Records `list`. Returns whether its items, and whether its problems, differ from those in
     /// the last list of its kind.
-    fn take_list(&mut self, list: &List) -> (bool, bool) {
+    fn observe_list(&mut self, list: &List) -> (bool, bool) {
         let kind = hash(&list.kind);
         let before = self.lists.iter().position(|known| known.kind == kind);
         let before = before.map(|at| self.lists.swap_remove(at));
