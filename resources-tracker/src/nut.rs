@@ -22,10 +22,10 @@ pub(crate) struct Device {
 pub(crate) type ListResponse = Result<Vec<(String, String)>, String>;
 
 /// Queries all devices of the server at `address`, within `timeout`.
-pub(crate) fn query(address: SocketAddr, limit: Duration) -> io::Result<Vec<Device>> {
-    let end = Instant::now() + limit;
-    let stream = TcpStream::connect_timeout(&address, limit)?;
-    stream.set_write_timeout(Some(limit))?;
+pub(crate) fn query(address: SocketAddr, timeout: Duration) -> io::Result<Vec<Device>> {
+    let end = Instant::now() + timeout;
+    let stream = TcpStream::connect_timeout(&address, timeout)?;
+    stream.set_write_timeout(Some(timeout))?;
     converse(Timed { stream: &stream, end }, &stream)
 }
 

@@ -43,11 +43,11 @@ pub(crate) const OVERHEAD_BYTES: u64 = 250;
 
 /// How long a stopping tracker keeps publishing while the link is up. Together with the time to
 /// close the bus, this stays within `service::GRACE`.
-const FINISH_LIMIT: Duration = Duration::from_secs(6);
+const FINISH_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// How long a stopping tracker waits while the link is down, as it is unlikely to come back in
 /// time.
-const FINISH_LIMIT_WITHOUT_LINK: Duration = Duration::from_secs(2);
+const FINISH_TIMEOUT_WITHOUT_LINK: Duration = Duration::from_secs(2);
 
 /// How many samples an outbox holds and how fast it publishes them.
 #[derive(Debug, Clone)]
@@ -278,10 +278,10 @@ impl Outbox {
     /// down). Stores the rest on disk when there is a spool, and logs how many were not confirmed.
     pub async fn finish(mut self) -> OutboxCounts {
         let is_up = self.link.borrow().state.is_up();
-        let limit = if is_up { FINISH_LIMIT } else { FINISH_LIMIT_WITHOUT_LINK };
+        let timeout = if is_up { FINISH_TIMEOUT } else { FINISH_TIMEOUT_WITHOUT_LINK };
         self.pace = None;
         // Ignore the result, as only the number of remaining samples matters.
-        drop(tokio::time::timeout(limit, self.drained()).await);
+        drop(tokio::time::timeout(timeout, self.drained()).await);
         self.buffer.log_dropped();
         let on_disk = self.buffer.write_all();
         let counts = self.counts();

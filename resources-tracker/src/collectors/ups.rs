@@ -21,7 +21,7 @@ use crate::nut::{self, Device};
 
 const KIND: &str = "ups";
 const USUAL_PORT: u16 = 3493;
-const TIME_LIMIT: Duration = Duration::from_secs(3);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How often the list is sent while nothing in it changes, in milliseconds.
 const QUIET_PERIOD_MS: u64 = 30_000;
@@ -82,7 +82,7 @@ impl Collector for Ups {
     }
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
-        self.read_with(host, |address| nut::query(address, TIME_LIMIT))
+        self.read_with(host, |address| nut::query(address, QUERY_TIMEOUT))
     }
 
     fn annotate(&self, list: &mut List) {

@@ -17,7 +17,7 @@ use crate::spool::{Recovered, Spool};
 
 /// While the link is up, a sample is written to disk after waiting this long for its confirm. So a
 /// tracker whose confirms are prompt writes nothing.
-const UNCONFIRMED_LIMIT: Duration = Duration::from_secs(2);
+const SPOOL_AFTER: Duration = Duration::from_secs(2);
 
 /// A larger sample is removed from memory as soon as it is on disk. The capacity counts samples,
 /// not bytes, and an hour of samples with a thousand checks would exceed the service's memory
@@ -280,7 +280,7 @@ impl Buffer {
     /// Writes samples to disk that have waited too long for their confirm, or all samples while the
     /// link is down. Starts a sync if one is due.
     pub(super) fn write_due(&mut self, now: Instant, link_is_up: bool) {
-        self.write_while(now, |since| !link_is_up || since + UNCONFIRMED_LIMIT <= now);
+        self.write_while(now, |since| !link_is_up || since + SPOOL_AFTER <= now);
         if let (None, Some(spool)) = (&self.syncing, &mut self.spool)
             && spool.sync_at(now).is_some_and(|at| at <= now)
         {
@@ -329,7 +329,7 @@ impl Buffer {
     pub(super) fn wake_at(&self, now: Instant) -> Option<Instant> {
         let spool = self.spool.as_ref()?;
         let write_at = self.unwritten.first_key_value().map(|(_, &since)| {
-            let due = since + UNCONFIRMED_LIMIT;
+            let due = since + SPOOL_AFTER;
             spool.retry_at().map_or(due, |retry_at| retry_at.max(due))
         });
         let sync_at = if self.syncing.is_none() { spool.sync_at(now) } else { None };

@@ -154,7 +154,7 @@ async fn a_stop_waits_for_a_queue_no_longer_than_its_limit() {
     outbox.push(unroutable(1));
     let begun = Instant::now();
     assert_eq!(outbox.finish().await.held, 1);
-    assert!(begun.elapsed() <= FINISH_LIMIT + Duration::from_millis(10));
+    assert!(begun.elapsed() <= FINISH_TIMEOUT + Duration::from_millis(10));
 }
 
 #[tokio::test]

@@ -21,7 +21,7 @@ const COLUMNS: [(&str, &str, [f64; 2]); 2] =
     [("container", "memory_used", [90.0, 85.0]), ("gpu", "temperature", [90.0, 85.0])];
 
 /// Defines which values of one metric are significant.
-struct Limits {
+struct Thresholds {
     /// The raise threshold and the clear threshold.
     high: [f64; 2],
     /// A change of the highest value by this much since the last published sample is significant.
@@ -33,14 +33,18 @@ struct Limits {
 /// pages stay in swap after a shortage is over.
 const SWAP_COUNTS_FROM: f64 = 70.0;
 
-const LIMITS: [Limits; 7] = [
-    Limits { high: [90.0, 80.0], jump: 25.0, values: |sample, each| each(sample.cpu_percentage) },
-    Limits {
+const THRESHOLDS: [Thresholds; 7] = [
+    Thresholds {
+        high: [90.0, 80.0],
+        jump: 25.0,
+        values: |sample, each| each(sample.cpu_percentage),
+    },
+    Thresholds {
         high: [90.0, 85.0],
         jump: 5.0,
         values: |sample, each| sample.memory.iter().for_each(|it| each(it.percentage())),
     },
-    Limits {
+    Thresholds {
         high: [80.0, 70.0],
         jump: f64::INFINITY,
         values: |sample, each| {
@@ -49,13 +53,13 @@ const LIMITS: [Limits; 7] = [
             sample.swap.iter().filter(|_| counts).for_each(|it| each(it.percentage()));
         },
     },
-    Limits {
+    Thresholds {
         high: [90.0, 88.0],
         jump: 5.0,
         values: |sample, each| sample.disks.iter().for_each(|it| each(it.percentage())),
     },
     // The load average per core.
-    Limits {
+    Thresholds {
         high: [2.0, 1.5],
         jump: f64::INFINITY,
         values: |sample, each| {
@@ -64,12 +68,12 @@ const LIMITS: [Limits; 7] = [
             load.iter().for_each(|load| each(load[0] / cores));
         },
     },
-    Limits {
+    Thresholds {
         high: [50.0, 30.0],
         jump: 25.0,
         values: |sample, each| sample.cpu_modes_percentage.iter().for_each(|it| each(it.iowait)),
     },
-    Limits {
+    Thresholds {
         high: [90.0, 85.0],
         jump: 25.0,
         values: |sample, each| sample.temperatures.iter().for_each(|it| each(it.celsius)),
@@ -79,7 +83,7 @@ const LIMITS: [Limits; 7] = [
 /// Compares each sample of one host with the earlier ones.
 #[derive(Debug, Default)]
 pub(super) struct ChangeDetector {
-    values: [Values; LIMITS.len()],
+    values: [Values; THRESHOLDS.len()],
     /// The last result of [`problems_of`].
     problems: u64,
     lists: Vec<KnownList>,
@@ -184,14 +188,16 @@ impl ChangeDetector {
         &mut self,
         measure: &Measure,
         findings: &mut Findings,
-    ) -> [f64; LIMITS.len()] {
+    ) -> [f64; THRESHOLDS.len()] {
         let now_ms = measure.timestamp_ms;
-        let mut highest = [0.0_f64; LIMITS.len()];
-        for ((limits, values), highest) in LIMITS.iter().zip(&mut self.values).zip(&mut highest) {
-            let limit = limits.high[usize::from(now_ms < values.alert_until_ms)];
+        let mut highest = [0.0_f64; THRESHOLDS.len()];
+        for ((thresholds, values), highest) in
+            THRESHOLDS.iter().zip(&mut self.values).zip(&mut highest)
+        {
+            let threshold = thresholds.high[usize::from(now_ms < values.alert_until_ms)];
             let mut high = 0;
-            (limits.values)(measure, &mut |value| {
-                high += usize::from(rounded(value) >= limit || value >= limit);
+            (thresholds.values)(measure, &mut |value| {
+                high += usize::from(rounded(value) >= threshold || value >= threshold);
                 *highest = highest.max(value);
             });
             let was_high = std::mem::replace(&mut values.high, high);
@@ -200,7 +206,7 @@ impl ChangeDetector {
             }
             findings.begins_hold |= high < was_high;
             findings.is_significant |=
-                high > 0 || (*highest - values.published).abs() >= limits.jump;
+                high > 0 || (*highest - values.published).abs() >= thresholds.jump;
         }
         highest
     }
@@ -247,10 +253,12 @@ impl ChangeDetector {
 
 /// How many values of `list` have reached a threshold in [`COLUMNS`].
 fn high_values(list: &List, was_high: bool) -> usize {
-    let Some((_, name, limits)) = COLUMNS.iter().find(|it| *it.0 == *list.kind) else { return 0 };
+    let Some((_, name, thresholds)) = COLUMNS.iter().find(|it| *it.0 == *list.kind) else {
+        return 0;
+    };
     let Some(at) = list.columns.iter().position(|column| *column.name == **name) else { return 0 };
     let values = list.items.iter().filter_map(|item| *item.values.get(at)?);
-    values.filter(|value| *value >= limits[usize::from(was_high)]).count()
+    values.filter(|value| *value >= thresholds[usize::from(was_high)]).count()
 }
 
 /// A hash of the failed services and the unreadable sources; 0 if there are none.
