@@ -326,7 +326,9 @@ impl Outbox {
         let has_backlog = || self.buffer.next(Priority::Backlog, now).is_some();
         let publish_at = match (self.pause, &self.pace) {
             (Some(until), _) => Some(until),
-            (None, Some(pace)) if self.has_room_for_backlog() && has_backlog() => pace.next_at(),
+            (None, Some(pace)) if self.has_capacity_for_backlog() && has_backlog() => {
+                pace.next_at()
+            }
             _ => None,
         };
         let release_at = self.buffer.deferred_since().map(|since| since + self.longest_wait);
@@ -362,7 +364,7 @@ impl Outbox {
             return;
         }
         while self.in_flight.len() < self.window && self.publish_next(Priority::Live, now) {}
-        while self.has_room_for_backlog()
+        while self.has_capacity_for_backlog()
             && self.pace.as_ref().is_none_or(|pace| pace.allows(now))
             && self.publish_next(Priority::Backlog, now)
         {}
@@ -370,7 +372,7 @@ impl Outbox {
 
     /// Whether another backlog message may be published. Half of the window is kept for live
     /// samples.
-    fn has_room_for_backlog(&self) -> bool {
+    fn has_capacity_for_backlog(&self) -> bool {
         self.up_since_ms.is_some()
             && self.in_flight.len() < self.window
             && (self.pace.is_none() || self.backlog_in_flight < self.window / 2)

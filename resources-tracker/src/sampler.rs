@@ -324,7 +324,7 @@ fn encode_within_limit(
     };
     loop {
         let message = to_message(&whole)?;
-        if has_room(&message, &whole.measure) {
+        if fits_with_analysis(&message, &whole.measure) {
             return Some(message);
         }
         if drop_log_lines(&mut whole.lists) {
@@ -372,7 +372,7 @@ const LEVEL_BYTES: usize = 256;
 
 /// Whether the analysis of `measure` will also fit into a message. It repeats each disk's name
 /// twice.
-fn has_room(encoded: &Message, measure: &Measure) -> bool {
+fn fits_with_analysis(encoded: &Message, measure: &Measure) -> bool {
     let bytes = encoded.body.len();
     let level_bytes = LEVEL_BYTES * (measure.disks.len() + 3);
     // The names are part of the message, so its size is an upper bound that settles most cases.

@@ -160,7 +160,7 @@ impl Spool {
             self.bytes += segment.bytes;
             stored.extend(segment.samples);
         }
-        self.make_room(0);
+        self.evict_to_fit(0);
         let gone = self.take_dropped_segments();
         let (dropped, samples) =
             stored.into_iter().partition(|sample| gone.contains(&sample.location.segment));
@@ -176,7 +176,7 @@ impl Spool {
         let record = segment::encode(sample)?;
         let bytes = record.len() as u64;
         self.close_full(bytes);
-        self.make_room(bytes + segment::MAGIC.len() as u64);
+        self.evict_to_fit(bytes + segment::MAGIC.len() as u64);
         match self.write(&record) {
             Ok(location) => {
                 self.unsynced.open = true;
@@ -205,7 +205,7 @@ impl Spool {
         }
     }
 
-    fn make_room(&mut self, more: u64) {
+    fn evict_to_fit(&mut self, more: u64) {
         while self.bytes + more > self.limit_bytes {
             let Some((&oldest, _)) = self.segments.first_key_value() else { return };
             self.remove(oldest);

@@ -221,10 +221,10 @@ impl Textfiles {
         if self.taken.iter().any(|taken| **taken == *kind) {
             return Err(format!("the tracker has a list `{kind}` of its own; rename the file"));
         }
-        let room = List::MOST.saturating_sub(self.taken.len());
+        let capacity = List::MOST.saturating_sub(self.taken.len());
         let kinds = || self.entries.iter().filter_map(|entry| entry.kind.as_deref());
-        if kinds().count() >= room && !kinds().any(|other| other == kind) {
-            return Err(format!("this host can report {room} files at most; merge some"));
+        if kinds().count() >= capacity && !kinds().any(|other| other == kind) {
+            return Err(format!("this host can report {capacity} files at most; merge some"));
         }
         let has_kind = |other: &str| kind_and_format(other).is_ok_and(|(it, _)| it == kind);
         Ok((kind, format, names.iter().find(|other| *other != name && has_kind(other))))

@@ -178,13 +178,13 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
     let disks = host.names(&format!("{SYSFS_DIR}/{uuid}/devices")).unwrap_or_default();
     let missing = devices.missing.as_deref().unwrap_or_default();
     // The size of a missing device is unknown.
-    let room = Room::read(host, uuid, &disks).filter(|_| missing.is_empty());
+    let space = MetadataSpace::read(host, uuid, &disks).filter(|_| missing.is_empty());
     let mut parts = Vec::new();
     if !missing.is_empty() {
         let (missing, disks) = (missing.join(" and "), disks.join(", "));
         parts.push(format!("device {missing} is missing beside {disks}; run `btrfs replace`"));
     }
-    if let Some(Room { metadata, .. }) = room.as_ref().filter(|room| room.is_full) {
+    if let Some(MetadataSpace { metadata, .. }) = space.as_ref().filter(|space| space.is_full) {
         parts.push(format!(
             "metadata is {metadata:.0} % full and cannot grow; run `btrfs balance start -dusage=50`"
         ));
@@ -201,8 +201,8 @@ fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
         .with_state(state)
         .with_value(devices.missing.as_ref().map(|missing| missing.len() as f64))
         .with_value(devices.errors.map(|count| count as f64))
-        .with_value(room.as_ref().map(|room| room.metadata))
-        .with_value(room.map(|room| room.unallocated))
+        .with_value(space.as_ref().map(|space| space.metadata))
+        .with_value(space.map(|space| space.unallocated))
         .with_fact("devices", &disks.join(" "))
         .with_fact("uuid", uuid);
     let item = match missing.len() as u32 {
@@ -229,14 +229,14 @@ fn errors_item(name: &str, faulty: &[String], base: u64, count: u64) -> Item {
 
 /// The space that is left for metadata. Writes fail when metadata is full and no space is left to
 /// allocate, regardless of what `df` shows.
-struct Room {
+struct MetadataSpace {
     /// The usage of metadata, in percent of the space that it can still grow to.
     metadata: f64,
     unallocated: f64,
     is_full: bool,
 }
 
-impl Room {
+impl MetadataSpace {
     /// Returns `None` if the sizes cannot be read, and for mixed block groups, where `df` is
     /// accurate.
     fn read(host: &Host, uuid: &str, disks: &[String]) -> Option<Self> {

@@ -82,7 +82,7 @@ impl Kinds {
         let others = || self.known.iter().filter(|kind| kind.source != source);
         let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
         // One slot stays free for the list `invalid`.
-        let room = (List::MOST - 1).saturating_sub(others().count());
+        let capacity = (List::MOST - 1).saturating_sub(others().count());
         let mut mistake = None;
         for list in std::mem::take(lists) {
             let kind = &*list.kind;
@@ -91,7 +91,7 @@ impl Kinds {
                 Ok(()) if is_taken(kind) || has_kind(lists, kind) => {
                     format!("two lists have the kind `{kind}`; give one of them another kind")
                 }
-                Ok(()) if lists.len() >= room => {
+                Ok(()) if lists.len() >= capacity => {
                     format!("the list `{kind}` is left out: a host has at most 47 kinds; join some")
                 }
                 Ok(()) => {

@@ -91,7 +91,7 @@ impl Buffer {
     pub(super) fn push(&mut self, sample: Sample, now: Instant) {
         let reported_drops = sample.dropped;
         self.unreported_drops = self.unreported_drops.saturating_sub(reported_drops);
-        self.make_room(now);
+        self.evict_if_full(now);
         // Deferred samples may take only half of the capacity, as samples in flight need the rest.
         let waits = sample.can_wait && self.hosts.deferred() < self.queue.capacity() / 2;
         let id = self.queue.next_id();
@@ -140,7 +140,7 @@ impl Buffer {
         self.release_while(|_| true);
     }
 
-    fn make_room(&mut self, now: Instant) {
+    fn evict_if_full(&mut self, now: Instant) {
         let Some(id) = self.queue.overflow() else { return };
         let on_disk = self.queue.get(id).is_some_and(|entry| entry.location.is_some());
         // Writing it may drop an older segment, but never this sample.

@@ -183,12 +183,12 @@ fn files_that_can_have_no_list_are_named_with_a_remedy() {
 fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
     let mut dir = Fixture::new();
     // The kinds `service`, `textfile` and `invalid` take three slots.
-    let room = List::MOST - 3;
-    (0..room).for_each(|n| dir.write(&format!("b{n}.txt"), "a 1\n"));
+    let capacity = List::MOST - 3;
+    (0..capacity).for_each(|n| dir.write(&format!("b{n}.txt"), "a 1\n"));
     dir.after(0);
     dir.write("a.txt", "a 1\n");
     let lists = dir.after(5);
-    assert_eq!(lists.len(), room + 1);
+    assert_eq!(lists.len(), capacity + 1);
     assert_has(&lists, "a.txt warning (this host can report 45 files at most");
     fs::remove_file(dir.path("b0.txt")).unwrap();
     dir.after(1);

@@ -124,8 +124,10 @@ impl Pools {
             // A dataset with a quota has less free space than the pool. Among the other datasets,
             // the one that uses the most is the fullest, so it represents the pool.
             (None, _) => {
-                let Some(most) = members.iter().map(|at| free(&disks[*at])).max() else { return };
-                let sharing = members.iter().filter(|at| shares(&disks[**at], most));
+                let Some(max_free) = members.iter().map(|at| free(&disks[*at])).max() else {
+                    return;
+                };
+                let sharing = members.iter().filter(|at| shares_pool_space(&disks[**at], max_free));
                 let Some(at) = sharing.max_by_key(|at| disks[**at].used_bytes) else { return };
                 *at
             }
@@ -133,11 +135,14 @@ impl Pools {
         if disks[leader].percentage() < FULL {
             return;
         }
-        let room = free(&disks[leader]);
+        let pool_free = free(&disks[leader]);
         for at in members.into_iter().rev().filter(|at| *at != leader) {
             let name = &*disks[at].mount_point;
             let is_wanted = name == "/" || filter.includes(name);
-            if !is_wanted && disks[at].percentage() >= FAR_FROM_FULL && shares(&disks[at], room) {
+            if !is_wanted
+                && disks[at].percentage() >= FAR_FROM_FULL
+                && shares_pool_space(&disks[at], pool_free)
+            {
                 disks.remove(at);
             }
         }
@@ -161,8 +166,8 @@ const fn free(disk: &Disk) -> u64 {
 
 /// Whether `dataset` is limited by `pool_free`, the free space of its pool, rather than by a quota.
 /// The two values are read at different moments, so they may differ slightly.
-const fn shares(dataset: &Disk, room: u64) -> bool {
-    free(dataset) + dataset.total_bytes / 100 >= room
+const fn shares_pool_space(dataset: &Disk, pool_free: u64) -> bool {
+    free(dataset) + dataset.total_bytes / 100 >= pool_free
 }
 
 #[cfg(test)]
