@@ -67,7 +67,7 @@ impl<'a> Parser<'a> {
     /// Parses the next line. An error has the line's number, but never its text.
     pub(crate) fn line(&mut self, text: &str) -> Result<(), String> {
         self.lines += 1;
-        self.take(text).map_err(|mistake| format!("line {} {mistake}", self.lines))
+        self.take(text).map_err(|error| format!("line {} {error}", self.lines))
     }
 
     pub(crate) fn finish(self) -> Reading {

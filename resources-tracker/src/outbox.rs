@@ -119,7 +119,7 @@ struct Outcome {
 
 /// Why a reachable broker does not accept measures. The start and the end of a problem are logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Refusal {
+enum PublishProblem {
     Unroutable,
     NotAccepted,
     /// The credentials have no permission for the measures' routing key, so each attempt breaks the
@@ -175,9 +175,9 @@ pub struct Outbox {
     pace: Option<Pace>,
     backoff: Backoff,
     confirm_delay: Option<Duration>,
-    refusal: Option<Refusal>,
+    problem: Option<PublishProblem>,
     /// Reports a refused routing key in the health file, until a sample is confirmed.
-    problem: Option<PartHealth>,
+    health: Option<PartHealth>,
     /// Nothing is published before this moment.
     pause: Option<Instant>,
     metrics: OutboxMetrics,
@@ -207,8 +207,8 @@ impl Outbox {
             pace: Some(Pace::new(settings.replay_rate)),
             backoff: Backoff::default(),
             confirm_delay: None,
-            refusal: None,
             problem: None,
+            health: None,
             pause: None,
             metrics: OutboxMetrics::new(settings.capacity),
         })
@@ -344,7 +344,7 @@ impl Outbox {
         let refused = link.state.refused_key().map(|(key, user)| (key.to_owned(), user.to_owned()));
         drop(link);
         if let Some((key, user)) = refused {
-            self.key_refused(&key, &user);
+            self.report_refused_key(&key, &user);
         }
         if up_since_ms != self.up_since_ms {
             (self.up_since_ms, self.confirm_delay) = (up_since_ms, None);
@@ -407,8 +407,8 @@ impl Outbox {
                 self.confirm_delay = now_ms().checked_sub(sampled_ms).map(Duration::from_millis);
             }
             self.backoff.reset();
-            if self.refusal.take().is_some() {
-                self.problem = None;
+            if self.problem.take().is_some() {
+                self.health = None;
                 tracing::info!("the broker accepts measures again");
                 // Samples that waited meanwhile are backlog, as after an outage.
                 self.buffer.newest_is_live();
@@ -419,22 +419,22 @@ impl Outbox {
         match error {
             PublishError::Closed => return Err(BusClosed),
             PublishError::LinkDown => {}
-            PublishError::Unroutable(_) => self.refused(Refusal::Unroutable),
+            PublishError::Unroutable(_) => self.pause_after_problem(PublishProblem::Unroutable),
             // This covers `NotAccepted` and every other error that may be temporary.
-            _ => self.refused(Refusal::NotAccepted),
+            _ => self.pause_after_problem(PublishProblem::NotAccepted),
         }
         Ok(())
     }
 
-    fn refused(&mut self, refusal: Refusal) {
+    fn pause_after_problem(&mut self, problem: PublishProblem) {
         if self.pause.is_none() {
             self.pause = Some(Instant::now() + self.backoff.next_wait());
         }
-        if self.refusal.replace(refusal) == Some(refusal) {
+        if self.problem.replace(problem) == Some(problem) {
             return;
         }
-        self.problem = None;
-        if refusal == Refusal::Unroutable {
+        self.health = None;
+        if problem == PublishProblem::Unroutable {
             tracing::warn!(
                 "the broker has no queue for measures; start an analyzer, which declares it. \
                  Samples wait until then"
@@ -448,15 +448,15 @@ impl Outbox {
         }
     }
 
-    fn key_refused(&mut self, key: &str, user: &str) {
-        if self.refusal.replace(Refusal::Key) == Some(Refusal::Key) {
+    fn report_refused_key(&mut self, key: &str, user: &str) {
+        if self.problem.replace(PublishProblem::Key) == Some(PublishProblem::Key) {
             return;
         }
         let problem = describe_refused_key(key, user);
         tracing::error!(key, user, "{problem}. Samples wait until then");
         let health = PartHealth::new("measures");
         health.show(Some(problem));
-        self.problem = Some(health);
+        self.health = Some(health);
     }
 }
 

@@ -39,7 +39,7 @@ impl Kinds {
         period: Duration,
         now: Instant,
     ) {
-        self.refuse_kinds(source, &mut lists);
+        self.reject_invalid_kinds(source, &mut lists);
         let is_gone =
             |kind: &mut Kind| kind.source == source && !has_kind(&lists, &kind.outline.kind);
         for mut kind in self.known.extract_if(.., is_gone) {
@@ -78,12 +78,12 @@ impl Kinds {
 
     /// Removes the lists whose kind is invalid, taken or one too many. Adds the list `invalid`,
     /// whose error names the first of them.
-    fn refuse_kinds(&self, source: usize, lists: &mut Vec<List>) {
+    fn reject_invalid_kinds(&self, source: usize, lists: &mut Vec<List>) {
         let others = || self.known.iter().filter(|kind| kind.source != source);
         let is_taken = |name: &str| others().any(|kind| &*kind.outline.kind == name);
         // One slot stays free for the list `invalid`.
         let capacity = (List::MOST - 1).saturating_sub(others().count());
-        let mut mistake = None;
+        let mut error = None;
         for list in std::mem::take(lists) {
             let kind = &*list.kind;
             let reason = match List::validate_kind(kind) {
@@ -99,18 +99,18 @@ impl Kinds {
                     continue;
                 }
             };
-            mistake.get_or_insert(reason);
+            error.get_or_insert(reason);
         }
-        if let Some(mistake) = mistake.filter(|_| !is_taken(List::INVALID)) {
+        if let Some(error) = error.filter(|_| !is_taken(List::INVALID)) {
             lists.retain(|list| &*list.kind != List::INVALID);
-            lists.push(List::new(List::INVALID, 60_000).with_error(&mistake));
+            lists.push(List::new(List::INVALID, 60_000).with_error(&error));
         }
     }
 
     fn offer(&mut self, source: usize, mut list: List, period: Duration, now: Instant) {
         let period_ms = period.as_millis().try_into().unwrap_or(u64::MAX);
         list.every_ms = list.every_ms.max(period_ms).min(List::LONGEST_PERIOD_MS);
-        let mistake = repair(&mut list);
+        let error = repair(&mut list);
         let hash = hash_of_items(&list);
         let items = std::mem::take(&mut list.items);
         let at = self.known.iter().position(|kind| kind.outline.kind == list.kind);
@@ -119,7 +119,7 @@ impl Kinds {
             self.known.len() - 1
         });
         let kind = &mut self.known[at];
-        kind.log(list.error.as_deref().map(str::to_owned).or(mistake));
+        kind.log(list.error.as_deref().map(str::to_owned).or(error));
         let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
         // An unchanged list can wait if the next reading still comes within the pause.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
@@ -157,10 +157,10 @@ impl Kind {
 /// list's own fields are invalid, it is replaced by a list with that error.
 fn repair(list: &mut List) -> Option<String> {
     list.keep_items(list.room());
-    let mistake = list.validate().err()?.to_string();
+    let error = list.validate().err()?.to_string();
     let items = std::mem::take(&mut list.items);
     if list.validate().is_err() {
-        *list = List::new(&list.kind, list.every_ms).with_error(&mistake);
+        *list = List::new(&list.kind, list.every_ms).with_error(&error);
         return None;
     }
     let mut alone = list.clone();
@@ -187,7 +187,7 @@ fn repair(list: &mut List) -> Option<String> {
         }
         list.omitted = list.omitted.saturating_add(1);
     }
-    Some(mistake)
+    Some(error)
 }
 
 fn has_kind(lists: &[List], kind: &str) -> bool {

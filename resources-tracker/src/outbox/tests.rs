@@ -117,14 +117,14 @@ async fn an_unroutable_sample_waits_until_a_queue_accepts_it() {
     let mut outbox = outbox(&bus);
     outbox.push(unroutable(1));
     drive_for(&mut outbox, Duration::from_secs(60)).await;
-    assert_eq!((outbox.counts().held, outbox.refusal), (1, Some(Refusal::Unroutable)));
+    assert_eq!((outbox.counts().held, outbox.problem), (1, Some(PublishProblem::Unroutable)));
 
     let mut received = subscribe_to_all(&bus);
     while outbox.buffer.queue.len() > 0 {
         outbox.step().await.unwrap();
     }
     assert_eq!(&*received.next().await.unwrap().topic, "me.unroutable");
-    assert_eq!(outbox.refusal, None);
+    assert_eq!(outbox.problem, None);
 }
 
 #[tokio::test(start_paused = true)]

@@ -78,18 +78,18 @@ pub(crate) fn parse_response(
 ) -> io::Result<Result<Reading, String>> {
     let mut body = BufReader::new(body.take(MOST_BYTES + 1));
     let (mut parser, mut line) = (Parser::new(&exporter.wanted), Vec::new());
-    let mistake = loop {
+    let error = loop {
         line.clear();
         let length = body.by_ref().take(MOST_LINE_BYTES).read_until(b'\n', &mut line)?;
         if body.get_ref().limit() == 0 {
             break "its response is larger than 16 MiB; turn off some of its collectors".to_owned();
         } else if length == 0 {
             return Ok(Ok(parser.finish()));
-        } else if let Err(mistake) = parser.line(&String::from_utf8_lossy(&line)) {
-            break format!("{mistake}; check that this path has the text format of Prometheus");
+        } else if let Err(error) = parser.line(&String::from_utf8_lossy(&line)) {
+            break format!("{error}; check that this path has the text format of Prometheus");
         } else if length as u64 == MOST_LINE_BYTES && !line.ends_with(b"\n") {
             break "a line is longer than 64 KiB; see the exporter's log".to_owned();
         }
     };
-    Ok(Err(mistake))
+    Ok(Err(error))
 }

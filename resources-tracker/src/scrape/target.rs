@@ -40,11 +40,11 @@ impl Exporter {
                 List::RESERVED_KINDS.join(", ")
             ));
         }
-        let named = |mistake: &str| format!("{name}: {mistake}");
+        let named = |error: &str| format!("{name}: {error}");
         let (address, path) = address_and_path(url).map_err(named)?;
         let mut wanted = Vec::new();
         for pattern in &words[2..] {
-            wanted.push(Wanted::new(pattern).map_err(|mistake| named(&mistake))?);
+            wanted.push(Wanted::new(pattern).map_err(|error| named(&error))?);
         }
         Ok(Self { name: name.into(), address, path: path.into(), wanted })
     }

@@ -66,7 +66,7 @@ pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String
     }
     let items = written.items.ok_or("`items` is missing; write \"items\": [] for an empty list")?;
     for (i, written) in items.into_iter().enumerate() {
-        list.items.push(item(written).map_err(|mistake| format!("items[{i}].{mistake}"))?);
+        list.items.push(item(written).map_err(|error| format!("items[{i}].{error}"))?);
     }
     list.title = written.title.map(Into::into);
     (list.omitted, list.hint, list.group_by) = (written.omitted, written.hint, written.group_by);

@@ -10,7 +10,7 @@ use crate::exposition::{known, value_column};
 pub(super) fn read(text: &str, list: &mut List) -> Result<(), String> {
     for (i, line) in text.lines().map(str::trim).enumerate() {
         if !line.is_empty() && !line.starts_with('#') {
-            add(line, list).map_err(|mistake| format!("line {} {mistake}", i + 1))?;
+            add(line, list).map_err(|error| format!("line {} {error}", i + 1))?;
         }
     }
     if list.items.iter().any(|item| !item.values.is_empty()) {
