@@ -37,7 +37,7 @@ pub(super) struct Buffer {
     pub(super) host: Option<HostName>,
     /// The samples that are not on disk yet, by id, with the time they were added. Empty without a
     /// spool.
-    unwritten: BTreeMap<u64, Instant>,
+    pending_writes: BTreeMap<u64, Instant>,
     /// The running task that syncs written samples to disk.
     syncing: Option<JoinHandle<io::Result<()>>>,
     /// Whether the last read from disk failed.
@@ -60,7 +60,7 @@ impl Buffer {
             hosts: Hosts::default(),
             spool,
             host: None,
-            unwritten: BTreeMap::new(),
+            pending_writes: BTreeMap::new(),
             syncing: None,
             read_failed: false,
             read_again_at: None,
@@ -105,7 +105,7 @@ impl Buffer {
             self.release(group);
         }
         if self.spool.is_some() {
-            self.unwritten.insert(id, now);
+            self.pending_writes.insert(id, now);
         }
     }
 
@@ -240,7 +240,7 @@ impl Buffer {
 
     fn remove(&mut self, id: u64) -> Option<Entry<Sample>> {
         let entry = self.queue.remove(id)?;
-        self.unwritten.remove(&id);
+        self.pending_writes.remove(&id);
         if let (Some(spool), Some(location)) = (&mut self.spool, entry.location) {
             spool.release(location);
         }
@@ -292,7 +292,7 @@ impl Buffer {
     /// Writes samples to disk, oldest first, while `is_due` accepts the time at which they were
     /// added and the disk accepts them.
     fn write_while(&mut self, now: Instant, is_due: impl Fn(Instant) -> bool) {
-        while let Some((&id, &since)) = self.unwritten.first_key_value()
+        while let Some((&id, &since)) = self.pending_writes.first_key_value()
             && is_due(since)
         {
             if !self.write(id, now) {
@@ -300,7 +300,7 @@ impl Buffer {
                     return;
                 }
                 // The sample is too large for the spool, so a retry would not help.
-                self.unwritten.remove(&id);
+                self.pending_writes.remove(&id);
             }
         }
     }
@@ -318,7 +318,7 @@ impl Buffer {
         }
         let Some(location) = location else { return false };
         self.queue.set_location(id, location);
-        self.unwritten.remove(&id);
+        self.pending_writes.remove(&id);
         if is_large {
             self.queue.leave_memory(id);
         }
@@ -328,7 +328,7 @@ impl Buffer {
     /// When the next write, sync or read from disk is due.
     pub(super) fn wake_at(&self, now: Instant) -> Option<Instant> {
         let spool = self.spool.as_ref()?;
-        let write_at = self.unwritten.first_key_value().map(|(_, &since)| {
+        let write_at = self.pending_writes.first_key_value().map(|(_, &since)| {
             let due = since + SPOOL_AFTER;
             spool.retry_at().map_or(due, |retry_at| retry_at.max(due))
         });
@@ -362,8 +362,8 @@ impl Buffer {
     }
 
     #[cfg(test)]
-    pub(super) fn unwritten(&self) -> usize {
-        self.unwritten.len()
+    pub(super) fn pending_writes(&self) -> usize {
+        self.pending_writes.len()
     }
 }
 

@@ -338,11 +338,11 @@ async fn without_a_writable_disk_samples_stay_in_memory_until_it_is_back() {
     (0..200).for_each(|number| outbox.push(unroutable(number)));
     drive_for(&mut outbox, Duration::from_secs(10)).await;
     assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 128, dropped: 72 });
-    assert_eq!(outbox.buffer.unwritten(), 128);
+    assert_eq!(outbox.buffer.pending_writes(), 128);
 
     std::fs::rename(dir.path().join("away"), &spool).unwrap();
     drive_for(&mut outbox, Duration::from_secs(10)).await;
-    assert_eq!(outbox.buffer.unwritten(), 0, "all are on disk, although none was added");
+    assert_eq!(outbox.buffer.pending_writes(), 0, "all are on disk, although none was added");
     (0..200).for_each(|number| outbox.push(unroutable(number)));
     assert_eq!(outbox.counts(), OutboxCounts { confirmed: 0, held: 328, dropped: 72 });
 }
@@ -357,7 +357,7 @@ async fn a_stop_retries_a_disk_that_failed_a_moment_ago() {
     (0..5).for_each(|number| outbox.push(unroutable(number)));
     std::fs::rename(&spool, dir.path().join("away")).unwrap();
     outbox.buffer.write_due(Instant::now(), false);
-    assert_eq!(outbox.buffer.unwritten(), 5, "the disk accepts nothing");
+    assert_eq!(outbox.buffer.pending_writes(), 5, "the disk accepts nothing");
     std::fs::rename(dir.path().join("away"), &spool).unwrap();
     assert_eq!(outbox.buffer.write_all(), 5);
     drop(outbox);
