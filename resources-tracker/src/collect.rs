@@ -58,7 +58,7 @@ pub use self::process::ProcessSettings;
 
 /// The maximum number of disks, of interfaces and of sensors in one measure. It keeps a message far
 /// below the size limit.
-const MOST_LISTED: usize = 256;
+const MAX_LISTED: usize = 256;
 
 /// Plausible temperatures, in degrees Celsius. An unconnected sensor reads below this range.
 const CREDIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
@@ -129,7 +129,7 @@ struct ProcessUse {
 }
 
 /// If the CPU counters stand still for this long, samples are taken without CPU usage.
-const LONGEST_CPU_GAP: Duration = Duration::from_secs(3);
+const MAX_CPU_GAP: Duration = Duration::from_secs(3);
 
 /// Reads the built-in metrics of this host, which have their own fields in a measure.
 ///
@@ -246,7 +246,7 @@ impl Machine {
             return Some(cpu);
         }
         if self.backend.is_cpu_counted() {
-            if now.saturating_duration_since(self.cpu_read) < LONGEST_CPU_GAP {
+            if now.saturating_duration_since(self.cpu_read) < MAX_CPU_GAP {
                 return None;
             }
             if !std::mem::replace(&mut self.cpu_gap_logged, true) {
@@ -363,7 +363,7 @@ mod tests {
         host_reader.backend = native::Native::with_cpu_file(path);
         let (host, begun) = (HostName::new("me").unwrap(), Instant::now());
         assert!(host_reader.read_at(&host, 1, begun).is_none(), "it may be a short moment");
-        let measure = host_reader.read_at(&host, 1, begun + LONGEST_CPU_GAP).unwrap();
+        let measure = host_reader.read_at(&host, 1, begun + MAX_CPU_GAP).unwrap();
         assert!(measure.cpu_percentage.is_nan() && measure.has_usage());
     }
 

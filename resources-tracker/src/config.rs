@@ -25,7 +25,7 @@ const INTERVALS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(3600);
 
 /// The smallest allowed `--buffer`.
-const LEAST_BUFFER: u32 = 128;
+const MIN_BUFFER: u32 = 128;
 
 /// The name of the inspector's default directory, within `--textfile-dir`.
 const INSPECTOR_DIR: &str = "inspector";
@@ -87,7 +87,7 @@ pub struct TrackerArgs {
         long,
         value_name = "COUNT",
         env = "RESOURCES_BUFFER",
-        value_parser = clap::value_parser!(u32).range(i64::from(LEAST_BUFFER)..=1_000_000)
+        value_parser = clap::value_parser!(u32).range(i64::from(MIN_BUFFER)..=1_000_000)
     )]
     pub buffer: Option<u32>,
 
@@ -284,7 +284,7 @@ impl TrackerArgs {
     pub fn settings(&self) -> Result<Settings, Failure> {
         let interval_ms = self.interval_ms()?;
         let an_hour = u32::try_from(HOUR_MS.div_ceil(interval_ms)).unwrap_or(u32::MAX);
-        let capacity = self.buffer.unwrap_or_else(|| an_hour.max(LEAST_BUFFER));
+        let capacity = self.buffer.unwrap_or_else(|| an_hour.max(MIN_BUFFER));
         let spool =
             |dir: &PathBuf| SpoolSettings { dir: dir.clone(), limit_bytes: self.spool_bytes };
         let exporters = self.exporters();
@@ -341,7 +341,7 @@ impl TrackerArgs {
             }
             exporters.push(exporter);
         }
-        if exporters.len() > scrape::MOST {
+        if exporters.len() > scrape::MAX_EXPORTERS {
             return Err(format!("{} exporters are too many; name at most 8", exporters.len()));
         }
         Ok(exporters)
@@ -378,7 +378,7 @@ impl TrackerArgs {
     fn wanted_services(&self, collectors: &NameFilter) -> Result<Vec<String>, String> {
         let names = self.services_wanted.iter().flat_map(|text| list(text));
         let units = names.map(services::unit_name).collect::<Result<Vec<_>, _>>()?;
-        if units.len() > services::MOST_WANTED {
+        if units.len() > services::MAX_WANTED {
             return Err(format!("{} units are too many; name at most 128", units.len()));
         }
         if !units.is_empty() && !collectors.admits(services::KIND) {
@@ -517,7 +517,7 @@ fn scrape_interval(text: &str) -> Result<Duration, String> {
 
 fn spool_bytes(text: &str) -> Result<u64, String> {
     let bytes = parse_size(text)?;
-    if (SpoolSettings::LEAST_BYTES..=SpoolSettings::MOST_BYTES).contains(&bytes) {
+    if (SpoolSettings::MIN_BYTES..=SpoolSettings::MAX_BYTES).contains(&bytes) {
         Ok(bytes)
     } else {
         Err("use 1MiB to 1GiB".to_owned())

@@ -26,7 +26,7 @@ pub(crate) use self::wanted::Wanted;
 
 /// The maximum number of families whose type is remembered. When it is reached, all are forgotten,
 /// which rarely matters: only scripts declare a family long before its series.
-const MOST_FAMILIES: usize = 512;
+const MAX_FAMILIES: usize = 512;
 
 /// The only column of a list in which each item has one value and its own unit.
 pub(crate) fn value_column() -> Column {
@@ -89,7 +89,7 @@ impl<'a> Parser<'a> {
     }
 
     fn declare(&mut self, name: &str) -> &mut Family {
-        if self.families.len() >= MOST_FAMILIES && find(&self.families, name).is_err() {
+        if self.families.len() >= MAX_FAMILIES && find(&self.families, name).is_err() {
             self.families.clear();
         }
         let at = find(&self.families, name).unwrap_or_else(|at| {

@@ -10,7 +10,7 @@ use resources_core::service::now_ms;
 use crate::regular_file::{self, modified_ms};
 
 /// The size limit of each file.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_BYTES: u64 = 1 << 20;
 
 const STALE: &str = "the inspector no longer reports; start the service resources-inspector";
 
@@ -31,8 +31,7 @@ impl Inspection {
         }
         let path = dir.join(format!("{kind}.json"));
         let read = path.symlink_metadata().and_then(|file| {
-            let list: List =
-                serde_json::from_slice(&regular_file::read(&path, &file, MOST_BYTES)?)?;
+            let list: List = serde_json::from_slice(&regular_file::read(&path, &file, MAX_BYTES)?)?;
             // The clock may have been set back.
             Ok((now_ms().abs_diff(modified_ms(&file)) > list.stale_after_ms(), list))
         });
@@ -69,6 +68,6 @@ impl Inspection {
 
 /// Reads the log lines, by item name. Errors are discarded, as they could quote a log line.
 fn read_logs(path: &Path) -> Option<BTreeMap<Box<str>, LogLines>> {
-    let bytes = regular_file::read(path, &path.symlink_metadata().ok()?, MOST_BYTES).ok()?;
+    let bytes = regular_file::read(path, &path.symlink_metadata().ok()?, MAX_BYTES).ok()?;
     serde_json::from_slice(&bytes).ok()
 }

@@ -165,9 +165,9 @@ impl Lists {
     /// Blocks until the readings have finished or timed out.
     pub(crate) fn wait(&mut self) {
         let begun = Instant::now();
-        let longest =
+        let max_timeout =
             self.schedules.iter().map(|schedule| schedule.timeout).max().unwrap_or_default();
-        while self.readers.is_busy() && begun.elapsed() < longest {
+        while self.readers.is_busy() && begun.elapsed() < max_timeout {
             std::thread::sleep(Duration::from_millis(20));
             self.readers.start();
         }

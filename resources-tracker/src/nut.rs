@@ -7,9 +7,9 @@ use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
 /// The size limit of all responses on one connection. One UPS takes about 3 KiB.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_BYTES: u64 = 1 << 20;
 
-const MOST_DEVICES: usize = 64;
+const MAX_DEVICES: usize = 64;
 
 /// One UPS.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,11 +31,11 @@ pub(crate) fn query(address: SocketAddr, timeout: Duration) -> io::Result<Vec<De
 
 /// Queries all devices over any connection.
 pub(crate) fn converse(responses: impl Read, mut requests: impl Write) -> io::Result<Vec<Device>> {
-    let mut responses = BufReader::new(responses.take(MOST_BYTES));
+    let mut responses = BufReader::new(responses.take(MAX_BYTES));
     let names = list("UPS", &mut responses, &mut requests)?;
     let names =
         names.map_err(|word| io::Error::other(format!("it responds with ERR {word:.40}")))?;
-    if names.len() > MOST_DEVICES {
+    if names.len() > MAX_DEVICES {
         return Err(io::Error::other("it has more than 64 devices"));
     }
     let mut devices: Vec<Device> = Vec::new();

@@ -63,7 +63,7 @@ pub struct OutboxSettings {
     pub replay_together: usize,
     /// How long a deferred sample waits at most for a later sample of its host, which may never
     /// come.
-    pub longest_wait: Duration,
+    pub max_wait: Duration,
     /// The maximum number of messages in flight, at least 2. The backlog may have at most half as
     /// many samples in flight. Keep it well below `capacity`, or a full outbox drops samples in
     /// flight.
@@ -82,8 +82,8 @@ impl OutboxSettings {
     /// Settings for `capacity` samples in memory, with defaults for the rest.
     pub const fn new(capacity: usize) -> Self {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
-        let (replay_together, longest_wait) = (1, Duration::ZERO);
-        Self { capacity, replay_rate, replay_together, longest_wait, window, spool: None }
+        let (replay_together, max_wait) = (1, Duration::ZERO);
+        Self { capacity, replay_rate, replay_together, max_wait, window, spool: None }
     }
 
     /// Adapts the settings to `--send-every`, so that each backlog message has one second of the
@@ -91,7 +91,7 @@ impl OutboxSettings {
     /// know the field `earlier`.
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
-        Self { replay_together, longest_wait: period, ..self }
+        Self { replay_together, max_wait: period, ..self }
     }
 }
 
@@ -168,7 +168,7 @@ pub struct Outbox {
     in_flight: FuturesUnordered<BoxFuture<'static, Outcome>>,
     window: usize,
     replay_together: usize,
-    longest_wait: Duration,
+    max_wait: Duration,
     /// The number of backlog samples, not messages, in flight.
     backlog_in_flight: usize,
     /// The rate limit of the backlog; `None` while the tracker is stopping.
@@ -202,7 +202,7 @@ impl Outbox {
             in_flight: FuturesUnordered::new(),
             window: settings.window.max(2),
             replay_together: settings.replay_together,
-            longest_wait: settings.longest_wait,
+            max_wait: settings.max_wait,
             backlog_in_flight: 0,
             pace: Some(Pace::new(settings.replay_rate)),
             backoff: Backoff::default(),
@@ -307,8 +307,8 @@ impl Outbox {
         self.check_link()?;
         let now = Instant::now();
         self.pause.take_if(|until| *until <= now);
-        let longest_wait = self.longest_wait;
-        self.buffer.release_while(|since| since + longest_wait <= now);
+        let max_wait = self.max_wait;
+        self.buffer.release_while(|since| since + max_wait <= now);
         self.publish_due(now);
         self.buffer.write_due(now, self.up_since_ms.is_some());
         self.metrics.update(&self.buffer.counts());
@@ -331,7 +331,7 @@ impl Outbox {
             }
             _ => None,
         };
-        let release_at = self.buffer.deferred_since().map(|since| since + self.longest_wait);
+        let release_at = self.buffer.deferred_since().map(|since| since + self.max_wait);
         publish_at.into_iter().chain(release_at).chain(self.buffer.wake_at(now)).min()
     }
 

@@ -14,7 +14,7 @@ pub(crate) fn modified_ms(file: &Metadata) -> u64 {
 ///
 /// Symbolic links are never followed. Otherwise, anyone who can write to the directory could make
 /// the tracker publish a file that only the tracker may read, such as its password.
-pub(crate) fn read(path: &Path, listed: &Metadata, most_bytes: u64) -> io::Result<Vec<u8>> {
+pub(crate) fn read(path: &Path, listed: &Metadata, max_bytes: u64) -> io::Result<Vec<u8>> {
     let check = |file: &Metadata| match file.file_type() {
         kind if kind.is_file() => Ok(()),
         kind if kind.is_symlink() => Err(io::Error::other(
@@ -33,10 +33,10 @@ pub(crate) fn read(path: &Path, listed: &Metadata, most_bytes: u64) -> io::Resul
     let file = options.read(true).open(path)?;
     check(&file.metadata()?)?;
     let mut bytes = Vec::new();
-    if file.take(most_bytes + 1).read_to_end(&mut bytes)? as u64 > most_bytes {
-        let most = most_bytes / 1024;
+    if file.take(max_bytes + 1).read_to_end(&mut bytes)? as u64 > max_bytes {
+        let max_kib = max_bytes / 1024;
         return Err(io::Error::other(format!(
-            "it is larger than {most} KiB; write less, or several files"
+            "it is larger than {max_kib} KiB; write less, or several files"
         )));
     }
     Ok(bytes)

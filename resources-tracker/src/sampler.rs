@@ -26,7 +26,7 @@ const SYSTEM_PERIOD: Duration = Duration::from_secs(60);
 
 /// The maximum sleep before the wall clock is checked again. Timers do not notice when the clock is
 /// set or the host is suspended.
-const LONGEST_SLEEP_MS: u64 = 10_000;
+const MAX_SLEEP_MS: u64 = 10_000;
 
 /// The first sample waits at least half an interval, capped at this time, so that its rates are
 /// meaningful.
@@ -65,7 +65,7 @@ impl Grid {
         if self.next_ms - now_ms > 2 * self.interval_ms {
             self.next_ms = next_tick(now_ms, self.interval_ms);
         }
-        Step::Wait((self.next_ms - now_ms).min(LONGEST_SLEEP_MS))
+        Step::Wait((self.next_ms - now_ms).min(MAX_SLEEP_MS))
     }
 }
 
@@ -184,12 +184,12 @@ impl Sampler {
             let left = Duration::from_millis(self.grid.next_ms.saturating_sub(now_ms()));
             // Wake up in time to start the readings. With an interval of up to 1 s, that needs no
             // extra wake-up.
-            let longest = match left.checked_sub(lists::TIMEOUT) {
+            let max_sleep = match left.checked_sub(lists::TIMEOUT) {
                 Some(until_readings) if !until_readings.is_zero() => until_readings,
                 _ if self.lists.prepare(Instant::now()) && ms > 1_500 => Duration::from_secs(1),
                 _ => Duration::MAX,
             };
-            self.timer.sleep(Duration::from_millis(ms).min(longest)).await;
+            self.timer.sleep(Duration::from_millis(ms).min(max_sleep)).await;
         }
     }
 
@@ -281,10 +281,10 @@ struct Problems(Vec<String>);
 
 impl Problems {
     /// The maximum number of different problems that are logged.
-    const MOST: usize = 32;
+    const MAX_LOGGED: usize = 32;
 
     fn log(&mut self, problem: String) {
-        if self.0.len() < Self::MOST && !self.0.contains(&problem) {
+        if self.0.len() < Self::MAX_LOGGED && !self.0.contains(&problem) {
             tracing::warn!("{problem}");
             self.0.push(problem);
         }

@@ -21,7 +21,7 @@ pub(crate) const KIND: &str = "exporter";
 
 /// The maximum number of exporters. They share a measure's capacity with collectors and script
 /// files.
-pub(crate) const MOST: usize = 8;
+pub(crate) const MAX_EXPORTERS: usize = 8;
 
 /// Creates one source for each exporter, so that a slow exporter delays no other, and one source
 /// for the list `exporter`.

@@ -14,7 +14,7 @@ use self::changes::ChangeDetector;
 use self::congestion::Congestion;
 
 /// The hub's services start reading one minute back in the stream, and must find every host there.
-const LONGEST_PERIOD: Duration = Duration::from_secs(60);
+const MAX_PERIOD: Duration = Duration::from_secs(60);
 
 /// The value of `--send-every`: the maximum time between two messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl SendEvery {
             return Ok(Self::Auto);
         }
         let period = parse_duration(text).map_err(|error| format!("{error}; or write `auto`"))?;
-        if period > LONGEST_PERIOD {
+        if period > MAX_PERIOD {
             return Err("use at most 1m; for fewer messages raise --interval".to_owned());
         }
         Ok(Self::Fixed(period))
@@ -48,7 +48,7 @@ impl SendEvery {
     pub const fn longest(self) -> Duration {
         match self {
             Self::Fixed(period) => period,
-            Self::Auto => Duration::from_millis(congestion::LONGEST_MS),
+            Self::Auto => Duration::from_millis(congestion::MAX_PERIOD_MS),
         }
     }
 }

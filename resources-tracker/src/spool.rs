@@ -41,7 +41,7 @@ const RETRY_PERIOD: Duration = Duration::from_secs(5);
 const SEGMENT_BYTES: u64 = 256 << 10;
 
 /// Segments are sized so that a spool holds at least this many. Dropping one then loses little.
-const LEAST_SEGMENTS: u64 = 16;
+const MIN_SEGMENTS: u64 = 16;
 
 /// Where the spool is, and how large it may grow.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,10 +54,10 @@ pub struct SpoolSettings {
 
 impl SpoolSettings {
     /// The smallest allowed size limit.
-    pub const LEAST_BYTES: u64 = 1 << 20;
+    pub const MIN_BYTES: u64 = 1 << 20;
     /// The largest allowed size limit. The index of a full spool takes about a tenth of it in
     /// memory.
-    pub const MOST_BYTES: u64 = 1 << 30;
+    pub const MAX_BYTES: u64 = 1 << 30;
 
     /// Checks that the directory can be used, so that an error is reported before anything starts.
     ///
@@ -123,7 +123,7 @@ impl Spool {
     pub(crate) fn open(settings: &SpoolSettings) -> Result<(Self, Recovered), SpoolError> {
         let mut spool = Self {
             dir: settings.dir.clone(),
-            limit_bytes: settings.limit_bytes.max(SpoolSettings::LEAST_BYTES),
+            limit_bytes: settings.limit_bytes.max(SpoolSettings::MIN_BYTES),
             lock: directory::lock(&settings.dir)?,
             segments: BTreeMap::new(),
             bytes: 0,
@@ -193,7 +193,7 @@ impl Spool {
     /// Closes the open segment when `more` bytes would make it too large.
     fn close_full(&mut self, more: u64) {
         let Some(open) = &self.open else { return };
-        let full = self.limit_bytes.div_euclid(LEAST_SEGMENTS).min(SEGMENT_BYTES);
+        let full = self.limit_bytes.div_euclid(MIN_SEGMENTS).min(SEGMENT_BYTES);
         if self.segments.get(&open.number).is_some_and(|segment| segment.bytes + more > full) {
             self.close();
         }

@@ -33,8 +33,8 @@ pub(crate) const KIND: &str = "textfile";
 pub(crate) const DEFAULT_DIR: &str = "/var/lib/resources-textfile";
 
 /// The maximum number of files, followed by the maximum including hidden and temporary files.
-const MOST_FILES: usize = 64;
-const MOST_ENTRIES: usize = 4096;
+const MAX_FILES: usize = 64;
+const MAX_ENTRIES: usize = 4096;
 
 /// The maximum time between two readings while there are files, since files become stale and lists
 /// must be sent again. On systems without inotify, the directory is also listed this often.
@@ -101,7 +101,7 @@ impl Textfiles {
     fn note(entries: &mut Vec<Entry>, name: Option<&str>, change: Change) -> bool {
         match name {
             Some(name) if is_skipped(name) => return false,
-            Some(name) if entries.len() < 2 * MOST_FILES => entry(entries, name).file.note(change),
+            Some(name) if entries.len() < 2 * MAX_FILES => entry(entries, name).file.note(change),
             _ => entries.iter_mut().for_each(|entry| entry.file.note(Change::Closed)),
         }
         true
@@ -202,7 +202,7 @@ impl Textfiles {
             if !is_skipped(&name) && !is_subdirectory {
                 names.insert(names.partition_point(|other| *other < name), name);
             }
-            if count >= MOST_ENTRIES || names.len() > MOST_FILES {
+            if count >= MAX_ENTRIES || names.len() > MAX_FILES {
                 let reason = "it has more than 64 files, or 4096 with temporary ones; remove some";
                 return Err(io::Error::other(reason));
             }

@@ -6,7 +6,7 @@ use std::time::Instant;
 use resources_core::contract::BlockDevice;
 
 use super::proc_file::ProcFile;
-use super::{MOST_LISTED, counter, round, usable};
+use super::{MAX_LISTED, counter, round, usable};
 
 /// The kernel counts in sectors of this size, regardless of the device's real sector size.
 const SECTOR_BYTES: f64 = 512.0;
@@ -58,7 +58,7 @@ impl BlockDevices {
         self.before
             .iter()
             .filter_map(|(name, now)| between(name, before.get(name)?, now, seconds))
-            .take(MOST_LISTED)
+            .take(MAX_LISTED)
             .collect()
     }
 }

@@ -150,20 +150,20 @@ fn is_readable(ticks: &Ticks) -> bool {
 }
 
 /// Computes the percentages between two readings, between which one core had at most `max_ticks`.
-fn between(before: &Snapshot, now: &Snapshot, most_ticks: u64) -> Option<CpuUse> {
+fn between(before: &Snapshot, now: &Snapshot, max_ticks: u64) -> Option<CpuUse> {
     let number = |core: &(u32, Ticks)| core.0;
     let has_same_cores = before.cores.iter().map(number).eq(now.cores.iter().map(number));
     let cores = || {
         now.cores.iter().map(|(core, now)| {
             let at = before.cores.binary_search_by_key(core, number).ok()?;
-            moved(&before.cores[at].1, now, most_ticks)
+            moved(&before.cores[at].1, now, max_ticks)
         })
     };
     // The line for all cores jumps when a core goes online or offline, or has implausible counters.
     // In that case, add up the remaining cores instead.
-    let most_of_all = most_ticks.saturating_mul(now.cores.len().max(1) as u64);
+    let max_total_ticks = max_ticks.saturating_mul(now.cores.len().max(1) as u64);
     let all =
-        moved(&before.all, &now.all, most_of_all).filter(|_| has_same_cores).or_else(|| {
+        moved(&before.all, &now.all, max_total_ticks).filter(|_| has_same_cores).or_else(|| {
             let add = |sum: Ticks, core: Ticks| std::array::from_fn(|at| sum[at] + core[at]);
             cores().flatten().reduce(add)
         })?;
@@ -195,10 +195,10 @@ fn modes(moved: &Ticks) -> Option<CpuModes> {
 }
 
 /// Returns how far each counter advanced, or `None` if none did or an essential one is implausible.
-fn moved(before: &Ticks, now: &Ticks, most_ticks: u64) -> Option<Ticks> {
+fn moved(before: &Ticks, now: &Ticks, max_ticks: u64) -> Option<Ticks> {
     let moved: Ticks = std::array::from_fn(|at| {
         let ticks = now[at].saturating_sub(before[at]);
-        if ticks <= most_ticks || ESSENTIAL.contains(&at) { ticks } else { 0 }
+        if ticks <= max_ticks || ESSENTIAL.contains(&at) { ticks } else { 0 }
     });
     let total = moved.iter().copied().fold(0, u64::saturating_add);
     // The essential counters decrease by a tick at most, unless they were reset.

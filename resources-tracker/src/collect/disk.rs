@@ -20,7 +20,7 @@ use self::mounts::DiskMount;
 use self::pools::Pools;
 use self::readers::DiskReaders;
 use super::proc_file::ProcFile;
-use super::{MOST_LISTED, due};
+use super::{MAX_LISTED, due};
 use crate::filter::NameFilter;
 
 /// How often disks are read, and so the maximum age of a disk's values in a sample. Disks that an
@@ -109,11 +109,11 @@ impl Disks {
         if !self.warned {
             self.warned = self.warn(&disks);
         }
-        if disks.len() > MOST_LISTED {
+        if disks.len() > MAX_LISTED {
             // Keep the shortest names. The mounts of containers, which can be very many, have long
             // ones.
             disks.sort_by_key(|disk| disk.name.len());
-            disks.truncate(MOST_LISTED);
+            disks.truncate(MAX_LISTED);
         }
         self.pools.set_mounts(&disks, &table);
         self.readers.set_mounts(disks);
@@ -122,11 +122,11 @@ impl Disks {
     /// Warns if there are too many disks, or none below the host root. Returns whether it warned.
     fn warn(&self, disks: &[DiskMount]) -> bool {
         let count = disks.len();
-        if count > MOST_LISTED {
+        if count > MAX_LISTED {
             tracing::warn!(
                 count,
-                most = MOST_LISTED,
-                "{count} disks are mounted, only {MOST_LISTED} are reported; select them with \
+                most = MAX_LISTED,
+                "{count} disks are mounted, only {MAX_LISTED} are reported; select them with \
                  --disks-include and --disks-exclude"
             );
         } else if let (0, Some(root)) = (count, &self.host_root) {

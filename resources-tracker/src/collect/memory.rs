@@ -71,7 +71,7 @@ fn file_system(file: &mut ProcFile) -> io::Result<u64> {
 struct ZfsCache {
     bytes: u64,
     /// The minimum size, which ZFS never releases.
-    least_bytes: u64,
+    min_bytes: u64,
 }
 
 impl ZfsCache {
@@ -82,7 +82,7 @@ impl ZfsCache {
             let value = lines.find_map(|mut line| (line.next() == Some(name)).then(|| line.nth(1)));
             value.flatten().and_then(|value| value.parse().ok()).unwrap_or(0)
         };
-        Self { bytes: value("size"), least_bytes: value("c_min") }
+        Self { bytes: value("size"), min_bytes: value("c_min") }
     }
 }
 
@@ -120,7 +120,7 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
     let with_cache = free.map(|free| free.saturating_add(cached.saturating_sub(shared)));
     let mut available = [available, with_cache, free].into_iter().flatten();
     let available = available.find(|bytes| *bytes <= total).map(|available| {
-        available.saturating_add(zfs.bytes.saturating_sub(zfs.least_bytes)).min(total)
+        available.saturating_add(zfs.bytes.saturating_sub(zfs.min_bytes)).min(total)
     });
     // Ordinary programs cannot use free huge pages. Counting them as available would hide a memory
     // shortage, so they are subtracted from the total.
@@ -176,7 +176,7 @@ HugePages_Total:       0
         let text = "13 1 0x01 147 39984 1 2\nname  type data\nhits  4  77\nc_min  4  1048576\n\
                     c_max  4  9999999999\nsize  4  3145728000\n";
         let zfs = ZfsCache::of(text);
-        assert_eq!(zfs, ZfsCache { bytes: 3_145_728_000, least_bytes: 1_048_576 });
+        assert_eq!(zfs, ZfsCache { bytes: 3_145_728_000, min_bytes: 1_048_576 });
         let memory = parse(HOST, zfs).main.unwrap();
         assert_eq!(memory.used_bytes, 6_144_000 * KIB - (3_145_728_000 - 1_048_576));
         assert_eq!(memory.cached_bytes, Some(8_000_000 * KIB + 3_145_728_000));

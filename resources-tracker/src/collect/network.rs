@@ -16,7 +16,7 @@ use resources_core::contract::Network;
 use self::links::Links;
 #[cfg(target_os = "linux")]
 use super::proc_file::ProcFile;
-use super::{MOST_LISTED, counter, round, usable};
+use super::{MAX_LISTED, counter, round, usable};
 use crate::filter::NameFilter;
 
 /// The byte counters of an interface since it came up.
@@ -92,7 +92,7 @@ impl Rates {
                 networks.extend(rates(name, last, counters, elapsed));
             }
         }
-        if networks.len() > MOST_LISTED {
+        if networks.len() > MAX_LISTED {
             self.cut(&mut networks);
         }
         networks.sort_by(|a, b| a.interface.cmp(&b.interface));
@@ -106,8 +106,8 @@ impl Rates {
         if !std::mem::replace(&mut self.cut_logged, true) {
             tracing::warn!(
                 count,
-                most = MOST_LISTED,
-                "{count} network interfaces, only the busiest {MOST_LISTED} are reported; select \
+                most = MAX_LISTED,
+                "{count} network interfaces, only the busiest {MAX_LISTED} are reported; select \
                  them with --networks-include and --networks-exclude"
             );
         }
@@ -119,7 +119,7 @@ impl Rates {
             let name = &network.interface;
             (Reverse(mebibytes(name)), name.len(), name.clone())
         });
-        networks.truncate(MOST_LISTED);
+        networks.truncate(MAX_LISTED);
     }
 }
 
@@ -137,7 +137,7 @@ fn rates(name: &str, before: Counters, now: Counters, seconds: f64) -> Option<Ne
 
 /// How often the counters are read for one sample while interfaces keep being renamed.
 #[cfg(target_os = "linux")]
-const MOST_READINGS: u32 = 3;
+const MAX_READINGS: u32 = 3;
 
 /// Reads the traffic of this host's interfaces.
 #[cfg(target_os = "linux")]
@@ -169,7 +169,7 @@ impl Networks {
             self.rates.forget(&renamed);
             readings += 1;
             // After a rename it is unclear which device the counters belong to, so read them again.
-            if renamed.is_empty() || readings == MOST_READINGS {
+            if renamed.is_empty() || readings == MAX_READINGS {
                 let mut networks = self.rates.update(parse(&text), now);
                 for network in &mut networks {
                     network.duplicate = self.links.is_duplicate(&network.interface);

@@ -22,7 +22,7 @@ use self::os::{Os, Ram};
 use super::backend::{Backend, ProcessTable, SystemNames};
 use super::network::{Counters, Rates};
 use super::{
-    CREDIBLE_CELSIUS, CollectSettings, CpuUse, MOST_LISTED, MemoryUse, ProcessUse, due, round,
+    CREDIBLE_CELSIUS, CollectSettings, CpuUse, MAX_LISTED, MemoryUse, ProcessUse, due, round,
     usable, usage,
 };
 use crate::filter::NameFilter;
@@ -116,7 +116,7 @@ impl Backend for Portable {
             self.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
             // sysinfo also lists mounts that are hidden by another mount.
             self.disks.dedup_by(|a, b| a.mount_point == b.mount_point);
-            self.disks.truncate(MOST_LISTED);
+            self.disks.truncate(MAX_LISTED);
         }
         &self.disks
     }
@@ -199,7 +199,7 @@ fn hottest(sensors: impl Iterator<Item = Temperature>) -> Vec<Temperature> {
             Err(at) => hottest.insert(at, sensor),
         }
     }
-    hottest.truncate(MOST_LISTED);
+    hottest.truncate(MAX_LISTED);
     hottest
 }
 

@@ -103,9 +103,9 @@ impl Processes {
 }
 
 fn calm_period(count: usize) -> Duration {
-    let [least, most] = CALM_PERIODS;
+    let [min, max] = CALM_PERIODS;
     let all = CALM_PERIOD_OF_EACH.saturating_mul(u32::try_from(count).unwrap_or(u32::MAX));
-    all.clamp(least, most)
+    all.clamp(min, max)
 }
 
 /// Selects the `count` processes with the highest CPU usage, without idle ones, in descending

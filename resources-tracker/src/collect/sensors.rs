@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use crate::collect::{CREDIBLE_CELSIUS, due, round, usable};
 
 /// A thermal zone with a smaller value reports degrees instead of thousandths, as old kernels do.
-const LEAST_THOUSANDTHS: f64 = 200.0;
+const MIN_THOUSANDTHS: f64 = 200.0;
 
 /// A chip, or a thermal zone, with its sensors.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Sensor {
             return None;
         }
         let value: f64 = line(&self.input)?.parse().ok()?;
-        let is_in_degrees = self.is_zone && value.abs() < LEAST_THOUSANDTHS;
+        let is_in_degrees = self.is_zone && value.abs() < MIN_THOUSANDTHS;
         let celsius = if is_in_degrees { value } else { value / 1000.0 };
         usable(&self.label, round(celsius), CREDIBLE_CELSIUS)
     }

@@ -20,7 +20,7 @@ pub(crate) use self::known::{Services, UnconfirmedRecovery, Unit};
 pub(crate) const KIND: &str = "service";
 
 /// The maximum number of wanted units. Each needs a D-Bus match rule, of which the bus allows 512.
-pub(crate) const MOST_WANTED: usize = 128;
+pub(crate) const MAX_WANTED: usize = 128;
 
 /// Starts watching the units of the host at `root`. No thread is started if systemd is not running.
 pub(super) fn follow(root: &Path, wanted: &[String]) -> Services {

@@ -8,16 +8,16 @@ use resources_core::contract;
 use super::backend::SystemNames;
 
 /// The maximum length of each name, in characters, so that a damaged file cannot fill the message.
-const LONGEST_TEXT: usize = 200;
+const MAX_NAME_CHARS: usize = 200;
 
 /// The maximum number of symbolic links that are followed in one path.
-const MOST_LINKS: usize = 40;
+const MAX_LINKS: usize = 40;
 
 /// Builds the description without the number of cores, which each reading updates. With
 /// `host_root`, the name of the operating system is read below that directory.
 pub(super) fn read(names: SystemNames, host_root: Option<&Path>) -> contract::System {
     let text = |text: String| {
-        let text: String = text.trim().chars().take(LONGEST_TEXT).collect();
+        let text: String = text.trim().chars().take(MAX_NAME_CHARS).collect();
         (!text.is_empty()).then(|| text.into())
     };
     contract::System {
@@ -54,7 +54,7 @@ fn below(root: &Path, path: &Path) -> Option<PathBuf> {
         found.push(name);
         if let Ok(target) = std::fs::read_link(root.join(&found)) {
             links += 1;
-            if links > MOST_LINKS {
+            if links > MAX_LINKS {
                 return None;
             }
             found.pop();

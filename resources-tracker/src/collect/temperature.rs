@@ -13,7 +13,7 @@ use resources_core::contract::{Temperature, Unreadable, UnreadableCode};
 
 use super::background::{Background, WAIT};
 use super::sensors::{self, Chip, Sleep, SleepGuard};
-use super::{MOST_LISTED, due};
+use super::{MAX_LISTED, due};
 
 /// How often sensors are read, and so roughly the maximum age of a temperature in a sample. Devices
 /// that sleep when they are idle are read less often.
@@ -86,10 +86,10 @@ impl Temperatures {
         let now = Instant::now();
         let latest = self.chips.iter().filter_map(|state| state.fresh(now)).flatten();
         let mut temperatures: Vec<Temperature> = latest.cloned().collect();
-        if temperatures.len() > MOST_LISTED {
+        if temperatures.len() > MAX_LISTED {
             // A large server has a sensor for each core. The coolest ones matter least.
             temperatures.sort_by(|a, b| b.celsius.total_cmp(&a.celsius));
-            temperatures.truncate(MOST_LISTED);
+            temperatures.truncate(MAX_LISTED);
         }
         temperatures.sort_by(|a, b| a.label.cmp(&b.label));
         temperatures
@@ -169,12 +169,12 @@ impl ChipState {
     /// The chip's last temperatures, if they are recent enough.
     fn fresh(&self, now: Instant) -> Option<&[Temperature]> {
         let (at, temperatures) = self.latest.as_ref()?;
-        let longest = match &self.chip.sleep {
+        let max_age = match &self.chip.sleep {
             Sleep::Never => PERIOD * 2,
             Sleep::WhenIdle { delay, .. } => (PERIOD + *delay) * 2,
             Sleep::Disk { .. } => DISK_PERIOD,
         };
-        (now.saturating_duration_since(*at) <= longest).then_some(&**temperatures)
+        (now.saturating_duration_since(*at) <= max_age).then_some(&**temperatures)
     }
 }
 

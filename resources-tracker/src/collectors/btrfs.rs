@@ -26,7 +26,7 @@ const CHUNK: f64 = (1 << 30) as f64;
 
 /// The maximum number of filesystems whose error counts are stored. The one that has been unmounted
 /// the longest is evicted.
-const MOST_KEPT: usize = 64;
+const MAX_STORED: usize = 64;
 
 /// The stored errors of one filesystem: its UUID, the current count, the count before the recent
 /// growth, and the time of that growth. It is a tuple because the state file has it as an array.
@@ -139,7 +139,7 @@ impl Btrfs {
             // This is the first reading, or the counters were reset.
             _ => (count, 0),
         };
-        all.drain(..all.len().saturating_sub(MOST_KEPT - 1));
+        all.drain(..all.len().saturating_sub(MAX_STORED - 1));
         all.push((uuid.to_owned(), count, base, grown_ms));
         if all.last() != last.as_ref() {
             host.store.save(KIND, all);

@@ -13,7 +13,7 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, c
 use crate::regular_file::{self, modified_ms};
 
 /// The size limit of the checker's file.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_BYTES: u64 = 1 << 20;
 
 /// The checker writes at least every 10 s. The hub would consider its list stale after 30 s, but
 /// could not name the remedy.
@@ -101,7 +101,7 @@ impl Collector for Check {
         };
         self.again = Some(Instant::now() + STALE_AFTER);
         let read = path.symlink_metadata().and_then(|file| {
-            let list: List = serde_json::from_slice(&regular_file::read(path, &file, MOST_BYTES)?)?;
+            let list: List = serde_json::from_slice(&regular_file::read(path, &file, MAX_BYTES)?)?;
             // The clock may have been set back.
             Ok((list, Duration::from_millis(now_ms().abs_diff(modified_ms(&file)))))
         });

@@ -10,7 +10,7 @@ use crate::collect::services::{KIND, UnconfirmedRecovery, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
 
 /// An upgrade takes systemd off the bus for a moment. After this time its units count as unknown.
-const LONGEST_ABSENCE: Duration = Duration::from_secs(30);
+const MAX_ABSENCE: Duration = Duration::from_secs(30);
 
 const LOOPING: &str = "keeps restarting";
 
@@ -77,7 +77,7 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
     if let Some(error) = &known.error {
         return Err(ReadError::Failed(error.clone()));
     }
-    if known.away_since.is_some_and(|since| now >= since + LONGEST_ABSENCE) {
+    if known.away_since.is_some_and(|since| now >= since + MAX_ABSENCE) {
         let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
         return Err(ReadError::Failed(reason.into()));
     }
@@ -214,7 +214,7 @@ mod tests {
         host.services.lock().units = Some(Vec::new());
         host.services.lock().away_since = Some(now);
         assert_eq!(items(&host, now), Ok(Vec::new()));
-        assert!(matches!(items(&host, now + LONGEST_ABSENCE), Err(ReadError::Failed(_))));
+        assert!(matches!(items(&host, now + MAX_ABSENCE), Err(ReadError::Failed(_))));
     }
 
     #[test]

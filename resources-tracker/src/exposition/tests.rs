@@ -106,7 +106,7 @@ fn series_and_families_beyond_the_limits_take_no_memory() {
         parser.line(&format!("# TYPE a{n} counter")).unwrap();
         parser.line(&format!("a{n} 1")).unwrap();
     }
-    assert!(parser.families.len() <= MOST_FAMILIES);
+    assert!(parser.families.len() <= MAX_FAMILIES);
     let mut list = List::new("node", 1000);
     parser.finish().fill(&mut list, None);
     assert_eq!((list.items.len(), list.omitted), (256, 2000 - 256));

@@ -16,7 +16,7 @@ use crate::collect::services::Services;
 use crate::inspection::Inspection;
 
 /// A file is read only up to this size.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_BYTES: u64 = 1 << 20;
 
 /// The initial buffer size, with which one system call reads most kernel files.
 const USUAL_BYTES: usize = 8192;
@@ -232,7 +232,7 @@ fn number_at(path: &Path) -> Result<f64, ReadError> {
 
 fn text(file: &File) -> io::Result<String> {
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
-    file.take(MOST_BYTES).read_to_end(&mut bytes)?;
+    file.take(MAX_BYTES).read_to_end(&mut bytes)?;
     let bytes = bytes.trim_ascii();
     // Try `from_utf8` first, as it is several times faster than the lossy conversion.
     Ok(str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes).into(), str::to_owned))

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, List};
 
 /// Even an unchanged list is sent again after this time, for hub services that have just started.
-const LONGEST_PAUSE: Duration = Duration::from_secs(60);
+const MAX_PAUSE: Duration = Duration::from_secs(60);
 
 /// The kinds of lists that this tracker has sent and not yet ended.
 #[derive(Debug, Default)]
@@ -120,7 +120,7 @@ impl Kinds {
         });
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(error));
-        let pause = Duration::from_millis(list.every_ms).min(LONGEST_PAUSE);
+        let pause = Duration::from_millis(list.every_ms).min(MAX_PAUSE);
         // An unchanged list can wait if the next reading still comes within the pause.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
             hash == hash_sent && now.saturating_duration_since(sent) + period <= pause

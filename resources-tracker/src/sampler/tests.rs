@@ -59,7 +59,7 @@ proptest! {
                 prop_assert!(matches!(again, Step::Wait(_)), "burst at {}", now_ms);
             }
             if let Step::Wait(ms) = grid.step(now_ms) {
-                prop_assert!((1..=LONGEST_SLEEP_MS).contains(&ms));
+                prop_assert!((1..=MAX_SLEEP_MS).contains(&ms));
                 prop_assert!(grid.next_ms - now_ms <= 2 * interval_ms);
             }
         }

@@ -9,9 +9,9 @@ use ureq::Agent;
 use super::target::Exporter;
 use crate::exposition::{Parser, Reading};
 
-const MOST_REDIRECTS: usize = 3;
-const MOST_BYTES: u64 = 16 << 20;
-const MOST_LINE_BYTES: u64 = 64 << 10;
+const MAX_REDIRECTS: usize = 3;
+const MAX_BYTES: u64 = 16 << 20;
+const MAX_LINE_BYTES: u64 = 64 << 10;
 
 /// Fetches the wanted series of `exporter`. An error has the cause and the remedy.
 pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, String> {
@@ -47,7 +47,7 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
     };
     let mut response = get(&exporter.path).map_err(failed)?;
     // Many frameworks redirect `/metrics` to `/metrics/`.
-    for _ in 0..MOST_REDIRECTS {
+    for _ in 0..MAX_REDIRECTS {
         let location =
             response.headers().get("location").and_then(|it| it.to_str().ok()).unwrap_or_default();
         let path = location.strip_prefix(&origin).unwrap_or(location);
@@ -76,18 +76,18 @@ pub(crate) fn parse_response(
     exporter: &Exporter,
     body: impl Read,
 ) -> io::Result<Result<Reading, String>> {
-    let mut body = BufReader::new(body.take(MOST_BYTES + 1));
+    let mut body = BufReader::new(body.take(MAX_BYTES + 1));
     let (mut parser, mut line) = (Parser::new(&exporter.wanted), Vec::new());
     let error = loop {
         line.clear();
-        let length = body.by_ref().take(MOST_LINE_BYTES).read_until(b'\n', &mut line)?;
+        let length = body.by_ref().take(MAX_LINE_BYTES).read_until(b'\n', &mut line)?;
         if body.get_ref().limit() == 0 {
             break "its response is larger than 16 MiB; turn off some of its collectors".to_owned();
         } else if length == 0 {
             return Ok(Ok(parser.finish()));
         } else if let Err(error) = parser.line(&String::from_utf8_lossy(&line)) {
             break format!("{error}; check that this path has the text format of Prometheus");
-        } else if length as u64 == MOST_LINE_BYTES && !line.ends_with(b"\n") {
+        } else if length as u64 == MAX_LINE_BYTES && !line.ends_with(b"\n") {
             break "a line is longer than 64 KiB; see the exporter's log".to_owned();
         }
     };

@@ -7,8 +7,8 @@
 use std::time::Duration;
 
 /// The periods to choose from.
-const PERIODS_MS: [u64; 4] = [0, 2_000, 5_000, LONGEST_MS];
-pub(super) const LONGEST_MS: u64 = 10_000;
+const PERIODS_MS: [u64; 4] = [0, 2_000, 5_000, MAX_PERIOD_MS];
+pub(super) const MAX_PERIOD_MS: u64 = 10_000;
 
 /// The broker counts as slow above `SLOW` and as prompt below `PROMPT`. Both are delays on top of
 /// the network's round trip.
@@ -20,7 +20,7 @@ const PROMPT: Duration = Duration::from_millis(200);
 const OVERLOADED: Duration = Duration::from_secs(2);
 
 /// The cap on the estimated round trip, since a tracker may start while the broker is slow.
-const LONGEST_ROUND_TRIP: Duration = Duration::from_millis(500);
+const MAX_ROUND_TRIP: Duration = Duration::from_millis(500);
 
 /// How long the broker must stay slow before the period grows. A single disk stall changes nothing.
 const SLOW_FOR_MS: u64 = 3_000;
@@ -28,7 +28,7 @@ const SLOW_FOR_MS: u64 = 3_000;
 /// How long the broker must stay prompt before the period shrinks, initially and at most. Each
 /// actual wait is a random multiple of that, between 1 and 3.
 const FIRST_WAIT_MS: u64 = 60_000;
-const LONGEST_WAIT_MS: u64 = 32 * FIRST_WAIT_MS;
+const MAX_WAIT_MS: u64 = 32 * FIRST_WAIT_MS;
 
 #[derive(Debug)]
 pub(super) struct Congestion {
@@ -47,7 +47,7 @@ impl Congestion {
     pub(super) fn new(seed: u64) -> Self {
         Self {
             level: 0,
-            round_trip: LONGEST_ROUND_TRIP,
+            round_trip: MAX_ROUND_TRIP,
             slow_since_ms: None,
             step_down_ms: None,
             stepped_down_ms: None,
@@ -78,9 +78,9 @@ impl Congestion {
         self.level = if queued > OVERLOADED { highest } else { highest.min(self.level + 1) };
         (self.slow_since_ms, self.step_down_ms) = (Some(now_ms), None);
         if let Some(down_ms) = self.stepped_down_ms.take() {
-            let was_too_early = now_ms - down_ms < 3 * LONGEST_WAIT_MS;
+            let was_too_early = now_ms - down_ms < 3 * MAX_WAIT_MS;
             self.wait_ms =
-                if was_too_early { (2 * self.wait_ms).min(LONGEST_WAIT_MS) } else { FIRST_WAIT_MS };
+                if was_too_early { (2 * self.wait_ms).min(MAX_WAIT_MS) } else { FIRST_WAIT_MS };
         }
     }
 

@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::{Failure, FileLock};
 
-use super::segment::{self, MAGIC, MOST_RECORD_BYTES, StoredSample};
+use super::segment::{self, MAGIC, MAX_RECORD_BYTES, StoredSample};
 
 const SUFFIX: &str = ".segment";
 
 /// The largest possible segment. Anything beyond this size is not read.
-const MOST_SEGMENT_BYTES: u64 = super::SEGMENT_BYTES + MOST_RECORD_BYTES as u64;
+const MAX_SEGMENT_BYTES: u64 = super::SEGMENT_BYTES + MAX_RECORD_BYTES as u64;
 
 /// Why a directory cannot be used as a spool.
 #[derive(Debug, thiserror::Error)]
@@ -132,7 +132,7 @@ fn read_segment(number: u64, path: &Path, damage: &mut Damage) -> io::Result<Opt
     let mut file = File::options().read(true).write(true).open(path)?;
     let length = file.metadata()?.len();
     let mut bytes = Vec::new();
-    file.by_ref().take(MOST_SEGMENT_BYTES).read_to_end(&mut bytes)?;
+    file.by_ref().take(MAX_SEGMENT_BYTES).read_to_end(&mut bytes)?;
     if is_of_another_version(&bytes) {
         return Err(io::Error::other("it was written by another version"));
     }

@@ -20,9 +20,9 @@ const HEAD_BYTES: usize = 8;
 const TRACE_BYTES: usize = 55;
 
 /// The size of the payload for the largest allowed message.
-const MOST_PAYLOAD_BYTES: usize = 8 + 8 + TRACE_BYTES + 1 + u8::MAX as usize + MAX_BODY_BYTES;
+const MAX_PAYLOAD_BYTES: usize = 8 + 8 + TRACE_BYTES + 1 + u8::MAX as usize + MAX_BODY_BYTES;
 
-pub(super) const MOST_RECORD_BYTES: usize = HEAD_BYTES + MOST_PAYLOAD_BYTES;
+pub(super) const MAX_RECORD_BYTES: usize = HEAD_BYTES + MAX_PAYLOAD_BYTES;
 
 /// Encodes `sample` as a record; `None` if it exceeds the size limit of a message.
 pub(super) fn encode(sample: &Sample) -> Option<Vec<u8>> {
@@ -32,7 +32,7 @@ pub(super) fn encode(sample: &Sample) -> Option<Vec<u8>> {
     let topic_bytes = u8::try_from(topic.len()).ok()?;
     debug_assert_eq!(trace.len(), TRACE_BYTES, "the text of a trace has a fixed length");
     let payload_bytes = 8 + 8 + trace.len() + 1 + topic.len() + body.len();
-    if payload_bytes > MOST_PAYLOAD_BYTES {
+    if payload_bytes > MAX_PAYLOAD_BYTES {
         return None;
     }
     let length = u32::try_from(payload_bytes).ok()?.to_le_bytes();
@@ -135,7 +135,7 @@ pub(super) fn read(segment: u64, bytes: &[u8]) -> Contents {
 /// A length of zero is impossible: a power cut may leave zeroes at the end of a file.
 fn next_record(rest: &[u8]) -> Option<&[u8]> {
     let payload_bytes = usize::try_from(u32::from_le_bytes(*rest.first_chunk::<4>()?)).ok()?;
-    if payload_bytes == 0 || payload_bytes > MOST_PAYLOAD_BYTES {
+    if payload_bytes == 0 || payload_bytes > MAX_PAYLOAD_BYTES {
         return None;
     }
     rest.get(..HEAD_BYTES + payload_bytes)

@@ -19,7 +19,7 @@ fn sample(number: u64, body_bytes: usize) -> Sample {
 }
 
 fn settings(dir: &TempDir) -> SpoolSettings {
-    SpoolSettings { dir: dir.path().to_owned(), limit_bytes: SpoolSettings::LEAST_BYTES }
+    SpoolSettings { dir: dir.path().to_owned(), limit_bytes: SpoolSettings::MIN_BYTES }
 }
 
 fn open(dir: &TempDir) -> (Spool, Recovered) {
@@ -94,7 +94,7 @@ fn a_full_spool_drops_its_oldest_segment() {
     }
     let bytes: u64 = files(&dir).iter().map(|path| path.metadata().unwrap().len()).sum();
     assert_eq!(bytes, spool.bytes);
-    assert!(bytes <= SpoolSettings::LEAST_BYTES && bytes > SpoolSettings::LEAST_BYTES * 9 / 10);
+    assert!(bytes <= SpoolSettings::MIN_BYTES && bytes > SpoolSettings::MIN_BYTES * 9 / 10);
     locations.retain(|location| !gone.contains(&location.segment));
     let kept = numbers(&mut spool, &locations);
     assert_eq!(kept, (1000 - kept.len() as u64..1000).collect::<Vec<_>>());

@@ -14,7 +14,7 @@ pub(super) const SYNC_PERIOD: Duration = Duration::from_secs(5);
 
 /// The maximum number of full segments that wait for a sync. If a disk is slower than that, the
 /// kernel writes back the others by itself within half a minute.
-const MOST_FULL: usize = 16;
+const MAX_FULL_SEGMENTS: usize = 16;
 
 /// The files that the next sync must cover, and the time of the last sync.
 #[derive(Debug, Default)]
@@ -31,7 +31,7 @@ pub(super) struct Unsynced {
 impl Unsynced {
     /// Takes over `file`, the formerly open segment, which is now full.
     pub(super) fn close(&mut self, file: File) {
-        if std::mem::take(&mut self.open) && self.full.len() < MOST_FULL {
+        if std::mem::take(&mut self.open) && self.full.len() < MAX_FULL_SEGMENTS {
             self.full.push(file);
         }
     }

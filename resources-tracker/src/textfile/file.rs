@@ -13,7 +13,7 @@ use crate::exposition::Reading;
 use crate::regular_file::{modified_ms, read};
 
 /// The size limit of a file. A measure cannot carry more.
-const MOST_BYTES: u64 = 256 * 1024;
+const MAX_BYTES: u64 = 256 * 1024;
 
 /// How long a file may be invalid, lack items or be missing before that is reported. A script may
 /// be between two of its writes.
@@ -23,7 +23,7 @@ pub(super) const GRACE_MS: u64 = 5_000;
 const FIRST_RUN_MS: u64 = 3_600_000;
 
 /// Two writes that are closer than this belong to one run of a script, and give no rate.
-const SHORTEST_RUN_MS: u64 = 500;
+const MIN_RUN_MS: u64 = 500;
 
 /// The last event for a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl File {
         self.stamp = listed.as_ref().ok().map(stamp);
         // A time in the future must not keep a file fresh.
         let written_ms = self.stamp.map_or(now_ms, |(modified_ms, _)| modified_ms.min(now_ms));
-        let found = match listed.and_then(|file| read(path, &file, MOST_BYTES)) {
+        let found = match listed.and_then(|file| read(path, &file, MAX_BYTES)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Nothing,
             Err(error) => {
                 self.note(Change::Closed);
@@ -161,7 +161,7 @@ impl File {
                 Found::Content { content: old, written_ms: old_ms },
                 Found::Content { content: Content { list, series: Some(series), .. }, written_ms },
             ) => {
-                if written_ms.abs_diff(old_ms) >= SHORTEST_RUN_MS {
+                if written_ms.abs_diff(old_ms) >= MIN_RUN_MS {
                     self.before = old.series.map(|series| (series, old_ms));
                 }
                 let before = self.before.as_ref().and_then(|(series, before_ms)| {

@@ -201,7 +201,7 @@ fn a_folder_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
     let mut dir = Fixture::new();
     dir.write("queue.txt", "mail 3\n");
     dir.after(0);
-    (0..MOST_FILES).for_each(|n| dir.write(&format!("{n}.log"), ""));
+    (0..MAX_FILES).for_each(|n| dir.write(&format!("{n}.log"), ""));
     let lists = dir.after(1);
     assert_has(&lists, "queue: FOLDER: it has more than 64 files");
     assert_has(&lists, "textfile: queue.txt unknown FOLDER failed");

@@ -14,7 +14,7 @@ use tokio::io::{Interest, unix::AsyncFd};
 use super::file::Change;
 
 /// The maximum number of events per call. The kernel queues the rest, or reports an overflow.
-const MOST_EVENTS: usize = 1024;
+const MAX_EVENTS: usize = 1024;
 
 #[derive(Debug)]
 pub(super) struct Watch {
@@ -79,7 +79,7 @@ impl Watch {
                     _ => Change::Closed,
                 };
                 note(name.map(|name| name.to_string_lossy()).as_deref(), change);
-                if count >= MOST_EVENTS && events.is_buffer_empty() {
+                if count >= MAX_EVENTS && events.is_buffer_empty() {
                     break;
                 }
             }

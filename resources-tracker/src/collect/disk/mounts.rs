@@ -16,10 +16,10 @@ pub(super) const FALLBACK_DIR: &str = "/run/resources-disks";
 
 /// The maximum length of a disk's name, in bytes. It keeps the messages of a host with many disks
 /// small.
-const LONGEST_NAME: usize = 1024;
+const MAX_NAME_BYTES: usize = 1024;
 
 /// The idle timeout of an automount is capped at this value.
-const MOST_IDLE_SECONDS: u64 = 24 * 60 * 60;
+const MAX_IDLE_SECONDS: u64 = 24 * 60 * 60;
 
 /// Files that container engines mount into every container.
 const CONTAINER_FILES: &[&str] =
@@ -173,7 +173,7 @@ fn parse_line(line: &[u8]) -> Option<Mount> {
         source,
         is_read_only,
         is_image: false,
-        idle_timeout: Duration::from_secs(idle_seconds.min(MOST_IDLE_SECONDS)),
+        idle_timeout: Duration::from_secs(idle_seconds.min(MAX_IDLE_SECONDS)),
     })
 }
 
@@ -322,10 +322,10 @@ pub(super) fn select(
 
 /// Replaces the middle of an overlong name with a checksum, so that two such names stay distinct.
 fn shortened(name: String) -> String {
-    if name.len() <= LONGEST_NAME {
+    if name.len() <= MAX_NAME_BYTES {
         return name;
     }
-    let kept = LONGEST_NAME / 2 - 8;
+    let kept = MAX_NAME_BYTES / 2 - 8;
     let begin = &name[..name.floor_char_boundary(kept)];
     let end = &name[name.ceil_char_boundary(name.len() - kept)..];
     format!("{begin}…{:08x}…{end}", crc32fast::hash(name.as_bytes()))

@@ -99,7 +99,7 @@ fn of_too_many_interfaces_the_busiest_are_left_and_then_those_with_short_names()
         let is_there = |name: &str| networks.iter().any(|network| &*network.interface == name);
         let expected = reading > 0;
         assert_eq!((is_there("ens5"), is_there("zz-busy-uplink0")), (expected, expected));
-        assert_eq!(networks.len(), if expected { MOST_LISTED } else { 0 });
+        assert_eq!(networks.len(), if expected { MAX_LISTED } else { 0 });
     }
 }
 

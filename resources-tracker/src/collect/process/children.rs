@@ -36,7 +36,7 @@ pub(super) fn keep_unseen(
         // If the parent has exited too, a more distant ancestor inherits the ticks.
         let ancestors = || {
             let parent_of = |pid: &u32| before.get(pid).map(|process| process.parent);
-            std::iter::successors(Some(child.parent), parent_of).take(MOST_ANCESTORS)
+            std::iter::successors(Some(child.parent), parent_of).take(MAX_ANCESTORS)
         };
         if !ancestors().any(|pid| gained.contains_key(&pid)) || !has_ended(*pid, child) {
             continue;
@@ -51,7 +51,7 @@ pub(super) fn keep_unseen(
 }
 
 /// Bounds the walk through the ancestors, because a reused process id can create a cycle.
-const MOST_ANCESTORS: usize = 64;
+const MAX_ANCESTORS: usize = 64;
 
 #[cfg(test)]
 mod tests {

@@ -9,7 +9,7 @@ use super::known::{UnconfirmedRecovery, Unit};
 
 /// The maximum number of tracked units, as each needs a D-Bus match rule. Further units are listed
 /// only while they are failed.
-const MOST: usize = 128;
+const MAX_TRACKED: usize = 128;
 /// This many crashes without a steady run between them are a restart loop.
 const LOOP_CRASHES: u32 = 3;
 /// Crashes that all fall within this time are not a loop yet. The unit may be waiting for a
@@ -46,7 +46,7 @@ impl Recoveries {
             let known = before.extract_if(.., |it| it.failure.name == unit.name).next();
             let known = known.filter(|it| it.has_failed || now_ms < it.steady_ms());
             let Some(recovery) = Recovery::after(known, unit, now_ms) else { continue };
-            if self.0.len() < MOST {
+            if self.0.len() < MAX_TRACKED {
                 recovery.mark(unit);
                 self.0.push(recovery);
             }

@@ -8,10 +8,10 @@ use crate::lists::{Host, ReadError};
 const ROOT: &str = "/sys/fs/cgroup";
 
 /// The maximum depth of the search. Rootless Podman puts the containers of a pod at depth 6.
-const DEEPEST: usize = 8;
+const MAX_DEPTH: usize = 8;
 
 /// The maximum number of containers that are read.
-const MOST: usize = 2048;
+const MAX_CONTAINERS: usize = 2048;
 
 /// The prefixes that engines put before a container's id to name its cgroup, each with its engine.
 const PREFIXES: [(&str, &str); 6] = [
@@ -79,10 +79,10 @@ impl Version {
             for name in subdirectories(&host.path(&self.file(&parent, ""))) {
                 let path = format!("{parent}/{name}");
                 match recognise(&parent, &name) {
-                    Some((engine, id, is_guest)) if found.len() < MOST => {
+                    Some((engine, id, is_guest)) if found.len() < MAX_CONTAINERS => {
                         found.push(Cgroup { path, engine, id, is_guest });
                     }
-                    None if depth < DEEPEST => open.push((path, depth + 1)),
+                    None if depth < MAX_DEPTH => open.push((path, depth + 1)),
                     _ => {}
                 }
             }

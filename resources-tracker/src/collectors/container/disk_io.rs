@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::lists::Host;
 
 /// The maximum number of layers that are searched below a device.
-const MOST_LAYERS: u8 = 6;
+const MAX_LAYERS: u8 = 6;
 
 /// The bytes read and written, by the device's `major:minor`.
 type Devices<'a> = BTreeMap<&'a str, [u64; 2]>;
@@ -26,7 +26,7 @@ pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
     }
     let mut own = listed.clone();
     for (device, bytes) in listed.iter().filter(|_| listed.len() > 1) {
-        for lower in below(host, device, &listed, MOST_LAYERS) {
+        for lower in below(host, device, &listed, MAX_LAYERS) {
             own.entry(lower)
                 .and_modify(|it| *it = [0, 1].map(|at| it[at].saturating_sub(bytes[at])));
         }

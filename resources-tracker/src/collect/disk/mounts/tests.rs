@@ -167,7 +167,7 @@ fn names_stay_different_however_long_they_are_and_whatever_their_bytes() {
     let names: std::collections::BTreeSet<_> = selected.iter().map(|disk| &*disk.name).collect();
     assert_eq!(names.len(), 4);
     assert!(names.contains(r"/caf\xe9") && names.contains(r"/caf\xe8"));
-    assert!(names.iter().all(|name| name.len() <= LONGEST_NAME));
+    assert!(names.iter().all(|name| name.len() <= MAX_NAME_BYTES));
 }
 
 #[test]
