@@ -166,7 +166,7 @@ impl Machine {
             cpu_gap_logged: false,
             load: Load::default(),
             services: if settings.collectors.admits(services::KIND) {
-                services::follow(settings.root(), &settings.wanted_services)
+                services::start_watching(settings.root(), &settings.wanted_services)
             } else {
                 Services::default()
             },

@@ -98,11 +98,13 @@ impl Textfiles {
 
     /// Records a change of the file `name`, or of all files. Returns whether a reading is needed.
     #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux has events"))]
-    fn note(entries: &mut Vec<Entry>, name: Option<&str>, change: Change) -> bool {
+    fn record_change(entries: &mut Vec<Entry>, name: Option<&str>, change: Change) -> bool {
         match name {
             Some(name) if is_skipped(name) => return false,
-            Some(name) if entries.len() < 2 * MAX_FILES => entry(entries, name).file.note(change),
-            _ => entries.iter_mut().for_each(|entry| entry.file.note(Change::Closed)),
+            Some(name) if entries.len() < 2 * MAX_FILES => {
+                entry(entries, name).file.record_change(change)
+            }
+            _ => entries.iter_mut().for_each(|entry| entry.file.record_change(Change::Closed)),
         }
         true
     }
@@ -111,7 +113,7 @@ impl Textfiles {
         #[cfg(target_os = "linux")]
         if let Some(watch) = &self.watch {
             watch.take(&mut |name, change| {
-                self.has_changed |= Self::note(&mut self.entries, name, change);
+                self.has_changed |= Self::record_change(&mut self.entries, name, change);
             });
         }
         let is_idle = self.is_watched && self.entries.is_empty() && self.error.is_none();

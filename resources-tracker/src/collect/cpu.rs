@@ -78,7 +78,7 @@ impl Cpu {
     /// counters did not advance or cannot be read. After a reset the result is
     /// [`unknown`](Self::unknown).
     pub(super) fn read(&mut self) -> Option<CpuUse> {
-        let now = self.file.figures("CPU usage", parse);
+        let now = self.file.parse_or_warn("CPU usage", parse);
         let before = std::mem::replace(&mut self.before, now);
         let read = Instant::now();
         let elapsed = self.read.replace(read).map_or(Duration::ZERO, |before| read - before);

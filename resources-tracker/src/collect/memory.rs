@@ -38,7 +38,7 @@ impl MemoryReader {
         let zfs = self.zfs_cache(now);
         let mut memory = MemoryUse::default();
         // Swap is still reported if the lines for main memory are missing.
-        self.file.figures("memory usage", |text| {
+        self.file.parse_or_warn("memory usage", |text| {
             memory = parse(text, zfs);
             memory.main
         });

@@ -94,20 +94,20 @@ impl ProcFile {
 
     /// Parses the current contents. The first time that reading or parsing fails, logs that samples
     /// lack the metric `name`.
-    pub(super) fn figures<T>(
+    pub(super) fn parse_or_warn<T>(
         &mut self,
         name: &str,
         parse: impl FnOnce(&str) -> Option<T>,
     ) -> Option<T> {
         let nothing = || io::Error::other("it has no numbers");
-        let figures = self.text().and_then(|text| parse(&text).ok_or_else(nothing));
-        if let Err(error) = &figures
+        let parsed = self.text().and_then(|text| parse(&text).ok_or_else(nothing));
+        if let Err(error) = &parsed
             && !std::mem::replace(&mut self.missing_logged, true)
         {
             let path = self.path;
             tracing::warn!(path, %error, "samples lack {name} until {path} can be read: {error}");
         }
-        figures.ok()
+        parsed.ok()
     }
 }
 
@@ -159,11 +159,11 @@ mod tests {
     fn missing_figures_are_logged_once() {
         for mut file in [ProcFile::new("/proc/no-such-file"), ProcFile::new("/proc/self/stat")] {
             assert!(!file.missing_logged);
-            assert_eq!(file.figures("x", |_| None::<u8>), None);
+            assert_eq!(file.parse_or_warn("x", |_| None::<u8>), None);
             assert!(file.missing_logged);
         }
         let mut file = ProcFile::new("/proc/self/stat");
-        assert_eq!(file.figures("x", |text| Some(text.is_empty())), Some(false));
+        assert_eq!(file.parse_or_warn("x", |text| Some(text.is_empty())), Some(false));
         assert!(!file.missing_logged);
     }
 }

@@ -142,7 +142,7 @@ fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
 #[derive(Debug, Default)]
 struct Usual {
     percentages: [f64; 2],
-    noted: Option<Instant>,
+    updated: Option<Instant>,
     was_exceeded: bool,
 }
 
@@ -157,11 +157,11 @@ impl Usual {
     /// Updates the baseline. Returns whether CPU or memory usage is far above it, both now and at
     /// the previous call, since a single peak is over before a scan could see it.
     fn is_exceeded(&mut self, percentages: [f64; 2], now: Instant) -> bool {
-        let Some(noted) = self.noted.replace(now) else {
+        let Some(updated) = self.updated.replace(now) else {
             self.percentages = percentages;
             return false;
         };
-        let passed = now.saturating_duration_since(noted).as_secs_f64();
+        let passed = now.saturating_duration_since(updated).as_secs_f64();
         let part = (passed / Self::PERIOD.as_secs_f64()).min(1.0);
         let mut is_exceeded = false;
         for ((usual, current), rise) in

@@ -23,7 +23,7 @@ pub(crate) const KIND: &str = "service";
 pub(crate) const MAX_WANTED: usize = 128;
 
 /// Starts watching the units of the host at `root`. No thread is started if systemd is not running.
-pub(super) fn follow(root: &Path, wanted: &[String]) -> Services {
+pub(super) fn start_watching(root: &Path, wanted: &[String]) -> Services {
     // This is the same test as in `sd_booted`.
     #[cfg(target_os = "linux")]
     if root.join("run/systemd/system").is_dir() {

@@ -311,7 +311,7 @@ impl Container {
         let ids: BTreeMap<&str, &str> =
             reported.filter_map(|item| Some((&*item.name, id(item)?))).collect();
         self.names.retain(|name, named| {
-            named.kills.follow(ids.get(&**name).copied(), now_ms);
+            named.kills.expire(ids.get(&**name).copied(), now_ms);
             let count = named.kills.count();
             new_kills = new_kills.saturating_add(named.kills.take_new());
             if named.kills.first_ms().is_some() {

@@ -30,12 +30,14 @@ impl Wanted {
     pub(crate) fn new(text: &str) -> Result<Self, String> {
         let wrong = |remedy: &str| format!("`{text}` is not a series pattern; {remedy}");
         let (mut rest, mut is_counter, mut unit) = (text, false, None);
-        while let Some((before, note)) = rest.strip_suffix(')').and_then(|it| it.rsplit_once('(')) {
-            let is_unit = (1..=MAX_UNIT).contains(&note.chars().count());
-            match note {
+        while let Some((before, annotation)) =
+            rest.strip_suffix(')').and_then(|it| it.rsplit_once('('))
+        {
+            let is_unit = (1..=MAX_UNIT).contains(&annotation.chars().count());
+            match annotation {
                 "counter" => is_counter = true,
-                _ if is_unit && unit.is_none() && !note.contains(char::is_control) => {
-                    unit = Some(note.into());
+                _ if is_unit && unit.is_none() && !annotation.contains(char::is_control) => {
+                    unit = Some(annotation.into());
                 }
                 _ => return Err(wrong("give one unit of at most 14 characters, such as (B)")),
             }

@@ -48,7 +48,7 @@ impl Kinds {
             self.due.push(kind.outline);
         }
         for list in lists {
-            self.offer(source, list, period, now);
+            self.queue_if_due(source, list, period, now);
         }
     }
 
@@ -107,7 +107,7 @@ impl Kinds {
         }
     }
 
-    fn offer(&mut self, source: usize, mut list: List, period: Duration, now: Instant) {
+    fn queue_if_due(&mut self, source: usize, mut list: List, period: Duration, now: Instant) {
         let period_ms = period.as_millis().try_into().unwrap_or(u64::MAX);
         list.every_ms = list.every_ms.max(period_ms).min(List::LONGEST_PERIOD_MS);
         let error = repair(&mut list);

@@ -60,8 +60,8 @@ impl Congestion {
     pub(super) fn period_ms(&mut self, delay: Option<Duration>, now_ms: u64) -> u64 {
         self.round_trip = self.round_trip.min(delay.unwrap_or(Duration::MAX));
         match delay.map(|delay| delay - self.round_trip) {
-            Some(queued) if queued > SLOW => self.note_slow(queued, now_ms),
-            Some(queued) if queued < PROMPT => self.note_prompt(now_ms),
+            Some(queued) if queued > SLOW => self.on_slow_confirm(queued, now_ms),
+            Some(queued) if queued < PROMPT => self.on_prompt_confirm(now_ms),
             _ => self.slow_since_ms = None,
         }
         // A wait that ends while the broker is not prompt starts over, so that the fleet stays
@@ -70,7 +70,7 @@ impl Congestion {
         PERIODS_MS[self.level]
     }
 
-    fn note_slow(&mut self, queued: Duration, now_ms: u64) {
+    fn on_slow_confirm(&mut self, queued: Duration, now_ms: u64) {
         if now_ms - *self.slow_since_ms.get_or_insert(now_ms) < SLOW_FOR_MS {
             return;
         }
@@ -84,7 +84,7 @@ impl Congestion {
         }
     }
 
-    fn note_prompt(&mut self, now_ms: u64) {
+    fn on_prompt_confirm(&mut self, now_ms: u64) {
         self.slow_since_ms = None;
         if self.level == 0 {
             return;

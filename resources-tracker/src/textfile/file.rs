@@ -80,7 +80,7 @@ impl File {
         }
     }
 
-    pub(super) fn note(&mut self, change: Change) {
+    pub(super) fn record_change(&mut self, change: Change) {
         self.stamp = None;
         if change != Change::Touched {
             self.last_change = change;
@@ -100,7 +100,7 @@ impl File {
         let found = match listed.and_then(|file| read(path, &file, MAX_BYTES)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Nothing,
             Err(error) => {
-                self.note(Change::Closed);
+                self.record_change(Change::Closed);
                 Found::Wrong { reason: unreadable(&error, "644"), written_ms }
             }
             Ok(bytes) => match Content::parse(kind, format, bytes) {
@@ -108,16 +108,16 @@ impl File {
                 Err(reason) => Found::Wrong { reason, written_ms },
             },
         };
-        self.offer(found, now_ms);
+        self.accept(found, now_ms);
     }
 
     /// Takes a reading that the caller has made, instead of calling [`refresh`](Self::refresh).
     pub(super) fn set(&mut self, found: Found, now_ms: u64) {
-        self.note(Change::Closed);
-        self.offer(found, now_ms);
+        self.record_change(Change::Closed);
+        self.accept(found, now_ms);
     }
 
-    fn offer(&mut self, found: Found, now_ms: u64) {
+    fn accept(&mut self, found: Found, now_ms: u64) {
         let (is_whole, since_ms) = match (&found, &self.shown) {
             (Found::Content { content, written_ms }, Found::Content { content: shown, .. }) => {
                 let has = |name: &str| content.list.items.iter().any(|item| *item.name == *name);

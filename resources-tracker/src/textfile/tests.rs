@@ -30,8 +30,8 @@ impl Fixture {
         file.set_modified(UNIX_EPOCH + Duration::from_millis(self.now_ms)).unwrap();
     }
 
-    fn note(&mut self, name: &str, change: Change) {
-        Textfiles::note(&mut self.source.entries, Some(name), change);
+    fn record_change(&mut self, name: &str, change: Change) {
+        Textfiles::record_change(&mut self.source.entries, Some(name), change);
     }
 
     /// The lists after `seconds`, each in one line.
@@ -117,7 +117,7 @@ fn an_item_is_gone_after_a_moment_or_at_once_when_the_file_was_renamed() {
     dir.write("queue.txt", "a 1\nb 1\n");
     assert_eq!(dir.after(5)[0], "queue: a 1 b 1");
     dir.write("queue.txt", "a 1\n");
-    dir.note("queue.txt", Change::Replaced);
+    dir.record_change("queue.txt", Change::Replaced);
     assert_eq!(dir.after(0)[0], "queue: a 1");
 }
 
@@ -126,13 +126,13 @@ fn a_slow_script_that_holds_its_file_open_keeps_its_last_list_until_that_is_stal
     let mut dir = Fixture::new();
     dir.after(0);
     dir.write("size.txt", "");
-    dir.note("size.txt", Change::Opened);
+    dir.record_change("size.txt", Change::Opened);
     assert!(dir.after(600).is_empty());
     dir.write("size.txt", "# every 1m\nhome 5\n");
-    dir.note("size.txt", Change::Closed);
+    dir.record_change("size.txt", Change::Closed);
     let whole = dir.after(60);
     dir.write("size.txt", "");
-    dir.note("size.txt", Change::Opened);
+    dir.record_change("size.txt", Change::Opened);
     assert_eq!(dir.after(120), whole);
     assert_has(&dir.after(5), "it is empty");
 }
@@ -143,7 +143,7 @@ fn counters_are_rates_by_the_times_of_the_file() {
     let mut run = |total, seconds: u64| {
         dir.write("mail.prom", &format!("# TYPE sent counter\nsent {total}\n"));
         let list = dir.after(1).remove(0);
-        dir.note("mail.prom", Change::Touched);
+        dir.record_change("mail.prom", Change::Touched);
         assert_eq!(dir.after(seconds - 1)[0], list, "a second reading is no second run");
         list
     };

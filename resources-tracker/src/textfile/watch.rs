@@ -65,7 +65,7 @@ impl Watch {
 
     /// Passes each change to `on_change`, with the file's name, or with `None` if any file may have
     /// changed. Never blocks.
-    pub(super) fn take(&self, note: &mut dyn FnMut(Option<&str>, Change)) {
+    pub(super) fn take(&self, on_change: &mut dyn FnMut(Option<&str>, Change)) {
         let mut buffer = [MaybeUninit::uninit(); 1024];
         let read = self.file.try_io(Interest::READABLE, |file| {
             let mut events = inotify::Reader::new(file, &mut buffer);
@@ -78,7 +78,7 @@ impl Watch {
                     ReadFlags::ATTRIB => Change::Touched,
                     _ => Change::Closed,
                 };
-                note(name.map(|name| name.to_string_lossy()).as_deref(), change);
+                on_change(name.map(|name| name.to_string_lossy()).as_deref(), change);
                 if count >= MAX_EVENTS && events.is_buffer_empty() {
                     break;
                 }
@@ -86,7 +86,7 @@ impl Watch {
             Ok(())
         });
         if read.is_err_and(|error| error.kind() != io::ErrorKind::WouldBlock) {
-            note(None, Change::Closed);
+            on_change(None, Change::Closed);
         }
     }
 }

@@ -31,7 +31,7 @@ impl Cpu {
             let cores: Vec<f32> = system.cpus().iter().map(sysinfo::Cpu::usage).collect();
             // Take the time after sysinfo has taken its own, so that it never finds our next call
             // too early.
-            self.note(system.global_cpu_usage(), &cores, Instant::now());
+            self.record(system.global_cpu_usage(), &cores, Instant::now());
         }
         self.last.clone()
     }
@@ -40,7 +40,7 @@ impl Cpu {
         self.read.is_none_or(|read| now >= read + MINIMUM_CPU_UPDATE_INTERVAL)
     }
 
-    fn note(&mut self, all: f32, cores: &[f32], now: Instant) {
+    fn record(&mut self, all: f32, cores: &[f32], now: Instant) {
         self.cores = cores.len();
         // The first reading has nothing to compare with.
         if self.read.replace(now).is_none() {
@@ -76,10 +76,10 @@ mod tests {
     /// The percentage after each of these readings of one core, which follow a first one.
     fn percentages(os: Os, readings: &[f32]) -> Vec<Option<f64>> {
         let mut cpu = Cpu::new(os);
-        cpu.note(55.0, &[55.0], Instant::now());
+        cpu.record(55.0, &[55.0], Instant::now());
         assert_eq!(cpu.last, None);
         let percentage = |all: &f32| {
-            cpu.note(*all, &[*all], Instant::now());
+            cpu.record(*all, &[*all], Instant::now());
             Some(cpu.last.as_ref().unwrap().percentage).filter(|value| !value.is_nan())
         };
         readings.iter().map(percentage).collect()
@@ -100,8 +100,8 @@ mod tests {
     #[test]
     fn a_call_within_200_ms_repeats_the_last_reading() {
         let (mut cpu, begun) = (Cpu::new(Os::Other), Instant::now());
-        cpu.note(0.0, &[0.0], begun);
-        cpu.note(12.5, &[12.5], begun);
+        cpu.record(0.0, &[0.0], begun);
+        cpu.record(12.5, &[12.5], begun);
         let early = begun + MINIMUM_CPU_UPDATE_INTERVAL / 2;
         assert_eq!(cpu.read(&mut System::new().unwrap(), early).unwrap().cores_percentage, [12.5]);
         assert!(cpu.is_due(begun + MINIMUM_CPU_UPDATE_INTERVAL));

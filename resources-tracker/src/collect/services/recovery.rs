@@ -40,7 +40,7 @@ impl Recoveries {
     }
 
     /// Takes the current state of `units`, and marks the units whose recovery is unconfirmed.
-    pub(super) fn follow(&mut self, units: &mut [Unit], now_ms: u64) {
+    pub(super) fn update(&mut self, units: &mut [Unit], now_ms: u64) {
         let mut before = std::mem::take(&mut self.0);
         for unit in units {
             let known = before.extract_if(.., |it| it.failure.name == unit.name).next();
@@ -76,12 +76,12 @@ impl Recovery {
         }
         recovery.restarted_ms.get_or_insert(now_ms);
         // A quick restart resets the result before we read it, so one success does not end a loop.
-        let is_followed = if unit.is_running() || unit.awaits_restart() {
+        let is_tracked = if unit.is_running() || unit.awaits_restart() {
             recovery.crashes > 0 && !recovery.has_failed
         } else {
             unit.active_state.ends_with("activating") || !unit.job.is_empty()
         };
-        is_followed.then_some(recovery)
+        is_tracked.then_some(recovery)
     }
 
     fn mark(&self, unit: &mut Unit) {
@@ -121,7 +121,7 @@ mod tests {
                 since_ms: Some(second * 1_000),
                 ..Unit::default()
             }];
-            recoveries.follow(&mut units, second * 1_000);
+            recoveries.update(&mut units, second * 1_000);
             units[0].unconfirmed
         };
         steps.iter().map(unconfirmed).collect()

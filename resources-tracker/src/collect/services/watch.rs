@@ -36,19 +36,20 @@ pub(super) fn start(socket: PathBuf, wanted: Vec<String>) -> Services {
     let services = Services::default();
     let known = Arc::downgrade(&services.0);
     let thread = std::thread::Builder::new().name("services".into()).stack_size(STACK_BYTES);
-    if let Err(error) = thread.spawn(move || keep_following(&socket, &wanted, &known)) {
+    if let Err(error) = thread.spawn(move || watch_with_retries(&socket, &wanted, &known)) {
         report(&services, UnreadableCode::DbusFailed, &error);
     }
     services
 }
 
-fn keep_following(socket: &Path, wanted: &[String], known: &Weak<Mutex<Known>>) {
+fn watch_with_retries(socket: &Path, wanted: &[String], known: &Weak<Mutex<Known>>) {
     loop {
-        let (code, error) = match Connection::open(socket).map(|bus| follow(bus, wanted, known)) {
-            Ok(Ok(())) => return,
-            Ok(Err(error)) => (UnreadableCode::DbusFailed, error),
-            Err(error) => (why_not_open(&error), error),
-        };
+        let (code, error) =
+            match Connection::open(socket).map(|bus| watch_units(bus, wanted, known)) {
+                Ok(Ok(())) => return,
+                Ok(Err(error)) => (UnreadableCode::DbusFailed, error),
+                Err(error) => (why_not_open(&error), error),
+            };
         let Some(known) = known.upgrade() else { return };
         report(&Services(known), code, &error);
         std::thread::sleep(RETRY_AFTER);
@@ -77,7 +78,11 @@ fn why_not_open(error: &io::Error) -> UnreadableCode {
 }
 
 /// Updates the shared state at each change, until all handles to it are dropped.
-fn follow(mut bus: Connection, wanted: &[String], known: &Weak<Mutex<Known>>) -> io::Result<()> {
+fn watch_units(
+    mut bus: Connection,
+    wanted: &[String],
+    known: &Weak<Mutex<Known>>,
+) -> io::Result<()> {
     for signal in SIGNALS {
         bus.add_match(signal)?;
     }
@@ -142,7 +147,7 @@ fn units(
         // If a unit is wanted under an alias, systemd returns its main name.
         let wanted: Vec<String> = replies[0].iter().map(|(unit, _)| unit.name.clone()).collect();
         let (mut units, paths) = with_details(bus, replies.concat(), wanted.len())?;
-        recoveries.follow(&mut units, now_ms());
+        recoveries.update(&mut units, now_ms());
         // A failed unit needs no match rule, as the manager itself signals when it starts again.
         let needs_signals = |unit: &Unit| {
             wanted.contains(&unit.name)
@@ -225,7 +230,7 @@ fn parse(reply: &Message) -> io::Result<Vec<(Unit, String)>> {
         for text in &mut texts {
             body.text()?.clone_into(text);
         }
-        let [name, description, load_state, active_state, sub_state, _followed, path] = texts;
+        let [name, description, load_state, active_state, sub_state, _following, path] = texts;
         let (_job_id, job, _job_path) = (body.u32()?, body.text()?.to_owned(), body.text()?);
         let unit =
             Unit { name, description, load_state, active_state, sub_state, job, ..Unit::default() };

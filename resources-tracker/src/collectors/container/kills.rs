@@ -81,7 +81,7 @@ impl Kills {
 
     /// Forgets old kills, and the kills of a container that somebody has since removed or replaced.
     /// `id` is the container that now has this name in the engine.
-    pub(super) fn follow(&mut self, id: Option<&str>, now_ms: u64) {
+    pub(super) fn expire(&mut self, id: Option<&str>, now_ms: u64) {
         if self.survivor.is_some() && self.survivor.as_deref() != id {
             *self = Self::default();
         }

@@ -36,7 +36,7 @@ impl Trend {
         let number = |name| variable(name)?.parse().ok().filter(|it: &f64| (0.0..1e9).contains(it));
         let (charge, runtime) = (number("battery.charge"), number("battery.runtime"));
         let status = variable("ups.status").unwrap_or_default();
-        let says = |word| status.split(' ').any(|other| other == word);
+        let has_flag = |word| status.split(' ').any(|other| other == word);
         let [alarm, test] = ["ups.alarm", "ups.test.result"]
             .map(|it| variable(it).unwrap_or_default().to_lowercase());
         let volts = number("input.voltage");
@@ -45,20 +45,21 @@ impl Trend {
                 .into_iter()
                 .chain(self.discharging_from)
                 .reduce(f64::max)
-                .filter(|_| says("DISCHRG"));
+                .filter(|_| has_flag("DISCHRG"));
         }
-        let is_on_battery = says("OB") || (says("DISCHRG") && self.drains(charge, volts));
+        let is_on_battery = has_flag("OB") || (has_flag("DISCHRG") && self.drains(charge, volts));
         let is_down_to =
-            |percent| is_on_battery && !says("CAL") && charge.is_some_and(|it| it <= percent);
+            |percent| is_on_battery && !has_flag("CAL") && charge.is_some_and(|it| it <= percent);
         // Tests for a flag of `ups.status`, or for a flag that is derived from other variables.
         let has = |word| match word {
             "OB" => is_on_battery,
             "HALF" => is_down_to(50.0),
-            "LB" => says(word) || is_down_to(10.0),
+            "LB" => has_flag(word) || is_down_to(10.0),
             "TEST" => {
-                (says(word) || test.contains("progress")) && volts.is_none_or(|it| it >= DEAD_VOLTS)
+                (has_flag(word) || test.contains("progress"))
+                    && volts.is_none_or(|it| it >= DEAD_VOLTS)
             }
-            _ => says(word),
+            _ => has_flag(word),
         };
         let mut ups = Item::new(&device.name)
             .with_value(charge)
@@ -68,7 +69,7 @@ impl Trend {
             ups = ups.with_fact("model", model);
         }
         let battery = Item::new(&format!("{} battery", device.name));
-        let Some((state, severity, text)) = judge(has) else {
+        let Some((state, severity, text)) = classify(has) else {
             let text = match &device.variables {
                 Ok(_) => "reports neither mains power nor battery".to_owned(),
                 Err(word) => {
@@ -147,7 +148,7 @@ impl Trend {
 
 /// Finds the most serious condition among the status flags. Returns its state, its severity, and a
 /// description that can follow "is".
-fn judge(has: impl Fn(&'static str) -> bool) -> Option<(ItemState, u32, &'static str)> {
+fn classify(has: impl Fn(&'static str) -> bool) -> Option<(ItemState, u32, &'static str)> {
     use ItemState::{Failed, Warning};
     let rules: [(&[&str], _, _, _); 12] = [
         (&["FSD"], Failed, 3, "shutting down its hosts"),

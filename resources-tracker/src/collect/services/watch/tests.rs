@@ -6,7 +6,7 @@ use resources_core::test_support::eventually;
 
 use super::*;
 use crate::collect::services::dbus::{REPLY_SERIAL, SIGNAL, Writer, frame};
-use crate::collect::services::follow;
+use crate::collect::services::start_watching;
 
 const RETURN: u8 = 2;
 const ERROR: u8 = 3;
@@ -78,7 +78,7 @@ async fn the_list_follows_the_signals_of_systemd() {
         std::fs::create_dir_all(root.path().join(dir)).unwrap();
     }
     let listener = UnixListener::bind(root.path().join("run/dbus/system_bus_socket")).unwrap();
-    let services = follow(root.path(), &["nginx.service".into()]);
+    let services = start_watching(root.path(), &["nginx.service".into()]);
     let (stream, _) = listener.accept().unwrap();
     let (mut signals, failed) = (stream.try_clone().unwrap(), Names::default());
     *failed.lock().unwrap() = vec!["nginx.service", "backup.timer"];
@@ -125,9 +125,9 @@ async fn a_bus_that_is_absent_or_refuses_is_named() {
 #[test]
 fn a_machine_without_systemd_needs_no_thread() {
     let root = tempfile::tempdir().unwrap();
-    let services = follow(root.path(), &[]);
+    let services = start_watching(root.path(), &[]);
     assert_eq!((Arc::weak_count(&services.0), &services.lock().error), (0, &None));
-    let services = follow(root.path(), &["nginx.service".into()]);
+    let services = start_watching(root.path(), &["nginx.service".into()]);
     assert!(services.lock().error.as_ref().unwrap().contains("systemd does not run"));
 }
 
