@@ -13,7 +13,7 @@ SECTIONS {
     *(.text.*5alloc3str* .text.*starts_with* .text.*call_once_force*)
     *(.text.*6String*9from_iter* .text.*4itoa* .text.*insert_tail* .text.*DisplayValue* .text.*MatchesError*)
     /* Other code that always runs, although a pattern below matches it. */
-    *(.text.*scrape_interval* .text.*6scrape8own_list* .text.*6scrape*Overview*)
+    *(.text.*scrape_interval* .text.*6scrape14status_outline* .text.*6scrape*StatusSource*)
     *(.text.*4sort*7Process* .text.*regex_lite*)
     /* What the compiler expects not to run, and backtraces. */
     *(.text.unlikely.*)
@@ -21,7 +21,7 @@ SECTIONS {
     *(.text.*backtrace*_print_fmt* .text.*3fmt5Debug3fmt* .text.*fmt..Debug*)
     /* Naming the wrong field of a message. */
     *(.text.*serde_path_to_error*)
-    /* Help, and mistakes on the command line. */
+    /* Help, and errors on the command line. */
     *(.text.*clap_builder*output* .text.*clap_builder*5error* .text.*clap_builder..error* .text.*strsim*)
     /* Sorting long lists. */
     *(.text.*5slice4sort*)

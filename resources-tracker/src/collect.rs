@@ -61,7 +61,7 @@ pub use self::process::ProcessSettings;
 const MAX_LISTED: usize = 256;
 
 /// Plausible temperatures, in degrees Celsius. An unconnected sensor reads below this range.
-const CREDIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
+const PLAUSIBLE_CELSIUS: RangeInclusive<f64> = -100.0..=1000.0;
 
 /// Selects the metrics and lists that the tracker collects.
 #[derive(Debug, Clone, Default)]
@@ -77,7 +77,7 @@ pub struct CollectSettings {
     /// The full names of the systemd units that must be active.
     pub wanted_services: Vec<String>,
     /// The settings of individual collectors.
-    pub of_collectors: CollectorArgs,
+    pub collector_args: CollectorArgs,
     /// Where the host's `/` is mounted, when the tracker runs in a container; Linux only.
     pub host_root: Option<PathBuf>,
     /// The directory with the inspector's lists; `None` if it is turned off.
@@ -312,7 +312,7 @@ fn usage(total_bytes: u64, free_bytes: u64) -> Option<Usage> {
 
 /// Whether `period` has passed since `last`. Nine tenths of it are enough, because the sampler's
 /// ticks sometimes come slightly early.
-fn due(last: Option<Instant>, now: Instant, period: Duration) -> bool {
+fn is_due(last: Option<Instant>, now: Instant, period: Duration) -> bool {
     last.is_none_or(|last| now.saturating_duration_since(last) >= period.mul_f64(0.9))
 }
 
@@ -409,9 +409,9 @@ mod tests {
     fn a_tick_that_is_a_moment_short_is_due_too() {
         let now = Instant::now();
         let second = Duration::from_secs(1);
-        assert!(due(None, now, second));
-        assert!(due(Some(now), now + Duration::from_millis(995), second));
-        assert!(!due(Some(now), now + Duration::from_millis(500), second));
+        assert!(is_due(None, now, second));
+        assert!(is_due(Some(now), now + Duration::from_millis(995), second));
+        assert!(!is_due(Some(now), now + Duration::from_millis(500), second));
     }
 
     #[test]

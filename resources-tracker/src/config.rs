@@ -194,7 +194,7 @@ pub struct TrackerArgs {
 
     /// The flags of individual collectors.
     #[command(flatten)]
-    pub of_collectors: CollectorArgs,
+    pub collector_args: CollectorArgs,
 
     /// Where the host's `/` is mounted, when the tracker runs in a container.
     ///
@@ -388,9 +388,10 @@ impl TrackerArgs {
     }
 
     fn collect_settings(&self) -> Result<CollectSettings, Failure> {
-        let filter = |name: &str, check: CheckGlob, include: &[String], exclude: &[String]| {
+        let filter = |name: &str, check: ValidateGlob, include: &[String], exclude: &[String]| {
             let read = || {
-                let (include, exclude) = (checked(include, check)?, checked(exclude, check)?);
+                let (include, exclude) =
+                    (validated_globs(include, check)?, validated_globs(exclude, check)?);
                 NameFilter::new(&include, &exclude).map_err(|error| error.to_string())
             };
             read().map_err(|error| {
@@ -427,7 +428,7 @@ impl TrackerArgs {
             networks: filter("networks", interface, networks_include, networks_exclude)?,
             collectors,
             wanted_services,
-            of_collectors: self.of_collectors.clone(),
+            collector_args: self.collector_args.clone(),
             host_root: self.host_root.clone(),
             inspector_dir: self.inspector_dir()?,
             checker_dir: match self.checker_dir.to_str().and_then(Word::of) {
@@ -448,10 +449,10 @@ fn is_unix_default(word: Option<Word>, directory: &Path, default: &str) -> bool 
 }
 
 /// Validates a glob. Returns it in normalised form, or explains why it can never match.
-type CheckGlob = fn(&str) -> Result<&str, String>;
+type ValidateGlob = fn(&str) -> Result<&str, String>;
 
 /// Splits comma-separated lists into globs, and validates each with `check`.
-fn checked(lists: &[String], check: CheckGlob) -> Result<Vec<String>, String> {
+fn validated_globs(lists: &[String], check: ValidateGlob) -> Result<Vec<String>, String> {
     let globs = lists.iter().flat_map(|text| list(text));
     globs.map(|glob| check(glob).map(str::to_owned)).collect()
 }

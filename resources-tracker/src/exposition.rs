@@ -22,7 +22,7 @@ use resources_core::contract::{Column, Item, List, MAX_INTEGER};
 use self::line::{Line, Series};
 use self::wanted::MAX_UNIT;
 
-pub(crate) use self::wanted::Wanted;
+pub(crate) use self::wanted::SeriesPattern;
 
 /// The maximum number of families whose type is remembered. When it is reached, all are forgotten,
 /// which rarely matters: only scripts declare a family long before its series.
@@ -42,11 +42,11 @@ pub(crate) fn known(value: f64) -> Option<f64> {
 #[derive(Debug)]
 pub(crate) struct Parser<'a> {
     /// The patterns of the wanted series. If there are none, all series are wanted.
-    wanted: &'a [Wanted],
+    wanted: &'a [SeriesPattern],
     /// The declared families, sorted by name.
     families: Vec<Family>,
     lines: usize,
-    reading: Reading,
+    reading: SeriesSet,
 }
 
 #[derive(Debug, Default)]
@@ -59,8 +59,8 @@ struct Family {
 }
 
 impl<'a> Parser<'a> {
-    pub(crate) fn new(wanted: &'a [Wanted]) -> Self {
-        let reading = Reading { found: vec![false; wanted.len()], ..Reading::default() };
+    pub(crate) fn new(wanted: &'a [SeriesPattern]) -> Self {
+        let reading = SeriesSet { found: vec![false; wanted.len()], ..SeriesSet::default() };
         Self { wanted, families: Vec::new(), lines: 0, reading }
     }
 
@@ -70,7 +70,7 @@ impl<'a> Parser<'a> {
         self.take(text).map_err(|error| format!("line {} {error}", self.lines))
     }
 
-    pub(crate) fn finish(self) -> Reading {
+    pub(crate) fn finish(self) -> SeriesSet {
         self.reading
     }
 
@@ -135,7 +135,9 @@ impl<'a> Parser<'a> {
         let mean = mean.filter(|_| suffix == "_sum");
         let mean =
             mean.map(|mean| [format!("{stem}_count"), mean].map(|it| item_name(&it, series)));
-        self.reading.series.insert(at, Kept { name, value: series.value, unit, is_counter, mean });
+        self.reading
+            .series
+            .insert(at, KeptSeries { name, value: series.value, unit, is_counter, mean });
     }
 }
 
@@ -195,16 +197,16 @@ fn item_name(name: &str, series: &Series<'_>) -> Box<str> {
 
 /// The wanted series of one text.
 #[derive(Debug, Default)]
-pub(crate) struct Reading {
+pub(crate) struct SeriesSet {
     /// The series, sorted by name; at most [`List::MOST_ITEMS`].
-    series: Vec<Kept>,
+    series: Vec<KeptSeries>,
     omitted: u32,
     /// For each wanted pattern, whether a series matched it.
     pub(crate) found: Vec<bool>,
 }
 
 #[derive(Debug)]
-struct Kept {
+struct KeptSeries {
     name: Box<str>,
     value: f64,
     unit: Option<Box<str>>,
@@ -213,7 +215,7 @@ struct Kept {
     mean: Option<[Box<str>; 2]>,
 }
 
-impl Reading {
+impl SeriesSet {
     /// Fills `list` with the column and the items. Rates need `before`: the previous series, and
     /// the time since they were read.
     pub(crate) fn fill(&self, list: &mut List, before: Option<(&Self, Duration)>) {
@@ -227,7 +229,7 @@ impl Reading {
             item.unit = unit;
             list.items.push(item);
         };
-        for Kept { name, value, unit, is_counter, mean } in &self.series {
+        for KeptSeries { name, value, unit, is_counter, mean } in &self.series {
             if !is_counter {
                 push(name, Some(*value), unit.clone());
                 continue;

@@ -222,7 +222,7 @@ impl Sampler {
         {
             self.lists.send_again();
         }
-        let sample = self.number(measure, lists, dropped)?;
+        let sample = self.finish_sample(measure, lists, dropped)?;
         self.cpu_percentage = Some(cpu_percentage);
         Some(sample)
     }
@@ -242,7 +242,7 @@ impl Sampler {
         measure.block_devices.clear();
         measure.networks.clear();
         measure.stopping = true;
-        self.number(measure, Vec::new(), dropped)
+        self.finish_sample(measure, Vec::new(), dropped)
     }
 
     /// Lets collectors store what the next run needs.
@@ -251,14 +251,19 @@ impl Sampler {
     }
 
     /// Numbers `measure` as the next sample of this run, adds `lists`, and encodes it.
-    fn number(&mut self, mut measure: Measure, lists: Vec<List>, dropped: u64) -> Option<Sample> {
+    fn finish_sample(
+        &mut self,
+        mut measure: Measure,
+        lists: Vec<List>,
+        dropped: u64,
+    ) -> Option<Sample> {
         self.identity.mark(&mut measure, self.sequence);
         measure.dropped = (dropped > 0).then_some(dropped);
-        let mut whole = MeasureMessage::new(measure, self.coverage.clone());
-        whole.lists = lists;
-        self.send_schedule.promise(&mut whole);
-        let can_wait = self.send_schedule.can_wait(&whole);
-        let message = encode(&self.identity.topic, whole, &mut self.problems)?;
+        let mut sample = MeasureMessage::new(measure, self.coverage.clone());
+        sample.lists = lists;
+        self.send_schedule.promise(&mut sample);
+        let can_wait = self.send_schedule.can_wait(&sample);
+        let message = encode(&self.identity.topic, sample, &mut self.problems)?;
         self.sequence += 1;
         Some(Sample { message, dropped, can_wait })
     }
@@ -291,10 +296,10 @@ impl Problems {
     }
 }
 
-/// Encodes `whole`, leaving out invalid values and whatever exceeds the size limit. Returns `None`
+/// Encodes `sample`, leaving out invalid values and whatever exceeds the size limit. Returns `None`
 /// if nothing is left.
-fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> Option<Message> {
-    let measure = &mut whole.measure;
+fn encode(topic: &Topic, mut sample: MeasureMessage, problems: &mut Problems) -> Option<Message> {
+    let measure = &mut sample.measure;
     if measure.validate().is_err() {
         for reason in measure.remove_invalid() {
             problems.log(format!("an invalid value is omitted from samples: {reason}"));
@@ -308,48 +313,48 @@ fn encode(topic: &Topic, mut whole: MeasureMessage, problems: &mut Problems) -> 
         problems.log("no sample: neither CPU nor memory nor disks can be read".to_owned());
         return None;
     }
-    encode_within_limit(topic, whole, problems)
+    encode_within_limit(topic, sample, problems)
 }
 
-/// Encodes `whole`, and drops its least important parts until the message is small enough.
+/// Encodes `sample`, and drops its least important parts until the message is small enough.
 fn encode_within_limit(
     topic: &Topic,
-    mut whole: MeasureMessage,
+    mut sample: MeasureMessage,
     problems: &mut Problems,
 ) -> Option<Message> {
-    let to_message = |whole: &MeasureMessage| {
-        Message::json(topic.clone(), whole, whole.measure.timestamp_ms, begin_trace())
+    let to_message = |sample: &MeasureMessage| {
+        Message::json(topic.clone(), sample, sample.measure.timestamp_ms, begin_trace())
             .inspect_err(|error| tracing::error!(%error, "sample skipped: encoding failed"))
             .ok()
     };
     loop {
-        let message = to_message(&whole)?;
-        if fits_with_analysis(&message, &whole.measure) {
+        let message = to_message(&sample)?;
+        if fits_with_analysis(&message, &sample.measure) {
             return Some(message);
         }
-        if drop_log_lines(&mut whole.lists) {
+        if drop_log_lines(&mut sample.lists) {
             problems.log("samples are too large: their log lines are left out".to_owned());
-        } else if List::shorten_longest(&mut whole.lists) {
+        } else if List::shorten_longest(&mut sample.lists) {
             problems.log("samples are too large: their longest lists are shortened".to_owned());
-        } else if !whole.measure.disks.is_empty() {
+        } else if !sample.measure.disks.is_empty() {
             problems.log(
                 "samples are too large: disks with long names are left out. Select disks with \
                  --disks-include and --disks-exclude"
                     .to_owned(),
             );
-            drop_half_of_disks(&mut whole.measure);
+            drop_half_of_disks(&mut sample.measure);
         } else {
             problems.log(
                 "samples are too large: networks, temperatures, processes and disk I/O are \
                  omitted. Report fewer with --networks-exclude"
                     .to_owned(),
             );
-            let measure = &mut whole.measure;
+            let measure = &mut sample.measure;
             measure.block_devices.clear();
             measure.networks.clear();
             measure.temperatures.clear();
             measure.processes.clear();
-            return to_message(&whole).filter(|message| message.body.len() <= MAX_BODY_BYTES);
+            return to_message(&sample).filter(|message| message.body.len() <= MAX_BODY_BYTES);
         }
     }
 }
@@ -411,12 +416,12 @@ pub fn message_once(settings: &Settings) -> Option<MeasureMessage> {
     measure.labels = identity.labels;
     measure.remove_invalid();
     let coverage = host_reader.coverage(&measure);
-    let mut whole = MeasureMessage::new(measure, coverage);
-    send_schedule(settings).promise(&mut whole);
+    let mut sample = MeasureMessage::new(measure, coverage);
+    send_schedule(settings).promise(&mut sample);
     lists.wait();
-    whole.lists = lists.take(Instant::now());
-    whole.lists.retain(|list| !list.ended);
-    whole.measure.has_usage().then_some(whole)
+    sample.lists = lists.take(Instant::now());
+    sample.lists.retain(|list| !list.ended);
+    sample.measure.has_usage().then_some(sample)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Item, ItemState, List};
 
 use self::fetch::fetch;
-use crate::exposition::Reading;
+use crate::exposition::SeriesSet;
 use crate::lists::{self, Source};
 
 pub(crate) use self::fetch::parse_response;
@@ -26,8 +26,8 @@ pub(crate) const MAX_EXPORTERS: usize = 8;
 /// Creates one source for each exporter, so that a slow exporter delays no other, and one source
 /// for the list `exporter`.
 pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn Source>> {
-    let states = States { items: vec![None; exporters.len()], has_update: false };
-    let states = Overview(Arc::new(Mutex::new(states)));
+    let states = ExporterStates { items: vec![None; exporters.len()], has_update: false };
+    let states = StatusSource(Arc::new(Mutex::new(states)));
     let mut sources: Vec<Box<dyn Source>> = Vec::new();
     for (index, exporter) in exporters.iter().cloned().enumerate() {
         let states = states.clone();
@@ -38,7 +38,7 @@ pub(crate) fn sources(exporters: &[Exporter], period: Duration) -> Vec<Box<dyn S
 }
 
 /// The list `exporter`, without items. `scripts/tracker.ld` names this function.
-pub(crate) fn own_list() -> List {
+pub(crate) fn status_outline() -> List {
     let mut list = List::new(KIND, 60_000);
     list.title = Some("Exporters".into());
     list.item_title = Some("Exporter".into());
@@ -49,10 +49,10 @@ struct Scraper {
     exporter: Exporter,
     period: Duration,
     /// The last scrape. It is discarded after a failure, as the exporter may have restarted.
-    before: Option<(Reading, Instant)>,
+    before: Option<(SeriesSet, Instant)>,
     /// The index of this exporter's item in `states`.
     index: usize,
-    states: Overview,
+    states: StatusSource,
 }
 
 impl Scraper {
@@ -113,27 +113,27 @@ impl Source for Scraper {
 
 /// The source of the list `exporter`. `scripts/tracker.ld` names this type.
 #[derive(Clone)]
-struct Overview(Arc<Mutex<States>>);
+struct StatusSource(Arc<Mutex<ExporterStates>>);
 
-struct States {
+struct ExporterStates {
     /// Each exporter's status item; `None` before its first scrape.
     items: Vec<Option<Item>>,
     has_update: bool,
 }
 
-impl Overview {
-    fn lock(&self) -> MutexGuard<'_, States> {
+impl StatusSource {
+    fn lock(&self) -> MutexGuard<'_, ExporterStates> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Source for Overview {
+impl Source for StatusSource {
     fn outline(&self) -> List {
-        own_list()
+        status_outline()
     }
 
     fn read(&mut self) -> Vec<List> {
-        let (mut list, mut states) = (own_list(), self.lock());
+        let (mut list, mut states) = (status_outline(), self.lock());
         states.has_update = false;
         list.items = states.items.iter().flatten().cloned().collect();
         // Wait for all exporters, because a list that lacks one would end its alert.

@@ -35,7 +35,7 @@ pub(crate) fn lists(settings: &Settings, host_reader: &Machine, store: &Store) -
         }
     }
     if settings.exporters.is_empty() {
-        turned_off.push(scrape::own_list());
+        turned_off.push(scrape::status_outline());
     } else {
         sources.extend(scrape::sources(&settings.exporters, settings.scrape_interval));
     }
@@ -44,7 +44,7 @@ pub(crate) fn lists(settings: &Settings, host_reader: &Machine, store: &Store) -
         let taken = others.chain(turned_off.iter().cloned()).map(|list| list.kind).collect();
         sources.push(Box::new(Textfiles::new(dir.clone(), taken)));
     } else {
-        turned_off.push(Textfiles::own_list());
+        turned_off.push(Textfiles::status_outline());
     }
     let mut lists = Lists::new(sources, settings.interval_ms);
     turned_off.into_iter().for_each(|list| lists.end(list));

@@ -19,7 +19,7 @@ use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
 
 use self::content::{RESEND, is_skipped, kind_and_format};
-use self::file::{Change, File, Found, GRACE_MS, unreadable};
+use self::file::{Change, File, FileReading, GRACE_MS, unreadable};
 use crate::lists::Source;
 use crate::regular_file::modified_ms;
 
@@ -89,7 +89,7 @@ impl Textfiles {
     }
 
     /// The list `textfile`, without items.
-    pub(crate) fn own_list() -> List {
+    pub(crate) fn status_outline() -> List {
         let mut list = List::new(KIND, RESEND.as_millis() as u64);
         list.title = Some("Script files".into());
         list.item_title = Some("Script file".into());
@@ -170,7 +170,7 @@ impl Textfiles {
         for at in 0..self.entries.len() {
             let name = self.entries[at].name.clone();
             if !names.contains(&name) {
-                self.entries[at].file.set(Found::Nothing, now_ms);
+                self.entries[at].file.set(FileReading::Missing, now_ms);
                 continue;
             }
             let (path, admitted) = (self.dir.join(&name), self.admit(&name, &names));
@@ -188,7 +188,9 @@ impl Textfiles {
                 Err(reason) => reason,
             };
             let written_ms = path.symlink_metadata().map_or(now_ms, |file| modified_ms(&file));
-            entry.file.set(Found::Wrong { reason, written_ms: written_ms.min(now_ms) }, now_ms);
+            entry
+                .file
+                .set(FileReading::Invalid { reason, written_ms: written_ms.min(now_ms) }, now_ms);
         }
     }
 
@@ -233,7 +235,7 @@ impl Textfiles {
     }
 
     fn lists(&self, now_ms: u64) -> Vec<List> {
-        let (mut lists, mut own) = (Vec::<List>::new(), Self::own_list());
+        let (mut lists, mut status_list) = (Vec::<List>::new(), Self::status_outline());
         for Entry { name, kind, file } in &self.entries {
             let Some(content) = file.content(now_ms) else { continue };
             let (state, text) = match &content {
@@ -247,7 +249,7 @@ impl Textfiles {
             };
             let mut item = Item::new(name).with_state(state);
             item.problem = (state == ItemState::Failed).then(|| "is stale or invalid".into());
-            own.items.push(text.into_iter().fold(item, Item::with_text));
+            status_list.items.push(text.into_iter().fold(item, Item::with_text));
             let is_first = |kind: &&str| lists.iter().all(|list| &*list.kind != *kind);
             let Some(kind) = kind.as_deref().filter(is_first) else { continue };
             lists.push(match (&self.error, content) {
@@ -261,10 +263,10 @@ impl Textfiles {
         }
         if let Some(error) = &self.error {
             let dir = Item::new(&self.dir.to_string_lossy());
-            own.items.push(dir.with_state(ItemState::Failed).with_text(error));
+            status_list.items.push(dir.with_state(ItemState::Failed).with_text(error));
         }
-        if !own.items.is_empty() {
-            lists.push(own);
+        if !status_list.items.is_empty() {
+            lists.push(status_list);
         }
         lists
     }
@@ -281,7 +283,7 @@ fn entry<'a>(entries: &'a mut Vec<Entry>, name: &str) -> &'a mut Entry {
 
 impl Source for Textfiles {
     fn outline(&self) -> List {
-        let mut outline = Self::own_list();
+        let mut outline = Self::status_outline();
         outline.every_ms = 1000;
         outline
     }

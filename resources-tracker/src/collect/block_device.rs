@@ -13,7 +13,8 @@ const SECTOR_BYTES: f64 = 512.0;
 
 /// Name prefixes of devices that are not disks themselves. The I/O of stacked devices, such as LVM
 /// volumes and RAID arrays, would otherwise be counted twice.
-const OTHERS: [&str; 10] = ["bcache", "dm-", "drbd", "fd", "loop", "md", "ram", "sr", "zd", "zram"];
+const IGNORED_PREFIXES: [&str; 10] =
+    ["bcache", "dm-", "drbd", "fd", "loop", "md", "ram", "sr", "zd", "zram"];
 
 /// The I/O counters of one device since the host booted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,7 +37,7 @@ pub(super) struct BlockDevices {
 impl BlockDevices {
     pub(super) const fn new() -> Self {
         Self {
-            file: ProcFile::of_short_lines("/proc/diskstats"),
+            file: ProcFile::with_short_lines("/proc/diskstats"),
             before: BTreeMap::new(),
             read: None,
         }
@@ -72,7 +73,7 @@ fn parse(text: &str) -> BTreeMap<Box<str>, Counters> {
         let mut fields = line.split_ascii_whitespace();
         let Some(name) = fields.nth(2).filter(|name| !is_partition(name, disk)) else { continue };
         disk = name;
-        if OTHERS.iter().any(|other| name.starts_with(other)) {
+        if IGNORED_PREFIXES.iter().any(|other| name.starts_with(other)) {
             continue;
         }
         if let Some(counters) = parse_counters(fields)

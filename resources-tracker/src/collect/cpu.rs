@@ -53,7 +53,7 @@ pub(super) struct Cpu {
     cores_time: Duration,
     /// The number of cores available to this process, which is the fallback if there are no
     /// counters.
-    own_cores: usize,
+    available_cores: usize,
     odd_logged: bool,
 }
 
@@ -65,11 +65,11 @@ impl Cpu {
     /// Reads counters from another file.
     pub(super) fn from_file(path: &'static str) -> Self {
         Self {
-            file: ProcFile::of_short_lines(path),
+            file: ProcFile::with_short_lines(path),
             before: None,
             read: None,
             cores_time: Duration::ZERO,
-            own_cores: std::thread::available_parallelism().map_or(1, usize::from),
+            available_cores: std::thread::available_parallelism().map_or(1, usize::from),
             odd_logged: false,
         }
     }
@@ -110,7 +110,7 @@ impl Cpu {
 
     fn cores(&self) -> usize {
         let listed = self.before.as_ref().map(|snapshot| snapshot.cores.len());
-        listed.filter(|cores| *cores > 0).unwrap_or(self.own_cores)
+        listed.filter(|cores| *cores > 0).unwrap_or(self.available_cores)
     }
 }
 

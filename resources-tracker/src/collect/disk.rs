@@ -20,7 +20,7 @@ use self::mounts::DiskMount;
 use self::pools::Pools;
 use self::readers::DiskReaders;
 use super::proc_file::ProcFile;
-use super::{MAX_LISTED, due};
+use super::{MAX_LISTED, is_due};
 use crate::filter::NameFilter;
 
 /// How often disks are read, and so the maximum age of a disk's values in a sample. Disks that an
@@ -69,7 +69,7 @@ impl Disks {
 
     /// Returns the disks, sorted by mount point. Their values are at most [`PERIOD`] old.
     pub(super) fn read(&mut self, now: Instant) -> &[Disk] {
-        if due(self.read, now, PERIOD) {
+        if is_due(self.read, now, PERIOD) {
             self.read = Some(now);
             self.list(now);
             self.last = self.readers.read(now);
@@ -89,7 +89,7 @@ impl Disks {
 
     /// Selects the disks again if the mount table has changed.
     fn list(&mut self, now: Instant) {
-        if !due(self.listed, now, LIST_PERIOD) && !changed(&mut self.table).unwrap_or(true) {
+        if !is_due(self.listed, now, LIST_PERIOD) && !changed(&mut self.table).unwrap_or(true) {
             return;
         }
         let mut table = match self.table.bytes() {

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::backend::Backend;
-use super::{due, round, usable};
+use super::{is_due, round, usable};
 
 /// How often load and uptime are read. The kernel updates the load only every five seconds.
 const PERIOD: Duration = Duration::from_secs(5);
@@ -21,7 +21,7 @@ pub(super) struct Load {
 impl Load {
     /// Reads load and uptime, unless the last reading is less than [`PERIOD`] old.
     pub(super) fn refresh(&mut self, backend: &mut dyn Backend, now: Instant) {
-        if due(self.read, now, PERIOD) {
+        if is_due(self.read, now, PERIOD) {
             self.read = Some(now);
             self.average = backend.load_average().and_then(checked);
             self.uptime_seconds = backend.uptime_seconds();

@@ -10,7 +10,7 @@ use resources_core::contract::Memory;
 
 use self::huge_pages::{HugePages, POOLS};
 use super::proc_file::ProcFile;
-use super::{MemoryUse, due, usage};
+use super::{MemoryUse, is_due, usage};
 
 /// How often a host without ZFS is probed for it again. A probe costs as much as reading a file.
 const ZFS_PERIOD: Duration = Duration::from_secs(60);
@@ -28,7 +28,7 @@ pub(super) struct MemoryReader {
 impl MemoryReader {
     pub(super) const fn new() -> Self {
         Self {
-            file: ProcFile::of_short_lines("/proc/meminfo"),
+            file: ProcFile::with_short_lines("/proc/meminfo"),
             zfs: ProcFile::new("/proc/spl/kstat/zfs/arcstats"),
             zfs_missed: None,
         }
@@ -46,7 +46,7 @@ impl MemoryReader {
     }
 
     fn zfs_cache(&mut self, now: Instant) -> ZfsCache {
-        if !due(self.zfs_missed, now, ZFS_PERIOD) {
+        if !is_due(self.zfs_missed, now, ZFS_PERIOD) {
             return ZfsCache::default();
         }
         let Ok(zfs) = file_system(&mut self.zfs) else {
@@ -57,7 +57,7 @@ impl MemoryReader {
         if file_system(&mut self.file).ok() != Some(zfs) {
             return ZfsCache::default();
         }
-        self.zfs.text().map(|text| ZfsCache::of(&text)).unwrap_or_default()
+        self.zfs.text().map(|text| ZfsCache::parse(&text)).unwrap_or_default()
     }
 }
 
@@ -76,7 +76,7 @@ struct ZfsCache {
 
 impl ZfsCache {
     /// Parses `arcstats`, whose lines are `<name> <type> <value>`.
-    fn of(text: &str) -> Self {
+    fn parse(text: &str) -> Self {
         let value = |name| {
             let mut lines = text.lines().map(str::split_ascii_whitespace);
             let value = lines.find_map(|mut line| (line.next() == Some(name)).then(|| line.nth(1)));
@@ -175,12 +175,12 @@ HugePages_Total:       0
     fn the_cache_of_zfs_is_not_in_use_but_for_its_least_size() {
         let text = "13 1 0x01 147 39984 1 2\nname  type data\nhits  4  77\nc_min  4  1048576\n\
                     c_max  4  9999999999\nsize  4  3145728000\n";
-        let zfs = ZfsCache::of(text);
+        let zfs = ZfsCache::parse(text);
         assert_eq!(zfs, ZfsCache { bytes: 3_145_728_000, min_bytes: 1_048_576 });
         let memory = parse(HOST, zfs).main.unwrap();
         assert_eq!(memory.used_bytes, 6_144_000 * KIB - (3_145_728_000 - 1_048_576));
         assert_eq!(memory.cached_bytes, Some(8_000_000 * KIB + 3_145_728_000));
-        assert_eq!(ZfsCache::of("nonsense\nsize\n"), ZfsCache::default());
+        assert_eq!(ZfsCache::parse("nonsense\nsize\n"), ZfsCache::default());
     }
 
     #[test]

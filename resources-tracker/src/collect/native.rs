@@ -41,8 +41,8 @@ impl Native {
             block_devices: BlockDevices::new(),
             networks: Networks::new(settings.networks.clone()),
             temperatures: Temperatures::new(),
-            load: ProcFile::of_short_lines("/proc/loadavg"),
-            uptime: ProcFile::of_short_lines("/proc/uptime"),
+            load: ProcFile::with_short_lines("/proc/loadavg"),
+            uptime: ProcFile::with_short_lines("/proc/uptime"),
         }
     }
 

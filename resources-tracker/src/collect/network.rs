@@ -151,7 +151,7 @@ pub(super) struct Networks {
 #[cfg(target_os = "linux")]
 impl Networks {
     pub(super) fn new(filter: NameFilter) -> Self {
-        let file = ProcFile::of_short_lines("/proc/net/dev");
+        let file = ProcFile::with_short_lines("/proc/net/dev");
         Self { file, links: Links::default(), rates: Rates::new(filter) }
     }
 

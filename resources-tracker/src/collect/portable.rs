@@ -22,7 +22,7 @@ use self::os::{Os, Ram};
 use super::backend::{Backend, ProcessTable, SystemNames};
 use super::network::{Counters, Rates};
 use super::{
-    CREDIBLE_CELSIUS, CollectSettings, CpuUse, MAX_LISTED, MemoryUse, ProcessUse, due, round,
+    CollectSettings, CpuUse, MAX_LISTED, MemoryUse, PLAUSIBLE_CELSIUS, ProcessUse, is_due, round,
     usable, usage,
 };
 use crate::filter::NameFilter;
@@ -108,7 +108,7 @@ impl Backend for Portable {
 
     fn disks(&mut self, now: Instant) -> &[Disk] {
         if let Some(volumes) = &mut self.volumes
-            && due(self.disks_read, now, DISK_PERIOD)
+            && is_due(self.disks_read, now, DISK_PERIOD)
         {
             self.disks_read = Some(now);
             volumes.refresh_specifics(true, DiskRefreshKind::nothing().with_storage());
@@ -139,7 +139,7 @@ impl Backend for Portable {
 
     fn temperatures(&mut self, now: Instant) -> Vec<Temperature> {
         if let Some(sensors) = &mut self.sensors
-            && due(self.sensors_read, now, SENSOR_PERIOD)
+            && is_due(self.sensors_read, now, SENSOR_PERIOD)
         {
             self.sensors_read = Some(now);
             sensors.refresh(true);
@@ -186,7 +186,7 @@ fn disk(volume: &sysinfo::Disk, filter: &NameFilter) -> Option<Disk> {
 
 fn temperature(sensor: &Component) -> Option<Temperature> {
     let label = sensor.label();
-    let celsius = usable(label, round(f64::from(sensor.temperature()?)), CREDIBLE_CELSIUS)?;
+    let celsius = usable(label, round(f64::from(sensor.temperature()?)), PLAUSIBLE_CELSIUS)?;
     Some(Temperature { label: label.into(), celsius })
 }
 

@@ -33,7 +33,7 @@ impl ProcFile {
 
     /// A file that the kernel generates in one piece, or in lines shorter than 1 KiB. One system
     /// call is usually enough to read it.
-    pub(super) const fn of_short_lines(path: &'static str) -> Self {
+    pub(super) const fn with_short_lines(path: &'static str) -> Self {
         let mut file = Self::new(path);
         file.has_short_lines = true;
         file
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn a_file_of_short_lines_is_whole_also_when_it_has_several_pages() {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let mut read = ProcFile::of_short_lines(file.path().to_str().unwrap().to_owned().leak());
+        let mut read = ProcFile::with_short_lines(file.path().to_str().unwrap().to_owned().leak());
         for bytes in [10, SHORT_BYTES, STEP_BYTES, 3 * STEP_BYTES + 1, 10] {
             std::fs::write(file.path(), vec![b'\n'; bytes]).unwrap();
             assert_eq!(read.bytes().unwrap().len(), bytes);

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{MAX_INTEGER, Process};
 
 use super::backend::ProcessTable;
-use super::{CpuUse, ProcessUse, due, round, usable};
+use super::{CpuUse, ProcessUse, is_due, round, usable};
 
 #[cfg(target_os = "linux")]
 pub(super) use self::table::Table;
@@ -28,7 +28,7 @@ const LIST_PERIOD: Duration = Duration::from_secs(10);
 
 /// While the host is calm, each process adds this much to the time between two full scans. Scans
 /// then cost at most 50 µs per second, unless the host has more than 3,000 processes.
-const CALM_PERIOD_OF_EACH: Duration = Duration::from_millis(200);
+const CALM_PERIOD_PER_PROCESS: Duration = Duration::from_millis(200);
 
 /// The minimum and the maximum time between two full scans while the host is calm.
 const CALM_PERIODS: [Duration; 2] = [Duration::from_secs(60), Duration::from_secs(600)];
@@ -49,7 +49,7 @@ pub(super) struct Processes {
     settings: Option<ProcessSettings>,
     /// `None` if processes are never read.
     table: Option<Box<dyn ProcessTable>>,
-    usual: Usual,
+    usual: Baseline,
     /// When all processes were last scanned.
     all_read: Option<Instant>,
     /// When the top processes were last read.
@@ -66,7 +66,7 @@ impl Processes {
         Self {
             settings,
             table: settings.and_then(|_| prime()),
-            usual: Usual::default(),
+            usual: Baseline::default(),
             all_read: None,
             list_read: None,
             last: Vec::new(),
@@ -88,10 +88,10 @@ impl Processes {
         let is_rising = self.usual.is_exceeded(percentages, now);
         let is_busy = cpu.percentage >= settings.above_percentage;
         let period = if is_busy || is_rising { BUSY_PERIOD } else { calm_period(table.count()) };
-        let processes = if due(self.all_read, now, period) {
+        let processes = if is_due(self.all_read, now, period) {
             self.all_read = Some(now);
             table.read(cpu)
-        } else if due(self.list_read, now, LIST_PERIOD) {
+        } else if is_due(self.list_read, now, LIST_PERIOD) {
             table.read_listed(&self.last, cpu)
         } else {
             return if is_busy { &self.last } else { &[] };
@@ -104,7 +104,7 @@ impl Processes {
 
 fn calm_period(count: usize) -> Duration {
     let [min, max] = CALM_PERIODS;
-    let all = CALM_PERIOD_OF_EACH.saturating_mul(u32::try_from(count).unwrap_or(u32::MAX));
+    let all = CALM_PERIOD_PER_PROCESS.saturating_mul(u32::try_from(count).unwrap_or(u32::MAX));
     all.clamp(min, max)
 }
 
@@ -140,13 +140,13 @@ fn busiest(processes: Vec<ProcessUse>, count: usize) -> Vec<Process> {
 
 /// A moving average of the host's CPU and memory usage, in percent.
 #[derive(Debug, Default)]
-struct Usual {
+struct Baseline {
     percentages: [f64; 2],
     updated: Option<Instant>,
     was_exceeded: bool,
 }
 
-impl Usual {
+impl Baseline {
     /// How many percentage points above the baseline are unusual, for CPU and for memory. Memory
     /// usage varies less.
     const RISES: [f64; 2] = [20.0, 5.0];

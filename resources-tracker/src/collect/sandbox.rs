@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use resources_core::contract::{Unreadable, UnreadableCode};
 
-use super::due;
+use super::is_due;
 
 /// How often `/proc` is examined: lxcfs may be mounted again.
 const PERIOD: Duration = Duration::from_secs(60);
@@ -34,7 +34,7 @@ impl Sandbox {
 
     /// Examines `/proc`, unless that was less than [`PERIOD`] ago.
     pub(super) fn refresh(&mut self, now: Instant) {
-        if due(self.read, now, PERIOD) {
+        if is_due(self.read, now, PERIOD) {
             self.examine(Path::new("/proc"));
             self.read = Some(now);
         }
@@ -42,9 +42,9 @@ impl Sandbox {
 
     fn examine(&mut self, proc: &Path) {
         let device = |name: &str| fs::metadata(proc.join(name)).ok().map(|file| file.dev());
-        let of_kernel = device("self");
+        let kernel_device = device("self");
         self.has_shared_load =
-            ["stat", "meminfo"].into_iter().any(|name| device(name) != of_kernel);
+            ["stat", "meminfo"].into_iter().any(|name| device(name) != kernel_device);
         self.hides_processes = self.lists_processes && fs::File::open(proc.join("1/stat")).is_err();
         // Check this only at the start, as the mount table may be long and a sandbox does not
         // change.

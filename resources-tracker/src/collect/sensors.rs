@@ -8,7 +8,7 @@ use std::fs::{read_dir, read_link, read_to_string};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::collect::{CREDIBLE_CELSIUS, due, round, usable};
+use crate::collect::{PLAUSIBLE_CELSIUS, is_due, round, usable};
 
 /// A thermal zone with a smaller value reports degrees instead of thousandths, as old kernels do.
 const MIN_THOUSANDTHS: f64 = 200.0;
@@ -27,7 +27,7 @@ pub(crate) struct Chip {
 impl Chip {
     /// Describes a device whose driver has measurements outside hwmon, for use with a
     /// [`SleepGuard`].
-    pub(crate) fn of_device(dir: PathBuf) -> Self {
+    pub(crate) fn for_device(dir: PathBuf) -> Self {
         let sleep = sleep(&dir, None);
         Self { device: file_name(&dir), sensors: Vec::new(), sleep, dir }
     }
@@ -72,7 +72,7 @@ impl Sensor {
         let value: f64 = line(&self.input)?.parse().ok()?;
         let is_in_degrees = self.is_zone && value.abs() < MIN_THOUSANDTHS;
         let celsius = if is_in_degrees { value } else { value / 1000.0 };
-        usable(&self.label, round(celsius), CREDIBLE_CELSIUS)
+        usable(&self.label, round(celsius), PLAUSIBLE_CELSIUS)
     }
 }
 
@@ -109,7 +109,7 @@ impl SleepGuard {
         match &chip.sleep {
             Sleep::Never => {}
             Sleep::WhenIdle { delay, .. } => {
-                if chip.is_off() || !due(self.read, now, *delay * 2) {
+                if chip.is_off() || !is_due(self.read, now, *delay * 2) {
                     return false;
                 }
             }
@@ -128,8 +128,8 @@ impl SleepGuard {
 
 /// Finds the hwmon chips below `class`, which is `/sys/class`, with their sensors of one type, such
 /// as `fan`.
-pub(crate) fn of_type(class: &Path, prefix: &str) -> Vec<Chip> {
-    sorted_and_apart(hwmon(class, prefix))
+pub(crate) fn chips_with(class: &Path, prefix: &str) -> Vec<Chip> {
+    sort_and_disambiguate(hwmon(class, prefix))
 }
 
 /// Finds the chips with temperature sensors below `class`, which is `/sys/class`. Adds the thermal
@@ -137,24 +137,24 @@ pub(crate) fn of_type(class: &Path, prefix: &str) -> Vec<Chip> {
 pub(super) fn list(class: &Path) -> Vec<Chip> {
     let mut chips = hwmon(class, "temp");
     let mut zones: Vec<Chip> = entries(&class.join("thermal")).filter_map(zone).collect();
-    zones.retain(|zone| chips.is_empty() || is_of_board(zone, &chips));
+    zones.retain(|zone| chips.is_empty() || is_board_zone(zone, &chips));
     chips.append(&mut zones);
-    sorted_and_apart(chips)
+    sort_and_disambiguate(chips)
 }
 
 fn hwmon(class: &Path, prefix: &str) -> Vec<Chip> {
     entries(&class.join("hwmon")).filter_map(|dir| chip(dir, prefix)).collect()
 }
 
-fn sorted_and_apart(mut chips: Vec<Chip>) -> Vec<Chip> {
+fn sort_and_disambiguate(mut chips: Vec<Chip>) -> Vec<Chip> {
     chips.sort_by(|a, b| a.dir.cmp(&b.dir));
-    set_apart(&mut chips);
+    disambiguate_labels(&mut chips);
     chips
 }
 
 /// Whether `zone` is a single-board computer's zone, named `…-thermal`, that no chip duplicates. On
 /// other hardware, zones repeat the values of chips or are fictitious.
-fn is_of_board(zone: &Chip, chips: &[Chip]) -> bool {
+fn is_board_zone(zone: &Chip, chips: &[Chip]) -> bool {
     // A chip's name is the first word of its labels, and has `_` where a zone's name has `-`.
     let name = |chip: &Chip| {
         let label = &chip.sensors.first()?.label;
@@ -241,7 +241,7 @@ fn sleep(device: &Path, disk: Option<PathBuf>) -> Sleep {
 
 /// Makes duplicate labels unique by appending the device, then the sensor's file name, and finally
 /// the chip's directory.
-fn set_apart(chips: &mut [Chip]) {
+fn disambiguate_labels(chips: &mut [Chip]) {
     for attempt in 0..3 {
         let mut counts: HashMap<Box<str>, usize> = HashMap::new();
         for sensor in chips.iter().flat_map(|chip| &chip.sensors) {

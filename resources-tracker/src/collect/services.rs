@@ -6,15 +6,15 @@
 
 #[cfg(target_os = "linux")]
 mod dbus;
-mod known;
 #[cfg(target_os = "linux")]
 mod recovery;
+mod state;
 #[cfg(target_os = "linux")]
 mod watch;
 
 use std::path::Path;
 
-pub(crate) use self::known::{Services, UnconfirmedRecovery, Unit};
+pub(crate) use self::state::{Services, UnconfirmedRecovery, Unit};
 
 /// The name of the collector. If it is turned off, the tracker does not connect to D-Bus.
 pub(crate) const KIND: &str = "service";

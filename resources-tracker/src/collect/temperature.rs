@@ -13,7 +13,7 @@ use resources_core::contract::{Temperature, Unreadable, UnreadableCode};
 
 use super::background::{Background, WAIT};
 use super::sensors::{self, Chip, Sleep, SleepGuard};
-use super::{MAX_LISTED, due};
+use super::{MAX_LISTED, is_due};
 
 /// How often sensors are read, and so roughly the maximum age of a temperature in a sample. Devices
 /// that sleep when they are idle are read less often.
@@ -113,11 +113,11 @@ impl Temperatures {
 
     /// Requests the readings that are due.
     fn request(&mut self, now: Instant) {
-        if !due(self.read, now, PERIOD) {
+        if !is_due(self.read, now, PERIOD) {
             return;
         }
         self.read = Some(now);
-        if due(self.listed, now, LIST_PERIOD) {
+        if is_due(self.listed, now, LIST_PERIOD) {
             self.listed = Some(now);
             self.list();
         }

@@ -88,10 +88,10 @@ impl Supply<'_> {
     }
 
     fn watts(&self) -> Option<f64> {
-        let of_current = || Some(self.number("current_now")? * self.number("voltage_now")? / 1e6);
+        let from_current = || Some(self.number("current_now")? * self.number("voltage_now")? / 1e6);
         // Some drivers report a discharge as a negative value.
         self.number("power_now")
-            .or_else(of_current)
+            .or_else(from_current)
             .map(|micro| (micro.abs() / 1e4).round() / 100.0)
     }
 

@@ -113,8 +113,9 @@ impl Btrfs {
         let labels: Vec<String> = uuids.iter().map(label).collect();
         let mut items = Vec::new();
         for (uuid, label) in uuids.iter().zip(&labels) {
-            let is_own = !label.is_empty() && labels.iter().filter(|it| *it == label).count() == 1;
-            let name = if is_own { label.clone() } else { format!("{label} {uuid}") };
+            let is_unique =
+                !label.is_empty() && labels.iter().filter(|it| *it == label).count() == 1;
+            let name = if is_unique { label.clone() } else { format!("{label} {uuid}") };
             let devices = Devices::read(host, uuid)?;
             let name = name.trim_start();
             items.push(item(host, name, uuid, &devices));

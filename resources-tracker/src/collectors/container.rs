@@ -20,7 +20,7 @@ use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
 
 use self::kills::{Kills, Unexplained};
-use self::runs::{Namer, Run, Runs};
+use self::runs::{NameSource, Run, Runs};
 use super::oom;
 use crate::lists::{Collector, Description, Host, Inspection, ReadError, shell_word};
 
@@ -45,7 +45,7 @@ type RunsById<'a> = BTreeMap<String, &'a mut Run>;
 #[derive(Default)]
 pub(super) struct Container {
     runs: Runs,
-    names: BTreeMap<Box<str>, Named>,
+    names: BTreeMap<Box<str>, NameState>,
     /// The kernel's total of OOM kills at the last reading.
     total_kills: Option<u32>,
     unexplained: Unexplained,
@@ -57,7 +57,7 @@ pub(super) struct Container {
 
 /// The state of one container name, which outlives the containers that have that name.
 #[derive(Default)]
-struct Named {
+struct NameState {
     /// When the name was last listed with metrics or as failed.
     settled: Option<Instant>,
     kills: Kills,
@@ -210,9 +210,10 @@ impl Container {
             };
             // A user's engine can claim any id, so it is matched only with that user's cgroups.
             let slice = found.facts.get("uid").map(|uid| format!("/user-{uid}.slice/"));
-            let is_its_own =
+            let belongs_to_user =
                 |run: &&mut Run| slice.as_ref().is_none_or(|it| run.cgroup.path.contains(it));
-            let mut run = runs.get(id).is_some_and(is_its_own).then(|| runs.remove(id)).flatten();
+            let mut run =
+                runs.get(id).is_some_and(belongs_to_user).then(|| runs.remove(id)).flatten();
             if (run.is_some() || slice.is_none())
                 && let Some(named) = guessed.remove(id).and_then(|name| names.remove(&name))
             {
@@ -221,7 +222,7 @@ impl Container {
             let named = names.entry(found.name.clone()).or_default();
             let time_ms = |column| inspection.value(found, column).map(|ms| ms as u64);
             if let Some(run) = &mut run {
-                (run.name, run.namer) = (found.name.to_string(), Namer::Engine);
+                (run.name, run.name_source) = (found.name.to_string(), NameSource::Engine);
                 named.kills.counted(run.kills.unwrap_or(0), now_ms);
             }
             if let Some(at_ms) = time_ms("killed_ms") {
@@ -262,7 +263,7 @@ impl Container {
             if is_only_end && run.may_be_killed && named.settled.is_some() {
                 named.kills.suspected(now_ms, unexplained);
             }
-            if run.namer == Namer::Guess && named.kills.count() > 0 {
+            if run.name_source == NameSource::Guess && named.kills.count() > 0 {
                 guessed.insert(run.cgroup.id.clone(), run.name.as_str().into());
             }
             if run.has_ended || items.iter().any(|item| *item.name == run.name) {
@@ -273,14 +274,14 @@ impl Container {
             if !run.cgroup.is_guest {
                 item = item.with_fact("id", short(&run.cgroup.id));
             }
-            match &run.namer {
-                Namer::Pod { namespace } => item = item.with_fact("project", namespace),
-                Namer::Engine if inspection.is_some() => {
+            match &run.name_source {
+                NameSource::Pod { namespace } => item = item.with_fact("project", namespace),
+                NameSource::Engine if inspection.is_some() => {
                     item = item
                         .with_state(ItemState::Unknown)
                         .with_text("its engine no longer reports it");
                 }
-                Namer::Guess | Namer::Engine
+                NameSource::Guess | NameSource::Engine
                     if matches!(run.cgroup.engine, "Docker" | "Podman") =>
                 {
                     match inspection {
@@ -332,7 +333,7 @@ impl Container {
     }
 }
 
-impl Named {
+impl NameState {
     /// Adds the metrics to `item`. If the container is too young for a series, removes a healthy
     /// state instead.
     fn fill(

@@ -24,12 +24,12 @@ const COLUMNS: &[ColumnDescription] = &[
 
 #[derive(Default)]
 pub(super) struct Fan {
-    chips: Vec<Remembered>,
+    chips: Vec<ChipState>,
 }
 
 /// The state of one chip from earlier readings.
 #[derive(Default)]
-struct Remembered {
+struct ChipState {
     dir: PathBuf,
     guard: SleepGuard,
     items: Vec<Item>,
@@ -70,7 +70,7 @@ impl Collector for Fan {
         for chip in &chips {
             let at = self.chips.iter().position(|known| known.dir == chip.dir);
             let at = at.unwrap_or_else(|| {
-                self.chips.push(Remembered { dir: chip.dir.clone(), ..Default::default() });
+                self.chips.push(ChipState { dir: chip.dir.clone(), ..Default::default() });
                 self.chips.len() - 1
             });
             items.extend_from_slice(self.chips[at].read(chip, now)?);
@@ -79,7 +79,7 @@ impl Collector for Fan {
     }
 }
 
-impl Remembered {
+impl ChipState {
     /// Measures the chip's fans. If the device is awake but must be left idle, returns the last
     /// items.
     fn read(&mut self, chip: &Chip, now: Instant) -> Result<&[Item], ReadError> {

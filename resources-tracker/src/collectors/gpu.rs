@@ -97,7 +97,7 @@ impl Gpu {
                 items.extend(nvidia_cards(host).into_iter().map(unknown));
             }
             Err(ReadError::Absent) => {
-                let cards = nvidia_cards_of_driver(host);
+                let cards = nvidia_cards_in_sysfs(host);
                 self.hint = (!cards.is_empty()).then(|| HINT.into());
                 items.extend(cards.into_iter().map(|card| card.with_text("is not measured")));
             }
@@ -132,7 +132,7 @@ impl Gpu {
 impl AmdCard {
     /// Measures the card. If it is awake but must be left idle, it keeps its last item.
     fn update(&mut self, host: &Host, device: &str, now: Instant) {
-        let chip = Chip::of_device(host.path(device));
+        let chip = Chip::for_device(host.path(device));
         let pauses = self.idle.is_some_and(|at| now.saturating_duration_since(at) < IDLE_PAUSE);
         if chip.is_off() {
             (self.idle, self.item) = (None, Item::new(&self.item.name).with_text("sleeps"));
@@ -187,12 +187,12 @@ fn is_off_the_bus(host: &Host, device: &str) -> bool {
 fn nvidia_cards(host: &Host) -> Vec<Item> {
     let last = host.inspection("gpu").map(|it| it.list.items).unwrap_or_default();
     if last.is_empty() {
-        return nvidia_cards_of_driver(host);
+        return nvidia_cards_in_sysfs(host);
     }
     last.iter().map(|card| Item::new(&card.name)).collect()
 }
 
-fn nvidia_cards_of_driver(host: &Host) -> Vec<Item> {
+fn nvidia_cards_in_sysfs(host: &Host) -> Vec<Item> {
     let names = host.names(NVIDIA_DRIVER).unwrap_or_default();
     names.iter().filter(|name| name.contains(':')).map(|name| Item::new(name)).collect()
 }

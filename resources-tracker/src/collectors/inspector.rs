@@ -85,18 +85,19 @@ mod tests {
     #[test]
     fn a_dead_inspector_and_each_failing_job_are_failed_items() {
         let (_root, mut host) = Host::with_files(&[]);
-        let said = |host: &mut Host| {
+        let summary = |host: &mut Host| {
             let items = Inspector.read(host).unwrap();
-            let said = items.iter().map(|it| format!("{} {}", it.name, it.state.unwrap().as_str()));
-            said.collect::<Vec<_>>().join(", ")
+            let summary =
+                items.iter().map(|it| format!("{} {}", it.name, it.state.unwrap().as_str()));
+            summary.collect::<Vec<_>>().join(", ")
         };
         host.write_inspection(&List::new(SERVICE, 600_000));
         host.write_inspection(&List::new("smart", 600_000));
         host.write_inspection(&List::new("zpool", 600_000).with_error("it hangs"));
-        assert_eq!(said(&mut host), "service ok, smart ok, zpool failed");
+        assert_eq!(summary(&mut host), "service ok, smart ok, zpool failed");
         ["smart", "zpool"].iter().for_each(|kind| host.age_inspection(kind));
-        assert_eq!(said(&mut host), "service ok, smart unknown, zpool unknown", "just started");
+        assert_eq!(summary(&mut host), "service ok, smart unknown, zpool unknown", "just started");
         host.age_inspection(SERVICE);
-        assert_eq!(said(&mut host), "service failed, smart unknown, zpool unknown");
+        assert_eq!(summary(&mut host), "service failed, smart unknown, zpool unknown");
     }
 }

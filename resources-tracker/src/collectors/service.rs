@@ -72,17 +72,17 @@ impl Collector for Service {
 }
 
 fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
-    let mut known = host.services.lock();
-    known.has_update = false;
-    if let Some(error) = &known.error {
+    let mut systemd = host.services.lock();
+    systemd.has_update = false;
+    if let Some(error) = &systemd.error {
         return Err(ReadError::Failed(error.clone()));
     }
-    if known.away_since.is_some_and(|since| now >= since + MAX_ABSENCE) {
+    if systemd.away_since.is_some_and(|since| now >= since + MAX_ABSENCE) {
         let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
         return Err(ReadError::Failed(reason.into()));
     }
     // End restart loops here, because no signal announces that a unit has run for long enough.
-    let (units, now_ms) = (known.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
+    let (units, now_ms) = (systemd.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
     for unit in &mut *units {
         unit.unconfirmed.take_if(
             |it| matches!(it, UnconfirmedRecovery::Loop { until_ms } if now_ms >= *until_ms),
@@ -94,9 +94,9 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
 /// Attaches the log lines that the inspector has read to the items of their units.
 fn add_log_lines(items: &mut [Item], host: &Host) {
     let failures = host.inspected(JOURNAL, std::iter::empty()).unwrap_or_default();
-    let known = host.services.lock();
+    let systemd = host.services.lock();
     let is_looping = |name: &str| {
-        known.units.iter().flatten().any(|unit| unit.name == name && unit.keeps_restarting())
+        systemd.units.iter().flatten().any(|unit| unit.name == name && unit.keeps_restarting())
     };
     for failure in failures {
         let Some(item) = items.iter_mut().find(|item| item.name == failure.name) else { continue };

@@ -65,7 +65,7 @@ impl Collector for Traffic {
 
     fn configure(&mut self, settings: &CollectSettings) {
         (self.settings, self.networks) =
-            (settings.of_collectors.clone(), settings.networks.clone());
+            (settings.collector_args.clone(), settings.networks.clone());
     }
 
     fn investigate(&self, _: &Item) -> Option<String> {
@@ -118,7 +118,7 @@ impl Traffic {
             self.saved = Some(uptime);
             host.store.save(KIND, count);
         }
-        self.needs_spool_dir = !count.month.is_whole() && !host.store.lasts();
+        self.needs_spool_dir = !count.month.is_whole() && !host.store.is_persistent();
         Ok(item(&count.month, &self.settings).with_fact("interfaces", &names.join(", ")))
     }
 }

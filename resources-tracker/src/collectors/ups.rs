@@ -72,7 +72,7 @@ impl Collector for Ups {
     }
 
     fn configure(&mut self, settings: &CollectSettings) {
-        self.server = settings.of_collectors.nut_address;
+        self.server = settings.collector_args.nut_address;
     }
 
     fn investigate(&self, item: &Item) -> Option<String> {

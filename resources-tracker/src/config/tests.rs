@@ -212,7 +212,7 @@ fn wanted_services_get_their_whole_names() {
 fn the_flags_of_collectors_are_read_and_a_mistake_names_its_remedy() {
     let line = "--host me --nut-address 4000 --traffic-quota 20TB --traffic-direction OUT \
                 --traffic-day 31 --traffic-interfaces eth0,ppp*";
-    let flags = settings(line).unwrap().collect.of_collectors;
+    let flags = settings(line).unwrap().collect.collector_args;
     assert_eq!(flags.nut_address, "127.0.0.1:4000".parse().ok());
     assert_eq!((flags.traffic_quota, flags.traffic_day), (Some(20_000_000_000_000), Some(31)));
     assert_eq!(flags.traffic_direction, crate::collect::Direction::Transmitted);

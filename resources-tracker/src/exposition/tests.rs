@@ -3,8 +3,8 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 
-fn read(wanted: &[&str], text: &str) -> Result<Reading, String> {
-    let wanted: Vec<_> = wanted.iter().map(|text| Wanted::new(text).unwrap()).collect();
+fn read(wanted: &[&str], text: &str) -> Result<SeriesSet, String> {
+    let wanted: Vec<_> = wanted.iter().map(|text| SeriesPattern::new(text).unwrap()).collect();
     let mut parser = Parser::new(&wanted);
     text.lines().try_for_each(|line| parser.line(line))?;
     Ok(parser.finish())
@@ -141,7 +141,7 @@ fn a_wrong_pattern_says_how_to_write_it() {
         ("cpu(B)(s)", "one unit"),
         ("cpu[", "unclosed"),
     ] {
-        let error = Wanted::new(text).unwrap_err();
+        let error = SeriesPattern::new(text).unwrap_err();
         assert!(error.contains(text) && error.contains(words), "{error}");
     }
 }
@@ -174,7 +174,7 @@ proptest! {
             0..12,
         ),
     ) {
-        let wanted = Vec::from_iter(Wanted::new(&pattern));
+        let wanted = Vec::from_iter(SeriesPattern::new(&pattern));
         let mut parser = Parser::new(&wanted);
         lines.iter().for_each(|line| drop(parser.line(line)));
         let (reading, mut list) = (parser.finish(), List::new("node", 1000));

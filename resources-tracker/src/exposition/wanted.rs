@@ -10,7 +10,7 @@ pub(super) const MAX_UNIT: usize = 14;
 /// A pattern such as `node_load*`, `node_cpu_seconds_total;mode!=idle` or
 /// `node_vmstat_pgpgin(counter)(KiB)`.
 #[derive(Debug, Clone)]
-pub(crate) struct Wanted {
+pub(crate) struct SeriesPattern {
     text: Box<str>,
     name: Glob,
     labels: Vec<Label>,
@@ -26,7 +26,7 @@ struct Label {
     must_match: bool,
 }
 
-impl Wanted {
+impl SeriesPattern {
     pub(crate) fn new(text: &str) -> Result<Self, String> {
         let wrong = |remedy: &str| format!("`{text}` is not a series pattern; {remedy}");
         let (mut rest, mut is_counter, mut unit) = (text, false, None);

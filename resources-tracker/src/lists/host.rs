@@ -33,7 +33,7 @@ pub(crate) enum ReadError {
 }
 
 impl ReadError {
-    pub(super) fn of(path: &Path, error: &io::Error) -> Self {
+    pub(super) fn from_io(path: &Path, error: &io::Error) -> Self {
         use io::ErrorKind::{NotADirectory, NotFound, PermissionDenied, Unsupported};
         match error.kind() {
             NotFound | NotADirectory | Unsupported => Self::Absent,
@@ -134,7 +134,7 @@ impl Host {
             };
         }
         let read = File::open(&path).and_then(|file| Ok((text(&file)?, file)));
-        let (text, file) = read.map_err(|error| ReadError::of(&path, &error))?;
+        let (text, file) = read.map_err(|error| ReadError::from_io(&path, &error))?;
         self.open.push((path, file));
         Ok(text)
     }
@@ -146,7 +146,7 @@ impl Host {
 
     /// The hwmon chips that have sensors of one type, such as `fan`. This wakes no device.
     pub(crate) fn chips(&self, prefix: &str) -> Vec<Chip> {
-        sensors::of_type(&self.path("/sys/class"), prefix)
+        sensors::chips_with(&self.path("/sys/class"), prefix)
     }
 
     /// Reads a sensor's attribute, such as `input`. This may wake a device, so ask a `SleepGuard`
@@ -159,8 +159,8 @@ impl Host {
     pub(crate) fn names(&self, dir: &str) -> Result<Vec<String>, ReadError> {
         let path = self.path(dir);
         let mut names: Vec<String> = Vec::new();
-        for entry in fs::read_dir(&path).map_err(|error| ReadError::of(&path, &error))? {
-            let entry = entry.map_err(|error| ReadError::of(&path, &error))?;
+        for entry in fs::read_dir(&path).map_err(|error| ReadError::from_io(&path, &error))? {
+            let entry = entry.map_err(|error| ReadError::from_io(&path, &error))?;
             let name = entry.file_name().to_string_lossy().into_owned();
             names.insert(names.partition_point(|other| *other < name), name);
         }
@@ -171,7 +171,7 @@ impl Host {
     pub(crate) fn modified_ms(&self, path: &str) -> Result<u64, ReadError> {
         let path = self.path(path);
         let time = fs::metadata(&path).and_then(|file| file.modified());
-        let time = time.map_err(|error| ReadError::of(&path, &error))?;
+        let time = time.map_err(|error| ReadError::from_io(&path, &error))?;
         let elapsed = time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         Ok(elapsed.as_millis().try_into().unwrap_or_default())
     }
@@ -222,7 +222,7 @@ impl Host {
 }
 
 fn text_at(path: &Path) -> Result<String, ReadError> {
-    File::open(path).and_then(|file| text(&file)).map_err(|error| ReadError::of(path, &error))
+    File::open(path).and_then(|file| text(&file)).map_err(|error| ReadError::from_io(path, &error))
 }
 
 fn number_at(path: &Path) -> Result<f64, ReadError> {

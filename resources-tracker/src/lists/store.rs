@@ -28,7 +28,7 @@ impl Store {
     }
 
     /// Whether saved state survives a restart.
-    pub(crate) const fn lasts(&self) -> bool {
+    pub(crate) const fn is_persistent(&self) -> bool {
         self.dir.is_some()
     }
 

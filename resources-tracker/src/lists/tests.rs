@@ -223,7 +223,10 @@ fn a_file_that_may_not_be_read_is_an_error_with_the_remedy() {
         }
 
         fn read(&mut self, _: &mut Host) -> Result<Vec<Item>, ReadError> {
-            Err(ReadError::of("/sys/safe".as_ref(), &std::io::ErrorKind::PermissionDenied.into()))
+            Err(ReadError::from_io(
+                "/sys/safe".as_ref(),
+                &std::io::ErrorKind::PermissionDenied.into(),
+            ))
         }
     }
     let (_root, host) = Host::with_files(&[]);

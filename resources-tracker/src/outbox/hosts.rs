@@ -9,14 +9,14 @@ use tokio::time::Instant;
 /// The newest sample and the deferred samples of each host.
 #[derive(Debug, Default)]
 pub(super) struct Hosts {
-    by_topic: HashMap<Topic, Host>,
+    by_topic: HashMap<Topic, HostSamples>,
     /// The groups by the id of their first sample, and so in order of time.
     groups: BTreeMap<u64, Group>,
     deferred: usize,
 }
 
 #[derive(Debug)]
-struct Host {
+struct HostSamples {
     newest: u64,
     /// The id of the host's newest group, which may have been released already.
     group: u64,
@@ -39,7 +39,7 @@ impl Hosts {
             }
             (Some(std::mem::replace(&mut host.newest, id)), host.group)
         } else {
-            self.by_topic.insert(topic.clone(), Host { newest: id, group: id });
+            self.by_topic.insert(topic.clone(), HostSamples { newest: id, group: id });
             (None, id)
         };
         self.groups.entry(group).or_insert(Group { since: now, ids: Vec::new() }).ids.push(id);

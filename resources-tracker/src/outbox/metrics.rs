@@ -8,7 +8,7 @@ use resources_core::telemetry::metrics::{self, Counter, Gauge};
 use super::OutboxCounts;
 
 static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
-    held: metrics::gauge(
+    buffered: metrics::gauge(
         "resources_outbox_samples",
         "Samples that are buffered in memory or on disk, or are in flight",
     ),
@@ -23,7 +23,7 @@ static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
 });
 
 struct Metrics {
-    held: Gauge,
+    buffered: Gauge,
     capacity: Gauge,
     dropped: Counter,
 }
@@ -32,7 +32,7 @@ struct Metrics {
 #[derive(Debug)]
 pub(super) struct OutboxMetrics {
     capacity: i64,
-    held: i64,
+    buffered: i64,
     dropped: u64,
 }
 
@@ -41,20 +41,20 @@ impl OutboxMetrics {
     pub(super) fn new(capacity: usize) -> Self {
         let capacity = i64::try_from(capacity).unwrap_or(i64::MAX);
         METRICS.capacity.add(capacity);
-        Self { capacity, held: 0, dropped: 0 }
+        Self { capacity, buffered: 0, dropped: 0 }
     }
 
     pub(super) fn update(&mut self, counts: &OutboxCounts) {
-        let held = i64::try_from(counts.held).unwrap_or(i64::MAX);
-        METRICS.held.add(held - self.held);
+        let buffered = i64::try_from(counts.held).unwrap_or(i64::MAX);
+        METRICS.buffered.add(buffered - self.buffered);
         METRICS.dropped.inc_by(counts.dropped - self.dropped);
-        (self.held, self.dropped) = (held, counts.dropped);
+        (self.buffered, self.dropped) = (buffered, counts.dropped);
     }
 }
 
 impl Drop for OutboxMetrics {
     fn drop(&mut self) {
-        METRICS.held.sub(self.held);
+        METRICS.buffered.sub(self.buffered);
         METRICS.capacity.sub(self.capacity);
     }
 }

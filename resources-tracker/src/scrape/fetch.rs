@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 use ureq::Agent;
 
 use super::target::Exporter;
-use crate::exposition::{Parser, Reading};
+use crate::exposition::{Parser, SeriesSet};
 
 const MAX_REDIRECTS: usize = 3;
 const MAX_BYTES: u64 = 16 << 20;
 const MAX_LINE_BYTES: u64 = 64 << 10;
 
 /// Fetches the wanted series of `exporter`. An error has the cause and the remedy.
-pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, String> {
+pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<SeriesSet, String> {
     // Disable proxies and automatic redirects, which could lead away from this host.
     let agent = Agent::config_builder()
         .proxy(None)
@@ -75,7 +75,7 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<Reading, S
 pub(crate) fn parse_response(
     exporter: &Exporter,
     body: impl Read,
-) -> io::Result<Result<Reading, String>> {
+) -> io::Result<Result<SeriesSet, String>> {
     let mut body = BufReader::new(body.take(MAX_BYTES + 1));
     let (mut parser, mut line) = (Parser::new(&exporter.wanted), Vec::new());
     let error = loop {

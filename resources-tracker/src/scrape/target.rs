@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use resources_core::contract::List;
 
-use crate::exposition::Wanted;
+use crate::exposition::SeriesPattern;
 use crate::loopback;
 
 const EXAMPLE: &str = "\"node 9100 node_load* node_memory_*_bytes(B)\"";
@@ -20,7 +20,7 @@ pub struct Exporter {
     /// The path with its query. The query may contain a secret, and is never shown.
     pub(super) path: Box<str>,
     /// At least one pattern.
-    pub(super) wanted: Vec<Wanted>,
+    pub(super) wanted: Vec<SeriesPattern>,
 }
 
 impl Exporter {
@@ -44,7 +44,7 @@ impl Exporter {
         let (address, path) = address_and_path(url).map_err(named)?;
         let mut wanted = Vec::new();
         for pattern in &words[2..] {
-            wanted.push(Wanted::new(pattern).map_err(|error| named(&error))?);
+            wanted.push(SeriesPattern::new(pattern).map_err(|error| named(&error))?);
         }
         Ok(Self { name: name.into(), address, path: path.into(), wanted })
     }

@@ -133,7 +133,7 @@ fn read_segment(number: u64, path: &Path, damage: &mut Damage) -> io::Result<Opt
     let length = file.metadata()?.len();
     let mut bytes = Vec::new();
     file.by_ref().take(MAX_SEGMENT_BYTES).read_to_end(&mut bytes)?;
-    if is_of_another_version(&bytes) {
+    if has_other_version(&bytes) {
         return Err(io::Error::other("it was written by another version"));
     }
     let contents = segment::read(number, &bytes);
@@ -155,7 +155,7 @@ fn read_segment(number: u64, path: &Path, damage: &mut Damage) -> io::Result<Opt
 }
 
 /// Whether a segment has another version of the format.
-fn is_of_another_version(bytes: &[u8]) -> bool {
+fn has_other_version(bytes: &[u8]) -> bool {
     let name = &MAGIC[..MAGIC.len() - 1];
     bytes.len() >= MAGIC.len() && bytes.starts_with(name) && !bytes.starts_with(MAGIC)
 }

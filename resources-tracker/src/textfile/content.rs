@@ -7,7 +7,7 @@ use resources_core::contract::List;
 use resources_core::text::{decode, parse_duration};
 
 use super::{json, lines};
-use crate::exposition::{Parser, Reading};
+use crate::exposition::{Parser, SeriesSet};
 
 /// The period of a script whose file does not state one.
 const DEFAULT_PERIOD: &str = "1h";
@@ -26,7 +26,7 @@ pub(crate) enum Format {
 }
 
 impl Format {
-    fn of(extension: &str) -> Option<Self> {
+    fn from_extension(extension: &str) -> Option<Self> {
         match extension {
             "json" => Some(Self::Json),
             "txt" => Some(Self::Lines),
@@ -45,13 +45,14 @@ pub(super) fn is_skipped(name: &str) -> bool {
         || name.ends_with('~')
         || name.contains(".tmp.")
         || is_temporary(extension)
-        || (Format::of(extension).is_none()
-            && before.split('.').skip(1).any(|it| Format::of(it).is_some()))
+        || (Format::from_extension(extension).is_none()
+            && before.split('.').skip(1).any(|it| Format::from_extension(it).is_some()))
 }
 
 /// Derives the kind of the list and the format from the file's `name`.
 pub(super) fn kind_and_format(name: &str) -> Result<(&str, Format), String> {
-    let parts = name.rsplit_once('.').and_then(|(kind, end)| Some((kind, Format::of(end)?)));
+    let parts =
+        name.rsplit_once('.').and_then(|(kind, end)| Some((kind, Format::from_extension(end)?)));
     let (kind, format) =
         parts.ok_or("its name ends with none of .txt, .json and .prom; rename it")?;
     List::validate_kind(kind).map_err(|error| format!("{error}; rename the file"))?;
@@ -68,7 +69,7 @@ pub(crate) struct Content {
     /// The period as the file states it.
     pub(super) period_text: String,
     /// The raw series, if the file is in the Prometheus format.
-    pub(super) series: Option<Reading>,
+    pub(super) series: Option<SeriesSet>,
 }
 
 impl Content {

@@ -9,7 +9,7 @@ use std::time::Duration;
 use resources_core::contract::List;
 
 use super::content::{Content, Format, RESEND};
-use crate::exposition::Reading;
+use crate::exposition::SeriesSet;
 use crate::regular_file::{modified_ms, read};
 
 /// The size limit of a file. A measure cannot carry more.
@@ -42,28 +42,28 @@ pub(super) enum Change {
 /// The result of reading the file with a given name.
 #[derive(Debug)]
 #[expect(clippy::large_enum_variant, reason = "nearly every file has content")]
-pub(super) enum Found {
+pub(super) enum FileReading {
     Content {
         content: Content,
         written_ms: u64,
     },
     /// The file is unusable. `reason` has the cause and the remedy.
-    Wrong {
+    Invalid {
         reason: String,
         written_ms: u64,
     },
-    Nothing,
+    Missing,
 }
 
 /// The state of one file in the scripts' directory.
 #[derive(Debug)]
 pub(super) struct File {
-    shown: Found,
+    shown: FileReading,
     /// A newer reading that may be a partial write, and since when the readings have looked like
     /// that.
-    unconfirmed: Option<(Found, u64)>,
+    unconfirmed: Option<(FileReading, u64)>,
     /// The series from the run before the reported one, and their time. Rates need them.
-    before: Option<(Reading, u64)>,
+    before: Option<(SeriesSet, u64)>,
     last_change: Change,
     /// The modification time and size at the last reading; `None` after an event.
     stamp: Option<(u64, u64)>,
@@ -72,7 +72,7 @@ pub(super) struct File {
 impl File {
     pub(super) const fn new() -> Self {
         Self {
-            shown: Found::Nothing,
+            shown: FileReading::Missing,
             unconfirmed: None,
             before: None,
             last_change: Change::Closed,
@@ -98,35 +98,40 @@ impl File {
         // A time in the future must not keep a file fresh.
         let written_ms = self.stamp.map_or(now_ms, |(modified_ms, _)| modified_ms.min(now_ms));
         let found = match listed.and_then(|file| read(path, &file, MAX_BYTES)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Nothing,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => FileReading::Missing,
             Err(error) => {
                 self.record_change(Change::Closed);
-                Found::Wrong { reason: unreadable(&error, "644"), written_ms }
+                FileReading::Invalid { reason: unreadable(&error, "644"), written_ms }
             }
             Ok(bytes) => match Content::parse(kind, format, bytes) {
-                Ok(content) => Found::Content { content, written_ms },
-                Err(reason) => Found::Wrong { reason, written_ms },
+                Ok(content) => FileReading::Content { content, written_ms },
+                Err(reason) => FileReading::Invalid { reason, written_ms },
             },
         };
         self.accept(found, now_ms);
     }
 
     /// Takes a reading that the caller has made, instead of calling [`refresh`](Self::refresh).
-    pub(super) fn set(&mut self, found: Found, now_ms: u64) {
+    pub(super) fn set(&mut self, found: FileReading, now_ms: u64) {
         self.record_change(Change::Closed);
         self.accept(found, now_ms);
     }
 
-    fn accept(&mut self, found: Found, now_ms: u64) {
+    fn accept(&mut self, found: FileReading, now_ms: u64) {
         let (is_whole, since_ms) = match (&found, &self.shown) {
-            (Found::Content { content, written_ms }, Found::Content { content: shown, .. }) => {
+            (
+                FileReading::Content { content, written_ms },
+                FileReading::Content { content: shown, .. },
+            ) => {
                 let has = |name: &str| content.list.items.iter().any(|item| *item.name == *name);
                 let has_all = || shown.list.items.iter().all(|item| has(&item.name));
                 (self.last_change == Change::Replaced || has_all(), *written_ms)
             }
-            (Found::Content { .. }, _) | (Found::Nothing, Found::Nothing) => (true, now_ms),
-            (Found::Wrong { written_ms, .. }, _) => (false, *written_ms),
-            (Found::Nothing, _) => (false, now_ms),
+            (FileReading::Content { .. }, _) | (FileReading::Missing, FileReading::Missing) => {
+                (true, now_ms)
+            }
+            (FileReading::Invalid { written_ms, .. }, _) => (false, *written_ms),
+            (FileReading::Missing, _) => (false, now_ms),
         };
         let since_ms = self.unconfirmed.take().map_or(since_ms, |(_, since_ms)| since_ms);
         if is_whole {
@@ -155,11 +160,14 @@ impl File {
         }
     }
 
-    fn show(&mut self, found: Found) {
+    fn show(&mut self, found: FileReading) {
         match (std::mem::replace(&mut self.shown, found), &mut self.shown) {
             (
-                Found::Content { content: old, written_ms: old_ms },
-                Found::Content { content: Content { list, series: Some(series), .. }, written_ms },
+                FileReading::Content { content: old, written_ms: old_ms },
+                FileReading::Content {
+                    content: Content { list, series: Some(series), .. },
+                    written_ms,
+                },
             ) => {
                 if written_ms.abs_diff(old_ms) >= MIN_RUN_MS {
                     self.before = old.series.map(|series| (series, old_ms));
@@ -179,13 +187,13 @@ impl File {
     }
 
     pub(super) const fn is_gone(&self) -> bool {
-        matches!((&self.shown, &self.unconfirmed), (Found::Nothing, None))
+        matches!((&self.shown, &self.unconfirmed), (FileReading::Missing, None))
     }
 
     /// The list to report, or the reason why it is unknown; `None` if there is nothing to report.
     pub(super) fn content(&self, now_ms: u64) -> Option<Result<&List, String>> {
         match &self.shown {
-            Found::Content { content, written_ms } => {
+            FileReading::Content { content, written_ms } => {
                 let age = Duration::from_millis(now_ms.saturating_sub(*written_ms));
                 Some(if age <= content.period.saturating_mul(3) {
                     Ok(&content.list)
@@ -197,15 +205,15 @@ impl File {
                     ))
                 })
             }
-            Found::Wrong { reason, .. } => Some(Err(reason.clone())),
-            Found::Nothing => None,
+            FileReading::Invalid { reason, .. } => Some(Err(reason.clone())),
+            FileReading::Missing => None,
         }
     }
 
     /// Builds the list of `kind` with the error `reason`. A stale list keeps its title.
     pub(super) fn unknown_list(&self, kind: &str, reason: &str) -> List {
         let mut list = List::new(kind, RESEND.as_millis() as u64);
-        if let Found::Content { content, .. } = &self.shown {
+        if let FileReading::Content { content, .. } = &self.shown {
             list.title.clone_from(&content.list.title);
         }
         list.with_error(reason)

@@ -8,6 +8,7 @@ use serde::Deserialize;
 
 use crate::exposition::value_column;
 
+/// A list as a script writes it.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Written {

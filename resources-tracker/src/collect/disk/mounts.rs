@@ -91,14 +91,14 @@ impl Mount {
 
     /// The mount point as the host sees it; `None` if the mount cannot name a disk of the host.
     fn name(&self, host_root: Option<&Path>) -> Option<String> {
-        let place = match host_root {
+        let mount_point = match host_root {
             Some(root) => Path::new("/").join(self.mount_point.strip_prefix(root).ok()?),
             None => self.mount_point.clone(),
         };
-        let is_engines =
-            host_root.is_none() && CONTAINER_FILES.iter().any(|file| place == Path::new(file));
-        let has_name = !is_engines && !place.starts_with(FALLBACK_DIR);
-        has_name.then(|| text(place.as_os_str().as_bytes()).into_owned())
+        let is_container_file = host_root.is_none()
+            && CONTAINER_FILES.iter().any(|file| mount_point == Path::new(file));
+        let has_name = !is_container_file && !mount_point.starts_with(FALLBACK_DIR);
+        has_name.then(|| text(mount_point.as_os_str().as_bytes()).into_owned())
     }
 
     /// Whether `df` would name the device after this mount rather than after `other`, which comes
@@ -132,7 +132,7 @@ pub(super) struct DiskMount {
     pub(super) name: Box<str>,
     pub(super) kind: MountKind,
     /// The minimum time between two readings, since each reading resets an automount's idle timer.
-    pub(super) rest: Duration,
+    pub(super) min_interval: Duration,
     /// A read-only FUSE mount that is completely full is an image, and is not reported.
     pub(super) is_read_only_fuse: bool,
     /// The name of its ZFS dataset, which begins with the name of the pool.
@@ -221,15 +221,15 @@ pub(super) fn mark_images(mounts: &mut [Mount], sys: &Path) {
 struct Tree<'a> {
     by_id: HashMap<u64, &'a Mount>,
     /// The mounts by the id of their parent and their mount point.
-    by_place: HashMap<(u64, &'a Path), &'a Mount>,
+    by_mount_point: HashMap<(u64, &'a Path), &'a Mount>,
 }
 
 impl<'a> Tree<'a> {
     fn new(mounts: &'a [Mount]) -> Self {
-        let place = |mount: &'a Mount| (mount.parent, mount.mount_point.as_path());
+        let mount_point = |mount: &'a Mount| (mount.parent, mount.mount_point.as_path());
         Self {
             by_id: mounts.iter().map(|mount| (mount.id, mount)).collect(),
-            by_place: mounts.iter().map(|mount| (place(mount), mount)).collect(),
+            by_mount_point: mounts.iter().map(|mount| (mount_point(mount), mount)).collect(),
         }
     }
 
@@ -244,10 +244,10 @@ impl<'a> Tree<'a> {
     /// Whether the mount point still leads to `mount`, because nothing is mounted over it or over
     /// one of its parent directories.
     fn is_visible(&self, mount: &'a Mount) -> bool {
-        let on_top = self.by_place.get(&(mount.id, mount.mount_point.as_path()));
+        let on_top = self.by_mount_point.get(&(mount.id, mount.mount_point.as_path()));
         let is_covered = |mount: &'a Mount| {
             let mut above = mount.mount_point.ancestors().skip(1);
-            above.any(|dir| self.by_place.contains_key(&(mount.parent, dir)))
+            above.any(|dir| self.by_mount_point.contains_key(&(mount.parent, dir)))
         };
         on_top.is_none_or(|top| top.id == mount.id) && !self.down_from(mount).any(is_covered)
     }
@@ -304,7 +304,7 @@ pub(super) fn select(
             name: shortened(name).into(),
             kind,
             // Give the automounter time to unmount an idle disk before the next reading.
-            rest: idle_timeout.unwrap_or_default() * 2,
+            min_interval: idle_timeout.unwrap_or_default() * 2,
             is_read_only_fuse: mount.is_read_only
                 && mount.fs_type.split('.').next() == Some("fuse"),
             dataset: mount.dataset().map(Into::into),

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use resources_core::contract::{Disk, Item, MAX_INTEGER};
 
 use super::mounts::{DiskMount, Mount};
-use crate::collect::due;
+use crate::collect::is_due;
 use crate::filter::NameFilter;
 use crate::inspection::Inspection;
 
@@ -65,7 +65,7 @@ impl Pools {
 
     /// Corrects the ZFS datasets among `disks`. `filter` is the operator's selection of disks.
     pub(super) fn apply(&mut self, disks: &mut Vec<Disk>, filter: &NameFilter, now: Instant) {
-        if due(self.read, now, PERIOD) {
+        if is_due(self.read, now, PERIOD) {
             self.read = Some(now);
             self.take(self.inspector.as_ref().and_then(|dir| Inspection::read(dir, "zpool")));
         }

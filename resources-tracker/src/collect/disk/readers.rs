@@ -10,7 +10,7 @@ use std::time::Instant;
 use resources_core::contract::{Disk, Unreadable, UnreadableCode};
 
 use super::mounts::{DiskMount, FALLBACK_DIR, MountKind};
-use super::{PERIOD, Space, disk, due};
+use super::{PERIOD, Space, disk, is_due};
 use crate::collect::background::{Background, WAIT};
 
 type Read = dyn Fn(&Path) -> io::Result<Option<Space>> + Send + Sync;
@@ -46,7 +46,7 @@ impl DiskReader {
     /// Reads a local disk. For a remote disk, requests a reading unless one is still in progress.
     fn read(&mut self, read: &Read, now: Instant) {
         self.receive(Instant::now());
-        if !due(self.read, now, self.mount.rest) {
+        if !is_due(self.read, now, self.mount.min_interval) {
             return;
         }
         self.read = Some(now);
@@ -101,7 +101,7 @@ impl DiskReader {
     /// The disk's last values, if they are recent enough.
     fn disk(&self, now: Instant) -> Option<Disk> {
         let (at, space) = self.latest?;
-        let is_fresh = now.saturating_duration_since(at) <= PERIOD + self.mount.rest * 2;
+        let is_fresh = now.saturating_duration_since(at) <= PERIOD + self.mount.min_interval * 2;
         let is_full = space.usage.used_bytes == space.usage.total_bytes;
         let is_image = self.mount.is_read_only_fuse && is_full;
         (is_fresh && !is_image).then(|| disk(self.mount.name.clone(), space))

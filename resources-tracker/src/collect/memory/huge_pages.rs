@@ -28,9 +28,10 @@ impl HugePages {
         if all_bytes > used_bytes {
             return 0;
         }
-        let of_default = self.free.saturating_sub(self.reserved).saturating_mul(self.page_bytes);
-        let of_all = (all_bytes > default_bytes).then(|| unused_in(pools)).flatten();
-        of_all.unwrap_or(of_default).min(all_bytes)
+        let default_unused =
+            self.free.saturating_sub(self.reserved).saturating_mul(self.page_bytes);
+        let all_unused = (all_bytes > default_bytes).then(|| unused_in(pools)).flatten();
+        all_unused.unwrap_or(default_unused).min(all_bytes)
     }
 }
 

@@ -22,10 +22,10 @@ const LINE_BYTES: usize = 1024;
 
 /// A share up to this percentage is capped at 100 %. It can occur because processes are read a
 /// moment after the CPU.
-const READ_APART_PERCENTAGE: f64 = 105.0;
+const MAX_OVERSHOOT_PERCENTAGE: f64 = 105.0;
 
 /// From this share of CPU on, it is worth checking which children of a top process have exited.
-const WORTH_A_LOOK: f64 = 0.5;
+const CHECK_CHILDREN_FROM: f64 = 0.5;
 
 /// The fields of one process.
 #[derive(Debug, PartialEq, Eq)]
@@ -59,13 +59,8 @@ impl Table {
         table
     }
 
-    fn read_each(
-        &self,
-        pids: impl IntoIterator<Item = u32>,
-        count: usize,
-        cpu: &CpuUse,
-    ) -> Reading {
-        let mut reading = Reading { now: HashMap::with_capacity(count), ..Reading::default() };
+    fn read_each(&self, pids: impl IntoIterator<Item = u32>, count: usize, cpu: &CpuUse) -> Scan {
+        let mut reading = Scan { now: HashMap::with_capacity(count), ..Scan::default() };
         let Ok(proc) = File::open("/proc") else { return reading };
         let mut buffer = [0; LINE_BYTES];
         let page_bytes = rustix::param::page_size() as u64;
@@ -128,7 +123,8 @@ impl ProcessTable for Table {
         reading.gained.retain(|pid, ticks| {
             let last =
                 |all: &HashMap<u32, LastReading>| all.get(pid).map(|p| p.last_children_ticks);
-            last(&reading.now) != last(&self.before) && share(*ticks, elapsed_ticks) >= WORTH_A_LOOK
+            last(&reading.now) != last(&self.before)
+                && share(*ticks, elapsed_ticks) >= CHECK_CHILDREN_FROM
         });
         keep_unseen(&mut reading.gained, &self.before, |pid, _| !exists(pid));
         let processes = reading.take_processes(elapsed_ticks);
@@ -139,7 +135,7 @@ impl ProcessTable for Table {
 
 /// The result of reading some or all processes.
 #[derive(Debug, Default)]
-struct Reading {
+struct Scan {
     /// The usage of each process, not yet including its children.
     processes: Vec<ProcessUse>,
     now: HashMap<u32, LastReading>,
@@ -147,7 +143,7 @@ struct Reading {
     gained: HashMap<u32, u64>,
 }
 
-impl Reading {
+impl Scan {
     /// Returns the processes, after adding the CPU that their children used within `elapsed_ticks`.
     fn take_processes(&mut self, elapsed_ticks: u64) -> Vec<ProcessUse> {
         for process in &mut self.processes {
@@ -175,7 +171,7 @@ fn share(used_ticks: u64, elapsed_ticks: u64) -> f64 {
     #[expect(clippy::cast_precision_loss, reason = "ticks between readings are far below 2^53")]
     let percentage = used_ticks as f64 / elapsed_ticks as f64 * 100.0;
     // Both numbers are whole ticks, so allow for two ticks of rounding.
-    if percentage <= READ_APART_PERCENTAGE || used_ticks <= elapsed_ticks + 2 {
+    if percentage <= MAX_OVERSHOOT_PERCENTAGE || used_ticks <= elapsed_ticks + 2 {
         percentage.min(100.0)
     } else {
         percentage

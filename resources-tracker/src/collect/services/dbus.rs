@@ -66,17 +66,17 @@ impl Connection {
         }
         stream.get_mut().write_all(b"BEGIN\r\n")?;
         let mut connection = Self { stream, serial: 0, has_signal: false };
-        connection.call(&of_bus("Hello", &[]))??;
+        connection.call(&bus_call("Hello", &[]))??;
         Ok(connection)
     }
 
     /// Asks the bus for the signals that match `rule`.
     pub(super) fn add_match(&mut self, rule: &str) -> io::Result<()> {
-        self.call(&of_bus("AddMatch", &[Argument::Text(rule)]))?.map(drop)
+        self.call(&bus_call("AddMatch", &[Argument::Text(rule)]))?.map(drop)
     }
 
     pub(super) fn remove_match(&mut self, rule: &str) -> io::Result<()> {
-        self.call(&of_bus("RemoveMatch", &[Argument::Text(rule)]))?.map(drop)
+        self.call(&bus_call("RemoveMatch", &[Argument::Text(rule)]))?.map(drop)
     }
 
     /// Calls a method. The outer error is a connection failure, and the inner one is an error
@@ -109,7 +109,7 @@ impl Connection {
     }
 }
 
-const fn of_bus<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<'a> {
+const fn bus_call<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<'a> {
     let (name, path) = ("org.freedesktop.DBus", "/org/freedesktop/DBus");
     Call { destination: name, path, interface: name, member, arguments }
 }

@@ -5,7 +5,7 @@
 //! nightly job would recover each night, and a service with `Restart=` could crash forever without
 //! reaching the state `failed`.
 
-use super::known::{UnconfirmedRecovery, Unit};
+use super::state::{UnconfirmedRecovery, Unit};
 
 /// The maximum number of tracked units, as each needs a D-Bus match rule. Further units are listed
 /// only while they are failed.

@@ -9,8 +9,8 @@ use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, Unreadabl
 use resources_core::service::now_ms;
 
 use super::dbus::{Argument, Call, Connection, Message};
-use super::known::{Known, Services, Unit};
 use super::recovery::Recoveries;
+use super::state::{Services, SystemdState, Unit};
 
 const SYSTEMD: &str = "org.freedesktop.systemd1";
 const MANAGER_PATH: &str = "/org/freedesktop/systemd1";
@@ -34,37 +34,37 @@ const STACK_BYTES: usize = 128 * 1024;
 /// Starts the thread for the bus at `socket`.
 pub(super) fn start(socket: PathBuf, wanted: Vec<String>) -> Services {
     let services = Services::default();
-    let known = Arc::downgrade(&services.0);
+    let systemd = Arc::downgrade(&services.0);
     let thread = std::thread::Builder::new().name("services".into()).stack_size(STACK_BYTES);
-    if let Err(error) = thread.spawn(move || watch_with_retries(&socket, &wanted, &known)) {
+    if let Err(error) = thread.spawn(move || watch_with_retries(&socket, &wanted, &systemd)) {
         report(&services, UnreadableCode::DbusFailed, &error);
     }
     services
 }
 
-fn watch_with_retries(socket: &Path, wanted: &[String], known: &Weak<Mutex<Known>>) {
+fn watch_with_retries(socket: &Path, wanted: &[String], systemd: &Weak<Mutex<SystemdState>>) {
     loop {
         let (code, error) =
-            match Connection::open(socket).map(|bus| watch_units(bus, wanted, known)) {
+            match Connection::open(socket).map(|bus| watch_units(bus, wanted, systemd)) {
                 Ok(Ok(())) => return,
                 Ok(Err(error)) => (UnreadableCode::DbusFailed, error),
                 Err(error) => (why_not_open(&error), error),
             };
-        let Some(known) = known.upgrade() else { return };
-        report(&Services(known), code, &error);
+        let Some(systemd) = systemd.upgrade() else { return };
+        report(&Services(systemd), code, &error);
         std::thread::sleep(RETRY_AFTER);
     }
 }
 
 /// Stores the error for the list `service`. [`crate::lists`] logs it.
 fn report(services: &Services, code: UnreadableCode, error: &io::Error) {
-    let (mut known, source) = (services.lock(), Unreadable::from(code));
-    if known.problem.replace(code) != Some(code) {
+    let (mut systemd, source) = (services.lock(), Unreadable::from(code));
+    if systemd.problem.replace(code) != Some(code) {
         let is_closed = error.kind() == io::ErrorKind::UnexpectedEof;
         let error =
             if is_closed { "the bus closed the connection".into() } else { error.to_string() };
-        known.error = Some(format!("{} ({error}); {}", source.problem(), source.remedy()));
-        known.has_update = true;
+        systemd.error = Some(format!("{} ({error}); {}", source.problem(), source.remedy()));
+        systemd.has_update = true;
     }
 }
 
@@ -81,7 +81,7 @@ fn why_not_open(error: &io::Error) -> UnreadableCode {
 fn watch_units(
     mut bus: Connection,
     wanted: &[String],
-    known: &Weak<Mutex<Known>>,
+    systemd: &Weak<Mutex<SystemdState>>,
 ) -> io::Result<()> {
     for signal in SIGNALS {
         bus.add_match(signal)?;
@@ -90,11 +90,11 @@ fn watch_units(
     loop {
         // systemd sends signals only to subscribers. Subscribing twice returns an error, which is
         // ignored.
-        drop(bus.call(&of_manager("Subscribe", &[]))?);
+        drop(bus.call(&manager_call("Subscribe", &[]))?);
         let units = match units(&mut bus, wanted, &mut watched, &mut recoveries)? {
             // systemd leaves the bus while it is upgraded, and a signal announces its return.
             Err(_) if has_replied => {
-                if let Some(services) = known.upgrade().map(Services) {
+                if let Some(services) = systemd.upgrade().map(Services) {
                     services.lock().away_since.get_or_insert_with(Instant::now);
                 }
                 bus.wait_for_signal()?;
@@ -103,18 +103,18 @@ fn watch_units(
             units => Some(units?),
         };
         has_replied = true;
-        let Some(services) = known.upgrade().map(Services) else { return Ok(()) };
-        let mut known = services.lock();
-        if known.units != units || known.problem.is_some() || known.away_since.is_some() {
-            *known = Known { units, has_update: true, ..Known::default() };
+        let Some(services) = systemd.upgrade().map(Services) else { return Ok(()) };
+        let mut systemd = services.lock();
+        if systemd.units != units || systemd.problem.is_some() || systemd.away_since.is_some() {
+            *systemd = SystemdState { units, has_update: true, ..SystemdState::default() };
         }
-        drop(known);
+        drop(systemd);
         drop(services);
         bus.wait_for_signal()?;
     }
 }
 
-const fn of_manager<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<'a> {
+const fn manager_call<'a>(member: &'a str, arguments: &'a [Argument<'a>]) -> Call<'a> {
     Call { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member, arguments }
 }
 
@@ -168,7 +168,7 @@ fn list(
     method: &str,
     texts: &[&str],
 ) -> io::Result<io::Result<Vec<(Unit, String)>>> {
-    match bus.call(&of_manager(method, &[Argument::Texts(texts)]))? {
+    match bus.call(&manager_call(method, &[Argument::Texts(texts)]))? {
         Ok(reply) => parse(&reply).map(Ok),
         Err(error) => Ok(Err(error)),
     }

@@ -42,7 +42,7 @@ pub(super) struct Cgroup {
 
 impl Version {
     /// A hybrid system mounts v2 in a subdirectory and without controllers, so it counts as v1.
-    pub(super) fn of(host: &Host) -> Option<Self> {
+    pub(super) fn detect(host: &Host) -> Option<Self> {
         let has = |name| host.path(&format!("{ROOT}/{name}")).exists();
         if has("cgroup.controllers") {
             Some(Self::Two)
@@ -61,7 +61,7 @@ impl Version {
     }
 
     /// A text that changes with the number of cgroups. Reading it is much cheaper than a search.
-    pub(super) fn census(self, host: &mut Host) -> Option<String> {
+    pub(super) fn count_marker(self, host: &mut Host) -> Option<String> {
         let (path, start) = match self {
             Self::One => ("/proc/cgroups", "cpuacct"),
             Self::Two => ("/sys/fs/cgroup/cgroup.stat", "nr_descendants"),

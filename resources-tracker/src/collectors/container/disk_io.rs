@@ -24,14 +24,15 @@ pub(super) fn total(host: &Host, text: &str, keys: [&str; 2]) -> [u64; 2] {
             }
         }
     }
-    let mut own = listed.clone();
+    let mut exclusive = listed.clone();
     for (device, bytes) in listed.iter().filter(|_| listed.len() > 1) {
         for lower in below(host, device, &listed, MAX_LAYERS) {
-            own.entry(lower)
+            exclusive
+                .entry(lower)
                 .and_modify(|it| *it = [0, 1].map(|at| it[at].saturating_sub(bytes[at])));
         }
     }
-    [0, 1].map(|at| own.values().map(|bytes| bytes[at]).fold(0, u64::saturating_add))
+    [0, 1].map(|at| exclusive.values().map(|bytes| bytes[at]).fold(0, u64::saturating_add))
 }
 
 /// The nearest `listed` devices that `device` is built on.

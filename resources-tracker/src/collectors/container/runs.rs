@@ -28,7 +28,7 @@ pub(super) struct Run {
     pub(super) cgroup: Cgroup,
     /// The best name that is known without an engine, until an engine's name replaces it.
     pub(super) name: String,
-    pub(super) namer: Namer,
+    pub(super) name_source: NameSource,
     /// A lower bound on how long the container has been running.
     pub(super) age: Duration,
     pub(super) values: Values,
@@ -44,7 +44,7 @@ pub(super) struct Run {
 
 /// Where the name of a run comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Namer {
+pub(super) enum NameSource {
     /// The name is made up of the container's program and its id.
     Guess,
     Guest,
@@ -66,14 +66,14 @@ impl Runs {
         self.all.retain(|run| !run.has_ended);
         let is_first = self.searched.is_none();
         let version = self.searched.as_ref().map(|(_, version, _)| *version);
-        let Some(version) = version.or_else(|| Version::of(host)) else { return Ok(()) };
-        let census = version.census(host);
+        let Some(version) = version.or_else(|| Version::detect(host)) else { return Ok(()) };
+        let count_marker = version.count_marker(host);
         let is_current = self.searched.as_ref().is_some_and(|(at, _, before)| {
-            census.is_some() && census == *before && now < *at + SEARCH_EVERY
+            count_marker.is_some() && count_marker == *before && now < *at + SEARCH_EVERY
         });
         if !is_current || is_missing {
             self.add_new(host, version)?;
-            self.searched = Some((now, version, census));
+            self.searched = Some((now, version, count_marker));
         }
         if self.all.is_empty() {
             return Ok(());
@@ -85,10 +85,10 @@ impl Runs {
             // Kills before the tracker's start have no known time.
             run.kills = run.kills.map(|kills| if is_first { 0 } else { kills });
         }
-        if let Some((.., census)) =
+        if let Some((.., count_marker)) =
             self.searched.as_mut().filter(|_| self.all.iter().any(|run| run.has_ended))
         {
-            *census = None;
+            *count_marker = None;
         }
         Ok(())
     }
@@ -103,18 +103,18 @@ impl Runs {
         self.cores = host.text("/proc/stat")?.lines().filter(is_core).count().max(1);
         let logs = host.names(POD_LOGS).unwrap_or_default();
         for cgroup in cgroups {
-            let (name, namer) = match logs.iter().find_map(|log| pod(log, &cgroup.id)) {
+            let (name, name_source) = match logs.iter().find_map(|log| pod(log, &cgroup.id)) {
                 Some(named) => named,
                 // The sandbox container of a pod has no log, so skip it. A new container's log
                 // appears a moment after its cgroup.
                 None if !logs.is_empty() && cgroup.path.contains("kubepods") => continue,
-                None if cgroup.is_guest => (cgroup.id.clone(), Namer::Guest),
-                None => (String::new(), Namer::Guess),
+                None if cgroup.is_guest => (cgroup.id.clone(), NameSource::Guest),
+                None => (String::new(), NameSource::Guess),
             };
             let pid = version.process(host, &cgroup.path);
             let mut run = Run {
                 name,
-                namer,
+                name_source,
                 pid,
                 age: pid.and_then(|pid| age(host, pid)).unwrap_or_default(),
                 values: Values::default(),
@@ -124,7 +124,7 @@ impl Runs {
                 last: None,
                 cgroup,
             };
-            if run.namer == Namer::Guess {
+            if run.name_source == NameSource::Guess {
                 let program = pid.and_then(|pid| host.text(&format!("/proc/{pid}/comm")).ok());
                 run.name = format!(
                     "{}-{}",
@@ -174,8 +174,9 @@ impl Run {
         version: Version,
         networks: &mut Vec<u64>,
     ) -> Option<[u64; 2]> {
-        let of = |pid: Option<u32>| Some((pid?, network_id(host, pid?)?));
-        let (pid, id) = of(self.pid).or_else(|| of(version.process(host, &self.cgroup.path)))?;
+        let with_namespace = |pid: Option<u32>| Some((pid?, network_id(host, pid?)?));
+        let (pid, id) = with_namespace(self.pid)
+            .or_else(|| with_namespace(version.process(host, &self.cgroup.path)))?;
         self.pid = Some(pid);
         if networks.contains(&id) {
             return None;
@@ -204,9 +205,12 @@ fn age(host: &Host, pid: u32) -> Option<Duration> {
 }
 
 /// Derives the name `NAMESPACE/POD/CONTAINER` from `log`, if that is the log of the container `id`.
-fn pod(log: &str, id: &str) -> Option<(String, Namer)> {
+fn pod(log: &str, id: &str) -> Option<(String, NameSource)> {
     let (pod, rest) =
         log.strip_suffix(".log")?.strip_suffix(id)?.strip_suffix('-')?.split_once('_')?;
     let (namespace, container) = rest.split_once('_')?;
-    Some((format!("{namespace}/{pod}/{container}"), Namer::Pod { namespace: namespace.to_owned() }))
+    Some((
+        format!("{namespace}/{pod}/{container}"),
+        NameSource::Pod { namespace: namespace.to_owned() },
+    ))
 }

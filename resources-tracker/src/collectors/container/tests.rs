@@ -87,12 +87,12 @@ impl Stage {
     }
 
     /// Describes each item as `NAME STATE`, with `+` if it has metrics.
-    fn said(&mut self) -> String {
-        let said = self.read().into_iter().map(|item| {
+    fn summary(&mut self) -> String {
+        let summary = self.read().into_iter().map(|item| {
             let numbers = if item.values.is_empty() { "" } else { "+" };
             format!("{} {}{numbers}", item.name, item.state.map_or("none", ItemState::as_str))
         });
-        said.collect::<Vec<_>>().join(", ")
+        summary.collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -108,7 +108,7 @@ fn running(name: &str, number: u32) -> Item {
 fn without_the_inspector_a_container_has_numbers_a_name_and_a_hint_but_no_state() {
     let mut stage = Stage::new();
     stage.start(2, 100);
-    assert_eq!(stage.said(), "nginx-000000000002 none+");
+    assert_eq!(stage.summary(), "nginx-000000000002 none+");
     stage.set(2, "cpu.stat=usage_usec 2501000");
     assert_eq!(stage.read()[0].values[..4], [25.0, 50.0, 100.0, 50.0].map(Some));
     let mut list = description::CONTAINER.list();
@@ -125,13 +125,13 @@ fn a_short_job_has_no_series_and_an_update_has_no_gap() {
     stage.start(2, 1);
     stage.report([running("web", 2)]);
     for _ in 0..6 {
-        assert_eq!(stage.said(), "web none");
+        assert_eq!(stage.summary(), "web none");
     }
-    assert_eq!(stage.said(), "web ok+");
+    assert_eq!(stage.summary(), "web ok+");
     stage.stop(2);
     stage.start(3, 1);
     stage.report([running("web", 3)]);
-    assert_eq!(stage.said(), "web ok+");
+    assert_eq!(stage.summary(), "web ok+");
     assert_eq!(stage.collector.hint, None);
 }
 
@@ -140,15 +140,15 @@ fn a_dead_inspector_leaves_names_and_numbers_and_makes_each_state_unknown() {
     let mut stage = Stage::new();
     stage.start(2, 100);
     stage.report([running("web", 2).with_fact("health", "healthy"), stopped("job", 3)]);
-    assert_eq!(stage.said(), "web ok+, job none");
+    assert_eq!(stage.summary(), "web ok+, job none");
     stage.host.age_inspection("container");
-    assert_eq!(stage.said(), "job unknown, web unknown+");
+    assert_eq!(stage.summary(), "job unknown, web unknown+");
     assert!(!stage.read()[1].facts.contains_key("health"));
     stage.report([Item::new("Docker engine").with_state(ItemState::Failed)]);
     stage.host.age_inspection("container");
-    assert_eq!(stage.said(), "Docker engine unknown, web unknown+");
+    assert_eq!(stage.summary(), "Docker engine unknown, web unknown+");
     stage.report([]);
-    assert_eq!(stage.said(), "web unknown+", "a new inspector that its engine does not answer");
+    assert_eq!(stage.summary(), "web unknown+", "a new inspector that its engine does not answer");
 }
 
 #[test]
@@ -157,15 +157,15 @@ fn a_kill_that_two_sources_report_counts_once_and_fails_for_five_minutes() {
     stage.start(2, 100);
     stage.set(2, "memory.events=oom_kill 4");
     stage.report([running("web", 2)]);
-    assert_eq!(stage.said(), "web ok+", "earlier kills have no time");
+    assert_eq!(stage.summary(), "web ok+", "earlier kills have no time");
     stage.set(2, "memory.events=oom_kill 5");
     stage.report([running("web", 2).with_value(stage.now_ms() as f64)]);
     let item = stage.read().remove(0);
     assert_eq!(item.text.as_deref(), Some("killed for lack of memory in the last 10 minutes"));
     assert_eq!(item.values[9..], [Some(0.0), Some(1.0)]);
     stage.seconds += 290;
-    assert_eq!(stage.said(), "web failed+");
-    assert_eq!(stage.said(), "web ok+");
+    assert_eq!(stage.summary(), "web failed+");
+    assert_eq!(stage.summary(), "web ok+");
     assert_eq!(stage.read()[0].values[10], Some(1.0), "it counts for ten");
 }
 
@@ -178,11 +178,11 @@ fn a_kill_is_found_after_its_cgroup_has_vanished() {
         stage.kernel_kills(kernel_kills);
         stage.read();
         stage.report([stopped("db", 2).with_value(None).with_value(stage.now_ms() as f64)]);
-        assert_eq!(stage.said(), expected);
+        assert_eq!(stage.summary(), expected);
         stage.seconds += 60;
-        assert_eq!(stage.said(), expected);
+        assert_eq!(stage.summary(), expected);
         stage.report([]);
-        assert_eq!(stage.said(), "", "a person has removed it");
+        assert_eq!(stage.summary(), "", "a person has removed it");
     }
 
     for (kernel_kills, expected) in [(1, "nginx-000000000002 failed+"), (0, "")] {
@@ -191,7 +191,7 @@ fn a_kill_is_found_after_its_cgroup_has_vanished() {
         stage.read();
         stage.stop(2);
         stage.kernel_kills(kernel_kills);
-        assert_eq!([stage.said(), stage.said()], [expected; 2], "without an engine");
+        assert_eq!([stage.summary(), stage.summary()], [expected; 2], "without an engine");
     }
 }
 
@@ -202,11 +202,11 @@ fn a_kill_goes_to_the_name_that_a_slow_engine_gives_later() {
     stage.read();
     stage.start(2, 1);
     stage.set(2, "memory.events=oom_kill 1");
-    assert_eq!(stage.said(), "nginx-000000000002 failed+");
+    assert_eq!(stage.summary(), "nginx-000000000002 failed+");
     stage.stop(2);
     stage.read();
     stage.report([stopped("db", 2)]);
-    assert_eq!(stage.said(), "db failed+");
+    assert_eq!(stage.summary(), "db failed+");
     assert_eq!(stage.host.kills_in_containers.load(Ordering::Relaxed), 1);
 }
 
@@ -221,7 +221,7 @@ fn a_kill_that_one_container_explains_is_not_blamed_on_another() {
         stopped("a", 2).with_value(None).with_value(now_ms),
         stopped("b", 3).with_value(now_ms),
     ]);
-    assert_eq!(stage.said(), "b failed+, a none");
+    assert_eq!(stage.summary(), "b failed+, a none");
 }
 
 #[test]
@@ -232,11 +232,11 @@ fn one_kill_is_not_blamed_on_a_rollout_or_on_two_containers() {
     stage.read();
     (2..4).for_each(|number| stage.stop(number));
     stage.kernel_kills(1);
-    assert_eq!(stage.said(), "");
+    assert_eq!(stage.summary(), "");
     let signalled =
         |name, number| stopped(name, number).with_value(None).with_value(stage.now_ms() as f64);
     stage.report([signalled("a", 5), signalled("b", 6)]);
-    assert_eq!([stage.said(), stage.said()], ["a failed+, b none"; 2]);
+    assert_eq!([stage.summary(), stage.summary()], ["a failed+, b none"; 2]);
 }
 
 #[test]
@@ -244,10 +244,10 @@ fn a_container_keeps_its_numbers_beside_a_foreign_claim_and_a_dead_inspector() {
     let mut stage = Stage::new();
     stage.start(2, 100);
     stage.report([stopped("eve/x", 2).with_fact("uid", "1000")]);
-    assert_eq!(stage.said(), "nginx-000000000002 none+, eve/x none");
+    assert_eq!(stage.summary(), "nginx-000000000002 none+, eve/x none");
     stage.report([]);
     stage.host.age_inspection("container");
-    assert_eq!(stage.said(), "nginx-000000000002 none+");
+    assert_eq!(stage.summary(), "nginx-000000000002 none+");
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn a_pod_is_named_by_its_log_and_its_sandbox_is_left_out() {
     let mut stage = Stage::new();
     (2..4).for_each(|number| stage.start(number, 100));
     stage.host.write(&format!("/var/log/containers/db-0_shop_pg-main-{}.log", id_of(3)), "");
-    assert_eq!(stage.said(), "shop/db-0/pg-main none+");
+    assert_eq!(stage.summary(), "shop/db-0/pg-main none+");
     assert_eq!((&*stage.read()[0].facts["project"], stage.collector.hint), ("shop", None));
 }
 

@@ -78,12 +78,13 @@ impl Usage {
     pub(super) fn values(&self, before: Option<(&Self, Duration)>, cores: usize) -> Values {
         let before = before.filter(|(_, elapsed)| !elapsed.is_zero());
         let seconds = before.map_or(1.0, |(_, elapsed)| elapsed.as_secs_f64());
-        let moved = |of: fn(&Self) -> Option<[u64; 2]>| {
-            let (old, new) = (of(before?.0)?, of(self)?);
+        let moved = |counters: fn(&Self) -> Option<[u64; 2]>| {
+            let (old, new) = (counters(before?.0)?, counters(self)?);
             Some([new[0].checked_sub(old[0])? as f64, new[1].checked_sub(old[1])? as f64])
         };
-        let rates =
-            |of| moved(of).map_or([None; 2], |both| both.map(|it| Some((it / seconds).round())));
+        let rates = |counters| {
+            moved(counters).map_or([None; 2], |both| both.map(|it| Some((it / seconds).round())))
+        };
         let share = |part: f64, whole: f64| ((part / whole).min(1.0) * 1e4).round() / 100.0;
         let cpu =
             moved(|it| Some([it.cpu_us, 0])).map(|[us, _]| share(us / 1e6, seconds * cores as f64));

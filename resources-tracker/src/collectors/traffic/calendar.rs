@@ -17,7 +17,7 @@ pub(super) fn date(time: u64) -> String {
 }
 
 #[derive(Default)]
-struct Month {
+struct CalendarMonth {
     year: u64,
     number: u64,
     /// The first day of the month, in days since 1970.
@@ -26,7 +26,7 @@ struct Month {
 }
 
 /// Yields all months from 1970 on. Iterating once a minute is cheaper than linking a date library.
-fn months() -> impl Iterator<Item = Month> {
+fn months() -> impl Iterator<Item = CalendarMonth> {
     (1970 * 12..10_000 * 12).scan(0, |next: &mut u64, index: u64| {
         let (year, number) = (index / 12, index % 12 + 1);
         let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
@@ -35,7 +35,7 @@ fn months() -> impl Iterator<Item = Month> {
             4 | 6 | 9 | 11 => 30,
             _ => 31,
         };
-        Some(Month { year, number, first: std::mem::replace(next, *next + days), days })
+        Some(CalendarMonth { year, number, first: std::mem::replace(next, *next + days), days })
     })
 }
 

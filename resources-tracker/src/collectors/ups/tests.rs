@@ -89,7 +89,7 @@ fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
 fn a_server_that_the_settings_name_is_missed_from_the_start() {
     let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
     let mut settings = CollectSettings::default();
-    settings.of_collectors.nut_address = "[::1]:4000".parse().ok();
+    settings.collector_args.nut_address = "[::1]:4000".parse().ok();
     ups.configure(&settings);
     let Err(ReadError::Failed(error)) = ups.read_with(&mut host, refused) else {
         panic!("no error")

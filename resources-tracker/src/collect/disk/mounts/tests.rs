@@ -132,7 +132,8 @@ fn what_an_automount_mounts_rests_longer_than_its_timeout() {
                  44 27 0:53 / /always rw - autofs systemd-1 rw,timeout=0,direct\n\
                  45 44 8:3 / /always rw - ext4 /dev/sdc1 rw\n";
     let selected = select(&parse(table.as_bytes()), None, &NameFilter::default());
-    let rests: Vec<_> = selected.iter().map(|disk| (&*disk.name, disk.rest.as_secs())).collect();
+    let rests: Vec<_> =
+        selected.iter().map(|disk| (&*disk.name, disk.min_interval.as_secs())).collect();
     assert_eq!(rests, [("/", 0), ("/always", 0), ("/nas", 120), ("/net/disk", 600)]);
     // A reading can trigger the automount and then has to wait for it.
     assert_eq!(selected[3].kind, MountKind::Remote);

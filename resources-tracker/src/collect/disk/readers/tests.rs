@@ -39,7 +39,7 @@ fn mount(path: &str, kind: MountKind) -> DiskMount {
         fallback_path: None,
         name: path.into(),
         kind,
-        rest: Duration::ZERO,
+        min_interval: Duration::ZERO,
         is_read_only_fuse: false,
         dataset: None,
     }
@@ -155,15 +155,15 @@ fn an_automount_is_read_so_seldom_that_it_can_end() {
         counted.fetch_add(1, Ordering::SeqCst);
         Ok(Some(SPACE))
     });
-    let rest = Duration::from_secs(120);
-    readers.set_mounts(vec![DiskMount { rest, ..mount("/backup", MountKind::Local) }]);
+    let min_interval = Duration::from_secs(120);
+    readers.set_mounts(vec![DiskMount { min_interval, ..mount("/backup", MountKind::Local) }]);
     let begun = Instant::now();
     for second in 0..100 {
         let disks = readers.read(begun + Duration::from_secs(second));
         assert_eq!(disks.len(), 1, "samples in between repeat the last reading");
     }
     assert_eq!(reads.load(Ordering::SeqCst), 1);
-    readers.read(begun + rest);
+    readers.read(begun + min_interval);
     assert_eq!(reads.load(Ordering::SeqCst), 2);
 }
 

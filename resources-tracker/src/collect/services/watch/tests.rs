@@ -98,10 +98,13 @@ async fn the_list_follows_the_signals_of_systemd() {
     failed.lock().unwrap().clear();
     signals.write_all(&frame(SIGNAL, 1, &Writer::default(), &Writer::default())).unwrap();
     eventually("none is listed", async || services.failed().is_empty()).await;
-    let known = services.lock();
-    let [wanted] = known.units.as_deref().unwrap() else { panic!("{known:?}") };
-    assert_eq!((&*wanted.active_state, known.has_update, known.problem), ("active", true, None));
-    assert_eq!(known.away_since, None);
+    let systemd = services.lock();
+    let [wanted] = systemd.units.as_deref().unwrap() else { panic!("{systemd:?}") };
+    assert_eq!(
+        (&*wanted.active_state, systemd.has_update, systemd.problem),
+        ("active", true, None)
+    );
+    assert_eq!(systemd.away_since, None);
 }
 
 #[tokio::test]

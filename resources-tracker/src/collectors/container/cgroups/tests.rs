@@ -6,7 +6,7 @@ fn found(paths: &[&str]) -> Vec<String> {
     for path in paths {
         host.write(&format!("{ROOT}/{}/cgroup.procs", path.replace("ID", &id)), "");
     }
-    let found = Version::of(&host).unwrap().search(&host).unwrap();
+    let found = Version::detect(&host).unwrap().search(&host).unwrap();
     found.iter().map(|it| format!("{} {}", it.engine, it.id.replace(&id, "ID"))).collect()
 }
 
@@ -60,7 +60,7 @@ fn a_hybrid_system_is_read_as_version_1() {
         ("/sys/fs/cgroup/cpuacct/lxc/mail/a.slice/cgroup.procs", "9"),
         ("/sys/fs/cgroup/cpuacct/lxc/mail/init.scope/cgroup.procs", "0\n7"),
     ]);
-    assert_eq!(Version::of(&host), Some(Version::One));
+    assert_eq!(Version::detect(&host), Some(Version::One));
     assert_eq!(Version::One.search(&host).unwrap()[0].id, "mail");
     assert_eq!(Version::One.process(&host, "/lxc/mail"), Some(7));
 }

@@ -65,7 +65,7 @@ impl Unit {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Known {
+pub(crate) struct SystemdState {
     /// The units that have failed, have not recovered yet or are wanted, sorted by
     /// [`FailedService::order`]; `None` until systemd has replied.
     pub(crate) units: Option<Vec<Unit>>,
@@ -83,10 +83,10 @@ pub(crate) struct Known {
 /// A handle to the shared state. The D-Bus thread ends at the first signal after the last handle is
 /// dropped.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Services(pub(super) Arc<Mutex<Known>>);
+pub(crate) struct Services(pub(super) Arc<Mutex<SystemdState>>);
 
 impl Services {
-    pub(crate) fn lock(&self) -> MutexGuard<'_, Known> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, SystemdState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -94,8 +94,8 @@ impl Services {
     /// so that their alerts clear in the same way. The last value is kept while D-Bus is
     /// unreachable, because an empty list would clear alerts.
     pub(crate) fn failed(&self) -> Vec<FailedService> {
-        let known = self.lock();
-        let failed = known.units.iter().flatten().filter(|unit| unit.has_problem());
+        let systemd = self.lock();
+        let failed = systemd.units.iter().flatten().filter(|unit| unit.has_problem());
         let service =
             |unit: &Unit| FailedService { name: (*unit.name).into(), since_ms: unit.since_ms };
         failed.take(FailedService::MOST).map(service).collect()
