@@ -1,11 +1,14 @@
-/* Linux maps a program's code in pieces of 64 KiB, so a function that runs makes its neighbours resident.
-   This script groups functions by what they are for, so that the groups that a tracker never runs stay on
-   disk. The patterns match mangled names. The first match counts, and a pattern that matches nothing does no
-   harm. Patterns with the arguments of a generic function need v0 symbol mangling, as in the static programs. */
+/* Linux maps a program's code in chunks of 64 KiB, so running one function makes its neighbours resident too.
+   This script groups functions by purpose, so that the groups that a tracker never runs stay on disk.
+
+   The patterns match mangled names, and the first match wins. Patterns with the arguments of a generic function
+   need v0 symbol mangling, which the static programs use. A pattern that matches nothing is not an error, so
+   renaming code can silently raise the memory. resources-tracker/tests/it/linker_script.rs guards the patterns
+   that name the tracker's own code. */
 SECTIONS {
   .text.optional : {
-    /* Helpers of the standard library that always run. The compiler merges equal functions under any one of
-       their names, so a helper can match a group below and make a piece of that group resident. */
+    /* Standard library helpers that always run. The compiler merges identical functions under any one of
+       their names, so a helper could match a group below and make a chunk of that group resident. */
     *(.text.*raw_vec* .text.*drop_slow* .text.*RawTableInner* .text.*hash_one* .text.*make_hash*)
     *(.text.*3Vec*7reserve* .text.*3Vec*6resize* .text.*3Vec*5Clone5clone* .text.*from_elem* .text.*slice_contains*)
     *(.text.*drop_in_placeINtNtC*_5alloc3vec3Vec* .text.*drop_in_place*3BoxD*5Error*)
@@ -15,11 +18,11 @@ SECTIONS {
     /* Other code that always runs, although a pattern below matches it. */
     *(.text.*scrape_interval* .text.*6scrape14status_outline* .text.*6scrape*StatusSource*)
     *(.text.*4sort*7Process* .text.*regex_lite*)
-    /* What the compiler expects not to run, and backtraces. */
+    /* Code that the compiler marks as cold, and backtraces. */
     *(.text.unlikely.*)
     *(.text.*gimli* .text.*addr2line* .text.*rustc_demangle* .text.*miniz_oxide* .text.*backtrace_rs* .text.*libunwind*)
     *(.text.*backtrace*_print_fmt* .text.*3fmt5Debug3fmt* .text.*fmt..Debug*)
-    /* Naming the wrong field of a message. */
+    /* Error paths that name the invalid field of a message. */
     *(.text.*serde_path_to_error*)
     /* Help, and errors on the command line. */
     *(.text.*clap_builder*output* .text.*clap_builder*5error* .text.*clap_builder..error* .text.*strsim*)
@@ -29,10 +32,10 @@ SECTIONS {
     *(.text.*ureq* .text.*resources_tracker*scrape* .text.*resources_tracker*exposition*)
     *(.text.*opentelemetry* .text.*telemetry*export* .text.*5prost*)
     *(.text.*hyper* .text.*httparse* .text.*telemetry*listen* .text.*metrics6render*)
-    /* --collector sysinfo. The second line has what every tracker on Arm runs, for the model of its CPU. */
+    /* --collector sysinfo. The second line has the code that every tracker on Arm runs to get its CPU model. */
     *(.text.*sysinfo*process* .text.*sysinfo*disk* .text.*sysinfo*network* .text.*sysinfo*component*)
     *(.text.*sysinfo* .text.*collect*portable*)
-    /* Reading measures and lists: the spool, and files of scripts. */
+    /* Decoding measures and lists, for the spool and for script files. */
     *(.text.*contract*Deserialize* .text.*contract*Visitor* .text.*contract*decode* .text.*textfile*content*)
     /* Each broker, and TLS. */
     *(.text.*lapin* .text.*amq_protocol* .text.*3bus4amqp* .text.*bus..amqp* .text.*3nom* .text.*flume*)

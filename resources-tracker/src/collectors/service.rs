@@ -209,6 +209,26 @@ mod tests {
     }
 
     #[test]
+    fn a_unit_in_a_restart_loop_gets_the_log_lines_of_an_earlier_crash() {
+        let (_root, mut host) =
+            Host::with_files(&[("inspector/journal.logs", r#"{"a": ["oops"]}"#)]);
+        let mut list = resources_core::contract::List::new(JOURNAL, 600_000);
+        list.items.push(Item::new("a"));
+        list.items[0].since_ms = Some(1000);
+        host.write_inspection(&list);
+        let unit = Unit {
+            name: "a".into(),
+            active_state: "active".into(),
+            since_ms: Some(9000),
+            unconfirmed: Some(UnconfirmedRecovery::Loop { until_ms: u64::MAX }),
+            ..Unit::default()
+        };
+        host.services.lock().units = Some(vec![unit]);
+        let items = Service::default().read(&mut host).unwrap();
+        assert_eq!(items[0].log_lines.lines().concat(), "oops");
+    }
+
+    #[test]
     fn the_units_become_unknown_when_systemd_stays_off_the_bus() {
         let ((_root, host), now) = (Host::with_files(&[]), Instant::now());
         host.services.lock().units = Some(Vec::new());
