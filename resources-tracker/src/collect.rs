@@ -332,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn every_reading_of_this_machine_is_a_valid_measure() {
+    fn every_reading_of_this_host_is_a_valid_measure() {
         for backend in [BackendKind::default(), BackendKind::Sysinfo] {
             let mut host_reader = Machine::new(&CollectSettings {
                 backend,
@@ -355,7 +355,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn counters_that_stand_still_cost_only_the_use_of_the_cpu() {
+    fn stalled_cpu_counters_omit_only_the_cpu_usage() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 1 2 3 4\n").unwrap();
         let path: &'static str = file.path().to_str().unwrap().to_owned().leak();
@@ -369,7 +369,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn counters_that_were_reset_cost_only_the_use_of_the_cpu() {
+    fn reset_cpu_counters_omit_only_the_cpu_usage() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), "cpu 900 0 0 900\ncpu0 900 0 0 900\n").unwrap();
         let mut host_reader = Machine::new(&CollectSettings::default());
@@ -423,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_figure_out_of_range_is_skipped() {
+    fn a_value_out_of_range_is_skipped() {
         assert_eq!(usable("x", 100.0, 0.0..=100.0), Some(100.0));
         for value in [100.01, -0.01, f64::NAN, f64::INFINITY] {
             assert_eq!(usable("x", value, 0.0..=100.0), None);

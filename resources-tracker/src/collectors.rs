@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn every_collector_is_silent_on_a_machine_without_its_source() {
+    fn every_collector_reports_nothing_on_a_host_without_its_source() {
         for mut collector in all() {
             let (_root, mut host) = Host::with_files(&[]);
             let kind = collector.describe().kind;

@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_many_machines_have_are_recognised() {
+    fn names_that_many_hosts_have_are_recognised() {
         for name in ["localhost", "localhost.localdomain", "Localhost"] {
             assert!(is_default(name), "{name}");
         }
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn this_machine_has_a_name() {
+    fn this_host_has_a_name() {
         assert!(!current().unwrap().is_empty());
     }
 }

@@ -44,7 +44,7 @@ mod tests {
     }
 
     #[test]
-    fn one_odd_counter_leaves_the_others() {
+    fn one_implausible_counter_does_not_affect_the_others() {
         for (before, now) in
             [(900, 800), (WRAP * 2, WRAP + 5), (5, 1 << 63), (5, UNREADABLE), (UNREADABLE, 5)]
         {

@@ -46,7 +46,7 @@ mod tests {
     use crate::collect::{CollectSettings, Machine};
 
     #[test]
-    fn all_three_averages_or_none() {
+    fn the_load_has_all_three_averages_or_none() {
         let load = |fifteen| [0.5, 1.234_567, fifteen];
         assert_eq!(checked(load(2.0)), Some([0.5, 1.23, 2.0]));
         for wrong in [f64::NAN, f64::INFINITY, -1.0] {
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn this_machine_has_a_load_and_an_uptime_that_goes_on_between_readings() {
+    fn this_host_has_a_load_and_an_uptime_that_goes_on_between_readings() {
         let mut backend = Machine::new(&CollectSettings::default()).backend;
         let mut load = Load::default();
         let begun = Instant::now();

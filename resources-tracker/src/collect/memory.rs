@@ -172,7 +172,7 @@ HugePages_Total:       0
     }
 
     #[test]
-    fn the_cache_of_zfs_is_not_in_use_but_for_its_least_size() {
+    fn only_the_minimum_size_of_the_zfs_cache_counts_as_used() {
         let text = "13 1 0x01 147 39984 1 2\nname  type data\nhits  4  77\nc_min  4  1048576\n\
                     c_max  4  9999999999\nsize  4  3145728000\n";
         let zfs = ZfsCache::parse(text);
@@ -184,7 +184,7 @@ HugePages_Total:       0
     }
 
     #[test]
-    fn a_container_that_is_shown_what_its_host_has_available_has_a_figure() {
+    fn a_container_that_sees_the_outer_hosts_available_memory_still_has_a_value() {
         // The totals are the container's limits.
         let text = "MemTotal: 1000 kB\nMemFree: 500 kB\nMemAvailable: 9000 kB\nCached: 300 kB\n\
                     Shmem: 100 kB\nSwapTotal: 0 kB\nSwapFree: 18446744073709551488 kB\n";
@@ -207,7 +207,7 @@ HugePages_Total:       0
     }
 
     #[test]
-    fn this_machine_has_memory_and_uses_some() {
+    fn this_host_has_memory_and_uses_some() {
         let main = MemoryReader::new().read(Instant::now()).main.unwrap();
         assert!(main.used_bytes > 0 && main.used_bytes < main.total_bytes, "{main:?}");
         assert!(main.free_bytes < Some(main.total_bytes), "{main:?}");
@@ -229,7 +229,7 @@ HugePages_Total:       0
     }
 
     #[test]
-    fn a_line_that_is_no_number_costs_only_its_own_metric() {
+    fn an_unparsable_line_affects_only_its_own_metric() {
         let whole = parse(HOST, ZfsCache::default());
         let read = |name: &str| {
             let file = tempfile::NamedTempFile::new().unwrap();

@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn missing_figures_are_logged_once() {
+    fn missing_values_are_logged_once() {
         for mut file in [ProcFile::new("/proc/no-such-file"), ProcFile::new("/proc/self/stat")] {
             assert!(!file.missing_logged);
             assert_eq!(file.parse_or_warn("x", |_| None::<u8>), None);

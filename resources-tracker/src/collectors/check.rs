@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn each_new_file_is_news_and_an_old_one_is_unknown() {
+    fn each_new_file_is_an_update_and_a_stale_file_is_unknown() {
         let (root, mut host) = Host::with_files(&[]);
         let path = root.path().join(FILE);
         let mut check = Check { path: Some(path.clone()), ..Check::default() };

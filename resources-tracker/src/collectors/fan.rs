@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn an_alarm_without_a_limit_counts_once_the_fan_has_turned() {
+    fn an_alarm_without_a_minimum_counts_once_the_fan_has_spun() {
         let ((_root, mut host), mut fan) = (Host::with_files(&[]), Fan::default());
         for (speed, alarm, state) in [(0, 1, Unknown), (900, 0, ItemState::Ok), (0, 1, Failed)] {
             write(&host, "hwmon0", &format!("fan1_min=0 fan1_input={speed} fan1_alarm={alarm}"));

@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_system_container_reports_its_cgroup_and_docker_the_machine() {
+    fn a_system_container_reports_its_cgroup_and_docker_the_host() {
         let (_root, mut host) = Host::with_files(&[("/sys/fs/cgroup/cgroup.events", "")]);
         for name in RESOURCES {
             host.write(&format!("/proc/pressure/{name}"), BOTH);

@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_no_list_until_systemd_has_answered_and_an_error_while_it_is_away() {
+    fn there_is_no_list_until_systemd_has_replied_and_an_error_while_it_is_unreachable() {
         let (_root, mut host) = Host::with_files(&[]);
         assert_eq!(Service::default().read(&mut host), Err(ReadError::Absent));
         host.services.lock().units = Some(Vec::new());

@@ -68,7 +68,7 @@ fn labels_may_be_repeated_or_separated_by_commas() {
 }
 
 #[test]
-fn samples_are_stored_on_disk_only_with_a_spool_folder() {
+fn samples_are_stored_on_disk_only_with_a_spool_directory() {
     let outbox = settings("--host me").unwrap().outbox;
     assert_eq!((outbox.capacity, outbox.replay_rate.get(), outbox.spool), (3600, 10, None));
     let line = "--host me --spool-dir /var/spool/x --replay-rate 10000";
@@ -131,7 +131,7 @@ fn an_invalid_system_name_is_an_error_that_names_the_setting() {
 }
 
 #[test]
-fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
+fn the_directory_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
     let dir = settings("--host me").unwrap().textfile_dir.unwrap();
     let unit = include_str!("../../../deploy/resources-tracker.service");
     assert!(unit.contains(&format!("mkdir -p -m 755 {}\n", dir.display())));
@@ -140,7 +140,7 @@ fn the_folder_for_scripts_is_the_one_that_the_unit_creates_unless_it_is_off() {
 }
 
 #[test]
-fn the_lists_of_the_inspector_are_in_the_folder_for_scripts_unless_another_is_named() {
+fn the_lists_of_the_inspector_are_in_the_directory_for_scripts_unless_another_is_named() {
     let dir = |flags: &str| settings(&format!("--host me {flags}")).unwrap().collect.inspector_dir;
     assert_eq!(dir("--textfile-dir /a"), Some("/a/inspector".into()));
     assert_eq!(dir("--textfile-dir off --inspector-dir /b"), Some("/b".into()));
@@ -209,7 +209,7 @@ fn wanted_services_get_their_whole_names() {
 }
 
 #[test]
-fn the_flags_of_collectors_are_read_and_a_mistake_names_its_remedy() {
+fn the_flags_of_collectors_are_parsed_and_an_error_names_its_remedy() {
     let line = "--host me --nut-address 4000 --traffic-quota 20TB --traffic-direction OUT \
                 --traffic-day 31 --traffic-interfaces eth0,ppp*";
     let flags = settings(line).unwrap().collect.collector_args;

@@ -112,7 +112,7 @@ fn an_event_is_in_the_next_sample_and_stretches_no_period() {
 }
 
 #[test]
-fn an_absent_source_is_silent_and_one_that_disappears_ends_once() {
+fn an_absent_source_sends_nothing_and_one_that_disappears_ends_once() {
     let fake = Fake::new(1_000, Vec::new());
     let mut tracker = Samples::new(&[&fake], 1_000);
     assert_eq!(tracker.next(), []);
@@ -165,7 +165,7 @@ fn a_source_that_is_late_for_every_sample_is_still_sent() {
 }
 
 #[test]
-fn a_wrong_item_costs_only_its_numbers_and_a_wrong_list_only_itself() {
+fn an_invalid_item_loses_only_its_values_and_an_invalid_list_affects_no_other() {
     let mut items = list("items", 1_000, ItemState::Ok);
     items.columns.push(Column::new("size", "B"));
     items.items.extend([

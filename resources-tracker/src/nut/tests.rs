@@ -6,7 +6,7 @@ use proptest::test_runner::RngSeed;
 use super::*;
 
 #[test]
-fn an_error_about_one_device_costs_no_other() {
+fn an_error_about_one_device_affects_no_other() {
     let responses = "BEGIN LIST UPS\nUPS a \"Rack\"\nUPS b \"\"\nEND LIST UPS\nERR DATA-STALE\n\
                    BEGIN LIST VAR b\r\nVAR b ups.status \"OL CHRG\"\r\nEND LIST VAR b\r\n";
     let mut requests = Vec::new();
@@ -17,7 +17,7 @@ fn an_error_about_one_device_costs_no_other() {
 }
 
 #[test]
-fn a_foreign_cut_or_endless_answer_is_an_error() {
+fn a_response_that_is_not_nut_or_is_truncated_or_endless_is_an_error() {
     for (responses, cause) in [
         ("HTTP/1.1 400 Bad Request\r\n", "not speak the NUT protocol"),
         ("BEGIN LIST UPS\nUPS a b \"\"\nEND LIST UPS\n", "not speak the NUT protocol"),
@@ -31,7 +31,7 @@ fn a_foreign_cut_or_endless_answer_is_an_error() {
 }
 
 #[test]
-fn a_server_that_never_answers_is_given_up() {
+fn a_server_that_never_responds_times_out() {
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let error = query(server.local_addr().unwrap(), Duration::from_millis(20)).unwrap_err();
     assert_eq!(error.kind(), io::ErrorKind::TimedOut);

@@ -148,7 +148,7 @@ async fn samples_that_waited_for_a_queue_are_backlog() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stop_waits_for_a_queue_no_longer_than_its_limit() {
+async fn a_stop_waits_for_a_queue_no_longer_than_its_timeout() {
     let bus = in_memory();
     let mut outbox = outbox(&bus);
     outbox.push(unroutable(1));
@@ -248,7 +248,7 @@ async fn a_stop_stores_unconfirmed_samples_for_the_next_start() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn stored_samples_of_a_renamed_machine_get_its_new_name() {
+async fn stored_samples_of_a_renamed_host_get_its_new_name() {
     let (bus, dir) = (in_memory(), TempDir::new().unwrap());
     let mut outbox = with_spool(&bus, dir.path(), 128);
     for sequence in 0..3 {

@@ -155,7 +155,7 @@ async fn a_sample_reports_how_many_were_dropped_before_it() {
 }
 
 #[test]
-fn an_invalid_figure_is_left_out_of_its_sample() {
+fn an_invalid_value_is_left_out_of_its_sample() {
     let (topic, measure) = topic_and_measure();
     let disks = ["/".to_owned(), "x".repeat(4_226)];
     let disk = |name: String| Disk {

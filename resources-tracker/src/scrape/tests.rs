@@ -58,7 +58,7 @@ fn missing_series_and_too_many_are_a_warning() {
 }
 
 #[test]
-fn a_wrong_answer_fails_the_exporter_and_makes_its_list_unknown() {
+fn an_invalid_response_fails_the_exporter_and_makes_its_list_unknown() {
     let status =
         |line| format!("HTTP/1.1 {line}\r\nLocation: ftp:other\r\nContent-Length: 0\r\n\r\n");
     let cases = [
@@ -85,7 +85,7 @@ fn a_redirect_within_the_exporter_and_a_missing_final_newline_are_accepted() {
 }
 
 #[test]
-fn an_answer_is_bounded_in_time_and_size() {
+fn a_response_is_bounded_in_time_and_size() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let exporter = Exporter::parse(&format!("node {} a", silent.local_addr().unwrap())).unwrap();
     let error = fetch(&exporter, Duration::from_millis(50)).unwrap_err();
@@ -97,7 +97,7 @@ fn an_answer_is_bounded_in_time_and_size() {
 }
 
 #[test]
-fn the_list_of_exporters_waits_for_all_of_them_and_has_news_when_a_state_changes() {
+fn the_list_of_exporters_waits_for_all_of_them_and_is_updated_when_a_state_changes() {
     let exporter = |name| {
         Exporter::parse(&format!("{name} {} a", serve(vec![ok("a 1\n"), ok("a 2\n")]))).unwrap()
     };
@@ -112,7 +112,7 @@ fn the_list_of_exporters_waits_for_all_of_them_and_has_news_when_a_state_changes
 }
 
 #[test]
-fn an_address_is_one_of_loopback() {
+fn an_address_must_be_on_loopback() {
     let url = |address| Exporter::parse(&format!("node {address} a")).map(|it| it.to_string());
     for (address, expected) in [
         ("9100", "http://127.0.0.1:9100/metrics"),

@@ -38,7 +38,7 @@ fn the_period_is_whole_intervals_and_is_promised() {
 }
 
 #[test]
-fn a_value_that_moves_far_from_the_last_published_one_is_news() {
+fn a_value_that_moves_far_from_the_last_published_one_is_significant() {
     let rise = |second: u64, it: &mut MeasureMessage| {
         it.measure.cpu_percentage = second.min(55) as f64;
     };
@@ -46,7 +46,7 @@ fn a_value_that_moves_far_from_the_last_published_one_is_news() {
 }
 
 #[test]
-fn high_samples_are_news_and_so_is_the_end_of_the_clear_hold() {
+fn high_samples_are_significant_and_so_is_the_end_of_the_clear_hold() {
     let busy = |second, it: &mut MeasureMessage| {
         it.measure.cpu_percentage = match second {
             10 => 90.0,
@@ -58,7 +58,7 @@ fn high_samples_are_news_and_so_is_the_end_of_the_clear_hold() {
 }
 
 #[test]
-fn a_full_swap_is_no_news_while_memory_is_plenty() {
+fn a_full_swap_is_not_significant_while_memory_is_plentiful() {
     let with_memory = |used_bytes| {
         published(|_, it| {
             it.measure.swap = Some(Usage { total_bytes: 1, used_bytes: 1 });
@@ -70,7 +70,7 @@ fn a_full_swap_is_no_news_while_memory_is_plenty() {
 }
 
 #[test]
-fn a_new_problem_is_news_and_so_is_the_end_of_its_hold() {
+fn a_new_problem_is_significant_and_so_is_the_end_of_its_hold() {
     fn list(state: ItemState) -> List {
         let mut list = List::new("raid", 1_000);
         list.items.push(Item::new("db").with_state(state));
@@ -94,7 +94,7 @@ fn a_new_problem_is_news_and_so_is_the_end_of_its_hold() {
 }
 
 #[test]
-fn a_new_item_a_stop_and_steps_of_the_clock_are_news_and_other_values_are_not() {
+fn a_new_item_a_stop_and_steps_of_the_clock_are_significant_and_other_values_are_not() {
     let seconds = published(|second, it| {
         let mut list = List::new("container", 5_000);
         list.items.push(Item::new(if second < 15 { "a" } else { "b" }).with_value(second as f64));
@@ -163,7 +163,7 @@ fn a_fleet_with_auto_settles_below_the_capacity_of_its_broker() {
 }
 
 #[test]
-fn a_rise_in_severity_is_news() {
+fn a_rise_in_severity_is_significant() {
     let worse = |second: u64, it: &mut MeasureMessage| {
         let mut list = List::new("ups", 1_000);
         list.items.push(

@@ -118,7 +118,7 @@ fn a_lower_limit_drops_the_oldest_samples_at_the_next_start() {
 }
 
 #[test]
-fn a_folder_in_use_is_refused() {
+fn a_directory_in_use_is_refused() {
     let dir = TempDir::new().unwrap();
     let (spool, _) = open(&dir);
     let error = Spool::open(&settings(&dir)).unwrap_err().to_string();
@@ -128,7 +128,7 @@ fn a_folder_in_use_is_refused() {
 }
 
 #[test]
-fn the_error_names_an_unusable_folder() {
+fn the_error_names_an_unusable_directory() {
     let file = tempfile::NamedTempFile::new().unwrap();
     for dir in ["/no/such/folder".into(), "/proc".into(), file.path().to_owned()] {
         let settings = SpoolSettings { dir: dir.clone(), limit_bytes: 1 << 20 };

@@ -180,7 +180,7 @@ fn files_that_can_have_no_list_are_named_with_a_remedy() {
 }
 
 #[test]
-fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
+fn a_new_file_displaces_no_other_and_gets_the_next_free_slot() {
     let mut dir = Fixture::new();
     // The kinds `service`, `textfile` and `invalid` take three slots.
     let capacity = List::MOST - 3;
@@ -197,7 +197,7 @@ fn a_new_file_takes_no_room_of_another_and_gets_the_next_free_one() {
 }
 
 #[test]
-fn a_folder_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
+fn a_directory_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
     let mut dir = Fixture::new();
     dir.write("queue.txt", "mail 3\n");
     dir.after(0);
@@ -231,7 +231,7 @@ fn links_and_pipes_are_named_and_not_read() {
 
 #[cfg(target_os = "linux")]
 #[tokio::test]
-async fn only_events_make_an_absent_or_empty_folder_due() {
+async fn only_events_make_an_absent_or_empty_directory_due() {
     use std::io::Write as _;
 
     /// Reads after the next event, and then as long as the source is due.

@@ -185,7 +185,7 @@ async fn measures_arrive_in_order_over_rabbitmq() {
 }
 
 #[tokio::test]
-async fn a_broker_that_was_away_has_every_sample() {
+async fn a_broker_gets_every_sample_after_an_outage() {
     let proxy = Proxy::of_shared_broker().await;
     let exchange = unique_exchange();
     let bus = open_bus(&proxy.url(""), &exchange);

@@ -56,7 +56,7 @@ fn once_prints_one_valid_measure_and_ends() {
 }
 
 #[test]
-fn sysinfo_is_selected_by_flag_or_variable() {
+fn sysinfo_is_selected_by_flag_or_environment_variable() {
     let once = "--once --host me --interval 100ms";
     let mut by_variable = tracker(once);
     by_variable.env("RESOURCES_COLLECTOR", " Sysinfo");
@@ -153,7 +153,7 @@ fn it_logs_its_settings_and_ends_with_0_when_stopped() {
 
 #[cfg(unix)]
 #[tokio::test(flavor = "multi_thread")]
-async fn a_login_for_another_host_is_reported_with_the_refused_key() {
+async fn credentials_for_another_host_are_reported_with_the_refused_key() {
     let broker = VirtualHost::new();
     let analyzer = open_bus(&broker.url(), "resources");
     let mut measures = analyzer.subscribe(Source::Measures, NonZeroU16::MIN);

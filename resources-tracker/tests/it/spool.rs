@@ -228,7 +228,7 @@ async fn with_a_full_disk_samples_stay_in_memory_and_one_line_is_logged() {
 }
 
 #[test]
-fn a_folder_in_use_is_refused_in_one_line() {
+fn a_directory_in_use_is_refused_in_one_line() {
     let dir = TempDir::new().unwrap();
     let lock = std::fs::File::create(dir.path().join("lock")).unwrap();
     lock.lock().unwrap();
@@ -244,7 +244,7 @@ fn a_folder_in_use_is_refused_in_one_line() {
 /// The disk is a tmpfs without a free inode, in a namespace of its own.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_room() {
+fn a_tracker_starts_on_a_full_disk_and_spools_when_there_is_space() {
     let dir = TempDir::new().unwrap();
     let script = r#"
         mount -t tmpfs -o nr_inodes=4 none "$1/disk" || exit 0

@@ -74,7 +74,7 @@ fn a_disk_that_works_all_the_time_is_busy_for_at_most_all_of_it() {
 }
 
 #[test]
-fn counters_that_fall_and_readings_at_the_same_moment_give_no_figure() {
+fn counters_that_fall_and_readings_at_the_same_moment_give_no_value() {
     let before = parse(SERVER)["sda"];
     let reset = Counters { reads: 1, read_sectors: 8, ..before };
     assert_eq!(between("sda", &before, &reset, 1.0), None);
@@ -82,7 +82,7 @@ fn counters_that_fall_and_readings_at_the_same_moment_give_no_figure() {
 }
 
 #[test]
-fn one_odd_counter_leaves_the_others_of_its_disk() {
+fn one_implausible_counter_does_not_affect_the_disks_other_rates() {
     let counters = |reads, busy| parse(&format!("8 0 sda {reads} 0 8 1 0 0 0 0 0 {busy} 1"))["sda"];
     for (busy, percentage) in [("4000000000", 0.0), ("-1", 0.0), ("204", 50.0)] {
         let device = between("sda", &counters(10, "4294967000"), &counters(40, busy), 1.0).unwrap();
@@ -92,7 +92,7 @@ fn one_odd_counter_leaves_the_others_of_its_disk() {
 }
 
 #[test]
-fn the_first_reading_of_this_machine_has_no_figures() {
+fn the_first_reading_of_this_host_has_no_values() {
     let mut devices = BlockDevices::new();
     let begun = Instant::now();
     assert_eq!(devices.read(begun), []);

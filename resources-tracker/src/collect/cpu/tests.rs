@@ -43,7 +43,7 @@ fn idle_time_and_waiting_for_a_disk_are_not_cpu_use() {
 }
 
 #[test]
-fn cpu_time_is_divided_by_its_use() {
+fn cpu_time_is_split_by_mode() {
     let before = parse("cpu 1 0 0 0 0 0 0 0 7 7\n").unwrap();
     // Guests are part of user and nice.
     let after = parse("cpu 31 10 15 100 20 2 3 20 30 10\n").unwrap();
@@ -53,7 +53,7 @@ fn cpu_time_is_divided_by_its_use() {
 }
 
 #[test]
-fn counters_that_do_not_move_give_no_figure() {
+fn counters_that_do_not_move_give_no_value() {
     assert!(between(&snapshot(BEFORE), &snapshot(BEFORE)).is_none());
 }
 
@@ -71,7 +71,7 @@ fn after_a_core_was_removed_one_sample_lists_no_cores() {
 }
 
 #[test]
-fn a_core_that_is_switched_off_and_on_does_not_distort_the_figure() {
+fn a_core_that_is_switched_off_and_on_does_not_distort_the_value() {
     // While a core is offline, the kernel counts its idle time from the boot. While it is online,
     // the kernel counts from the moment it came online.
     let on = "cpu 200 0 0 300\ncpu0 100 0 0 200\ncpu1 100 0 0 100\n";
@@ -82,14 +82,14 @@ fn a_core_that_is_switched_off_and_on_does_not_distort_the_figure() {
 }
 
 #[test]
-fn a_decreasing_iowait_does_not_distort_the_figure() {
+fn a_decreasing_iowait_does_not_distort_the_value() {
     let before = parse("cpu 0 0 0 100 50 0 0 0\n").unwrap();
     let after = parse("cpu 50 0 0 150 40 0 0 0\n").unwrap();
     assert!((between(&before, &after).unwrap().percentage - 50.0).abs() < 1e-9);
 }
 
 #[test]
-fn counters_that_fall_give_no_figure_instead_of_a_full_cpu() {
+fn counters_that_fall_give_no_value_instead_of_a_full_cpu() {
     let before = parse("cpu 1000 0 500 90000 200 0 0 0\n").unwrap();
     // The container was restarted, the virtual machine was migrated, or only the idle time
     // decreased.
@@ -108,7 +108,7 @@ fn counters_that_fall_give_no_figure_instead_of_a_full_cpu() {
 }
 
 #[test]
-fn one_odd_counter_leaves_the_use_of_the_cpu_and_the_other_modes() {
+fn one_implausible_counter_affects_neither_cpu_usage_nor_other_modes() {
     let lines = |counters: &[String]| snapshot(&format!("cpu {0}\ncpu0 {0}\n", counters.join(" ")));
     let before = [1_000, 5_000, 500, 9_000, 5_000, 5_000, 5_000, 5_000].map(|n| n.to_string());
     for at in [1, 4, 5, 6, 7] {
@@ -124,7 +124,7 @@ fn one_odd_counter_leaves_the_use_of_the_cpu_and_the_other_modes() {
 }
 
 #[test]
-fn one_odd_line_leaves_the_use_of_the_cpu() {
+fn one_implausible_line_does_not_affect_cpu_usage() {
     let before = snapshot("cpu 200 0 0 9000\ncpu0 100 0 0 4500\ncpu1 100 0 0 4500\n");
     for after in [
         "cpu 240 0 0 4600\ncpu0 130 0 0 4570\ncpu1 110 0 0 30\n",
@@ -154,7 +154,7 @@ fn four_counters_of_an_old_kernel_are_enough_and_other_text_is_refused() {
 }
 
 #[test]
-fn a_machine_without_counters_is_recognised() {
+fn a_host_without_counters_is_recognised() {
     let mut cpu = Cpu::from_file("/proc/no-such-file");
     assert!(cpu.read().is_none() && !cpu.is_counted());
     cpu.file = ProcFile::new("/proc/stat");
@@ -163,7 +163,7 @@ fn a_machine_without_counters_is_recognised() {
 }
 
 #[test]
-fn the_first_reading_of_this_machine_is_discarded() {
+fn the_first_reading_of_this_host_is_discarded() {
     let mut cpu = Cpu::new();
     assert!(cpu.read().is_none());
 }

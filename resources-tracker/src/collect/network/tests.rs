@@ -63,7 +63,7 @@ fn a_reset_counter_skips_one_rate() {
 }
 
 #[test]
-fn one_odd_counter_leaves_the_other_direction() {
+fn one_implausible_counter_does_not_affect_the_other_direction() {
     let network = super::rates("eth0", at(1_000, 5), at(900, 25), 2.0).unwrap();
     assert_eq!(network.transmitted_bytes_per_second, 10.0);
 }
@@ -88,7 +88,7 @@ fn two_readings_at_the_same_time_give_no_rate() {
 }
 
 #[test]
-fn of_too_many_interfaces_the_busiest_are_left_and_then_those_with_short_names() {
+fn with_too_many_interfaces_the_busiest_are_kept_and_then_short_names() {
     let mut rates = rates();
     let begun = Instant::now();
     let names: Vec<String> = (0..5_000).map(|number| format!("eni{number:011}")).collect();

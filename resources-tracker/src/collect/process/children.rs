@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn children_that_no_reading_saw_count_whole() {
+    fn children_that_no_reading_saw_count_in_full() {
         assert_eq!(unseen(&[(2, 300)], &[]), [300]);
     }
 

@@ -83,7 +83,7 @@ fn all_processes_are_read_when_the_cpu_is_suddenly_busier_than_usual() {
 }
 
 #[test]
-fn a_new_level_of_use_is_usual_after_some_minutes() {
+fn a_new_level_of_usage_becomes_the_baseline_after_some_minutes() {
     let mut usual = Baseline::default();
     let begun = Instant::now();
     let mut is_exceeded =

@@ -132,7 +132,7 @@ mod tests {
         Some(UnconfirmedRecovery::Loop { until_ms: u64::MAX });
 
     #[test]
-    fn a_failed_job_is_doubted_until_its_next_run_has_succeeded() {
+    fn a_failed_job_has_not_recovered_until_its_next_run_has_succeeded() {
         let states =
             ["failed", "activating", CRASH, "failed", "activating", "inactive", "activating"];
         let rerun = Some(UnconfirmedRecovery::Rerun);

@@ -119,7 +119,7 @@ fn thermal_zones_count_beside_chips_unless_those_measure_the_same() {
 }
 
 #[test]
-fn an_old_driver_has_its_sensors_in_the_folder_of_the_device() {
+fn an_old_driver_has_its_sensors_in_the_directory_of_the_device() {
     let sensors = Sensors::new();
     let files = [("name", "old"), ("temp1_label", "CPU"), ("temp1_input", "45000")];
     sensors.write("hwmon/hwmon0/device", &files);

@@ -50,7 +50,7 @@ fn metadata_is_full_only_when_it_cannot_grow() {
 }
 
 #[test]
-fn a_missing_device_is_named_and_not_taken_for_a_lack_of_room() {
+fn a_missing_device_is_named_and_not_reported_as_a_lack_of_space() {
     let (_root, mut host) = mirror();
     write(&host, "devinfo/2/missing", 1);
     std::fs::remove_dir_all(host.path("/sys/fs/btrfs/1-a/devices/sdb")).unwrap();
@@ -82,7 +82,7 @@ fn growing_errors_are_a_failure_for_a_day_or_until_a_reset_also_across_restarts(
 }
 
 #[test]
-fn an_old_kernel_is_unknown_and_names_stay_apart_without_own_labels() {
+fn an_old_kernel_is_unknown_and_names_are_unique_even_if_labels_are_not() {
     let (_root, mut host) = mirror();
     host.write("/sys/fs/btrfs/2-b/label", "data");
     host.write("/sys/fs/btrfs/3-c/label", "\n");

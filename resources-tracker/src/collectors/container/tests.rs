@@ -278,7 +278,7 @@ fn a_pod_is_named_by_its_log_and_its_sandbox_is_left_out() {
 }
 
 #[test]
-fn stopped_containers_take_only_the_room_that_is_left() {
+fn stopped_containers_fill_only_the_remaining_capacity() {
     let mut stage = Stage::new();
     stage.start(2, 100);
     stage.report(
@@ -289,7 +289,7 @@ fn stopped_containers_take_only_the_room_that_is_left() {
 }
 
 #[test]
-fn the_command_to_look_further_names_the_container_as_its_engine_does() {
+fn the_command_to_investigate_names_the_container_as_its_engine_does() {
     let item = |name| Item::new(name).with_fact("engine", "Docker").with_fact("id", "0123456789ab");
     for (item, command) in [
         (item("shop"), "sudo docker logs --tail 50 shop"),

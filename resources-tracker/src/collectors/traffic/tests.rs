@@ -42,7 +42,7 @@ fn each_byte_is_counted_on_one_card() {
 }
 
 #[test]
-fn a_machine_without_a_card_counts_on_its_default_route() {
+fn a_host_without_a_card_counts_on_its_default_route() {
     let (_root, mut host) = fake_host(&[("lxcbr0", ""), ("eth0", "iflink=17"), ("venet0", "")]);
     assert_eq!(Traffic::default().read(&mut host), Err(ReadError::Absent));
     host.write("/proc/net/ipv6_route", "0 00 0 00 0 f 1 0 2 lo\n0 00 0 00 0 4 1 0 3 venet0");

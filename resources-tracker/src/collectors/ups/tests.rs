@@ -20,7 +20,7 @@ fn refused(_: SocketAddr) -> io::Result<Vec<Device>> {
 }
 
 #[test]
-fn the_status_is_a_set_of_words_and_a_worn_battery_hides_no_power_cut() {
+fn the_status_is_a_set_of_flags_and_a_worn_battery_hides_no_power_cut() {
     let ok = ItemState::Ok;
     for (status, states) in [
         ("OL CHRG", [ok, ok]),
@@ -62,13 +62,13 @@ fn stale_data_leaves_both_items_listed_as_unknown() {
 }
 
 #[test]
-fn a_machine_without_nut_connects_to_nothing() {
+fn a_host_without_nut_connects_to_nothing() {
     let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
     assert_eq!(ups.read_with(&mut host, |_| panic!("it connects")), Err(ReadError::Absent));
 }
 
 #[test]
-fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
+fn an_unreachable_server_is_an_error_once_it_had_a_ups_even_after_a_restart() {
     let ((_root, mut host), mut ups) = (Host::with_files(&[("/run/nut/x", "")]), Ups::default());
     assert_eq!(ups.read_with(&mut host, refused), Err(ReadError::Absent));
     let items = ups.read_with(&mut host, |address| {
@@ -86,7 +86,7 @@ fn a_server_is_missed_once_it_had_a_ups_also_after_a_restart() {
 }
 
 #[test]
-fn a_server_that_the_settings_name_is_missed_from_the_start() {
+fn an_unreachable_server_from_the_settings_is_an_error_from_the_start() {
     let ((_root, mut host), mut ups) = (Host::with_files(&[]), Ups::default());
     let mut settings = CollectSettings::default();
     settings.collector_args.nut_address = "[::1]:4000".parse().ok();

@@ -37,7 +37,7 @@ async fn messages(measures: &mut Subscription) -> Vec<Vec<u64>> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_sample_that_cannot_wait_takes_those_of_its_host_along() {
+async fn a_sample_that_cannot_wait_is_sent_with_its_hosts_deferred_samples() {
     let bus = in_memory();
     let mut measures = bus.subscribe(Source::Measures, PREFETCH);
     let mut outbox = connected(&bus, None).await;

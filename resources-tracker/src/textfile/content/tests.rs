@@ -91,7 +91,7 @@ fn a_wrong_file_has_its_cause() {
 }
 
 #[test]
-fn of_too_many_lines_the_failed_ones_stay_and_the_others_are_counted() {
+fn with_too_many_lines_the_failed_items_are_kept_and_the_others_are_counted() {
     let text: String = (0..2000).map(|n| format!("a{n} ok\n")).collect();
     let list = parse(Lines, &(text + "last failed\n")).unwrap().list;
     assert_eq!((&*list.items[0].name, list.items.len(), list.omitted), ("last", 256, 2001 - 256));

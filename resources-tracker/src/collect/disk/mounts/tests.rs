@@ -61,7 +61,7 @@ fn selects_disks_only_and_each_device_once() {
 }
 
 #[test]
-fn a_disk_keeps_its_name_when_one_of_its_folders_is_mounted_elsewhere() {
+fn a_disk_keeps_its_name_when_one_of_its_directories_is_mounted_elsewhere() {
     let table = "27 1 8:1 / / rw - ext4 /dev/sda1 rw\n\
                  43 27 8:2 / /srv/photos rw - ext4 /dev/sdb1 rw\n\
                  44 27 8:2 /new /in rw - ext4 /dev/sdb1 rw\n\
@@ -123,7 +123,7 @@ fn read_only_images_are_no_disks_but_disks_mounted_read_only_are() {
 }
 
 #[test]
-fn what_an_automount_mounts_rests_longer_than_its_timeout() {
+fn an_automounted_disk_is_read_less_often_than_its_timeout() {
     let table = "27 1 8:1 / / rw - ext4 /dev/sda1 rw,timeout=5\n\
                  40 27 0:50 / /nas rw - autofs systemd-1 rw,fd=41,timeout=60,direct\n\
                  41 40 0:51 / /nas rw - nfs4 nas:/export rw\n\
@@ -140,7 +140,7 @@ fn what_an_automount_mounts_rests_longer_than_its_timeout() {
 }
 
 #[test]
-fn a_second_mount_in_the_open_folder_is_read_but_gives_no_name() {
+fn a_mount_in_the_fallback_directory_is_read_but_does_not_name_the_disk() {
     let table = "27 1 8:1 / / rw - ext4 /dev/sda1 rw\n\
                  28 27 8:2 / /var/lib/database/log rw - ext4 /dev/sdb1 rw\n\
                  29 27 8:2 / /run/resources-disks/log ro - ext4 /dev/sdb1 rw\n";
@@ -215,7 +215,7 @@ fn skips_a_line_that_is_cut_short() {
 }
 
 #[test]
-fn this_machine_has_a_table_of_mounts() {
+fn this_host_has_a_table_of_mounts() {
     assert!(!parse(&std::fs::read("/proc/self/mountinfo").unwrap()).is_empty());
 }
 

@@ -88,7 +88,7 @@ fn a_mount_that_hangs_delays_no_other_and_comes_back() {
 }
 
 #[test]
-fn a_new_mount_does_not_wait_for_the_one_that_hung_at_its_place() {
+fn a_new_mount_does_not_wait_for_a_hung_mount_at_the_same_path() {
     let server = Arc::new(Server::default());
     server.set_gone(true);
     let asked = Arc::clone(&server);
@@ -136,7 +136,7 @@ fn a_disk_that_cannot_be_read_is_logged_once() {
 }
 
 #[test]
-fn a_disk_in_a_closed_folder_is_read_where_it_is_open() {
+fn a_disk_without_permission_is_read_at_its_fallback_path() {
     let mut readers = DiskReaders::new(|path| {
         let is_open = path.starts_with("/open");
         if is_open { Ok(Some(SPACE)) } else { Err(io::ErrorKind::PermissionDenied.into()) }
@@ -148,7 +148,7 @@ fn a_disk_in_a_closed_folder_is_read_where_it_is_open() {
 }
 
 #[test]
-fn an_automount_is_read_so_seldom_that_it_can_end() {
+fn an_automount_is_read_rarely_enough_to_be_unmounted() {
     let reads = Arc::new(AtomicU32::new(0));
     let counted = Arc::clone(&reads);
     let mut readers = DiskReaders::new(move |_| {
@@ -168,7 +168,7 @@ fn an_automount_is_read_so_seldom_that_it_can_end() {
 }
 
 #[test]
-fn a_read_only_fuse_mount_without_any_room_is_an_image() {
+fn a_read_only_fuse_mount_without_any_space_is_an_image() {
     let full = Space { usage: Usage { total_bytes: 100, used_bytes: 100 }, ..SPACE };
     let mut readers = DiskReaders::new(move |_| Ok(Some(full)));
     let image = DiskMount { is_read_only_fuse: true, ..mount("/image", MountKind::Local) };

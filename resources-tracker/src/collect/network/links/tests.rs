@@ -99,7 +99,7 @@ fn the_traffic_of_a_tunnel_counts_at_the_interface_below() {
 }
 
 #[test]
-fn names_that_another_device_has_now_are_reported() {
+fn names_that_now_belong_to_another_device_are_reported() {
     let mut links = Links::default();
     let (first, second) = (link(2, "eth0", "", &[]), link(3, "eth1", "", &[]));
     apply(&mut links, NEW_LINK, &[first.clone(), second]);
@@ -123,7 +123,7 @@ fn messages_about_a_part_of_a_link_change_nothing() {
 }
 
 #[test]
-fn the_kernel_lists_the_interfaces_of_this_machine() {
+fn the_kernel_lists_the_interfaces_of_this_host() {
     let mut links = Links::default();
     links.update(&NameFilter::default());
     let text = std::fs::read_to_string("/proc/net/dev").unwrap();

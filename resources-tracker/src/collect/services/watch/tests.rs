@@ -126,7 +126,7 @@ async fn a_bus_that_is_absent_or_refuses_is_named() {
 }
 
 #[test]
-fn a_machine_without_systemd_needs_no_thread() {
+fn a_host_without_systemd_needs_no_thread() {
     let root = tempfile::tempdir().unwrap();
     let services = start_watching(root.path(), &[]);
     assert_eq!((Arc::weak_count(&services.0), &services.lock().error), (0, &None));
