@@ -10,8 +10,8 @@ use crate::config::TrackerArgs;
 /// The agent that runs on each monitored host.
 ///
 /// It samples CPU, memory, disks, network, temperatures and load at a fixed interval, and publishes
-/// each sample as `<host>.measure`. While the broker is unreachable, samples are buffered and published
-/// later. With --spool-dir they also survive a restart.
+/// each sample as `<host>.measure`. While the broker is unreachable, samples are buffered and
+/// published later. With --spool-dir they also survive a restart.
 #[derive(Debug, Parser)]
 #[command(version, after_help = service::EXIT_CODES)]
 #[command(common_flags(&[

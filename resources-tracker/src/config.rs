@@ -66,11 +66,11 @@ pub struct TrackerArgs {
     /// message per sample]
     ///
     /// This reduces the broker's load in a large fleet. Significant changes are sent immediately,
-    /// together with the samples before them: a state has changed, or a resource is high or has changed
-    /// sharply.
+    /// together with the samples before them: a state has changed, or a resource is high or has
+    /// changed sharply.
     ///
-    /// `auto` sends each sample while the broker confirms promptly, and batches of up to 10 s while it
-    /// is slow. The hub's install command sets it.
+    /// `auto` sends each sample while the broker confirms promptly, and batches of up to 10 s while
+    /// it is slow. The hub's install command sets it.
     #[arg(
         long,
         value_name = "DURATION",
@@ -79,8 +79,8 @@ pub struct TrackerArgs {
     )]
     pub send_every: Option<SendEvery>,
 
-    /// The number of samples to buffer in memory while the broker is unreachable, 128–1000000; beyond
-    /// that the oldest are dropped [default: one hour of samples, at least 128]
+    /// The number of samples to buffer in memory while the broker is unreachable, 128–1000000;
+    /// beyond that the oldest are dropped [default: one hour of samples, at least 128]
     ///
     /// A sample takes 1–2 KiB. With --spool-dir the oldest stay on disk instead.
     #[arg(
@@ -91,8 +91,8 @@ pub struct TrackerArgs {
     )]
     pub buffer: Option<u32>,
 
-    /// Buffered samples to publish per second after an outage, 1–10000. New samples go first and do not
-    /// count.
+    /// Buffered samples to publish per second after an outage, 1–10000. New samples go first and do
+    /// not count.
     ///
     /// With --send-every, each second's samples are sent in one message.
     #[arg(
@@ -107,9 +107,9 @@ pub struct TrackerArgs {
     /// Keep unconfirmed samples in this directory, so that they survive a restart [default: memory
     /// only]
     ///
-    /// The directory must exist, and each tracker needs its own. Nothing is written while the broker
-    /// confirms samples within 2 s. Samples that wait longer because of --send-every are also written.
-    /// The monthly traffic count is saved there once an hour.
+    /// The directory must exist, and each tracker needs its own. Nothing is written while the
+    /// broker confirms samples within 2 s. Samples that wait longer because of --send-every are
+    /// also written. The monthly traffic count is saved there once an hour.
     #[arg(long, value_name = "DIR", env = "RESOURCES_SPOOL_DIR")]
     pub spool_dir: Option<PathBuf>,
 
@@ -169,8 +169,8 @@ pub struct TrackerArgs {
     )]
     pub networks_exclude: Vec<String>,
 
-    /// The collectors to run, as comma-separated names or globs, such as `pressure,service` [default:
-    /// all]
+    /// The collectors to run, as comma-separated names or globs, such as `pressure,service`
+    /// [default: all]
     #[arg(long, value_name = "NAME", env = "RESOURCES_COLLECTORS_INCLUDE")]
     pub collectors_include: Vec<String>,
 
@@ -180,15 +180,16 @@ pub struct TrackerArgs {
 
     /// systemd units that must be active, such as `nginx,backup.timer` [default: none]
     ///
-    /// At most 128. A unit that is stopped or does not exist counts as failed. Failed units are always
-    /// reported, even if they are not named here.
+    /// At most 128. A unit that is stopped or does not exist counts as failed. Failed units are
+    /// always reported, even if they are not named here.
     #[arg(long, value_name = "UNIT", env = "RESOURCES_SERVICES_WANTED")]
     pub services_wanted: Vec<String>,
 
     /// The backend that reads CPU, memory, disks, network, temperatures and processes: `native` or
     /// `sysinfo` [default: native on Linux, otherwise sysinfo]
     ///
-    /// sysinfo reads fewer metrics at a higher cost. To select collectors, use --collectors-include.
+    /// sysinfo reads fewer metrics at a higher cost. To select collectors, use
+    /// --collectors-include.
     #[arg(long, value_name = "READER", env = "RESOURCES_COLLECTOR", value_parser = BackendKind::parse)]
     pub collector: Option<BackendKind>,
 
@@ -198,18 +199,18 @@ pub struct TrackerArgs {
 
     /// Where the host's `/` is mounted, when the tracker runs in a container.
     ///
-    /// Only filesystems mounted there are reported, under the host's mount points, and collectors read
-    /// `/proc`, `/sys` and `/run` there. Mount it with slave propagation, so that later mounts are
-    /// found. To report the host's network interfaces and processes, share its network and PID
+    /// Only filesystems mounted there are reported, under the host's mount points, and collectors
+    /// read `/proc`, `/sys` and `/run` there. Mount it with slave propagation, so that later mounts
+    /// are found. To report the host's network interfaces and processes, share its network and PID
     /// namespaces.
     #[arg(long, value_name = "DIR", env = "RESOURCES_HOST_ROOT")]
     pub host_root: Option<PathBuf>,
 
     /// The directory from which custom metrics of scripts are read, or `off`.
     ///
-    /// NAME.txt has lines of `name number [unit]` or `name ok|warning|failed [text]`, NAME.json has a
-    /// JSON list, and NAME.prom the Prometheus text format. Each file is reported under the kind NAME,
-    /// and is stale after three periods. `# every 5m` sets the period; the default is 1h.
+    /// NAME.txt has lines of `name number [unit]` or `name ok|warning|failed [text]`, NAME.json has
+    /// a JSON list, and NAME.prom the Prometheus text format. Each file is reported under the kind
+    /// NAME, and is stale after three periods. `# every 5m` sets the period; the default is 1h.
     #[arg(
         long,
         value_name = "DIR",
@@ -232,13 +233,13 @@ pub struct TrackerArgs {
     )]
     pub checker_dir: PathBuf,
 
-    /// Scrape a Prometheus exporter on this host, given as `NAME PORT SERIES…`, such as `node 9100
-    /// node_load*` [default: none]
+    /// Scrape a Prometheus exporter on this host, given as `NAME PORT SERIES…`, such as
+    /// `node 9100 node_load*` [default: none]
     ///
-    /// Repeat the flag or separate exporters with commas; at most 8. The metrics are reported under the
-    /// kind NAME. PORT may also be a loopback address with a path. Each of SERIES is a glob of metric
-    /// names, optionally followed by labels (`;mode=user`, `;mode!=idle`), a unit (`(B)`), and
-    /// `(counter)` for an untyped counter. Counters are converted to rates.
+    /// Repeat the flag or separate exporters with commas; at most 8. The metrics are reported under
+    /// the kind NAME. PORT may also be a loopback address with a path. Each of SERIES is a glob of
+    /// metric names, optionally followed by labels (`;mode=user`, `;mode!=idle`), a unit (`(B)`),
+    /// and `(counter)` for an untyped counter. Counters are converted to rates.
     #[arg(long, value_name = "EXPORTER", env = "RESOURCES_SCRAPE")]
     pub scrape: Vec<String>,
 

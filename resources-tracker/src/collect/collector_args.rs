@@ -16,13 +16,13 @@ pub struct CollectorArgs {
     #[arg(long, value_name = "PORT", env = "RESOURCES_NUT_ADDRESS", value_parser = nut_address)]
     pub(crate) nut_address: Option<SocketAddr>,
 
-    /// The monthly traffic quota, such as `20TB` or `500GiB`; exceeding it raises an alert [default:
-    /// none]
+    /// The monthly traffic quota, such as `20TB` or `500GiB`; exceeding it raises an alert
+    /// [default: none]
     #[arg(long, value_name = "SIZE", env = "RESOURCES_TRAFFIC_QUOTA", value_parser = quota)]
     pub(crate) traffic_quota: Option<u64>,
 
-    /// The traffic that counts towards the quota: `total`, `transmitted`, `received`, or the `larger` of
-    /// the two.
+    /// The traffic that counts towards the quota: `total`, `transmitted`, `received`, or the
+    /// `larger` of the two.
     #[arg(
         long,
         value_name = "DIRECTION",
@@ -32,12 +32,13 @@ pub struct CollectorArgs {
     )]
     pub(crate) traffic_direction: Direction,
 
-    /// The day of the month, 1–31, on which the traffic count resets at 00:00 UTC. Shorter months use
-    /// their last day [default: 1]
+    /// The day of the month, 1–31, on which the traffic count resets at 00:00 UTC. Shorter months
+    /// use their last day [default: 1]
     #[arg(long, value_name = "DAY", env = "RESOURCES_TRAFFIC_DAY", value_parser = day)]
     pub(crate) traffic_day: Option<u8>,
 
-    /// The interfaces that count as traffic, as comma-separated globs [default: physical interfaces]
+    /// The interfaces that count as traffic, as comma-separated globs [default: physical
+    /// interfaces]
     #[arg(long, value_name = "GLOB", env = "RESOURCES_TRAFFIC_INTERFACES", value_parser = interfaces)]
     pub(crate) traffic_interfaces: Option<NameFilter>,
 }

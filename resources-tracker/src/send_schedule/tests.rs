@@ -152,7 +152,8 @@ fn a_fleet_with_auto_settles_below_the_capacity_of_its_broker() {
                 let has_changed = host.adapt(second, Some(delay)).is_some();
                 late_changes += usize::from(has_changed && second >= 3_600);
             }
-            // All hosts publish at the full second, so the average message waits for half of the others.
+            // All hosts publish at the full second, so the average message waits for half of the
+            // others.
             let left = (backlog - capacity).max(0.0);
             delay = Duration::from_secs_f64(backlog.midpoint(left) / capacity);
             backlog = left;

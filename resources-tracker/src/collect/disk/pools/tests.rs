@@ -5,7 +5,8 @@ use resources_core::contract::{Column, List};
 use super::*;
 use crate::collect::disk::mounts;
 
-/// Datasets by name, with their used and free bytes. Each is mounted at its name, and `tank/os` at `/`.
+/// Datasets by name, with their used and free bytes. Each is mounted at its name, and `tank/os` at
+/// `/`.
 type Datasets = [(String, u64, u64)];
 
 fn datasets(some: &[(&str, u64, u64)]) -> Vec<(String, u64, u64)> {
