@@ -1,4 +1,5 @@
-//! The command line of `resources-inspector`. It is in the library so that the reference can describe it.
+//! Defines the command line of `resources-inspector`. It is in the library so that the reference
+//! can be generated from it.
 
 use std::path::PathBuf;
 
@@ -78,7 +79,7 @@ pub struct CommandLine {
 }
 
 impl CommandLine {
-    /// The `jobs` that are not excluded.
+    /// Removes the jobs that `--exclude` names.
     pub(crate) fn select(&self, mut jobs: Vec<Box<dyn Job>>) -> Result<Vec<Box<dyn Job>>, Failure> {
         let kinds: Vec<&str> = jobs.iter().map(|job| job.kind()).collect();
         if let Some(wrong) = self.exclude.iter().find(|kind| !kinds.contains(&kind.as_str())) {

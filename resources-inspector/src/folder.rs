@@ -1,9 +1,12 @@
-//! The folder `inspector` in the tracker's folder, which the inspector only writes.
+//! Writes the inspector's lists into the subdirectory `inspector` of the tracker's directory. The
+//! inspector never reads from there.
 //!
-//! Scripts of other users may write the folder above. So this one is opened without following a link, must
-//! belong to the inspector's user, and every file is reached through that handle.
+//! Other users' scripts may write to the parent directory. So the subdirectory is opened without
+//! following a symbolic link, must belong to the inspector's user, and all its files are accessed
+//! through that one handle.
 //!
-//! Anybody may read a list. Its log lines are in a file of their own, which only the tracker's group may read.
+//! Any user may read a list. Its log lines are in a separate file, which only the tracker's group
+//! may read.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -26,7 +29,8 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// Opens the folder in the tracker's folder `above`, and creates both if necessary.
+    /// Opens the output directory within the tracker's directory `parent`, and creates both if
+    /// necessary.
     pub(crate) fn open(above: &Path) -> Result<Self, Failure> {
         let path = above.join(NAME);
         let unusable = |error: io::Error| {
@@ -48,12 +52,13 @@ impl Folder {
         &self.path
     }
 
-    /// Whether somebody has removed it.
+    /// Whether the directory has been deleted.
     pub(crate) fn is_gone(&self) -> bool {
         fs::fstat(&self.handle).is_ok_and(|folder| folder.st_nlink == 0)
     }
 
-    /// Lets `group` read log lines. It is tried now, so that a failure never costs a list.
+    /// Lets `group` read the log lines. The permission is tested now, so that a later failure
+    /// cannot prevent a list from being written.
     pub(crate) fn share_logs_with(&mut self, group: Option<u32>) -> io::Result<()> {
         let group = group.ok_or_else(|| io::Error::other("it is not in /etc/group"))?;
         self.replace(".probe", b"", 0o640, Some(group))?;
@@ -61,7 +66,8 @@ impl Folder {
         self.unlink(".probe")
     }
 
-    /// Replaces the files of `list`. The log lines come first, so that a failure is not read without them.
+    /// Replaces the files of `list`. The log lines are written first, so that the tracker never
+    /// reads a failure without them.
     pub(crate) fn write(&self, list: &List) -> io::Result<()> {
         let mut list = list.clone();
         let logged = list.items.iter_mut().filter(|item| !item.log_lines.is_empty());
@@ -76,7 +82,7 @@ impl Folder {
         self.replace(&file_of(&list.kind), &serde_json::to_vec(&list)?, 0o644, None)
     }
 
-    /// Replaces a file in one step.
+    /// Replaces a file atomically.
     fn replace(
         &self,
         name: &str,
@@ -96,14 +102,14 @@ impl Folder {
         Ok(fs::renameat(&self.handle, new, &self.handle, name)?)
     }
 
-    /// Says that the file of `kind` still holds, without a write of its data.
+    /// Marks the file of `kind` as still current, without rewriting its data.
     pub(crate) fn touch(&self, kind: &str) -> io::Result<()> {
         let now = Timespec { tv_sec: 0, tv_nsec: fs::UTIME_NOW };
         let times = Timestamps { last_access: now, last_modification: now };
         Ok(fs::utimensat(&self.handle, file_of(kind), &times, AtFlags::SYMLINK_NOFOLLOW)?)
     }
 
-    /// Ends the list of `kind`.
+    /// Removes the files of `kind`, which ends that list.
     pub(crate) fn remove(&self, kind: &str) -> io::Result<()> {
         self.unlink(&logs_of(kind))?;
         self.unlink(&file_of(kind))

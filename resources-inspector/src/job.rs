@@ -1,4 +1,4 @@
-//! The trait of jobs.
+//! Defines the [`Job`] trait, and turns a job's items into a list that fits into a file.
 
 use std::time::Duration;
 
@@ -6,36 +6,38 @@ use resources_model::contract::{Column, Item, List, LogLines};
 
 use crate::machine::Machine;
 
-/// How often each file is written or touched. The tracker calls it stale after three times as long.
+/// How often each file is written or touched. The tracker considers it stale after three such
+/// periods.
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
 
-/// Most items in one file. The tracker chooses those that a measure has room for.
+/// The maximum number of items in one file. The tracker selects the ones that fit into a measure.
 const MOST_ITEMS: usize = 1024;
 
-/// Most items of one list that have log lines: the worst, and of those the most recent.
+/// The maximum number of items with log lines in one list. The worst and most recent are kept.
 pub(crate) const MOST_WITH_LOGS: usize = 16;
 
-/// Largest file that the tracker reads, in bytes.
+/// The size limit that the tracker applies to a file.
 const MOST_BYTES: usize = 1 << 20;
 
-/// Inspects the things of one kind. The tracker's collector of that kind describes and publishes them.
+/// Inspects all things of one kind. The tracker's collector of that kind describes and publishes
+/// them.
 pub(crate) trait Job: Send {
-    /// The name of its collector, and of its file.
+    /// The name of the job's collector, and of its file.
     fn kind(&self) -> &'static str;
 
-    /// The names of the values of each item, as the collector has them.
+    /// The names of each item's values, which match the collector's columns.
     fn columns(&self) -> &'static [&'static str];
 
-    /// The longest time between the end of one inspection and the start of the next.
+    /// The maximum time between the end of one inspection and the start of the next.
     fn period(&self) -> Duration;
 
-    /// What it finds to inspect, in a few words such as `2 disks`. Runs no program and wakes no device.
+    /// Summarises what there is to inspect, such as `2 disks`. Runs no program and wakes no device.
     fn detect(&self, machine: &Machine) -> Option<String>;
 
-    /// The items now. It may wait, but each wait needs a time limit.
+    /// Reads the current items. It may block, but every wait needs a timeout.
     fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError>;
 
-    /// Returns when the next inspection is due. A job that is driven by events returns earlier.
+    /// Blocks until the next inspection is due. A job that is driven by events returns earlier.
     fn wait(&mut self) {
         std::thread::sleep(self.period());
     }
@@ -44,9 +46,9 @@ pub(crate) trait Job: Send {
 /// Why a job has no items.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum JobError {
-    /// The machine has no such things.
+    /// The host has no such things.
     Absent,
-    /// As `cause; remedy`.
+    /// An error, worded as `cause; remedy`.
     Failed(String),
 }
 
@@ -57,7 +59,7 @@ pub(crate) fn outline(job: &dyn Job) -> List {
     list
 }
 
-/// Inspects once. `None` on a machine without such things.
+/// Runs one inspection. Returns `None` if the host has nothing for this job.
 pub(crate) fn list_of(job: &mut dyn Job, machine: &Machine) -> Option<List> {
     let mut list = outline(job);
     match job.inspect(machine) {

@@ -1,4 +1,4 @@
-//! The registry of jobs.
+//! Registers the inspector's jobs, one for each kind of list.
 
 pub(crate) mod container;
 pub(crate) mod gpu;
@@ -37,7 +37,7 @@ mod tests {
     #[test]
     fn every_column_of_a_job_is_one_of_its_collector() {
         let collectors = resources_tracker::collector_descriptions();
-        // The collector of containers derives its columns from those of the job.
+        // The container collector derives its columns from the job's, so their names differ.
         for job in
             all(&[], true).iter().filter(|job| !matches!(job.kind(), "container" | "journal"))
         {

@@ -1,8 +1,9 @@
-//! Reads what needs root on a machine, and writes it as lists into the tracker's folder.
+//! The inspector reads the data that requires root, and writes it as lists into the tracker's
+//! directory.
 //!
-//! The tracker talks to the network and so has no rights. The inspector has rights and so has no network,
-//! and reads nothing that the tracker can write. Each of its `jobs` runs on a thread of its own, and
-//! `supervisor` writes what they find.
+//! The tracker uses the network, and so has no privileges. The inspector has privileges, and so has
+//! no network and reads nothing that the tracker can write. Each of its `jobs` runs on its own
+//! thread, and `supervisor` writes their results.
 
 mod command_line;
 mod folder;
@@ -24,25 +25,25 @@ use self::machine::Machine;
 
 pub use self::command_line::CommandLine;
 
-/// For fuzzing only; may change at any time.
+/// Entry points for the fuzz targets. They may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
     use resources_model::contract::{Item, List, LogLines};
 
-    /// Reads any bytes as an event of an engine, and as its answer about a container.
+    /// Parses arbitrary bytes as an engine's event, and as its response about a container.
     #[must_use]
     pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
     }
 
-    /// Reads any bytes as the log of a container, and as the output of `journalctl`.
+    /// Parses arbitrary bytes as a container's log, and as the output of `journalctl`.
     #[must_use]
     pub fn failure_logs(bytes: &[u8]) -> [LogLines; 2] {
         let journal = crate::jobs::journal::fuzz(&String::from_utf8_lossy(bytes));
         [crate::log_text::tail(&crate::jobs::container::unframed(bytes)), journal]
     }
 
-    /// Reads any text as the output of `nvidia-smi`.
+    /// Parses arbitrary text as the output of `nvidia-smi`.
     #[must_use]
     pub fn nvidia_smi(printed: &str) -> List {
         let mut list = crate::job::outline(&crate::jobs::gpu::Gpu::default());
@@ -50,17 +51,17 @@ pub mod fuzz {
         list
     }
 
-    /// Reads any text as the output of `smartctl`, and as that of `zpool` and `zfs`.
+    /// Parses arbitrary text as the output of `smartctl`, `zpool` and `zfs`.
     #[must_use]
     pub fn disk_tools(text: &str) -> Vec<Item> {
         [crate::jobs::smart::fuzz(text), crate::jobs::zpool::fuzz(text)].concat()
     }
 }
 
-/// Does what the command line asks. Without `--once` or `--detect` it ends only with an error.
+/// Runs the inspector. Without `--once` or `--detect`, it returns only with an error.
 ///
 /// # Errors
-/// When a setting is wrong, the folder cannot be opened, or `--detect` finds nothing.
+/// When a setting is invalid, the output directory cannot be opened, or `--detect` finds nothing.
 pub fn start(args: &CommandLine) -> Result<(), Failure> {
     args.log.init()?;
     let jobs = args.select(jobs::all(&args.smart_devices, args.failure_logs))?;

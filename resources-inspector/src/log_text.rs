@@ -8,7 +8,7 @@ const ESCAPE: char = '\u{1b}';
 pub(crate) fn tail(output: &[u8]) -> LogLines {
     let mut plain = String::new();
     for line in String::from_utf8_lossy(output).lines() {
-        // A progress bar overwrites its line.
+        // Keep only the text after the last carriage return, as a progress bar overwrites its line.
         let line = line.rsplit('\r').find(|part| !part.is_empty()).unwrap_or_default();
         let mut parts = line.split(ESCAPE);
         plain.extend(parts.next());
@@ -18,7 +18,7 @@ pub(crate) fn tail(output: &[u8]) -> LogLines {
     LogLines::tail(&plain)
 }
 
-/// The text after the sequence that `part`, which follows an escape, begins with.
+/// Skips the terminal sequence at the start of `part`, which is the text after an escape character.
 fn after_sequence(part: &str) -> &str {
     let halves = match part.split_at_checked(1) {
         Some(("[", rest)) => rest.split_once(|c| matches!(c, '@'..='~')),

@@ -1,4 +1,4 @@
-//! The machine as a job sees it: its files, its programs, and a place for what must outlast a restart.
+//! Gives jobs access to the host's files, its programs, and their stored state.
 
 use std::fs::{self};
 use std::io::{self};
@@ -10,11 +10,12 @@ use serde::de::DeserializeOwned;
 
 use crate::program::Program;
 
-/// Paths are the host's own, also with `--host-root`.
+/// A job's view of the host. Jobs use the host's own paths, even with `--host-root`.
 #[derive(Debug, Clone)]
 pub(crate) struct Machine {
     root: PathBuf,
-    /// The folders with programs. With `--host-root` they are the container's, as are their libraries.
+    /// The directories in `PATH`. With `--host-root` they are the container's, where the libraries
+    /// are too.
     programs: Vec<PathBuf>,
     state: Option<PathBuf>,
 }
@@ -29,17 +30,17 @@ impl Machine {
         }
     }
 
-    /// Where the inspector finds the host's `path`.
+    /// The path at which the inspector sees the host's `path`.
     pub(crate) fn path(&self, path: &str) -> PathBuf {
         self.root.join(path.trim_start_matches('/'))
     }
 
-    /// The text of a file of the kernel, without blanks around it.
+    /// Reads a small file, and trims the whitespace around its text.
     pub(crate) fn text(&self, path: &str) -> Option<String> {
         Some(String::from_utf8_lossy(fs::read(self.path(path)).ok()?.trim_ascii()).into_owned())
     }
 
-    /// The sorted names in a folder; none if it cannot be read.
+    /// The sorted names in a directory; empty if it cannot be read.
     pub(crate) fn names(&self, folder: &str) -> Vec<String> {
         let entries = fs::read_dir(self.path(folder)).into_iter().flatten().flatten();
         let mut names: Vec<_> =
@@ -63,7 +64,7 @@ impl Machine {
         paths.find(|path| path.is_file()).map(Program::new)
     }
 
-    /// What the job `kind` has stored. A file that cannot be used is logged, and counts as none.
+    /// Loads the state that the job `kind` has stored. An unusable file is logged and ignored.
     pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
         let path = self.state.as_ref()?.join(format!("{kind}.json"));
         match fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
@@ -87,7 +88,8 @@ impl Machine {
         }
     }
 
-    /// A machine with only these files, by path and text. Those in `/bin` are its programs.
+    /// A fake host with only the given files, as pairs of path and text. The files in `/bin` are
+    /// its programs.
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let folder = tempfile::tempdir().unwrap();
@@ -97,7 +99,7 @@ impl Machine {
         (folder, machine)
     }
 
-    /// Changes a file of a machine from [`with_files`](Self::with_files).
+    /// Writes a file on a fake host from [`with_files`](Self::with_files).
     #[cfg(test)]
     pub(crate) fn write(&self, path: &str, text: &str) {
         let target = self.path(path);
@@ -105,7 +107,8 @@ impl Machine {
         if !path.starts_with("/bin/") {
             return fs::write(target, text).unwrap();
         }
-        // A child of another test would inherit the open file, which then cannot be executed.
+        // Write it from a shell. If we had it open, a child of another test could inherit the
+        // descriptor, and the file could then not be executed.
         let script = r#"printf %s "$1" > "$0" && chmod 755 "$0""#;
         let mut shell = std::process::Command::new("sh");
         assert!(shell.args(["-c", script]).arg(target).arg(text).status().unwrap().success());

@@ -1,4 +1,5 @@
-//! `resources-inspector`: reads what needs root, for the tracker. The work is in the library beside it.
+//! The `resources-inspector` program reads the data that requires root, for the tracker. Its logic
+//! is in the library.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! Runs the programs that jobs ask, with limits on time and output.
+//! Runs the external programs that jobs need, with limits on time and output.
 
 use std::io::Read;
 use std::path::PathBuf;
@@ -8,21 +8,21 @@ use std::time::{Duration, Instant};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-/// Most bytes that a program may print on each of its outputs.
+/// The size limit of a program's standard output, and of its standard error.
 const MOST_BYTES: usize = 4 << 20;
 
-/// Most killed processes of one program that may still exist. One that waits for a dead device does not
-/// end, and each further one would wait behind it.
+/// The maximum number of killed processes of one program that may still exist. A process that waits
+/// for a dead device cannot exit, and each further one would wait behind it.
 const MOST_STUCK: usize = 8;
 
-/// Killed processes that have not ended yet, with their command lines.
+/// The killed processes that have not exited yet, each with its program and command line.
 static STUCK: Mutex<Vec<(PathBuf, String, Child)>> = Mutex::new(Vec::new());
 
 /// An installed program.
 #[derive(Debug, Clone)]
 pub(crate) struct Program(PathBuf);
 
-/// What a program printed, and its exit code; `None` after a signal.
+/// A program's output and its exit code, which is `None` after a signal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Output {
     pub(crate) code: Option<i32>,
@@ -35,10 +35,10 @@ impl Program {
         Self(path)
     }
 
-    /// Runs it without input and environment, and kills it after `limit`.
+    /// Runs the program without input and with a minimal environment, and kills it after `timeout`.
     ///
     /// # Errors
-    /// A sentence that names the command. An exit code other than 0 is no error.
+    /// A message that names the command. A non-zero exit code is not an error.
     pub(crate) fn run(&self, arguments: &[&str], limit: Duration) -> Result<Output, String> {
         let name = self.0.file_name().unwrap_or_default().to_string_lossy();
         let line = format!("`{name} {}`", arguments.join(" "));
@@ -95,7 +95,8 @@ fn collect(child: &mut Child, limit: Duration) -> Result<Output, String> {
             }
         }
     }
-    // A program closes its outputs a moment before it has ended, and `wait` has no time limit.
+    // A program closes its outputs shortly before it exits. Poll for that, as `wait` has no
+    // timeout.
     let status = loop {
         match child.try_wait().map_err(|error| format!("was lost: {error}"))? {
             Some(status) => break status,

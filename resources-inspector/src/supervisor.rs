@@ -1,7 +1,9 @@
-//! Runs each job on a thread, writes what it finds, and touches its file while that still holds.
+//! Runs each job on a thread, writes its list, and keeps touching the file while the list is
+//! current.
 //!
-//! So the tracker needs one rule: an old file is unknown. That covers an inspector that is dead, frozen or
-//! unable to write, and a job that hangs gets an error here.
+//! So the tracker needs only one rule: an old file means unknown. That covers an inspector that is
+//! dead, frozen or unable to write. If a single job hangs, the supervisor writes an error to its
+//! list.
 
 use std::sync::mpsc::{self, SyncSender};
 use std::time::{Duration, Instant};
@@ -13,34 +15,34 @@ use crate::folder::Folder;
 use crate::job::{self, HEARTBEAT, Job};
 use crate::machine::Machine;
 
-/// Longest inspection. `smartctl` may use its whole time limit on several disks.
+/// The timeout for one inspection. `smartctl` may run into its own timeout on several disks.
 const LONGEST: Duration = Duration::from_secs(5 * 60);
 
-/// What a job has found, with its index.
+/// The index of a job, and the result of one inspection.
 type Finding = (usize, Option<List>);
 
-/// The file of one job.
+/// The state of one job's file.
 #[derive(Debug)]
 struct Output {
     outline: List,
-    /// The longest time between two findings.
+    /// The maximum time between two results before the job counts as hung.
     patience: Duration,
     found: Instant,
-    /// `None` before the first finding, and on a machine without such things.
+    /// The current list; `None` before the first result, and if the host has nothing for this job.
     list: Option<List>,
     is_written: bool,
-    /// The key of the problem that was logged.
+    /// The key of the last logged problem, so that it is logged only once.
     problem: Option<String>,
 }
 
-/// Ends only with an error.
+/// Runs the jobs. Returns only with an error.
 pub(crate) fn run(
     jobs: Vec<Box<dyn Job>>,
     machine: &Machine,
     folder: &Folder,
 ) -> Result<(), Failure> {
     tracing::info!("writing lists into {}", folder.path().display());
-    // A job waits while the queue is full.
+    // A job blocks while the queue is full.
     let (sender, findings) = mpsc::sync_channel(jobs.len());
     let (mut outputs, mut threads) = (Vec::new(), Vec::new());
     for (index, job) in jobs.into_iter().enumerate() {
@@ -50,7 +52,8 @@ pub(crate) fn run(
         let thread = thread.spawn(move || repeat(index, job, &machine, &sender));
         threads.push(thread.map_err(Failure::failed)?);
     }
-    // The sign of life. The file of a job stays old until its first inspection ends.
+    // The list `service` is the inspector's heartbeat. It is needed because a job's file stays
+    // stale until the job's first inspection ends.
     let own = List::new("service", HEARTBEAT.as_millis() as u64);
     let mut life = Output::new(own.clone(), Duration::MAX);
     life.take(Some(own), folder);
@@ -111,7 +114,7 @@ impl Output {
         self.list = list;
     }
 
-    /// Keeps the file fresh, with an error if the job hangs.
+    /// Keeps the file fresh, and writes an error to it if the job hangs.
     fn confirm(&mut self, now: Instant, folder: &Folder) {
         if now.saturating_duration_since(self.found) > self.patience {
             let reason = "an inspection has not ended for 5 minutes; check the devices behind it";

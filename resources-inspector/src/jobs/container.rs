@@ -1,8 +1,8 @@
-//! The containers of Docker and Podman: their names, health, exits and restarts.
+//! Reports the names, health, exits and restarts of Docker and Podman containers.
 //!
-//! Numbers are left to the tracker, which reads them from cgroups: engines are slow or wrong about them.
-//! `socket` finds the engines, `engine` follows each on a thread, `api` talks to it over `http`, and `history` judges
-//! one container.
+//! Metrics are left to the tracker, which reads them from cgroups, because the engines report them
+//! slowly or wrongly. [`socket`] finds the engines, [`engine`] watches each on a thread, [`api`]
+//! queries it over [`http`], and [`history`] evaluates one container.
 
 mod api;
 mod engine;
@@ -30,21 +30,25 @@ pub(crate) use self::logs::unframed;
 
 const KIND: &str = "container";
 
-/// How long a new engine may take for its first answer, before a list without its containers is written.
+/// How long to wait for a new engine's first response before writing a list without its containers.
 const FIRST_ANSWER: Duration = Duration::from_secs(20);
 
-/// Events come in bursts, such as from `docker compose up`. One list is written for all within this time.
+/// Events come in bursts, such as from `docker compose up`. All events within this time result in
+/// one list.
 const BURST: Duration = Duration::from_millis(500);
 
 pub(super) struct Containers {
     engines: Vec<Engine>,
-    /// The engines of root that had containers when they last answered, with the names of the failed ones.
-    /// It is stored, so that an engine which does not come back after a reboot is missed.
+    /// Root's engines that had containers when they last responded, each with the names of its
+    /// failed containers. It is stored, so that an engine that does not start after a reboot is
+    /// noticed.
     in_use: Option<BTreeMap<String, Vec<Box<str>>>>,
-    /// Engines report here that something has changed. One waiting report stands for all.
+    /// The channel on which engines signal a change. One pending signal covers any number of
+    /// changes.
     changed: (SyncSender<()>, Receiver<()>),
     reads_logs: bool,
-    /// Whether a container is in a restart loop, which may end without an event.
+    /// Whether a container is in a restart loop. A loop can end without an event, so it needs
+    /// polling.
     has_loop: bool,
 }
 
@@ -142,8 +146,9 @@ impl Containers {
     }
 }
 
-/// Sorts running containers first. Of several with one name,
-/// the newest stays; one of another engine gets that as a prefix.
+/// Makes the names unique, and sorts the containers that have a state first. Within one engine, the
+/// running or newest container keeps a name. A duplicate from another engine gets that engine as a
+/// prefix.
 fn make_names_unique(items: &mut Vec<Item>) {
     let engine = |item: &Item| item.facts.get("engine").cloned().unwrap_or_default();
     items.sort_by_cached_key(|it| {

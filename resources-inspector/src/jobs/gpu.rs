@@ -1,8 +1,9 @@
-//! NVIDIA cards, from `nvidia-smi`.
+//! Reports NVIDIA cards, using `nvidia-smi`.
 //!
-//! Asking wakes a card and keeps it awake for a while. So the cards are first looked up in sysfs, which wakes
-//! none. A card that sleeps is not asked, and an idle one that can sleep only once a minute. That is also why
-//! the program is started for each inspection: one that loops holds its cards open.
+//! A query wakes a card and keeps it awake for a while. So the cards are first looked up in sysfs,
+//! which wakes none. A sleeping card is not queried, and an idle card that can sleep is queried
+//! only once a minute. For the same reason the program is started for each inspection, as in loop
+//! mode it keeps its cards open.
 
 mod answer;
 
@@ -22,28 +23,29 @@ use crate::program::Program;
 const PROGRAM: &str = "nvidia-smi";
 const PCI: &str = "/sys/bus/pci/devices";
 
-/// Without its persistence daemon, the driver takes seconds to start each card.
+/// The timeout is long because, without its persistence daemon, the driver takes seconds to start
+/// each card.
 const TIME_LIMIT: Duration = Duration::from_secs(30);
 
-/// A card with less usage is idle, in percent.
+/// A card below this usage in percent is idle.
 const IDLE_BELOW: f64 = 5.0;
 const IDLE_PAUSE: Duration = Duration::from_secs(60);
 
-/// How often the program is tried on a machine that seems to have no card.
+/// How often `nvidia-smi` is tried on a host that seems to have no card.
 const SEARCH_PERIOD: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 pub(crate) struct Gpu {
-    /// By address.
+    /// The cards by PCI address.
     cards: BTreeMap<String, Card>,
-    /// When the program last found no card.
+    /// When `nvidia-smi` last found no card.
     searched: Option<Instant>,
 }
 
-/// What the last inspection found of a card.
+/// The state of a card after the last inspection.
 struct Card {
     item: Item,
-    /// When it was last asked, if it was idle then and can sleep.
+    /// When the card was last queried, if it was idle then and can sleep.
     idle: Option<Instant>,
     place: Place,
 }
@@ -51,9 +53,9 @@ struct Card {
 #[derive(PartialEq)]
 enum Place {
     BuiltIn,
-    /// It may be unplugged.
+    /// The card can be unplugged.
     External,
-    /// Only the program knows it.
+    /// The card is not in sysfs, and only `nvidia-smi` reports it.
     Hidden,
 }
 
@@ -118,7 +120,7 @@ impl Gpu {
         if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
     }
 
-    /// The item of a card that must not be asked now.
+    /// Returns the item for a card that must not be queried now, or `None` if it should be queried.
     fn without_asking(&mut self, machine: &Machine, address: &str, now: Instant) -> Option<Item> {
         let card = self.card(machine, address);
         if attribute(machine, address, "power/runtime_status").starts_with("suspend") {
@@ -131,7 +133,8 @@ impl Gpu {
         is_off_the_bus(machine, address).then(|| lost(address))
     }
 
-    /// Asks for cards that sysfs does not show, as in WSL. The program may also be installed without a card.
+    /// Looks for cards that sysfs does not show, as in WSL. `nvidia-smi` may also be installed on a
+    /// host without a card.
     fn search(&mut self, program: &Program, now: Instant) -> Result<Vec<Item>, JobError> {
         if self.searched.is_some_and(|at| now.saturating_duration_since(at) < SEARCH_PERIOD) {
             return Ok(Vec::new());
@@ -144,7 +147,7 @@ impl Gpu {
         Ok(Vec::new())
     }
 
-    /// Takes the items that were `found`, and judges the cards without one.
+    /// Stores the items that were `found`, and decides the state of the known cards that have none.
     fn remember(&mut self, machine: &Machine, present: &[String], mut found: Vec<Item>) {
         self.cards.retain(|address, card| {
             let item = match found.iter().position(|item| *item.name == **address) {
@@ -157,7 +160,7 @@ impl Gpu {
                 {
                     lost(address)
                 }
-                // It was unplugged, or given to a virtual machine.
+                // The card was unplugged, or passed through to a virtual machine.
                 None => return false,
             };
             let mut before = std::mem::replace(&mut card.item, item);
@@ -182,10 +185,10 @@ impl Gpu {
     }
 }
 
-/// The items of the cards that are `due`. With `is_all` the command names no address.
+/// Queries the cards that are `due`. With `is_all`, the command names no address.
 fn ask(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
     let mut items = query(program, if is_all { &[] } else { due })?;
-    // Older versions end at the first card that is lost.
+    // Older versions of `nvidia-smi` stop at the first lost card, so query the rest again.
     if items.iter().all(|item| item.values.is_empty()) {
         let is_missing = |address: &&str| items.iter().all(|item| *item.name != **address);
         let missing: Vec<&str> = due.iter().copied().filter(is_missing).collect();
@@ -196,7 +199,8 @@ fn ask(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobEr
     Ok(items)
 }
 
-/// At least one item, of the cards at `addresses` or else of all.
+/// Runs `nvidia-smi` for the cards at `addresses`, or for all if that is empty. Finding none is an
+/// error.
 fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
     let only = (!addresses.is_empty()).then(|| format!("--id={}", addresses.join(",")));
     let arguments = [QUERY, "--format=csv,noheader,nounits"].into_iter().chain(only.as_deref());
@@ -216,7 +220,7 @@ fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
     Ok(items)
 }
 
-/// The NVIDIA cards in sysfs.
+/// The PCI addresses of the NVIDIA cards in sysfs.
 fn addresses(machine: &Machine) -> Vec<String> {
     let mut addresses = machine.names(PCI);
     addresses.retain(|address| {
@@ -226,19 +230,20 @@ fn addresses(machine: &Machine) -> Vec<String> {
     addresses
 }
 
-/// Such as nouveau, or that for virtual machines.
+/// Whether another driver, such as nouveau or vfio, is bound to the card.
 fn has_other_driver(machine: &Machine, address: &str) -> bool {
     let driver = machine.path(&format!("{PCI}/{address}/driver")).read_link();
     driver.is_ok_and(|driver| !driver.ends_with("nvidia"))
 }
 
-/// Empty for one that the device lacks.
+/// Reads a sysfs attribute. The text is empty if the device lacks it.
 fn attribute(machine: &Machine, address: &str, name: &str) -> String {
     machine.text(&format!("{PCI}/{address}/{name}")).unwrap_or_default()
 }
 
-/// A PCI device that does not answer reads as all ones. A virtual function does so only in its first
-/// four bytes. This would wake a card.
+/// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
+/// compared, because the first four are also all ones on a healthy virtual function. Reading it
+/// wakes a card.
 fn is_off_the_bus(machine: &Machine, address: &str) -> bool {
     let (file, mut head) = (File::open(machine.path(&format!("{PCI}/{address}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]

@@ -1,7 +1,9 @@
-//! The last log lines of the systemd units that failed most recently. Only read with `--failure-logs`.
+//! Reports the last log lines of the systemd units that failed most recently. It runs only with
+//! `--failure-logs`.
 //!
-//! The journal itself names the failures, so the inspector needs neither D-Bus nor input from the tracker.
-//! The tracker knows which of these units are still failed, and adds the lines to them.
+//! The journal itself records the failures, so the inspector needs neither D-Bus nor input from the
+//! tracker. The tracker knows which of these units are still failed, and attaches the lines to
+//! them.
 
 use std::time::Duration;
 
@@ -13,17 +15,17 @@ use crate::log_text;
 use crate::machine::Machine;
 use crate::program::Program;
 
-/// Matches "Failed with result…". No other process can set `_PID`.
+/// Matches systemd's message "Failed with result…". No other process can forge `_PID`.
 const FAILURES: [&str; 2] = ["_PID=1", "MESSAGE_ID=d9b373ed55a64feb8242e02dbe79a49c"];
 
 const FIELDS: &str = "--output-fields=MESSAGE,UNIT,INVOCATION_ID,_SYSTEMD_INVOCATION_ID";
 
-/// Longest run of `journalctl`.
+/// The timeout for `journalctl`.
 const LIMIT: Duration = Duration::from_secs(8);
 
 pub(super) struct Journal {
     is_enabled: bool,
-    /// The last failure of each unit, the newest first.
+    /// The last failure of each unit, newest first.
     failures: Vec<FailedRun>,
 }
 
@@ -55,7 +57,8 @@ impl Job for Journal {
 
     fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
         let journalctl = self.program(machine).ok_or(JobError::Absent)?;
-        // At the start, a unit in a restart loop must not hide older failures.
+        // Read far back at the start, so that a unit in a restart loop does not hide older
+        // failures.
         let count = if self.failures.is_empty() { 1000 } else { 64 };
         let entries = query(&journalctl, count, &FAILURES).map_err(JobError::Failed)?;
         let mut before = std::mem::take(&mut self.failures);
@@ -67,7 +70,8 @@ impl Job for Journal {
         }
         self.failures.append(&mut before);
         self.failures.truncate(MOST_WITH_LOGS);
-        // Twice, as the last lines can reach the journal after the failure.
+        // Read each failure twice, as its last lines can reach the journal after the failure
+        // itself.
         for run in self.failures.iter_mut().filter(|run| run.readings < 2) {
             run.readings += 1;
             if let Ok(lines) = run.read(&journalctl) {
@@ -100,17 +104,18 @@ impl FailedRun {
 
     fn read(&self, journalctl: &Program) -> Result<LogLines, String> {
         let Self { unit, invocation, at_ms, .. } = self;
-        // `--unit` would add systemd's own lines, which crowd out the program's after a restart loop.
+        // `--unit` would add systemd's own lines, which crowd out the program's in a restart loop.
         let (unit, until) =
             (format!("_SYSTEMD_UNIT={unit}"), format!("--until=@{}", at_ms / 1000 + 3));
         let mut entries = query(journalctl, 2 * LogLines::MOST, &[&until, &unit])?;
         entries.retain(|entry| match entry["_SYSTEMD_INVOCATION_ID"].as_str() {
             Some(id) => id == invocation,
-            // The journal could not look up a process that had already exited.
+            // An entry has no id if its process had exited before the journal could look it up.
             None => time_ms(entry).is_some_and(|ms| ms.abs_diff(*at_ms) < 5_000),
         });
         if entries.is_empty() {
-            // The next run has written too much, or only systemd says why the program did not start.
+            // Either the next run has logged too much, or the program never started and only
+            // systemd says why.
             let [own, about] =
                 ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
             entries = query(journalctl, LogLines::MOST, &[&own, "+", &about, "_UID=0"])?;
@@ -125,10 +130,10 @@ impl FailedRun {
     }
 }
 
-/// The newest entries, the newest first. No error quotes the output.
+/// Reads the `count` newest entries, newest first. Errors never quote the output.
 fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Value>, String> {
     let count = format!("--lines={count}");
-    // No `--boot`: in a system container, the sandbox of the unit sees the boot id of the outer host.
+    // Do not use `--boot`. In a system container, the unit's sandbox sees the outer host's boot id.
     let options = ["--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
     let output = journalctl.run(&[&options, filter].concat(), LIMIT)?;
     if output.code != Some(0) && !output.stderr.is_empty() {
@@ -154,7 +159,7 @@ fn lines(newest_first: &[Value]) -> LogLines {
     log_text::tail(&messages.collect::<Vec<_>>().join(&b'\n'))
 }
 
-/// Reads any text as the output of `journalctl`.
+/// Parses arbitrary text as the output of `journalctl`, for the fuzzer.
 pub(crate) fn fuzz(output: &str) -> LogLines {
     let entries = entries(output);
     entries.iter().filter_map(FailedRun::of).for_each(drop);

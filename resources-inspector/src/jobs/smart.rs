@@ -1,7 +1,7 @@
-//! The health of disks, from `smartctl`.
+//! Reports the health of drives, using `smartctl`.
 //!
-//! `devices` finds what to ask, `report` reads an answer, `disks` remembers the disks, and `verdict`
-//! evaluates one.
+//! [`devices`] finds the devices to query, [`report`] parses the result of a query, [`disks`]
+//! remembers each drive over time, and [`verdict`] derives a drive's state.
 
 mod devices;
 mod disks;
@@ -26,33 +26,33 @@ pub(crate) use self::setting::{SmartDevice, SmartDevices};
 
 const KIND: &str = "smart";
 
-/// Longest run of `smartctl`. A disk that has to spin up takes about ten seconds.
+/// The timeout for `smartctl`. A disk that has to spin up takes about ten seconds.
 const LIMIT: Duration = Duration::from_secs(20);
 
-/// How long a hard disk that nobody uses is left alone. Some count a question as use, and would never
-/// stop turning; some USB bridges start their disk at any command.
+/// How long an unused hard disk is not queried. Some disks count a query as activity and would
+/// never spin down, and some USB bridges spin up their disk for any command.
 const REST_MS: u64 = 2 * 3_600_000;
 
 const NO_PROGRAM: &str = "smartctl is not installed; install the package smartmontools";
 
 pub(super) struct Smart {
     named: Vec<SmartDevice>,
-    /// The last usable answer to `--scan`.
+    /// The last usable result of `--scan`.
     scanned: Vec<SmartDevice>,
-    /// Loaded at the first inspection.
+    /// The stored state, which is loaded at the first inspection.
     disks: Option<Disks>,
-    /// By the place of each device that is present.
+    /// The last query of each device that is present, by [`Device::key`].
     visits: HashMap<String, Visit>,
 }
 
-/// How a device was last asked.
+/// The circumstances of a device's last query.
 #[derive(Debug, Default)]
 struct Visit {
     at_ms: u64,
-    /// Its use until then, if it answered.
+    /// The device's I/O counters at that time, if it responded.
     activity: Option<String>,
     was_asleep: bool,
-    /// Whether `-d sat` helps; `None` until that was tried.
+    /// Whether the device needs `-d sat`; `None` until that has been tried.
     needs_sat: Option<bool>,
 }
 
@@ -66,7 +66,7 @@ impl Job for Smart {
     }
 
     fn period(&self) -> Duration {
-        // With the default hold of a minute, an alert comes within five.
+        // With the default hold time of a minute, an alert is raised within five minutes.
         Duration::from_secs(4 * 60)
     }
 
@@ -86,7 +86,7 @@ impl Job for Smart {
 }
 
 impl Smart {
-    /// The job, with the devices that the operator has named.
+    /// Creates the job with the devices that the operator has named.
     pub(super) fn new(named: &[SmartDevices]) -> Self {
         let named = named.iter().flat_map(|devices| devices.0.clone()).collect();
         Self { named, scanned: Vec::new(), disks: None, visits: HashMap::new() }
@@ -128,7 +128,7 @@ impl Smart {
             disks.expect_none_at(&devices::without_link(machine, ignored).path);
         }
         if smartctl.is_none() {
-            // Only its scan finds the disks behind a controller.
+            // Only `smartctl --scan` finds the disks behind a RAID controller.
             disks.expect_none_behind_controllers();
         }
         let items = disks.judge(answers, now_ms);
@@ -155,7 +155,7 @@ impl Visit {
     ) -> Answer {
         let sat = (self.needs_sat == Some(true)).then_some("sat");
         let mut answer = ask(smartctl, &device.path, device.kind.as_deref().or(sat));
-        // Only once, as a bridge that does not know the command may have to be reset.
+        // Try `-d sat` only once, as a bridge that does not know the command may need a reset.
         if matches!(answer, Answer::Unsupported(_))
             && self.needs_sat.is_none()
             && device.may_need_sat()
@@ -185,11 +185,11 @@ fn ask(smartctl: &Program, path: &str, kind: Option<&str>) -> Answer {
     let mut arguments = vec!["--json=c", "-a", "-n", "standby"];
     arguments.extend(kind.into_iter().flat_map(|kind| ["-d", kind]));
     arguments.push(path);
-    // The exit code is a set of bits, and most of them come with a full report.
+    // The exit code is ignored. It is a bit mask, and most of its bits come with a full report.
     smartctl.run(&arguments, LIMIT).map_or_else(Answer::Silent, |it| Answer::parse(&it.stdout))
 }
 
-/// Reads `text` as each answer of `smartctl`.
+/// Parses arbitrary text as each kind of output of `smartctl`, for the fuzzer.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     report::scanned(text);
     Disks::default().judge(vec![(&Device::at("/dev/sda", None), Answer::parse(text))], 0)

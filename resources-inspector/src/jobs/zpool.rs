@@ -1,6 +1,7 @@
-//! The health and room of ZFS pools.
+//! Reports the health and the capacity of ZFS pools.
 //!
-//! Room comes from `zfs`, as `zpool list` counts parity as room and the reservations of zvols as free.
+//! The capacity comes from `zfs`, because `zpool list` counts parity as capacity and the
+//! reservations of zvols as free.
 
 mod errors;
 mod expected;
@@ -19,11 +20,12 @@ use crate::job::{Job, JobError};
 use crate::machine::Machine;
 
 const KIND: &str = "zpool";
-/// The names under which [`Suspects`] and the [`Expected`] pools are stored.
+/// The names of the state files for [`ErrorHistory`] and [`Expected`].
 const SUSPECTS: &str = "zpool-errors";
 const EXPECTED: &str = "zpool-expected";
 
-/// Longest run of a program. Without `/dev/zfs` they wait for 10 s before they say so.
+/// The timeout for `zpool` and `zfs`. Without `/dev/zfs` they wait for 10 s before they report
+/// that.
 const LIMIT: Duration = Duration::from_secs(20);
 
 /// When each pool was last scrubbed, in seconds since 1970. `zpool` forgets it at the next scrub or resilver.
@@ -84,7 +86,8 @@ impl Zpool {
         let is_first = self.listed.is_none();
         let has_pools =
             !self.listed.get_or_insert_default().is_empty() || pools_of_kernel(machine) > 0;
-        // The kernel lists no pools of zfs-fuse or of OpenZFS before 0.8, so `zpool` is asked once anyway.
+        // The kernel lists no pools for zfs-fuse or OpenZFS before 0.8, so `zpool` is run once
+        // regardless.
         if is_first {
             self.scrubs = machine.load(KIND).unwrap_or_default();
             self.suspects = machine.load(SUSPECTS).unwrap_or_default();
@@ -125,7 +128,7 @@ impl Zpool {
         Ok(pools.iter().zip(errors).flat_map(items).collect())
     }
 
-    /// The item for the errors of each of the `pools`.
+    /// Builds the item `NAME errors` for each of `pools`.
     fn errors(&mut self, machine: &Machine, pools: &[Pool], now_s: u64) -> Vec<Item> {
         let names = pools.iter().map(|pool| pool.name.clone()).collect();
         let (present, before) =
@@ -145,7 +148,7 @@ fn pools_of_kernel(machine: &Machine) -> usize {
     machine.names(FOLDER).iter().filter(is_pool).count()
 }
 
-/// Lines of pool, property and bytes.
+/// Runs `zfs get`, and returns its lines of pool, property and bytes.
 fn rooms(machine: &Machine, pools: &[Pool]) -> Result<String, String> {
     // A suspended pool would make `zfs` hang.
     let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
@@ -157,7 +160,7 @@ fn rooms(machine: &Machine, pools: &[Pool]) -> Result<String, String> {
     Ok(zfs.run(&[&options, &names[..]].concat(), LIMIT)?.stdout)
 }
 
-/// The bytes of `pool` that are used, and those that are free.
+/// Finds the used and the free bytes of `pool` in the output of `zfs get`.
 fn room_of(pool: &str, rooms: &str) -> Option<[f64; 2]> {
     let bytes = |property: &str| {
         let start = format!("{pool}\t{property}\t");
@@ -176,14 +179,14 @@ fn item(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
         .with_value(room.map(|[_, free]| free))
         .with_value(pool.device_errors())
         .with_value(pool.data_errors)
-        // In whole hours, so that a quiet pool gives the same list again.
+        // Round down to whole hours, so that the list of a quiet pool does not change.
         .with_value(scrub_age_s.map(|age_s| (age_s - age_s % 3600) as f64))
         .with_value(pool.progress);
     if !pool.scan.is_empty() {
         item = item.with_fact("scan", &pool.scan);
     }
     let lost = pool.devices.iter().filter(|it| it.is_leaf && !it.works()).count() as u32;
-    // A resilver is a step better, so one that fails is news.
+    // A resilver lowers the severity by one, so a failed resilver raises it again and notifies.
     let is_resilvered = pool.progress.is_some() && !pool.scan.starts_with("scrub");
     let severity = 2 * lost.clamp(1, 49) - u32::from(is_resilvered);
     item = match (state, &*pool.state) {
@@ -208,14 +211,14 @@ fn verdict(pool: &Pool) -> (ItemState, String) {
     let state = match &*pool.state {
         "" => return (ItemState::Unknown, "`zpool status` names no state".to_owned()),
         "ONLINE" if is_whole => return (ItemState::Ok, parts.join(", ")),
-        // A cache or a spare.
+        // If the pool is online, the lost device is a cache or a spare.
         "ONLINE" => ItemState::Warning,
         _ => ItemState::Failed,
     };
     (state, format!("{}; see `zpool status`", parts.join(", ")))
 }
 
-/// Reads `text` as the output of `zpool status` and of `zfs get`.
+/// Parses arbitrary text as the output of `zpool status` and of `zfs get`, for the fuzzer.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     status::parse(text)
         .iter()

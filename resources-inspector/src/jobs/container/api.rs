@@ -1,7 +1,8 @@
-//! The requests to an engine, and the few fields that are read of its answers.
+//! Sends requests to a container engine, and defines the few fields that are read from its
+//! responses.
 //!
-//! Only fields that are named here are kept, so no environment or command line gets further. Requests name
-//! no version of Docker's API, as engines refuse old ones.
+//! Only the fields that are named here are kept, so a container's environment and command line go
+//! no further. Requests do not name a version of Docker's API, because engines reject old versions.
 
 use std::io;
 use std::ops::Deref;
@@ -14,12 +15,12 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use super::http::{Answer, Connection};
 use super::socket::Socket;
 
-/// The events that change what is reported, by the names of both engines. Each health check would
-/// otherwise cause three.
+/// The events that affect the report, under the names of both engines. Without this filter, each
+/// health check would cause three events.
 const EVENTS: &str = "create start restart die died stop kill oom pause unpause rename health_status \
                       destroy remove";
 
-/// A text that is kept, cut to the length that an item has room for.
+/// A string that is truncated to the length that fits into an item.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(from = "String")]
 pub(super) struct Text(String);
@@ -38,7 +39,7 @@ impl Deref for Text {
     }
 }
 
-/// What `GET /containers/ID/json` says. Engines write `null` for any part that they lack.
+/// The response to `GET /containers/ID/json`. Engines write `null` for any part that they lack.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Container {
@@ -57,9 +58,10 @@ pub(super) struct State {
     pub(super) exit_code: i64,
     #[serde(rename = "OOMKilled")]
     pub(super) oom_killed: bool,
-    /// Only Podman has it, from 4.6 on, and only in its own API.
+    /// Only Podman 4.6 and later reports this, and only in its own API.
     pub(super) stopped_by_user: bool,
-    /// Whether it could not be started. The engine's words may quote the command.
+    /// Whether the container could not be started. The message is discarded, as it may quote the
+    /// command.
     #[serde(rename = "Error", deserialize_with = "is_not_empty")]
     pub(super) has_error: bool,
     pub(super) started_at: Option<Text>,
@@ -139,7 +141,8 @@ impl Container {
         self.config.as_ref()?.labels.as_ref()
     }
 
-    /// Whether a person types into it. Services of Compose often have a terminal that nobody uses.
+    /// Whether a person is typing into the container. Compose services often have a terminal that
+    /// nobody uses.
     pub(super) fn is_interactive(&self) -> bool {
         let is_service = self.labels().is_some_and(|it| it.project.is_some() || it.task.is_some());
         self.config.as_ref().is_some_and(|it| {
@@ -150,7 +153,8 @@ impl Container {
 }
 
 impl Event {
-    /// Whether it is about `SIGHUP`, `SIGUSR1` or `SIGUSR2`, which ask for a reload rather than a stop.
+    /// Whether the event's signal is `SIGHUP`, `SIGUSR1` or `SIGUSR2`, which request a reload
+    /// rather than a stop.
     pub(super) fn is_reload(&self) -> bool {
         let signal = self.actor.attributes.as_ref().and_then(|it| it.signal.as_deref());
         matches!(signal, Some("1" | "10" | "12"))
@@ -166,16 +170,16 @@ fn is_not_empty<'de, D: serde::Deserializer<'de>>(text: D) -> Result<bool, D::Er
     Ok(Option::<String>::deserialize(text)?.is_some_and(|text| !text.is_empty()))
 }
 
-/// Whether `id` is that of a container, and so safe in a request.
+/// Whether `id` has the form of a container id, and so is safe to put into a request.
 pub(super) fn is_id(id: &str) -> bool {
     id.len() == 64 && id.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Asks an engine about its containers.
+/// Queries an engine about its containers.
 #[derive(Debug)]
 pub(super) struct Api<'a> {
     socket: &'a Socket,
-    /// Kept where a new connection could start an engine that is shutting down.
+    /// The connection is reused if opening a new one could restart an engine that is shutting down.
     kept: Option<Connection>,
 }
 
@@ -184,7 +188,7 @@ impl<'a> Api<'a> {
         Self { socket, kept: None }
     }
 
-    /// The ids of all containers, also the stopped ones, the newest first.
+    /// The ids of all containers, including stopped ones, newest first.
     pub(super) fn ids(&mut self) -> io::Result<Vec<String>> {
         #[derive(Deserialize)]
         struct Listed {
@@ -196,14 +200,14 @@ impl<'a> Api<'a> {
         Ok(listed.into_iter().map(|it| it.id).filter(|id| is_id(id)).collect())
     }
 
-    /// `None` if the container was removed.
+    /// Queries one container; `None` if it has been removed.
     pub(super) fn container(&mut self, id: &str) -> io::Result<Option<Container>> {
         let mut container: Option<Container> = self.get(&format!("/containers/{id}/json"))?;
         if let Some(Container { state, .. }) = &mut container
             && self.socket.engine == "Podman"
             && matches!(&*state.status, "exited" | "stopped")
         {
-            // Older versions lack the route or the field. Their events report a stop, too.
+            // Older versions lack this route or the field, but their events also report a stop.
             let own = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
             state.stopped_by_user = own.ok().flatten().is_some_and(|own| own.state.stopped_by_user);
         }
@@ -222,7 +226,8 @@ impl<'a> Api<'a> {
     }
 }
 
-/// `None` for "not found". An answer that cannot be used is `InvalidData`, and no error quotes it.
+/// Parses a response; `None` for status 404. An unusable response is an `InvalidData` error, which
+/// never quotes the body.
 pub(super) fn content<T: DeserializeOwned>(answer: &Answer) -> io::Result<Option<T>> {
     let invalid = |reason| io::Error::new(io::ErrorKind::InvalidData, reason);
     match answer.status {
@@ -234,7 +239,7 @@ pub(super) fn content<T: DeserializeOwned>(answer: &Answer) -> io::Result<Option
     }
 }
 
-/// The events of an engine, from its opening on.
+/// The stream of an engine's events, from the moment it is opened.
 #[derive(Debug)]
 pub(super) struct Events(Connection);
 
@@ -248,10 +253,10 @@ impl Events {
         Ok(Self(connection))
     }
 
-    /// The next event, or `None` at `end`. An error is the end of the stream.
+    /// Returns the next event, or `None` at the deadline `end`. An error ends the stream.
     pub(super) fn next(&mut self, end: Instant) -> io::Result<Option<Event>> {
         while let Some(line) = self.0.line(end)? {
-            // The head of the answer is no event. Some engines send it only with their first one.
+            // Skip the HTTP header lines. Some engines send them only with their first event.
             let event = serde_json::from_slice::<Event>(&line).ok();
             if let Some(event) = event.filter(|event| is_id(&event.actor.id)) {
                 return Ok(Some(event));

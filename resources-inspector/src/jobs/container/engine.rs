@@ -1,4 +1,4 @@
-//! Follows one engine on a thread of its own, so that one which hangs holds up no other.
+//! Watches one container engine on its own thread, so that a hanging engine delays no other.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,21 +15,22 @@ use super::http::Answer;
 use super::socket::{Activation, Socket};
 use super::{logs, swarm};
 
-/// How often all containers are asked for, in case an event was lost or the engine hangs…
+/// How often all containers are queried, in case an event was lost or the engine hangs.
 const POLL: Duration = Duration::from_secs(60);
-/// … and the pause before another attempt, which is also the period of an engine without events.
+/// The pause before reconnecting. It is also the polling period of an engine without events.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// How long Docker may take to shut down. A connection in that time would make systemd start it again.
+/// How long Docker may take to shut down. A connection during that time would make systemd restart
+/// it.
 const SHUTDOWN: Duration = Duration::from_secs(120);
 
-/// An engine may be silent for this long, such as for its upgrade, before it counts as failed.
+/// How long an engine may be unresponsive, as during its upgrade, before it counts as failed.
 const PATIENCE_MS: u64 = 60_000;
 
-/// For this long an engine that is back is listed as recovered.
+/// How long an engine that has come back is listed as recovered.
 const REMEMBERED_MS: u64 = 60 * 60_000;
 
-/// Dropping it ends its thread.
+/// A handle to one watched engine. Dropping it ends the engine's thread.
 #[derive(Debug)]
 pub(super) struct Engine {
     socket: Socket,
@@ -38,14 +39,14 @@ pub(super) struct Engine {
 
 #[derive(Debug, Default)]
 struct Known {
-    /// By id.
+    /// The containers by id.
     containers: BTreeMap<String, History>,
     has_answered: bool,
-    /// Why it does not answer, and since when.
+    /// Why the engine does not respond, and since when.
     error: Option<(io::Error, u64)>,
-    /// Whether it is not asked, as it may be shutting down.
+    /// Whether reconnecting is suspended because the engine may be shutting down.
     may_shut_down: bool,
-    /// When it last answered again after it had failed.
+    /// When the engine last recovered from a failure.
     recovered_ms: Option<u64>,
 }
 
@@ -68,27 +69,29 @@ impl Engine {
         &self.socket
     }
 
-    /// Whether it has neither answered nor failed yet.
+    /// Whether the engine has neither responded nor failed yet.
     pub(super) fn is_starting(&self) -> bool {
         let known = lock(&self.known);
         !known.has_answered && known.error.is_none()
     }
 
-    /// Whether it is root's and has containers; `None` while that is unknown.
+    /// Whether the engine has containers; `None` if that is unknown, or if it is a user's engine.
     pub(super) fn is_in_use(&self) -> Option<bool> {
         let known = lock(&self.known);
         let is_known = self.socket.user.is_none() && known.has_answered && known.error.is_none();
         is_known.then(|| !known.containers.is_empty())
     }
 
-    /// Its containers, and an item for itself while it does not answer. If it had containers when it last
-    /// answered, `failed_before` names those whose alerts may be raised.
+    /// Lists the engine's containers, and the engine itself while it does not respond.
+    /// `failed_before` is set if the engine had containers when it last responded, and names the
+    /// containers that may have an active alert.
     pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Vec<Item> {
         let (mut known, engine) = (lock(&self.known), self.socket.engine);
         known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
         let prefix =
             self.socket.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default();
-        // The engine and its unknown containers have the same text, which makes them one alert.
+        // The engine and its unknown containers get the same text, which merges them into one
+        // alert.
         let cause = match &known.error {
             Some((error, _)) => {
                 format!("{engine} does not respond on {}: {error}", self.socket.path.display())
@@ -115,7 +118,7 @@ impl Engine {
         let own = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
         let own = match &known.error {
             Some((error, since_ms)) => {
-                // A socket may be left over from an engine that is no longer used.
+                // The socket may be left over from an engine that is no longer used.
                 let is_unused =
                     failed_before.is_none() && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
@@ -148,7 +151,7 @@ impl Engine {
     }
 }
 
-/// The thread's side of an [`Engine`].
+/// The thread that keeps the state of an [`Engine`] up to date.
 struct Follower {
     socket: Socket,
     known: Weak<Mutex<Known>>,
@@ -183,7 +186,8 @@ impl Follower {
         }
     }
 
-    /// Returns whether the engine has closed a connection, and is not just slow.
+    /// Records `error`. Returns whether the engine has closed the connection, as opposed to being
+    /// slow.
     fn fail(&self, error: io::Error) -> bool {
         let is_closed =
             !matches!(error.kind(), io::ErrorKind::TimedOut | io::ErrorKind::WouldBlock);
@@ -197,9 +201,9 @@ impl Follower {
         is_closed
     }
 
-    /// Returns when the events end.
+    /// Keeps the state up to date until the event stream ends.
     fn follow(&self) -> io::Result<()> {
-        // First, so that nothing happens unseen after the list.
+        // Subscribe before listing the containers, so that no change in between is missed.
         let mut events = Events::open(&self.socket)?;
         let api = &mut Api::new(&self.socket);
         while self.known.strong_count() > 0 {
@@ -253,7 +257,7 @@ impl Follower {
                 }
             }
             Ok(None) => self.change(|known| drop(known.containers.remove(id))),
-            // An engine that works may refuse one container, such as one with damaged storage.
+            // A working engine may fail for a single container, such as one with damaged storage.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
                 self.change_container(id, History::doubt);
             }
@@ -262,7 +266,7 @@ impl Follower {
         Ok(())
     }
 
-    /// A new container beyond the limit is skipped.
+    /// Applies `change` to a container's history. A new container beyond the limit is skipped.
     fn change_container(&self, id: &str, change: impl FnOnce(&mut History)) {
         self.change(|Known { containers, .. }| {
             if containers.len() < self.socket.most_containers() || containers.contains_key(id) {
@@ -283,7 +287,7 @@ fn lock(known: &Mutex<Known>) -> MutexGuard<'_, Known> {
     known.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Reads any bytes as an event and as the answer about a container.
+/// Parses arbitrary bytes as an event and as the response about a container, for the fuzzer.
 pub(crate) fn fuzz(bytes: &[u8]) -> Option<Item> {
     let mut history = History::default();
     history.note(&serde_json::from_slice(bytes).unwrap_or_default(), 1);

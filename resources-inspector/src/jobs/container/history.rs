@@ -1,4 +1,5 @@
-//! What is known of one container over time, and the state that follows from it. No I/O, no clock.
+//! Tracks one container over time, and derives its state. This module does no I/O and reads no
+//! clock.
 
 use std::time::UNIX_EPOCH;
 
@@ -7,20 +8,21 @@ use resources_model::contract::{Item, ItemState, LogLines};
 use super::api::{Container, Event, Labels, RestartPolicy, Text};
 use super::restarts::{LOOP_RESTARTS, LOOP_WINDOW_MS, Restarts, STEADY_MS, is_in_window};
 
-/// The values of an item. The tracker decides on kills for lack of memory, as it also has the kernel's
-/// counters: `killed_ms` is the last such kill that the engine reported, and `sigkill_ms` the last end by
-/// `SIGKILL` that nobody asked the engine for.
+/// The values of an item. The tracker decides what was an OOM kill, as it also has the kernel's
+/// counters. `killed_ms` is the last OOM kill that the engine reported, and `sigkill_ms` is the
+/// last exit by `SIGKILL` that nobody requested from the engine.
 pub(super) const COLUMNS: &[&str] = &["restarts", "killed_ms", "sigkill_ms"];
 
 pub(super) const LOOPING: &str = "keeps restarting";
 
-/// A running container is unknown for at most this long, as a lasting unknown state raises an alert.
+/// A running container is unknown for at most this long, because a lasting unknown state raises an
+/// alert.
 const UNKNOWN_MS: u64 = 5 * 60_000;
 
-/// Podman calls a container exited for a moment before it restarts it.
+/// Podman reports a container as exited for a moment before it restarts it.
 const RESTART_TAKES_MS: u64 = 5_000;
 
-/// An exit this near to a request to stop is intended. A container may take its time to shut down.
+/// An exit within this time of a stop request is intended. A container may be slow to shut down.
 const STOP_TAKES_MS: u64 = 2 * 60_000;
 
 const SIGHUP: i64 = 128 + 1;
@@ -30,24 +32,29 @@ const SIGTERM: i64 = 128 + 15;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct History {
-    /// `None` while only events are known.
+    /// The last response about the container; `None` while only events are known.
     container: Option<Container>,
     restarts: Restarts,
-    /// The start of a run that was first seen after many restarts. It may be part of a loop.
+    /// The start of the current run, if the container was first seen with many restarts. That run
+    /// may be part of a loop.
     doubted_ms: Option<u64>,
-    /// When somebody last asked the engine to stop it, since it was started.
+    /// When somebody last asked the engine to stop the container, since it was started.
     stop_ms: Option<u64>,
-    /// Whether somebody has sent it a signal since it was started. Docker then ignores `unless-stopped`.
+    /// Whether somebody has sent the container a signal since it was started. Docker then ignores
+    /// `unless-stopped`.
     was_signalled: bool,
-    /// Its last exit code. An engine forgets that at a restart.
+    /// The last exit code, which an engine forgets at a restart.
     exit_code: Option<i64>,
     killed_ms: Option<u64>,
     sigkill_ms: Option<u64>,
-    /// Whether an exit was observed. Of an earlier one nobody knows whether it was asked for.
+    /// Whether the inspector has seen an exit. For an earlier exit it cannot know whether it was
+    /// requested.
     has_seen_exit: bool,
-    /// The failed health checks before a pause, after which Docker says `unhealthy` until the next check.
+    /// The number of failed health checks before a pause. After a pause Docker reports `unhealthy`
+    /// until the next check, which changes this number.
     streak_at_pause: Option<u32>,
-    /// The failure that `log_lines` belong to: its last exit, its last kill, and whether it is unhealthy.
+    /// Identifies the failure that `log_lines` belong to: the last exit, the last kill, and whether
+    /// the container is unhealthy.
     logged: Option<(Option<u64>, Option<u64>, bool)>,
     pub(super) log_lines: LogLines,
 }
@@ -82,7 +89,7 @@ impl History {
                 count
             }
         };
-        // A start by a person resets the count.
+        // A manual start resets the count.
         if count < before {
             (self.restarts, self.doubted_ms) = (Restarts::default(), None);
         }
@@ -95,12 +102,13 @@ impl History {
                 self.note_exit(Some(state.exit_code), ended_ms);
             }
             self.exit_code = Some(state.exit_code);
-            // The flag stays set after a kill that the container survived.
+            // The flag also stays set after a kill that the container survived, so check the exit
+            // code too.
             if state.oom_killed && state.exit_code == SIGKILL && !self.is_intended(ended_ms) {
                 self.killed_ms = self.killed_ms.max(Some(ended_ms));
             }
         }
-        // A job that succeeds and is started again by its policy has not crashed.
+        // A job that succeeds and is restarted by its policy has not crashed.
         if self.exit_code == Some(0) {
             self.doubted_ms = None;
         } else if count > before {
@@ -119,7 +127,7 @@ impl History {
         self.container = Some(container);
     }
 
-    /// The engine no longer says how it is.
+    /// Forgets the container's status, because the engine no longer reports it.
     pub(super) fn doubt(&mut self) {
         self.container.iter_mut().for_each(|container| container.state.status = Text::default());
     }
@@ -136,7 +144,8 @@ impl History {
         self.stop_ms.is_some_and(|stop_ms| stop_ms.abs_diff(ended_ms) <= STOP_TAKES_MS)
     }
 
-    /// Keeps a crash failed across a restart of the inspector, which has stored the `failed` names.
+    /// Keeps a crashed container failed after a restart of the inspector, which has stored the
+    /// `failed` names.
     pub(super) fn resume(&mut self, failed: &[Box<str>]) {
         let name = self.container.as_ref().map(|it| it.name.trim_start_matches('/'));
         if failed.iter().any(|it| Some(&**it) == name) {
@@ -156,7 +165,8 @@ impl History {
         time_ms(&self.container.as_ref()?.state.started_at)
     }
 
-    /// The status of its health check, or nothing while that is only left over from a pause.
+    /// The status of the health check. It is empty while `unhealthy` is only left over from a
+    /// pause.
     fn health(&self) -> &str {
         let health = self.container.as_ref().and_then(|it| it.state.health.as_ref());
         health.map_or("", |it| match &*it.status {
@@ -169,13 +179,13 @@ impl History {
         self.health() == "unhealthy" && (self.is_running() || self.is_task())
     }
 
-    /// Whether this run has survived its start.
+    /// Whether the current run has survived its startup.
     pub(super) fn is_steady(&self, now_ms: u64) -> bool {
         let has_lasted = self.started_ms().is_some_and(|ms| now_ms.abs_diff(ms) >= STEADY_MS);
         self.is_running() && (has_lasted || self.health() == "healthy")
     }
 
-    /// When it crashed, if it is down for that reason and has no restart policy.
+    /// When the container crashed, if it has no restart policy and is still down.
     pub(super) fn crashed_ms(&self) -> Option<u64> {
         let container = self.container.as_ref()?;
         let (state, host) = (&container.state, container.host_config.clone().unwrap_or_default());
@@ -186,12 +196,13 @@ impl History {
         let is_routine = [0, SIGHUP, SIGINT, SIGTERM].contains(&state.exit_code)
             || self.is_intended(ended_ms)
             || container.is_interactive();
-        // A swarm stops an unhealthy task itself.
+        // A swarm stops an unhealthy task itself, which looks routine but is a crash.
         (stays_down && self.has_seen_exit && (!is_routine || self.is_unhealthy()))
             .then_some(ended_ms)
     }
 
-    /// Whether it has a failure whose log lines were not read yet. Drops those of a failure that is over.
+    /// Whether the container has a failure whose log lines have not been read yet. Also discards
+    /// the log lines of a failure that is over.
     pub(super) fn takes_log_lines(&mut self, now_ms: u64) -> bool {
         let Some(container) = &self.container else { return false };
         let has_failed = self.judge(container, now_ms).0 >= Some(ItemState::Warning)
@@ -204,8 +215,8 @@ impl History {
         has_failed && self.logged.replace(failure) != Some(failure)
     }
 
-    /// Its item, with `prefix` before its name. `None` for a container of Kubernetes, which the tracker
-    /// names by its pod.
+    /// Builds the container's item, with `prefix` before its name. Returns `None` for a Kubernetes
+    /// container, which the tracker names by its pod.
     pub(super) fn item(&self, prefix: &str, now_ms: u64) -> Option<Item> {
         let container = self.container.as_ref()?;
         let config = container.config.clone().unwrap_or_default();
@@ -213,7 +224,7 @@ impl History {
             return None;
         };
         let name = container.name.trim_start_matches('/');
-        // Each task of a swarm has another id at the end of its name.
+        // Strip the task id, which differs for each task of a swarm service.
         let name =
             task.and_then(|task| name.strip_suffix(&*task)?.strip_suffix('.')).unwrap_or(name);
         let (state, text) = self.judge(container, now_ms);
@@ -262,7 +273,7 @@ impl History {
         is_on_its_way && self.restarts.is_looping(self.is_steady(now_ms), now_ms)
     }
 
-    /// A container that does not run on purpose has no state.
+    /// Derives the state and its text. A container that was stopped on purpose has no state.
     fn judge(&self, container: &Container, now_ms: u64) -> (Option<ItemState>, String) {
         use ItemState::{Failed, Ok, Unknown, Warning};
         let state = &container.state;
@@ -306,8 +317,8 @@ impl History {
         (state, text.to_owned())
     }
 
-    /// Why it is down although its policy should keep it running. An engine restarts every other exit,
-    /// so any other container with a policy that is down was stopped on purpose.
+    /// Explains why the container is down although its restart policy should keep it running. An
+    /// engine restarts it after any other exit, so in all other cases it was stopped on purpose.
     fn failure(&self, container: &Container, ended_ms: u64) -> Option<String> {
         let RestartPolicy { name, maximum_retry_count: most } =
             container.host_config.as_ref()?.restart_policy.as_ref()?;
@@ -338,10 +349,10 @@ impl History {
     }
 }
 
-/// A time of RFC 3339. `None` for the year 1, which stands for never.
+/// Parses an RFC 3339 time. Returns `None` for the year 1, which means never.
 fn time_ms(text: &Option<Text>) -> Option<u64> {
     let text = text.as_deref()?;
-    // Podman writes the local zone, which the library does not read.
+    // Podman writes a local UTC offset, which humantime cannot parse.
     let (time, offset_ms) = match text.strip_suffix('Z') {
         Some(time) => (time, 0),
         None => {

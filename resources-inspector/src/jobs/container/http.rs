@@ -1,6 +1,7 @@
-//! As much of HTTP as an engine needs, with limits on time and size.
+//! A minimal HTTP client for an engine's Unix socket, with limits on time and size.
 //!
-//! The workspace's clients need a runtime, or bring TCP and TLS into a program that must have no network.
+//! The workspace's other clients need an async runtime, or would bring TCP and TLS into a root
+//! program that must have no network.
 
 use std::io::{self, BufRead, BufReader, Read, Write as _};
 use std::os::unix::net::UnixStream;
@@ -8,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use super::socket::Socket;
 
-/// Longest time for a whole answer.
+/// The timeout for a complete response.
 const LIMIT: Duration = Duration::from_secs(15);
 
 #[derive(Debug, PartialEq, Eq)]
@@ -20,9 +21,9 @@ pub(super) struct Answer {
 #[derive(Debug)]
 pub(super) struct Connection {
     reader: BufReader<Timed>,
-    /// The part of a line that arrived before a wait ended.
+    /// The part of a line that had arrived when the last wait timed out.
     line: Vec<u8>,
-    /// Largest answer, and longest line of a stream.
+    /// The size limit of a response, and of one line in a stream.
     most_bytes: u64,
 }
 
@@ -42,12 +43,13 @@ impl Connection {
         Answer::read((&mut self.reader).take(self.most_bytes))
     }
 
-    /// Asks for an endless answer, to be read with [`line`](Self::line). In HTTP/1.0 it has no chunks.
+    /// Requests an endless response, to be read with [`line`](Self::line). It uses HTTP/1.0, so the
+    /// response is not chunked.
     pub(super) fn stream(&mut self, path: &str) -> io::Result<()> {
         self.send(path, "1.0")
     }
 
-    /// The next line, or `None` at `end`.
+    /// Reads the next line, or returns `None` at the deadline `end`.
     pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
         self.reader.get_mut().end = end;
         let room = self.most_bytes.saturating_sub(self.line.len() as u64);
@@ -96,7 +98,7 @@ impl Answer {
     }
 }
 
-/// In lower case, without its end.
+/// Reads a line, trims it, and converts it to lower case.
 fn line(reader: &mut impl BufRead) -> io::Result<String> {
     let mut line = Vec::new();
     reader.read_until(b'\n', &mut line)?;
@@ -112,7 +114,7 @@ fn cut_off() -> io::Error {
     io::Error::other("its response is cut off, or too large")
 }
 
-/// A connection that is read until a moment, however slowly its bytes come.
+/// A connection whose reads end at a deadline, however slowly the bytes arrive.
 #[derive(Debug)]
 struct Timed {
     stream: UnixStream,

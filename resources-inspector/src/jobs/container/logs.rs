@@ -1,4 +1,5 @@
-//! The last output of a container and of its health check. Only read with `--failure-logs`.
+//! Reads the last output of a container and of its health check. It is used only with
+//! `--failure-logs`.
 
 use resources_model::contract::LogLines;
 use serde_json::Value;
@@ -6,10 +7,11 @@ use serde_json::Value;
 use super::api::{self, Api};
 use crate::log_text;
 
-/// Most lines of a health check, which leaves room for the container's own.
+/// The maximum number of lines from a health check, which leaves space for the container's own log.
 const CHECK_LINES: usize = 4;
 
-/// Errors are ignored: some log drivers cannot be read, and the failure is reported anyway.
+/// Reads the log lines. Errors are ignored, since some log drivers cannot be read and the failure
+/// must be reported anyway.
 pub(super) fn read(api: &mut Api<'_>, id: &str, is_unhealthy: bool) -> LogLines {
     let path = format!("/containers/{id}/logs?stdout=1&stderr=1&tail={}", 2 * LogLines::MOST);
     let log = api.request(&path).ok().filter(|it| it.status == 200);
@@ -27,7 +29,7 @@ pub(super) fn read(api: &mut Api<'_>, id: &str, is_unhealthy: bool) -> LogLines 
     log_text::tail(&output)
 }
 
-/// Removes the frame headers. The log of a container with a terminal has none.
+/// Removes the frame headers of a multiplexed log. The log of a container with a terminal has none.
 pub(crate) fn unframed(mut rest: &[u8]) -> Vec<u8> {
     let mut output = Vec::new();
     while let [0..=3, 0, 0, 0, a, b, c, d, tail @ ..] = rest {

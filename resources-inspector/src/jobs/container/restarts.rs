@@ -1,23 +1,27 @@
-//! Decides whether the crashes of a container are a restart loop. No I/O, no clock.
+//! Decides whether a container's crashes are a restart loop. This module does no I/O and reads no
+//! clock.
 
 use std::collections::VecDeque;
 
-/// So many crashes within the window are a loop. It ends after a whole window without one.
+/// This many crashes within [`LOOP_WINDOW_MS`] are a loop. It ends after a whole window without a
+/// crash.
 pub(super) const LOOP_RESTARTS: usize = 3;
 pub(super) const LOOP_WINDOW_MS: u64 = 10 * 60_000;
 
-/// A loop that returns within this time is the same one, and ends only after as long without a crash.
+/// A loop that returns within this time counts as the same loop, and then ends only after this long
+/// without a crash.
 const RELAPSE_MS: u64 = 60 * 60_000;
-/// Crashes within this time may be a wait for a dependency, such as a database that is starting…
+/// Crashes that all fall within this time may be a wait for a dependency, such as a starting
+/// database.
 const BURST_MS: u64 = 60_000;
-/// … which is over once the container is healthy, or has run for this long.
+/// Such a burst is over once the container is healthy, or has run for this long.
 pub(super) const STEADY_MS: u64 = 3_000;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Restarts {
-    /// The last crashes; at most [`LOOP_RESTARTS`].
+    /// The times of the last crashes, newest first; at most [`LOOP_RESTARTS`].
     times_ms: VecDeque<u64>,
-    /// The first crash after a whole window without one.
+    /// The time of the first crash after a whole window without one.
     first_ms: u64,
     is_loop: bool,
     has_relapsed: bool,
@@ -39,7 +43,7 @@ impl Restarts {
         self.is_loop |= self.times_ms.len() == LOOP_RESTARTS;
     }
 
-    /// The crashes so far continue a loop whose start is unknown.
+    /// Treats the crashes so far as part of a loop whose start is unknown.
     pub(super) const fn continue_loop(&mut self) {
         (self.first_ms, self.is_loop) = (0, true);
     }

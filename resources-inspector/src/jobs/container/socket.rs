@@ -1,4 +1,4 @@
-//! Finds the sockets of engines, and connects to them.
+//! Finds the sockets of container engines, and connects to them.
 
 use std::io;
 use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _};
@@ -11,10 +11,10 @@ use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 
 use crate::machine::Machine;
 
-/// Each engine, and its socket below `/run` or a user's own folder there.
+/// Each engine, and the path of its socket below `/run` or `/run/user/UID`.
 const PLACES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
 
-/// Most engines that are followed. Each takes a thread.
+/// The maximum number of watched engines. Each takes a thread.
 const MOST: usize = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,22 +22,24 @@ pub(super) struct Socket {
     /// `Docker` or `Podman`.
     pub(super) engine: &'static str,
     pub(super) path: PathBuf,
-    /// The id and name of the user of a rootless engine.
+    /// The id and the name of the user, if the engine is rootless.
     pub(super) user: Option<(u32, String)>,
-    /// The link that systemd has while the unit runs, for an engine that a connection would start.
+    /// The symbolic link that systemd keeps while the engine's unit runs. It is set only for an
+    /// engine that a connection would start.
     invocation: Option<PathBuf>,
 }
 
-/// The unit of an engine whose socket systemd holds.
+/// The state of an engine that systemd starts through socket activation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Activation {
     Stopped,
-    /// With the id of this run. It may be shutting down.
+    /// The unit is running or shutting down. The value is the id of this invocation.
     Running(PathBuf),
 }
 
-/// The sockets of this machine, those of root first. Links are skipped: one usually gives Podman the name
-/// of Docker. An engine of root that is `in_use` counts while it is installed, also when it is stopped.
+/// Finds this host's engine sockets, root's first. Symbolic links are skipped, as one usually makes
+/// Podman appear as Docker. An engine of root that is named in `in_use` is included for as long as
+/// it is installed, even if it is stopped.
 pub(super) fn find(machine: &Machine, in_use: &[String]) -> Vec<Socket> {
     let users = machine.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
     let mut sockets = Vec::new();
@@ -71,7 +73,7 @@ pub(super) fn is_installed(machine: &Machine, engine: &str) -> bool {
     machine.program(if engine == "Docker" { "dockerd" } else { "podman" }).is_some()
 }
 
-/// Whether systemd may hold Docker's socket. No file says whether that unit is active.
+/// Whether systemd may be holding Docker's socket. No file shows whether that unit is active.
 fn has_socket_unit(machine: &Machine) -> bool {
     let has_unit = |top| machine.path(&format!("{top}/systemd/system/docker.socket")).exists();
     machine.path("/run/systemd/units").exists()
@@ -85,11 +87,12 @@ fn user_name(machine: &Machine, uid: u32) -> String {
 }
 
 impl Socket {
-    /// `None` unless systemd holds the socket, and starts a stopped Docker for any connection.
+    /// Returns `None` unless systemd holds the socket, and so would start a stopped Docker for any
+    /// connection.
     pub(super) fn activation(&self) -> Option<Activation> {
         match self.invocation.as_ref()?.read_link() {
             Ok(run) => Some(Activation::Running(run)),
-            // Somebody has started it without systemd.
+            // Docker was started without systemd.
             Err(_) if self.path.with_file_name("docker.pid").exists() => None,
             Err(_) => Some(Activation::Stopped),
         }
@@ -99,27 +102,29 @@ impl Socket {
         self.activation() == Some(Activation::Stopped)
     }
 
-    /// Most containers that are followed, the newest ones. Any user can play a rootless engine.
+    /// The maximum number of watched containers; the newest are kept. It is lower for rootless
+    /// engines, because any user can pretend to be one.
     pub(super) const fn most_containers(&self) -> usize {
         if self.user.is_some() { 128 } else { 2048 }
     }
 
-    /// Its largest answer, in bytes.
+    /// The size limit of a response.
     pub(super) const fn most_bytes(&self) -> u64 {
         self.most_containers() as u64 * 8192
     }
 
-    /// A connection on which each wait ends after `limit`.
+    /// Opens a connection on which connecting and each write end after `timeout`.
     pub(super) fn connect(&self, limit: Duration) -> io::Result<UnixStream> {
         if self.is_stopped() {
             return Err(io::Error::other("it is stopped"));
         }
         let (family, kind) = (AddressFamily::UNIX, SocketType::STREAM);
         let socket = rustix::net::socket_with(family, kind, SocketFlags::CLOEXEC, None)?;
-        // This also limits `connect`, which waits while the listener's queue is full.
+        // The send timeout also applies to `connect`, which blocks while the listener's queue is
+        // full.
         sockopt::set_socket_timeout(&socket, Timeout::Send, Some(limit))?;
         rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
-        // A user could have replaced the path by a link to a socket that only root may use.
+        // A user could have replaced the path with a link to a socket that only root may use.
         let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
         if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
             return Err(io::Error::other("another user listens on its socket"));

@@ -1,11 +1,12 @@
-//! Joins the tasks of a swarm, which restarts a service by creating a new container under the same name.
+//! Merges the tasks of a Docker swarm service into one item. A swarm restarts a service by creating
+//! a new container with the same name.
 
 use resources_model::contract::{Item, ItemState};
 
 use super::history::{History, LOOPING};
 use super::restarts::{LOOP_RESTARTS, Restarts, is_in_window};
 
-/// The items of `containers`, with one for all tasks of a name.
+/// Lists `containers`, with one item for all tasks that have the same name.
 pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Vec<Item> {
     let mut tasks: Vec<_> = containers.extract_if(.., |(history, _)| history.is_task()).collect();
     tasks.sort_by_cached_key(|(it, item)| (item.name.clone(), it.is_running(), it.started_ms()));
@@ -13,14 +14,14 @@ pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Vec<It
     containers.into_iter().map(|(_, item)| item).chain(slots).collect()
 }
 
-/// `tasks` has the current one last.
+/// Builds the item for the `tasks` of one name, of which the last is the current one.
 fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
     let (current, mut item) = tasks.last()?.clone();
     let crashes = tasks.iter().filter_map(|(history, item)| Some((history.crashed_ms()?, item)));
     let crashes: Vec<_> = crashes.filter(|(ms, _)| is_in_window(*ms, now_ms)).collect();
     let mut restarts = Restarts::default();
     crashes.iter().for_each(|(ms, _)| restarts.add(*ms));
-    // A swarm keeps only five tasks, so the first crashes may be gone.
+    // A swarm keeps only five tasks, so the first crashes may have been removed.
     if crashes.len() > LOOP_RESTARTS {
         restarts.continue_loop();
     }
@@ -35,7 +36,7 @@ fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
         item = item.with_state(ItemState::Failed).with_text(&text).with_problem(LOOPING, 1);
         (item.since_ms, item.log_lines) = (None, last.log_lines.clone());
     } else if crashes.is_empty() && current.crashed_ms().is_some() {
-        // Its successor may run on another node.
+        // The task's successor may be running on another node.
         item.state = None;
     }
     item.severity = item.severity.min(1);

@@ -1,4 +1,4 @@
-//! What `nvidia-smi` prints.
+//! Parses the output of `nvidia-smi`.
 
 use resources_model::contract::{Item, ItemState};
 
@@ -10,7 +10,8 @@ pub(super) const COLUMNS: [&str; 5] = ["usage", "memory", "memory_used", "temper
 const MOST_CARDS: usize = 256;
 const MEBIBYTE: f64 = 1_048_576.0;
 
-/// An item for each row, and for each card that an error names. Other lines are skipped.
+/// Builds an item for each row, and for each card that an error message names. Other lines are
+/// skipped.
 pub(crate) fn parse(printed: &str) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for item in printed.lines().filter_map(|line| row(line).or_else(|| unreachable_card(line))) {
@@ -21,7 +22,7 @@ pub(crate) fn parse(printed: &str) -> Vec<Item> {
     items
 }
 
-/// A card that no longer answers.
+/// The item for a card that no longer responds.
 pub(super) fn lost(address: &str) -> Item {
     Item::new(address)
         .with_state(ItemState::Failed)
@@ -57,15 +58,15 @@ fn row(line: &str) -> Option<Item> {
     })
 }
 
-/// Reads `Unable to determine the device handle for GPU0000:01:00.0: Unknown Error`. Some versions
-/// have a space behind `GPU`, and some an index.
+/// Parses `Unable to determine the device handle for GPU0000:01:00.0: Unknown
+/// Error`. Some versions put a space after `GPU`, and some an index.
 fn unreachable_card(line: &str) -> Option<Item> {
     let (_, rest) = line.split_once("device handle for GPU")?;
     let address = rest.split(' ').find_map(|word| address(word.trim_end_matches(':')))?;
     Some(lost(&address)).filter(|_| rest.contains("Unknown Error") || rest.contains("is lost"))
 }
 
-/// `00000000:0B:00.0` as the kernel writes it: `0000:0b:00.0`.
+/// Converts a bus id such as `00000000:0B:00.0` to the kernel's form, `0000:0b:00.0`.
 fn address(bus_id: &str) -> Option<String> {
     let (rest, function) = bus_id.split_once('.')?;
     let parts = rest.split(':').chain([function]).map(|part| u32::from_str_radix(part, 16).ok());
@@ -75,7 +76,8 @@ fn address(bus_id: &str) -> Option<String> {
     Some(format!("{domain:04x}:{bus:02x}:{device:02x}.{function:x}"))
 }
 
-/// A number with or without its unit. `[N/A]`, `[Not Supported]` and the like are none.
+/// Parses a number with or without its unit. Returns `None` for `[N/A]`, `[Not Supported]` and the
+/// like.
 fn number(cell: &str) -> Option<f64> {
     let digits = cell.trim_end_matches(|it: char| it.is_alphabetic() || it == ' ' || it == '%');
     digits.parse().ok().filter(|number| (0.0..1e9).contains(number))

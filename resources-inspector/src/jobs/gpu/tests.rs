@@ -8,11 +8,12 @@ const B: &str = "0000:0b:00.0";
 const ROW_A: &str = "00000000:01:00.0, 40, 2048, 8192, 61, 120.50, NVIDIA T1000";
 const ROW_B: &str = "00000000:0B:00.0, 0, 1, 8192, 30, 9.00, NVIDIA T400";
 
-/// Logs its third argument, and prints the file of that name, or else `all`.
+/// A fake `nvidia-smi` that logs its third argument, and prints the file of that name, or else
+/// `all`.
 const STAND_IN: &str =
     "#!/bin/sh\ncd \"${0%/*}/..\"; echo \"${3:-all}\" >> asked; cat \"./${3:-all}\"";
 
-/// A machine with these cards in sysfs, whose program prints `all`.
+/// A host with these cards in sysfs, whose `nvidia-smi` prints `all`.
 fn machine(cards: &[&str], all: &str) -> (tempfile::TempDir, Machine) {
     let (root, machine) = Machine::with_files(&[("/bin/nvidia-smi", STAND_IN), ("/all", all)]);
     for card in cards {
@@ -26,7 +27,7 @@ fn set(machine: &Machine, card: &str, name: &str, text: &str) {
     machine.write(&format!("{PCI}/{card}/{name}"), text);
 }
 
-/// The cards that the program was asked for since the last call.
+/// The cards that were queried since the last call.
 fn asked(machine: &Machine) -> String {
     let asked = machine.text("/asked").unwrap_or_default();
     machine.write("/asked", "");

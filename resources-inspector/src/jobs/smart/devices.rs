@@ -1,12 +1,13 @@
-//! The devices to ask: those of `smartctl --scan`, of the kernel, and of the operator. Opens none of them.
+//! Finds the devices to query, without opening any. They come from `smartctl --scan`, from the
+//! kernel, and from `--smart-device`.
 //!
-//! The scan alone knows the disks behind MegaRAID. The kernel alone knows those behind an unknown USB
-//! bridge, and all of them while `smartctl` is missing.
+//! Only the scan finds the disks behind MegaRAID. Only the kernel lists the disks behind an unknown
+//! USB bridge, and any disks at all while `smartctl` is not installed.
 
 use super::setting::SmartDevice;
 use crate::machine::Machine;
 
-/// Parts of the vendor or model of disks that a hypervisor or a storage server provides.
+/// Substrings of the vendor or model that identify the disks of a hypervisor or a storage server.
 const VIRTUAL: &[&str] = &[
     "alibaba cloud",
     "amazon elastic",
@@ -30,21 +31,21 @@ const VIRTUAL: &[&str] = &[
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Device {
     pub(super) path: String,
-    /// The type for `-d`, unless `smartctl` finds it.
+    /// The type for `smartctl -d`; `None` if `smartctl` detects it.
     pub(super) kind: Option<String>,
-    /// Identifies the disk while it cannot be asked: the kernel's identifier, which outlasts a
-    /// reboot, or else its label.
+    /// Identifies the disk while it cannot be queried. It is the kernel's identifier, which
+    /// survives a reboot, or else the device's label.
     pub(super) place: String,
-    /// Whether it is virtual or a memory card, so that nobody misses its SMART.
+    /// Whether the device is virtual or a memory card, which is not expected to support SMART.
     pub(super) is_optional: bool,
-    /// Whether unplugging it is routine, as with USB.
+    /// Whether unplugging the device is routine, as with USB.
     pub(super) is_removable: bool,
-    /// Its folder in `/sys/block`.
+    /// The device's directory in `/sys/block`.
     block: Option<String>,
 }
 
 impl Device {
-    /// A device of which the kernel says nothing.
+    /// A device without any information from sysfs.
     pub(super) fn at(path: &str, kind: Option<&str>) -> Self {
         let is_removable = kind.is_some_and(|it| it.starts_with("usb") || it.starts_with("snt"));
         let (path, kind) = (path.to_owned(), kind.map(str::to_owned));
@@ -83,7 +84,8 @@ impl Device {
         device
     }
 
-    /// Its path, and its number at a controller whose disks share that path.
+    /// The device's path. Behind a RAID controller, whose disks share one path, the type and number
+    /// follow it.
     pub(super) fn label(&self) -> String {
         match &self.kind {
             Some(kind) if self.is_behind_controller() => format!("{} {kind}", self.path),
@@ -93,28 +95,29 @@ impl Device {
 
     pub(super) fn is_behind_controller(&self) -> bool {
         let parts = self.kind.iter().flat_map(|kind| kind.split('+'));
-        // The other types with a comma, such as `sat,12`, have options there.
+        // In these types, such as `sat,12`, the comma introduces options and not a disk number.
         parts
             .filter_map(|part| part.split_once(','))
             .any(|(name, _)| !["sat", "nvme", "usbcypress", "sntjmicron"].contains(&name))
     }
 
-    /// Whether it may be a SATA disk that `smartctl` does not recognise behind its bridge.
+    /// Whether the device may be a SATA disk that `smartctl` does not recognise behind its bridge.
     pub(super) fn may_need_sat(&self) -> bool {
         self.kind.is_none() && self.block.is_some() && !self.is_optional
     }
 
-    /// Whether the kernel has stopped it. To open it would start it, whatever `smartctl -n` says.
+    /// Whether the kernel has suspended the device. Opening it would wake it, regardless of
+    /// `smartctl -n`.
     pub(super) fn is_suspended(&self, machine: &Machine) -> bool {
         self.text(machine, "device/power/runtime_status").as_deref() == Some("suspended")
     }
 
-    /// For a hard disk, a text that changes when it is read or written.
+    /// For a hard disk, a string that changes whenever it is read or written.
     pub(super) fn activity(&self, machine: &Machine) -> Option<String> {
         self.text(machine, "queue/rotational").filter(|turns| turns == "1")?;
         let counters = self.text(machine, "stat")?;
         let mut counters = counters.split_whitespace();
-        // Sectors, as some kernels count a command of `smartctl` as a request.
+        // Use the sector counts, because some kernels count a `smartctl` command as a request.
         Some(format!("{} {}", counters.nth(2)?, counters.nth(3)?))
     }
 
@@ -123,7 +126,7 @@ impl Device {
     }
 }
 
-/// Whether the device with this directory in sysfs is attached by USB or Thunderbolt.
+/// Whether the device with the sysfs directory `dir` is attached by USB or Thunderbolt.
 fn is_external(machine: &Machine, folder: &str) -> bool {
     let path = machine.path(folder).canonicalize().unwrap_or_default();
     path.ancestors().take_while(|it| !it.ends_with("sys")).any(|bus| {
@@ -132,7 +135,7 @@ fn is_external(machine: &Machine, folder: &str) -> bool {
     })
 }
 
-/// Each device once. Those that are `named` replace the others.
+/// Lists each device once. The operator's `named` devices take precedence.
 pub(super) fn all(
     machine: &Machine,
     scanned: &[SmartDevice],
@@ -149,7 +152,8 @@ pub(super) fn all(
             devices.push(found);
         }
     }
-    // Cheap enclosures share an identifier, and so do two paths to one disk.
+    // Cheap enclosures can share an identifier, as do two paths to one disk. Use their labels
+    // instead.
     let places: Vec<String> = devices.iter().map(|device| device.place.clone()).collect();
     for device in &mut devices {
         if places.iter().filter(|place| **place == device.place).count() > 1 {
@@ -159,18 +163,18 @@ pub(super) fn all(
     devices
 }
 
-/// The same with the path that a link, as in `/dev/disk/by-id`, leads to.
+/// Resolves the path of `device` if it is a symbolic link, as in `/dev/disk/by-id`.
 pub(super) fn without_link(machine: &Machine, device: &SmartDevice) -> SmartDevice {
     let target = machine.path(&device.path).read_link().ok();
     let path = target.and_then(|it| Some(format!("/dev/{}", it.file_name()?.to_str()?)));
     SmartDevice { path: path.unwrap_or_else(|| device.path.clone()), kind: device.kind.clone() }
 }
 
-/// The real disks that the kernel lists.
+/// The physical disks that the kernel lists.
 fn of_kernel(machine: &Machine) -> impl Iterator<Item = Device> {
     let scsi = machine.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
     let paths = scsi.chain(machine.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
-    // A container sees the disks of its host in `/sys`, but not in `/dev`.
+    // A container sees the outer host's disks in `/sys`, but not in `/dev`.
     let paths = paths.filter(|path| machine.path(path).exists());
     paths.map(|path| Device::new(machine, &path, None)).filter(|device| !device.is_optional)
 }

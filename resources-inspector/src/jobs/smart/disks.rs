@@ -1,4 +1,5 @@
-//! Remembers disks, to see their errors grow and to miss those that disappear. No I/O, no clock.
+//! Remembers drives across inspections, to notice growing error counts and drives that disappear.
+//! This module does no I/O and reads no clock.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,7 @@ use super::devices::Device;
 use super::report::{Answer, NO_DATA, Report};
 use super::verdict::{self, Counter, DAY_MS, LOST, WORN};
 
-/// The last four are the counts of a report.
+/// The values of an item. The last four are the error counts of a report.
 pub(super) const COLUMNS: &[&str] = &[
     "temperature",
     "wear",
@@ -21,38 +22,41 @@ pub(super) const COLUMNS: &[&str] = &[
     "media_errors",
 ];
 
-/// How long the counts of a removed disk are kept. It may only be late after a boot, or be a backup disk.
+/// How long the counts of an absent disk are kept. It may just be late after a boot, or be a backup
+/// disk.
 const KEPT_DAYS: u64 = 30;
 
 /// How long a built-in disk that has disappeared stays listed.
 const MISSED_MS: u64 = 7 * DAY_MS;
 
-/// A disk that was read before has failed after this many unanswered questions without a report in between.
+/// A previously readable disk has failed after this many failed queries without a report in
+/// between.
 const MOST_UNANSWERED: u8 = 3;
 
-/// What outlasts a restart.
+/// The state of all known disks, which is stored across restarts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Disks {
-    /// By model and serial number.
+    /// The disks by model and serial number.
     disks: BTreeMap<String, Disk>,
-    /// The name of the disk that was last read at each [`Device::place`].
+    /// The name of the disk that was last read under each [`Device::key`].
     places: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 struct Disk {
-    /// Its last verdict, without the temperature.
+    /// The disk's last item, without the temperature.
     item: Item,
     counters: [Option<Counter>; 4],
-    /// The last day on which it was present, since 1970.
+    /// The last day on which the disk was present, in days since 1970.
     day: u64,
-    /// Unanswered questions since its last report, up to [`MOST_UNANSWERED`].
+    /// The failed queries since the last report, up to [`MAX_FAILED_QUERIES`].
     #[serde(default)]
     unanswered: u8,
-    /// Whether its absence is a failure: it is built in, and was neither replaced nor ignored.
+    /// Whether the disk's absence is a failure, because it is built in and was neither replaced nor
+    /// ignored.
     #[serde(default)]
     is_expected: bool,
-    /// When it was first found absent.
+    /// When the disk was first found absent.
     #[serde(default)]
     absent_ms: Option<u64>,
 }
@@ -73,14 +77,15 @@ impl Disks {
         self.disks.values_mut().for_each(|it| it.is_expected &= !it.label().contains(' '));
     }
 
-    /// The items, from the answers of all devices that are present.
+    /// Builds the items from the responses of all present devices, and from the disks that are
+    /// absent.
     pub(super) fn judge(&mut self, mut answers: Vec<(&Device, Answer)>, now_ms: u64) -> Vec<Item> {
         let has_controller = answers.iter().any(|(device, _)| device.is_behind_controller());
-        // Another disk may get the path of one that was removed.
+        // Forget the keys that are paths and no longer present, as another disk may get that path.
         self.places.retain(|place, _| {
             !place.starts_with('/') || answers.iter().any(|(device, _)| device.place == *place)
         });
-        // Of two ways to one disk, that with a report counts.
+        // If two devices lead to one disk, the one with a report wins.
         answers.sort_by_key(|(_, answer)| !matches!(answer, Answer::Report(_)));
         let mut items: BTreeMap<String, Item> = BTreeMap::new();
         let mut wwns: BTreeMap<String, Option<String>> = BTreeMap::new();
@@ -132,7 +137,7 @@ impl Disks {
         let absent =
             self.disks.iter_mut().filter(|(name, it)| it.is_expected && !items.contains_key(*name));
         let mut absent: Vec<&mut Disk> = absent.map(|(_, disk)| disk).collect();
-        // Each new disk replaces one that is absent, preferably the one whose path it has.
+        // Each new disk replaces an absent one, preferably the one that had the same path.
         absent.sort_by_key(|disk| !newcomers.iter().any(|label| label == disk.label()));
         absent.drain(..newcomers.len().min(absent.len())).for_each(|disk| disk.is_expected = false);
         let missed = absent.into_iter().filter_map(|disk| disk.missed(has_unnamed_sleeper, now_ms));
@@ -187,12 +192,14 @@ impl Disk {
         self.item.facts.get("device").map_or("", |label| label)
     }
 
-    /// Its item while it is absent. It `may_sleep` at another path, where it cannot be identified.
+    /// The disk's item while it is absent. `may_sleep` means that an unidentified disk is asleep,
+    /// which could be this disk at another path.
     fn missed(&mut self, may_sleep: bool, now_ms: u64) -> Option<Item> {
         let mut item = self.item.clone();
         item.values.clear();
         let Some(absent_ms) = self.absent_ms else {
-            // One absence is no failure: the disk may be late after a boot, or its link is being reset.
+            // One absence is not a failure. The disk may be late after a boot, or its link may be
+            // resetting.
             self.absent_ms = (!may_sleep).then_some(now_ms);
             return Some(if may_sleep {
                 item
@@ -207,7 +214,7 @@ impl Disk {
         (now_ms.saturating_sub(absent_ms) < MISSED_MS).then(|| item.with_text(&text))
     }
 
-    /// Counts an `answer` without a report, and returns whether the disk has stopped answering.
+    /// Counts a `response` without a report, and returns whether the disk has stopped responding.
     fn is_lost_after(&mut self, answer: &Answer) -> bool {
         let has_no_data = matches!(answer, Answer::Unsupported(it) if it.starts_with(NO_DATA));
         if has_no_data || matches!(answer, Answer::Silent(_)) {
@@ -222,12 +229,12 @@ fn name_of(report: &Report, device: &Device) -> String {
     report.model.as_ref().map_or_else(|| serial.clone(), |model| format!("{model} {serial}"))
 }
 
-/// The item of a disk that gave no report, from its `last` one.
+/// Builds the item of a disk that gave no report from its `last` item.
 fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> Item {
     let reason = match answer {
         Answer::Unsupported(reason) | Answer::Unreadable(reason) | Answer::Silent(reason) => {
             last.values.clear();
-            // Silence does not mend a failed disk.
+            // A failed disk stays failed when it cannot be read. Any other state becomes unknown.
             last.state = last.state.filter(|state| *state == ItemState::Failed);
             reason
         }

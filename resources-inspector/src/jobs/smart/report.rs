@@ -1,50 +1,53 @@
-//! Reads the JSON of `smartctl`. Any field may be missing or odd, and then costs no other.
+//! Parses the JSON output of `smartctl`. Any field may be missing or implausible without affecting
+//! the others.
 
 use resources_model::contract::MAX_INTEGER;
 use serde_json::Value;
 
 use super::setting::SmartDevice;
 
-/// What came of asking a device.
+/// The outcome of querying a device.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Answer {
     Report(Box<Report>),
     Asleep,
-    /// It was not asked, as nothing has used it since its last report.
+    /// The device was not queried, as nothing has used it since its last report.
     Idle,
-    /// It has no SMART, or not by the way that was tried. As `cause; remedy`.
+    /// The device does not support SMART, or not with this device type. The text is
+    /// `cause; remedy`.
     Unsupported(String),
-    /// It cannot be asked, which says nothing about its health.
+    /// The device cannot be queried, which says nothing about its health.
     Unreadable(String),
-    /// It was asked, and the question failed or timed out.
+    /// The query failed or timed out, which may be the device's fault.
     Silent(String),
 }
 
-/// Counts of errors, in this order: reallocated, pending and uncorrectable sectors, and media errors.
+/// The error counts, in this order: reallocated, pending and uncorrectable sectors, and media
+/// errors.
 pub(super) type Counts = [Option<u64>; 4];
 
-/// What a disk says of itself.
+/// A disk's SMART report.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Report {
     pub(super) model: Option<String>,
     pub(super) serial: Option<String>,
-    /// Its world wide name, in no particular form.
+    /// The World Wide Name, in an arbitrary format that is only used for comparison.
     pub(super) wwn: Option<String>,
     pub(super) firmware: Option<String>,
     pub(super) protocol: Option<String>,
     pub(super) passed: Option<bool>,
-    /// Why it is failing, by its own limits.
+    /// Why the disk is failing, according to its own thresholds.
     pub(super) failures: Vec<String>,
     pub(super) has_failed_self_test: bool,
     pub(super) celsius: Option<f64>,
-    /// The share of its rated life that is used, in percent; may be above 100.
+    /// The used share of the rated endurance, in percent; may exceed 100.
     pub(super) wear: Option<u64>,
     pub(super) spare: Option<u64>,
     pub(super) hours: Option<u64>,
     pub(super) counts: Counts,
 }
 
-/// The bits of `critical_warning` of NVMe, from the lowest.
+/// The meanings of the bits in NVMe's `critical_warning`, starting with the lowest.
 const NVME_WARNINGS: [&str; 6] = [
     "spare blocks are used up",
     "its temperature is beyond its threshold",
@@ -54,7 +57,7 @@ const NVME_WARNINGS: [&str; 6] = [
     "its persistent memory has become read-only",
 ];
 
-/// Attributes of ATA whose normalised value is the life that is left, in percent. The best come first.
+/// The ATA attributes whose normalised value is the remaining life in percent, most reliable first.
 const LIFE_LEFT: [(u64, &str); 7] = [
     (202, "Percent_Lifetime_Remain"),
     (231, "SSD_Life_Left"),
@@ -65,20 +68,18 @@ const LIFE_LEFT: [(u64, &str); 7] = [
     (233, "Media_Wearout_Indicator"),
 ];
 
-/// Failures of `smartctl` that are no fault of the disk.
+/// The errors of `smartctl` that are not the disk's fault.
 const HARMLESS: [&str; 4] =
     ["Permission denied", "Operation not permitted", "Read-only file system", "No medium"];
 
-/// The start of the reason of a device that identifies itself, and whose SMART commands fail.
 pub(super) const NO_DATA: &str = "gives no SMART data";
 
-/// `smartctl` cannot tell these two apart.
 pub(super) const DEEP_SLEEP: &str = "in deep sleep, or does not respond";
 
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
 impl Answer {
-    /// Reads the output of `smartctl --json -a -n standby`.
+    /// Parses the output of `smartctl --json -a -n standby`.
     pub(super) fn parse(output: &str) -> Self {
         let Some(json) = json(output) else {
             return Self::Unreadable("smartctl prints no JSON; install version 7 or newer".into());
@@ -123,7 +124,7 @@ impl Report {
             .iter()
             .filter_map(|it| count(&json["scsi_error_counter_log"][it]["total_uncorrected_errors"]))
             .reduce(|sum, errors| (sum + errors).min(MAX_INTEGER));
-        // A logical volume or a bridge without SMART says "passed" whatever its disks do.
+        // A logical volume or a bridge without SMART reports "passed" regardless of its disks.
         let has_smart = json["smart_support"]["available"] != false;
         Self {
             model: ["model_name", "scsi_model_name", "scsi_product", "product"]
@@ -138,7 +139,7 @@ impl Report {
             passed: json["smart_status"]["passed"].as_bool().filter(|passed| has_smart || !passed),
             failures: failures(json),
             has_failed_self_test: has_failed_self_test(json),
-            // A device without a sensor says 0, in Celsius or in Kelvin.
+            // A device without a sensor reports 0, in Celsius or in Kelvin.
             celsius: json["temperature"]["current"]
                 .as_f64()
                 .filter(|celsius| *celsius != 0.0 && (-60.0..200.0).contains(celsius)),
@@ -170,12 +171,12 @@ fn ata_wear(json: &Value) -> Option<u64> {
         let Some(it) = attributes.find(|it| it["id"] == id && it["name"] == name) else { continue };
         match (id, count(&it["value"]), count(&it["raw"]["value"])) {
             (169 | 231, _, Some(left @ 1..=100)) if counts_in_raw => return Some(100 - left),
-            // Either used up or not counted.
+            // A raw value of 0 means either worn out or not counted, so the wear is unknown.
             (169 | 231, Some(100), Some(0)) if counts_in_raw => return None,
             (169 | 231, Some(100), Some(left @ 2..100)) if !family.contains("SandForce") => {
                 return Some(100 - left);
             }
-            // These end at 1, so 0 is a drive that does not normalise them.
+            // These attributes stop at 1, so 0 means that the drive does not normalise them.
             (173 | 177 | 233, Some(0), _) if it["when_failed"] != "now" => {}
             (_, Some(left @ 0..=100), _) => return stated.or(Some(100 - left)),
             _ => {}
@@ -184,11 +185,13 @@ fn ata_wear(json: &Value) -> Option<u64> {
     stated
 }
 
-/// Logs have the newest test first. An interrupted test has no result.
+/// Whether the last self-test failed. Logs list the newest test first, and an interrupted test has
+/// no result.
 fn has_failed_self_test(json: &Value) -> bool {
     let ata = || entries(&json["ata_smart_self_test_log"]["standard"]["table"]);
     let passed = |test: &Value| test["status"]["passed"].as_bool();
-    // A short test does not read the sector at which an extended one failed.
+    // Also check the last extended test, as a later short test does not read the sector at which it
+    // failed.
     let mut extended = ata().filter(|test| matches!(count(&test["type"]["value"]), Some(2 | 130)));
     let nvme = entries(&json["nvme_self_test_log"]["table"])
         .filter_map(|test| count(&test["self_test_result"]["value"]))
@@ -208,7 +211,7 @@ fn failures(json: &Value) -> Vec<String> {
     if bits >> NVME_WARNINGS.len() != 0 {
         failures.push(format!("critical warning {bits:#x}"));
     }
-    // The other attributes only measure age or the surroundings.
+    // Only pre-failure attributes count. The others measure age or the environment.
     let attributes = entries(&json["ata_smart_attributes"]["table"])
         .filter(|it| it["when_failed"] == "now" && it["flags"]["prefailure"] == true);
     let names = attributes.filter_map(|attribute| text(&attribute["name"]));
@@ -217,32 +220,33 @@ fn failures(json: &Value) -> Vec<String> {
     failures
 }
 
-/// The count in an attribute of ATA. Some SSDs use its number for something else, such as the data that
-/// was read, so its name must have one of these `parts`.
+/// The count in the ATA attribute `id`. Some SSDs use that id for something else, such as the
+/// amount of data read, so the attribute's name must contain one of `parts`.
 fn raw(json: &Value, id: u64, parts: &[&str]) -> Option<u64> {
     let attribute = entries(&json["ata_smart_attributes"]["table"]).find(|it| it["id"] == id)?;
     let name = text(&attribute["name"]).map(|name| name.to_lowercase());
     if name.is_some_and(|name| !parts.iter().any(|part| name.contains(part))) {
         return None;
     }
-    // The value may pack several numbers. Its text begins with the count, as in `8 (2000 0)`.
+    // The raw value may pack several numbers. Its text begins with the count, as in `8 (2000 0)`.
     let shown = attribute["raw"]["string"].as_str().and_then(|text| text.split([' ', '/']).next());
     let shown = shown.and_then(|number| number.parse().ok());
     shown.filter(|count| *count <= MAX_INTEGER).or_else(|| count(&attribute["raw"]["value"]))
 }
 
-/// Reads the output of `smartctl --json --scan`.
+/// Parses the output of `smartctl --json --scan`.
 pub(super) fn scanned(output: &str) -> Option<Vec<SmartDevice>> {
     let device = |entry: &Value| {
         let path = text(&entry["name"]).filter(|path| path.starts_with('/'))?;
-        // The scan calls SATA disks `scsi`, and with that type they give no attributes.
+        // Drop the types that `smartctl` detects anyway. The scan calls SATA disks `scsi`, and with
+        // that type they report no attributes.
         let is_detected = |kind: &String| ["scsi", "ata", "nvme"].contains(&kind.as_str());
         Some(SmartDevice { path, kind: text(&entry["type"]).filter(|kind| !is_detected(kind)) })
     };
     Some(entries(&json(output)?["devices"]).filter_map(device).collect())
 }
 
-/// The first object, as some versions print a line before or after it.
+/// Parses the first JSON object, as some versions print a line before or after it.
 fn json(output: &str) -> Option<Value> {
     serde_json::Deserializer::from_str(&output[output.find('{')?..]).into_iter().next()?.ok()
 }
@@ -251,12 +255,12 @@ fn entries(array: &Value) -> impl Iterator<Item = &Value> {
     array.as_array().into_iter().flatten()
 }
 
-/// `None` also for a negative or impossible number.
+/// Reads a count. Negative and impossibly large numbers give `None`.
 fn count(value: &Value) -> Option<u64> {
     value.as_u64().filter(|count| *count <= MAX_INTEGER)
 }
 
-/// With single blanks between its words.
+/// Reads a string and collapses its whitespace.
 fn text(value: &Value) -> Option<String> {
     let words: Vec<&str> = value.as_str()?.split_whitespace().collect();
     (!words.is_empty()).then(|| words.join(" "))

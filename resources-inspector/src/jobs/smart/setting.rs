@@ -1,8 +1,6 @@
-//! The path and type of a device, as arguments of `smartctl`.
-
 use std::str::FromStr;
 
-/// A path, with the type for `smartctl -d` where that is needed.
+/// The arguments of `smartctl` for one device: its path, and its `-d` type if it needs one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SmartDevice {
     pub(super) path: String,
@@ -10,13 +8,13 @@ pub(crate) struct SmartDevice {
 }
 
 impl SmartDevice {
-    /// Whether the operator wants it left alone. `smartd` has the same word.
+    /// Whether the operator has excluded the device. `smartd` uses the same type name for that.
     pub(super) fn is_ignored(&self) -> bool {
         self.kind.as_deref() == Some("ignore")
     }
 }
 
-/// One value of `--smart-device`: devices with any blanks between them.
+/// One value of `--smart-device`: devices separated by whitespace.
 #[derive(Debug, Clone)]
 pub(crate) struct SmartDevices(pub(crate) Vec<SmartDevice>);
 
@@ -31,7 +29,7 @@ impl FromStr for SmartDevices {
 impl FromStr for SmartDevice {
     type Err = String;
 
-    /// Reads `PATH:TYPE`. The path may have colons, as those in `/dev/disk/by-path` do.
+    /// Parses `PATH:TYPE`. The path may contain colons, as in `/dev/disk/by-path`.
     fn from_str(text: &str) -> Result<Self, String> {
         let is_type = |kind: &str| kind.starts_with(|first: char| first.is_ascii_alphanumeric());
         match text.rsplit_once(':') {

@@ -7,14 +7,15 @@ use super::*;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// Logs its arguments, and prints the file that is named after the last ones.
+/// A fake `smartctl` that logs its arguments, and prints the file that is named after the last
+/// ones.
 const SMARTCTL: &str = r#"#!/bin/sh
 cd "${0%/bin/*}"; echo "$*" >> calls
 if [ "$2" = --scan ]; then read -r line < scan; else shift 4; read -r line < "answers/$*"; fi
 printf %s "$line"; exit 216
 "#;
 
-/// A machine with a stand-in for `smartctl`, and its job.
+/// A host with a fake `smartctl`, and the job.
 struct Rig {
     _root: tempfile::TempDir,
     machine: Machine,
@@ -62,7 +63,7 @@ impl Rig {
         self.items().iter().map(|item| item.name.to_string()).collect()
     }
 
-    /// The only item, after `/dev/sda` gave `answer`.
+    /// The only item, after `/dev/sda` has sent `response`.
     fn item(&mut self, answer: &Value) -> Item {
         self.answer("/dev/sda", answer);
         let [item] = self.items().try_into().unwrap();

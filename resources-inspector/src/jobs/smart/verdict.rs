@@ -1,7 +1,8 @@
-//! The state of a disk, from its report and the growth of its errors. No I/O, no clock.
+//! Derives a drive's state from its report and the growth of its error counts. This module does no
+//! I/O and reads no clock.
 //!
-//! Many disks work for years with a few replaced sectors, so such a count is a failure only for a day
-//! after it grew, and a warning afterwards. Sectors that cannot be read remain a failure.
+//! Many disks work for years with a few reallocated sectors, so such a count is a failure only for
+//! a day after it grew, and a warning afterwards. Unreadable sectors remain a failure.
 
 use resources_model::contract::{Item, ItemState};
 use serde::{Deserialize, Serialize};
@@ -16,15 +17,15 @@ const COUNTS: [&str; 4] =
 const PENDING: usize = 1;
 const UNCORRECTABLE: usize = 2;
 
-/// From this wear, in percent, a disk gets a warning.
+/// From this wear in percent on, a disk gets a warning.
 pub(super) const WORN: u64 = 90;
 
-/// A severity, and the words for an alert's title.
+/// A severity, and the phrase for the alert's title.
 type Problem = (u32, &'static str);
 
 const HOT: Problem = (0, "is outside its temperature range");
 const WORN_OUT: Problem = (1, "is worn out");
-/// Rises by one with each order of magnitude, four times.
+/// The severity rises by one for each order of magnitude of the count, by four at most.
 const DAMAGED: Problem = (2, "has bad sectors");
 const FAILED_TEST: Problem = (7, "failed its self-test");
 const FAILING: Problem = (8, "is failing");
@@ -34,7 +35,7 @@ pub(super) const LOST: u32 = 9;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Counter {
     count: u64,
-    /// The count before its recent growth; else the same as `count`.
+    /// The count before its recent growth, or `count` if it has not grown.
     base: u64,
     grown_ms: u64,
 }
@@ -52,7 +53,8 @@ impl Counter {
     }
 }
 
-/// Gives `item` its state, text and problem. `last` is the disk's previous item.
+/// Sets the state, text and problem of `item`. `last_item` is the disk's previous item, and
+/// `was_hot` is whether the previous report was [`Report::is_hot`].
 pub(super) fn apply(
     item: Item,
     report: &Report,
@@ -72,7 +74,8 @@ pub(super) fn apply(
     } else if was_hot {
         failures.push((HOT, report.failures[0].clone()));
     } else {
-        // A reading stands for minutes, but a burst of writes heats an SSD for seconds.
+        // Only warn at first. A reading stands for minutes, but a burst of writes heats an SSD for
+        // seconds.
         warnings.push(report.failures[0].clone());
     }
     for (index, (name, counter)) in COUNTS.iter().zip(counters).enumerate() {
@@ -81,7 +84,8 @@ pub(super) fn apply(
         let settled = format!("{count} {}", &name[..name.len() - usize::from(count == 1)]);
         if it.has_grown(now_ms) {
             failures.push((problem, format!("{name} grew from {base} to {count}")));
-        // Some disks never reset the latter count, so one from before the first reading proves little.
+        // Some disks never reset their count of uncorrectable sectors, so it is a failure only if
+        // the inspector has seen it grow.
         } else if index == PENDING || (index == UNCORRECTABLE && grown_ms > 0) {
             failures.push((problem, settled));
         } else {

@@ -1,7 +1,7 @@
-//! The errors of a pool, as an item of their own.
+//! Reports the errors of a pool as a separate item.
 //!
-//! An item has one alert, and that about a single checksum error lasts until `zpool clear`, so it would hide
-//! the loss of a disk.
+//! Each item has only one alert. The alert about a single checksum error lasts until `zpool clear`,
+//! so on the pool's own item it would hide the loss of a disk.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::status::Pool;
 
-/// The pools that had errors, by name. ZFS resets its counts at each import, which repairs nothing.
+/// Remembers which pools had errors, by name. ZFS resets its counts at each import, which repairs
+/// nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Suspects(BTreeMap<String, Suspicion>);
 
@@ -18,12 +19,13 @@ pub(super) struct Suspects(BTreeMap<String, Suspicion>);
 #[serde(rename_all = "snake_case")]
 enum Suspicion {
     HasErrors,
-    /// When its counts were found reset, in seconds since 1970.
+    /// When the pool's counts were found reset, in seconds since 1970.
     WasReset(u64),
 }
 
 impl Suspects {
-    /// The item of `pool`. Only one that `was_present` at the last inspection can have had a `zpool clear`.
+    /// Builds the item for `pool`. Counts that fell to 0 mean `zpool clear` only if the pool
+    /// `was_present` at the last inspection. Otherwise an import has reset them.
     pub(super) fn follow(&mut self, pool: &Pool, was_present: bool, now_s: u64) -> Item {
         let item = item(pool);
         let suspicion = match (item.state, self.0.remove(&pool.name)) {
@@ -44,7 +46,8 @@ impl Suspects {
     }
 }
 
-/// Errors are a failure until the operator clears them, which is how ZFS itself asks for attention.
+/// Builds the item from the current counts. Errors are a failure until the operator clears them,
+/// which is how ZFS itself asks for attention.
 pub(super) fn item(pool: &Pool) -> Item {
     let item = Item::new(&format!("{} errors", pool.name));
     let mut parts = Vec::new();

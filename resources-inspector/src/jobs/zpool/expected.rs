@@ -1,6 +1,8 @@
-//! Misses a pool that does not come back after a reboot, as when its kernel module was not built.
+//! Notices a pool that does not come back after a reboot, for example because its kernel module was
+//! not built.
 //!
-//! A pool that vanishes while the inspector runs was exported or destroyed: one that loses its disks stays.
+//! A pool that vanishes while the inspector runs was exported or destroyed on purpose. A pool that
+//! loses its disks stays listed.
 
 use std::collections::BTreeMap;
 
@@ -14,18 +16,18 @@ const MISSED_S: u64 = 7 * 24 * 3_600;
 /// The severity of a pool that is unavailable.
 pub(super) const UNAVAILABLE: u32 = 100;
 
-/// Each pool by name, and since when it is missing, in seconds since 1970.
+/// Each pool by name, with the time since which it has been missing, in seconds since 1970.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Expected(BTreeMap<String, Option<u64>>);
 
 impl Expected {
-    /// The pools that were stored before a restart are missing until they are seen.
+    /// After a restart, marks all stored pools as missing until they are seen again.
     pub(super) fn restarted(mut self, now_s: u64) -> Self {
         self.0.values_mut().for_each(|missing_s| *missing_s = missing_s.or(Some(now_s)));
         self
     }
 
-    /// Notes the pools that are `present`, and returns the items of those that are missing.
+    /// Records the pools that are `present`, and returns the items for the missing ones.
     pub(super) fn follow(&mut self, present: &[String], now_s: u64) -> Vec<Item> {
         self.0.retain(|_, missing_s| missing_s.is_some_and(|at_s| now_s.abs_diff(at_s) < MISSED_S));
         self.0.extend(present.iter().map(|name| (name.clone(), None)));

@@ -1,21 +1,21 @@
-//! Reads the text of `zpool status`, as only OpenZFS 2.3 and newer print JSON.
+//! Parses the text of `zpool status`, because only OpenZFS 2.3 and later can print JSON.
 
 use std::time::UNIX_EPOCH;
 
-/// Larger counts of errors are cut to this, which keeps their sum a valid value.
+/// Error counts are capped at this value, so that their sum stays a valid value.
 const MOST_ERRORS: f64 = 1e15;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Pool {
     pub(super) name: String,
     pub(super) state: String,
-    /// The first line about its last or running scrub or resilver.
+    /// The first line about the pool's last or running scrub or resilver.
     pub(super) scan: String,
-    /// When that ended, if it was a whole scrub; in seconds since 1970.
+    /// When that scan ended, in seconds since 1970, if it was a complete scrub.
     pub(super) scrubbed_s: Option<u64>,
-    /// How much of it is done while it runs, in percent.
+    /// The progress of a running scan, in percent.
     pub(super) progress: Option<f64>,
-    /// The pool itself, its groups such as mirrors, and their disks.
+    /// The pool itself, its vdevs such as mirrors, and their disks.
     pub(super) devices: Vec<Device>,
     pub(super) data_errors: Option<f64>,
 }
@@ -24,7 +24,7 @@ pub(super) struct Pool {
 pub(super) struct Device {
     pub(super) name: String,
     pub(super) state: String,
-    /// Of reading, of writing and of checksums.
+    /// The read, write and checksum errors.
     pub(super) errors: [f64; 3],
     pub(super) is_leaf: bool,
     indent: usize,
@@ -49,7 +49,8 @@ impl Pool {
         }
     }
 
-    /// Reads `NAME STATE READ WRITE CKSUM [remark]`. A spare has no counts, and a heading no state.
+    /// Parses `NAME STATE READ WRITE CKSUM [remark]`. A spare has no counts, and a heading has no
+    /// state.
     fn read_device(&mut self, line: &str) {
         let words: Vec<&str> = line.split_whitespace().collect();
         let is_state = |word: &&str| STATES.contains(word);
@@ -91,7 +92,7 @@ pub(super) fn parse(output: &str) -> Vec<Pool> {
     let (mut pools, mut section) = (Vec::<Pool>::new(), "");
     for line in output.lines() {
         let mut rest = line.trim();
-        // Further lines of a section are indented more than any heading.
+        // The continuation lines of a section are indented more than any heading.
         let heading = rest.split_once(':').filter(|_| !line.starts_with('\t'));
         if let Some((name, text)) = heading.filter(|_| !line.starts_with("        ")) {
             (section, rest) = (name, text.trim());
@@ -114,7 +115,7 @@ pub(super) fn parse(output: &str) -> Vec<Pool> {
     pools
 }
 
-/// Reads a count such as `12` or `1.50K`.
+/// Parses a count such as `12` or `1.50K`.
 fn count(word: &str) -> Option<f64> {
     let mut units = ['K', 'M', 'G', 'T', 'P', 'E'].into_iter().zip(1..);
     let short = units.find_map(|(unit, power)| Some((word.strip_suffix(unit)?, power)));
@@ -123,7 +124,7 @@ fn count(word: &str) -> Option<f64> {
     (count >= 0.0).then(|| count.round().min(MOST_ERRORS))
 }
 
-/// Reads a date in UTC such as `Sun Mar  8 00:24:02 2026`.
+/// Parses a UTC date such as `Sun Mar  8 00:24:02 2026`.
 fn seconds(date: &str) -> Option<u64> {
     const MONTHS: [&str; 12] =
         ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];

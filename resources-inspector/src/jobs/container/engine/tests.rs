@@ -27,7 +27,7 @@ fn inspected(health: &str) -> String {
     )
 }
 
-/// An engine that the test answers for, one request at a time.
+/// A fake engine for which the test responds, one request at a time.
 struct Stage {
     listener: UnixListener,
     engine: Engine,
@@ -36,7 +36,7 @@ struct Stage {
 }
 
 impl Stage {
-    /// With one healthy container. Returns the stream of events, too.
+    /// Starts with one healthy container. Also returns the event stream.
     fn start() -> (Self, UnixStream) {
         let (_root, machine) = Machine::with_files(&[("/run/x", "")]);
         let listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();

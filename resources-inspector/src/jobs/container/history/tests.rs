@@ -2,7 +2,7 @@ use serde_json::{Value, json};
 
 use super::*;
 
-/// 2026-01-01T00:00:00Z, when the containers of these tests end.
+/// 2026-01-01T00:00:00Z, when the containers in these tests exit.
 const T: u64 = 1_767_225_600_000;
 
 fn container(policy: &str, restarts: u32, mut state: Value) -> Container {
