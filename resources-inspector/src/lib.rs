@@ -31,20 +31,17 @@ pub mod fuzz {
     use resources_model::contract::{Item, List, LogLines};
 
     /// Parses arbitrary bytes as an engine's event, and as its response about a container.
-    #[must_use]
     pub fn engine_answer(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
     }
 
     /// Parses arbitrary bytes as a container's log, and as the output of `journalctl`.
-    #[must_use]
     pub fn failure_logs(bytes: &[u8]) -> [LogLines; 2] {
         let journal = crate::jobs::journal::fuzz(&String::from_utf8_lossy(bytes));
         [crate::log_text::tail(&crate::jobs::container::unframed(bytes)), journal]
     }
 
     /// Parses arbitrary text as the output of `nvidia-smi`.
-    #[must_use]
     pub fn nvidia_smi(printed: &str) -> List {
         let mut list = crate::job::outline(&crate::jobs::gpu::Gpu::default());
         list.items = crate::jobs::gpu::parse(printed);
@@ -52,7 +49,6 @@ pub mod fuzz {
     }
 
     /// Parses arbitrary text as the output of `smartctl`, `zpool` and `zfs`.
-    #[must_use]
     pub fn disk_tools(text: &str) -> Vec<Item> {
         [crate::jobs::smart::fuzz(text), crate::jobs::zpool::fuzz(text)].concat()
     }

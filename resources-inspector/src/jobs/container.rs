@@ -62,6 +62,26 @@ impl Containers {
             has_loop: false,
         }
     }
+
+    fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
+        let in_use = self.in_use.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
+        let sockets = socket::find(machine, &in_use.keys().cloned().collect::<Vec<_>>());
+        self.engines.retain(|engine| sockets.contains(engine.socket()));
+        for socket in sockets {
+            if self.engines.iter().all(|engine| *engine.socket() != socket) {
+                let engine = Engine::follow(socket, self.reads_logs, self.changed.0.clone());
+                let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
+                self.engines.push(engine.map_err(failed)?);
+            }
+        }
+        let end = Instant::now() + FIRST_ANSWER;
+        while self.engines.iter().any(Engine::is_starting)
+            && let Some(left) = end.checked_duration_since(Instant::now())
+        {
+            self.changed.1.recv_timeout(left).ok();
+        }
+        Ok(())
+    }
 }
 
 impl Job for Containers {
@@ -121,28 +141,6 @@ impl Job for Containers {
             std::thread::sleep(BURST);
             self.changed.1.try_recv().ok();
         }
-    }
-}
-
-impl Containers {
-    fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
-        let in_use = self.in_use.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
-        let sockets = socket::find(machine, &in_use.keys().cloned().collect::<Vec<_>>());
-        self.engines.retain(|engine| sockets.contains(engine.socket()));
-        for socket in sockets {
-            if self.engines.iter().all(|engine| *engine.socket() != socket) {
-                let engine = Engine::follow(socket, self.reads_logs, self.changed.0.clone());
-                let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
-                self.engines.push(engine.map_err(failed)?);
-            }
-        }
-        let end = Instant::now() + FIRST_ANSWER;
-        while self.engines.iter().any(Engine::is_starting)
-            && let Some(left) = end.checked_duration_since(Instant::now())
-        {
-            self.changed.1.recv_timeout(left).ok();
-        }
-        Ok(())
     }
 }
 

@@ -6,7 +6,6 @@
 mod devices;
 mod disks;
 mod report;
-mod setting;
 mod verdict;
 
 use std::collections::HashMap;
@@ -22,7 +21,7 @@ use crate::job::{Job, JobError};
 use crate::machine::Machine;
 use crate::program::Program;
 
-pub(crate) use self::setting::{SmartDevice, SmartDevices};
+pub(crate) use self::devices::{SmartDevice, SmartDevices};
 
 const KIND: &str = "smart";
 

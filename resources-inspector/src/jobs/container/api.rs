@@ -112,6 +112,22 @@ pub(super) struct RestartPolicy {
     pub(super) maximum_retry_count: u32,
 }
 
+impl Container {
+    pub(super) fn labels(&self) -> Option<&Labels> {
+        self.config.as_ref()?.labels.as_ref()
+    }
+
+    /// Whether a person is typing into the container. Compose services often have a terminal that
+    /// nobody uses.
+    pub(super) fn is_interactive(&self) -> bool {
+        let is_service = self.labels().is_some_and(|it| it.project.is_some() || it.task.is_some());
+        self.config.as_ref().is_some_and(|it| {
+            let input = if is_service { it.attach_stdin } else { it.open_stdin };
+            it.tty == Some(true) && input == Some(true)
+        })
+    }
+}
+
 /// One line of `GET /events`.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
@@ -134,22 +150,6 @@ pub(super) struct Attributes {
     exit_code: Option<String>,
     container_exit_code: Option<String>,
     signal: Option<String>,
-}
-
-impl Container {
-    pub(super) fn labels(&self) -> Option<&Labels> {
-        self.config.as_ref()?.labels.as_ref()
-    }
-
-    /// Whether a person is typing into the container. Compose services often have a terminal that
-    /// nobody uses.
-    pub(super) fn is_interactive(&self) -> bool {
-        let is_service = self.labels().is_some_and(|it| it.project.is_some() || it.task.is_some());
-        self.config.as_ref().is_some_and(|it| {
-            let input = if is_service { it.attach_stdin } else { it.open_stdin };
-            it.tty == Some(true) && input == Some(true)
-        })
-    }
 }
 
 impl Event {

@@ -12,12 +12,6 @@ use super::socket::Socket;
 /// The timeout for a complete response.
 const LIMIT: Duration = Duration::from_secs(15);
 
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct Answer {
-    pub(super) status: u16,
-    pub(super) body: Vec<u8>,
-}
-
 #[derive(Debug)]
 pub(super) struct Connection {
     reader: BufReader<Timed>,
@@ -65,6 +59,12 @@ impl Connection {
         let request = format!("GET {path} HTTP/{version}\r\nHost: localhost\r\n\r\n");
         self.reader.get_mut().stream.write_all(request.as_bytes())
     }
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Answer {
+    pub(super) status: u16,
+    pub(super) body: Vec<u8>,
 }
 
 impl Answer {

@@ -29,6 +29,53 @@ pub(super) struct Socket {
     invocation: Option<PathBuf>,
 }
 
+impl Socket {
+    /// Returns `None` unless systemd holds the socket, and so would start a stopped Docker for any
+    /// connection.
+    pub(super) fn activation(&self) -> Option<Activation> {
+        match self.invocation.as_ref()?.read_link() {
+            Ok(run) => Some(Activation::Running(run)),
+            // Docker was started without systemd.
+            Err(_) if self.path.with_file_name("docker.pid").exists() => None,
+            Err(_) => Some(Activation::Stopped),
+        }
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.activation() == Some(Activation::Stopped)
+    }
+
+    /// The maximum number of watched containers; the newest are kept. It is lower for rootless
+    /// engines, because any user can pretend to be one.
+    pub(super) const fn most_containers(&self) -> usize {
+        if self.user.is_some() { 128 } else { 2048 }
+    }
+
+    /// The size limit of a response.
+    pub(super) const fn most_bytes(&self) -> u64 {
+        self.most_containers() as u64 * 8192
+    }
+
+    /// Opens a connection on which connecting and each write end after `timeout`.
+    pub(super) fn connect(&self, limit: Duration) -> io::Result<UnixStream> {
+        if self.is_stopped() {
+            return Err(io::Error::other("it is stopped"));
+        }
+        let (family, kind) = (AddressFamily::UNIX, SocketType::STREAM);
+        let socket = rustix::net::socket_with(family, kind, SocketFlags::CLOEXEC, None)?;
+        // The send timeout also applies to `connect`, which blocks while the listener's queue is
+        // full.
+        sockopt::set_socket_timeout(&socket, Timeout::Send, Some(limit))?;
+        rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
+        // A user could have replaced the path with a link to a socket that only root may use.
+        let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
+        if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
+            return Err(io::Error::other("another user listens on its socket"));
+        }
+        Ok(socket.into())
+    }
+}
+
 /// The state of an engine that systemd starts through socket activation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Activation {
@@ -84,53 +131,6 @@ fn user_name(machine: &Machine, uid: u32) -> String {
     let (users, uid) = (machine.text("/etc/passwd").unwrap_or_default(), uid.to_string());
     let line = users.lines().find(|line| line.split(':').nth(2) == Some(&uid));
     line.and_then(|line| line.split(':').next()).map_or_else(|| uid.clone(), str::to_owned)
-}
-
-impl Socket {
-    /// Returns `None` unless systemd holds the socket, and so would start a stopped Docker for any
-    /// connection.
-    pub(super) fn activation(&self) -> Option<Activation> {
-        match self.invocation.as_ref()?.read_link() {
-            Ok(run) => Some(Activation::Running(run)),
-            // Docker was started without systemd.
-            Err(_) if self.path.with_file_name("docker.pid").exists() => None,
-            Err(_) => Some(Activation::Stopped),
-        }
-    }
-
-    fn is_stopped(&self) -> bool {
-        self.activation() == Some(Activation::Stopped)
-    }
-
-    /// The maximum number of watched containers; the newest are kept. It is lower for rootless
-    /// engines, because any user can pretend to be one.
-    pub(super) const fn most_containers(&self) -> usize {
-        if self.user.is_some() { 128 } else { 2048 }
-    }
-
-    /// The size limit of a response.
-    pub(super) const fn most_bytes(&self) -> u64 {
-        self.most_containers() as u64 * 8192
-    }
-
-    /// Opens a connection on which connecting and each write end after `timeout`.
-    pub(super) fn connect(&self, limit: Duration) -> io::Result<UnixStream> {
-        if self.is_stopped() {
-            return Err(io::Error::other("it is stopped"));
-        }
-        let (family, kind) = (AddressFamily::UNIX, SocketType::STREAM);
-        let socket = rustix::net::socket_with(family, kind, SocketFlags::CLOEXEC, None)?;
-        // The send timeout also applies to `connect`, which blocks while the listener's queue is
-        // full.
-        sockopt::set_socket_timeout(&socket, Timeout::Send, Some(limit))?;
-        rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
-        // A user could have replaced the path with a link to a socket that only root may use.
-        let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
-        if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
-            return Err(io::Error::other("another user listens on its socket"));
-        }
-        Ok(socket.into())
-    }
 }
 
 #[cfg(test)]

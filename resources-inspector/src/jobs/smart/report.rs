@@ -4,7 +4,7 @@
 use resources_model::contract::MAX_INTEGER;
 use serde_json::Value;
 
-use super::setting::SmartDevice;
+use super::devices::SmartDevice;
 
 /// The outcome of querying a device.
 #[derive(Debug, Clone, PartialEq)]
