@@ -113,11 +113,13 @@ impl Job for Containers {
             return Err(JobError::Absent);
         }
         let in_use = self.in_use.get_or_insert_default();
-        let mut items = Vec::new();
+        let (mut items, mut has_loop) = (Vec::new(), false);
         for engine in &self.engines {
             let name = engine.socket().engine;
             let before = in_use.get(name).filter(|_| engine.socket().user.is_none());
-            let found = engine.items(before.map(Vec::as_slice), now_ms());
+            let listing = engine.items(before.map(Vec::as_slice), now_ms());
+            has_loop |= listing.has_loop;
+            let found = listing.items;
             if let Some(is_in_use) = engine.is_in_use() {
                 let failed = found.iter().filter(|item| item.state == Some(ItemState::Failed));
                 let failed = is_in_use.then(|| failed.map(|item| item.name.clone()).collect());
@@ -130,7 +132,7 @@ impl Job for Containers {
             items.extend(found);
         }
         make_names_unique(&mut items);
-        self.has_loop = items.iter().any(|it| it.problem.as_deref() == Some(history::LOOPING));
+        self.has_loop = has_loop;
         Ok(items)
     }
 
@@ -177,7 +179,7 @@ mod tests {
             ("Docker engine", "db", Some(ItemState::Unknown))
         );
         assert_eq!(
-            job.engines[0].items(Some(&[]), now_ms() + 600_000)[0].state,
+            job.engines[0].items(Some(&[]), now_ms() + 600_000).items[0].state,
             Some(ItemState::Failed)
         );
         std::fs::remove_file(machine.path("/bin/dockerd")).unwrap();

@@ -155,10 +155,7 @@ impl Visit {
         let sat = (self.needs_sat == Some(true)).then_some("sat");
         let mut answer = ask(smartctl, &device.path, device.kind.as_deref().or(sat));
         // Try `-d sat` only once, as a bridge that does not know the command may need a reset.
-        if matches!(answer, Answer::Unsupported(_))
-            && self.needs_sat.is_none()
-            && device.may_need_sat()
-        {
+        if answer.is_unsupported() && self.needs_sat.is_none() && device.may_need_sat() {
             let second = ask(smartctl, &device.path, Some("sat"));
             let helps = matches!(second, Answer::Report(_) | Answer::Asleep);
             self.needs_sat = Some(helps);
@@ -167,9 +164,7 @@ impl Visit {
             }
         }
         // USB enclosures put their disks into deep sleep on their own.
-        if device.is_removable
-            && matches!(&answer, Answer::Unreadable(it) if it == report::DEEP_SLEEP)
-        {
+        if device.is_removable && answer == Answer::DeepSleep {
             answer = Answer::Asleep;
         }
         self.at_ms = now_ms;

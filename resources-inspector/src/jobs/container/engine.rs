@@ -12,8 +12,9 @@ use resources_service::now_ms;
 use super::api::{self, Api, Events};
 use super::history::History;
 use super::http::Answer;
+use super::logs;
 use super::socket::{Activation, Socket};
-use super::{logs, swarm};
+use super::swarm::{self, Listing};
 
 /// How often all containers are queried, in case an event was lost or the engine hangs.
 const POLL: Duration = Duration::from_secs(60);
@@ -85,7 +86,7 @@ impl Engine {
     /// Lists the engine's containers, and the engine itself while it does not respond.
     /// `failed_before` is set if the engine had containers when it last responded, and names the
     /// containers that may have an active alert.
-    pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Vec<Item> {
+    pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Listing {
         let (mut known, engine) = (lock(&self.known), self.socket.engine);
         known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
         let prefix =
@@ -104,7 +105,8 @@ impl Engine {
                 history.item(&prefix, now_ms)?.with_fact("id", id).with_fact("engine", engine),
             ))
         });
-        let containers = swarm::join(containers.collect(), now_ms).into_iter().map(|mut item| {
+        let Listing { items, has_loop } = swarm::join(containers.collect(), now_ms);
+        let containers = items.into_iter().map(|mut item| {
             if let Some((uid, _)) = &self.socket.user {
                 item = item.with_fact("uid", &uid.to_string());
             }
@@ -115,30 +117,7 @@ impl Engine {
             }
             item
         });
-        let own = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
-        let own = match &known.error {
-            Some((error, since_ms)) => {
-                // The socket may be left over from an engine that is no longer used.
-                let is_unused =
-                    failed_before.is_none() && error.kind() == io::ErrorKind::ConnectionRefused;
-                let is_minor = is_unused || self.socket.user.is_some();
-                let own = own.with_state(match is_minor {
-                    _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < PATIENCE_MS => {
-                        ItemState::Unknown
-                    }
-                    true => ItemState::Warning,
-                    false => ItemState::Failed,
-                });
-                Some(own.with_problem("is not responding", 0).with_text(&cause))
-            }
-            None if !known.has_answered => {
-                Some(own.with_state(ItemState::Unknown).with_text("is slow to respond"))
-            }
-            None if known.recovered_ms.is_some_and(|ms| now_ms.abs_diff(ms) < REMEMBERED_MS) => {
-                Some(own.with_state(ItemState::Ok).with_text("answers again"))
-            }
-            None => None,
-        };
+        let own = self.engine_item(&known, &prefix, &cause, failed_before.is_some(), now_ms);
         let mut items: Vec<Item> = containers.chain(own).collect();
         for name in failed_before.unwrap_or_default().iter().filter(|_| !known.has_answered) {
             if items.iter().all(|item| item.name != *name) {
@@ -147,7 +126,43 @@ impl Engine {
                 items.push(item.with_text(&cause));
             }
         }
-        items
+        Listing { items, has_loop }
+    }
+
+    /// The item for the engine itself. It exists only while the engine does not respond, and for a
+    /// while after it has recovered.
+    fn engine_item(
+        &self,
+        known: &Known,
+        prefix: &str,
+        cause: &str,
+        was_in_use: bool,
+        now_ms: u64,
+    ) -> Option<Item> {
+        let engine = self.socket.engine;
+        let item = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
+        match &known.error {
+            Some((error, since_ms)) => {
+                // The socket may be left over from an engine that is no longer used.
+                let is_unused = !was_in_use && error.kind() == io::ErrorKind::ConnectionRefused;
+                let is_minor = is_unused || self.socket.user.is_some();
+                let item = item.with_state(match is_minor {
+                    _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < PATIENCE_MS => {
+                        ItemState::Unknown
+                    }
+                    true => ItemState::Warning,
+                    false => ItemState::Failed,
+                });
+                Some(item.with_problem("is not responding", 0).with_text(cause))
+            }
+            None if !known.has_answered => {
+                Some(item.with_state(ItemState::Unknown).with_text("is slow to respond"))
+            }
+            None if known.recovered_ms.is_some_and(|ms| now_ms.abs_diff(ms) < REMEMBERED_MS) => {
+                Some(item.with_state(ItemState::Ok).with_text("answers again"))
+            }
+            None => None,
+        }
     }
 }
 

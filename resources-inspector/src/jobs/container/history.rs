@@ -233,7 +233,7 @@ impl History {
         item.state = state;
         item.log_lines = self.log_lines.clone();
         match state {
-            Some(ItemState::Failed) if self.is_looping(container, now_ms) => {
+            Some(ItemState::Failed) if self.is_looping(now_ms) => {
                 item = item.with_problem(LOOPING, 1);
             }
             Some(ItemState::Failed) if has_ended => item.severity = 2,
@@ -266,7 +266,8 @@ impl History {
         Some(item).filter(|item| !item.name.is_empty())
     }
 
-    fn is_looping(&self, container: &Container, now_ms: u64) -> bool {
+    pub(super) fn is_looping(&self, now_ms: u64) -> bool {
+        let Some(container) = &self.container else { return false };
         let ended_ms = time_ms(&container.state.finished_at).unwrap_or_default();
         let is_on_its_way = matches!(&*container.state.status, "running" | "restarting")
             || (!self.is_intended(ended_ms) && now_ms.abs_diff(ended_ms) < RESTART_TAKES_MS);
@@ -288,7 +289,7 @@ impl History {
             let cause = if self.is_unhealthy() { "was unhealthy and " } else { "" };
             return (Some(Failed), format!("{cause}exited with status {code}"));
         }
-        if self.is_looping(container, now_ms) {
+        if self.is_looping(now_ms) {
             let exit = self.exit_code.map(|code| format!(": last exited with status {code}"));
             return (Some(Failed), format!("in a restart loop{}", exit.unwrap_or_default()));
         }

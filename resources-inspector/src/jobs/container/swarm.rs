@@ -6,16 +6,26 @@ use resources_model::contract::{Item, ItemState};
 use super::history::{History, LOOPING};
 use super::restarts::{LOOP_RESTARTS, Restarts, is_in_window};
 
+/// The items of one engine.
+pub(super) struct Listing {
+    pub(super) items: Vec<Item>,
+    /// Whether any of the containers is in a restart loop.
+    pub(super) has_loop: bool,
+}
+
 /// Lists `containers`, with one item for all tasks that have the same name.
-pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Vec<Item> {
+pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Listing {
     let mut tasks: Vec<_> = containers.extract_if(.., |(history, _)| history.is_task()).collect();
     tasks.sort_by_cached_key(|(it, item)| (item.name.clone(), it.is_running(), it.started_ms()));
     let slots = tasks.chunk_by(|a, b| a.1.name == b.1.name).filter_map(|it| slot(it, now_ms));
-    containers.into_iter().map(|(_, item)| item).chain(slots).collect()
+    let plain = containers.into_iter().map(|(history, item)| (item, history.is_looping(now_ms)));
+    let (items, loops): (Vec<Item>, Vec<bool>) = plain.chain(slots).unzip();
+    Listing { items, has_loop: loops.contains(&true) }
 }
 
-/// Builds the item for the `tasks` of one name, of which the last is the current one.
-fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
+/// Builds the item for the `tasks` of one name, of which the last is the current one. Also returns
+/// whether they are in a restart loop.
+fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<(Item, bool)> {
     let (current, mut item) = tasks.last()?.clone();
     let crashes = tasks.iter().filter_map(|(history, item)| Some((history.crashed_ms()?, item)));
     let crashes: Vec<_> = crashes.filter(|(ms, _)| is_in_window(*ms, now_ms)).collect();
@@ -25,6 +35,7 @@ fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
     if crashes.len() > LOOP_RESTARTS {
         restarts.continue_loop();
     }
+    let mut is_looping = current.is_looping(now_ms);
     if let Some((_, last)) = crashes.last()
         && item.state.is_some()
         && restarts.is_looping(current.is_steady(now_ms), now_ms)
@@ -35,10 +46,11 @@ fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<Item> {
         );
         item = item.with_state(ItemState::Failed).with_text(&text).with_problem(LOOPING, 1);
         (item.since_ms, item.log_lines) = (None, last.log_lines.clone());
+        is_looping = true;
     } else if crashes.is_empty() && current.crashed_ms().is_some() {
         // The task's successor may be running on another node.
         item.state = None;
     }
     item.severity = item.severity.min(1);
-    Some(item)
+    Some((item, is_looping))
 }

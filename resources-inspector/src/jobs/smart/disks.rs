@@ -59,6 +59,9 @@ struct Disk {
     /// When the disk was first found absent.
     #[serde(default)]
     absent_ms: Option<u64>,
+    /// Whether the temperature was the only failure in the last report.
+    #[serde(default)]
+    was_hot: bool,
 }
 
 impl Disks {
@@ -108,9 +111,8 @@ impl Disks {
                 continue;
             }
             let known = self.places.get(&device.place).and_then(|it| self.disks.get_key_value(it));
-            let is_volume = has_controller
-                && !device.is_behind_controller()
-                && matches!(answer, Answer::Unsupported(_));
+            let is_volume =
+                has_controller && !device.is_behind_controller() && answer.is_unsupported();
             has_unnamed_sleeper |= known.is_none() && answer == Answer::Asleep;
             let is_empty_dock =
                 matches!(&answer, Answer::Unreadable(it) if it.contains("No medium"));
@@ -158,8 +160,9 @@ impl Disks {
             wear: report.wear.or(last_wear.filter(|wear| *wear >= WORN)),
             ..report.clone()
         };
-        let mut item =
-            verdict::apply(Item::new(&name), report, &counters, last, now_ms).with_value(None);
+        let was_hot = self.disks.get(&name).is_some_and(|disk| disk.was_hot);
+        let mut item = verdict::apply(Item::new(&name), report, &counters, last, was_hot, now_ms)
+            .with_value(None);
         for value in [report.wear, report.spare, report.hours].into_iter().chain(report.counts) {
             item = item.with_value(value.map(|value| value as f64));
         }
@@ -180,6 +183,7 @@ impl Disks {
                 unanswered: 0,
                 is_expected: !device.is_removable,
                 absent_ms: None,
+                was_hot: report.is_hot(),
             },
         );
         item.values[0] = report.celsius;
@@ -216,8 +220,7 @@ impl Disk {
 
     /// Counts a `response` without a report, and returns whether the disk has stopped responding.
     fn is_lost_after(&mut self, answer: &Answer) -> bool {
-        let has_no_data = matches!(answer, Answer::Unsupported(it) if it.starts_with(NO_DATA));
-        if has_no_data || matches!(answer, Answer::Silent(_)) {
+        if matches!(answer, Answer::NoData | Answer::Silent(_)) {
             self.unanswered = self.unanswered.saturating_add(1).min(MOST_UNANSWERED);
         }
         self.unanswered == MOST_UNANSWERED
@@ -231,24 +234,20 @@ fn name_of(report: &Report, device: &Device) -> String {
 
 /// Builds the item of a disk that gave no report from its `last` item.
 fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> Item {
-    let reason = match answer {
-        Answer::Unsupported(reason) | Answer::Unreadable(reason) | Answer::Silent(reason) => {
-            last.values.clear();
-            // A failed disk stays failed when it cannot be read. Any other state becomes unknown.
-            last.state = last.state.filter(|state| *state == ItemState::Failed);
-            reason
-        }
-        Answer::Asleep => "asleep",
-        Answer::Idle | Answer::Report(_) => "idle",
-    };
+    let reason = answer.reason();
+    if !matches!(answer, Answer::Asleep | Answer::Idle | Answer::Report(_)) {
+        last.values.clear();
+        // A failed disk stays failed when it cannot be read. Any other state becomes unknown.
+        last.state = last.state.filter(|state| *state == ItemState::Failed);
+    }
     let text = match (last.state, &last.text) {
         _ if is_lost => {
             (last.state, last.values) = (Some(ItemState::Failed), Vec::new());
             last = last.with_problem("has stopped responding", LOST);
-            let reason = if reason.starts_with(NO_DATA) { NO_DATA } else { reason };
+            let reason = if *answer == Answer::NoData { NO_DATA } else { reason.as_str() };
             format!("has stopped answering; check its cable and `journalctl -k`: {reason}")
         }
-        (None, _) => reason.to_owned(),
+        (None, _) => reason,
         (Some(_), None) => format!("{reason}; healthy when last read"),
         (Some(_), Some(text)) => format!("{reason}; when last read: {text}"),
     };

@@ -11,11 +11,15 @@ use super::devices::SmartDevice;
 pub(super) enum Answer {
     Report(Box<Report>),
     Asleep,
+    /// The device is in deep sleep or does not respond. `smartctl` cannot tell these apart.
+    DeepSleep,
     /// The device was not queried, as nothing has used it since its last report.
     Idle,
     /// The device does not support SMART, or not with this device type. The text is
     /// `cause; remedy`.
     Unsupported(String),
+    /// The device identifies itself, but its SMART commands fail.
+    NoData,
     /// The device cannot be queried, which says nothing about its health.
     Unreadable(String),
     /// The query failed or timed out, which may be the device's fault.
@@ -37,7 +41,7 @@ pub(super) struct Report {
     pub(super) protocol: Option<String>,
     pub(super) passed: Option<bool>,
     /// Why the disk is failing, according to its own thresholds.
-    pub(super) failures: Vec<String>,
+    pub(super) failures: Vec<Failure>,
     pub(super) has_failed_self_test: bool,
     pub(super) celsius: Option<f64>,
     /// The used share of the rated endurance, in percent; may exceed 100.
@@ -46,6 +50,23 @@ pub(super) struct Report {
     pub(super) hours: Option<u64>,
     pub(super) counts: Counts,
 }
+
+/// One reason why a disk reports that it is failing.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Failure {
+    pub(super) text: String,
+    is_temperature: bool,
+}
+
+impl Failure {
+    /// A failure that is described by `text`, where `name` is the disk's own term for its cause.
+    fn named(name: &str, text: String) -> Self {
+        Self { text, is_temperature: name.to_lowercase().contains("temperature") }
+    }
+}
+
+/// The index of the temperature's bit in [`NVME_WARNINGS`].
+const NVME_TEMPERATURE_BIT: usize = 1;
 
 /// The meanings of the bits in NVMe's `critical_warning`, starting with the lowest.
 const NVME_WARNINGS: [&str; 6] = [
@@ -74,11 +95,27 @@ const HARMLESS: [&str; 4] =
 
 pub(super) const NO_DATA: &str = "gives no SMART data";
 
-pub(super) const DEEP_SLEEP: &str = "in deep sleep, or does not respond";
-
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
 impl Answer {
+    /// Whether the device offers no SMART with the device type that was tried.
+    pub(super) const fn is_unsupported(&self) -> bool {
+        matches!(self, Self::Unsupported(_) | Self::NoData)
+    }
+
+    /// Explains why there is no new report.
+    pub(super) fn reason(&self) -> String {
+        match self {
+            Self::Unsupported(reason) | Self::Unreadable(reason) | Self::Silent(reason) => {
+                reason.clone()
+            }
+            Self::NoData => format!("{NO_DATA}; {OTHER_TYPE}"),
+            Self::DeepSleep => "in deep sleep, or does not respond".to_owned(),
+            Self::Asleep => "asleep".to_owned(),
+            Self::Idle | Self::Report(_) => "idle".to_owned(),
+        }
+    }
+
     /// Parses the output of `smartctl --json -a -n standby`.
     pub(super) fn parse(output: &str) -> Self {
         let Some(json) = json(output) else {
@@ -92,7 +129,7 @@ impl Answer {
         let messages: Vec<String> = messages.collect();
         let with = |part: &str| messages.iter().find(|message| message.contains(part));
         if with("is in SLEEP mode").is_some() {
-            return Self::Unreadable(DEEP_SLEEP.into());
+            return Self::DeepSleep;
         }
         if with("Device is in ").is_some() {
             return Self::Asleep;
@@ -112,12 +149,17 @@ impl Answer {
                     Self::Silent(message.clone())
                 }
             }
-            _ => Self::Unsupported(format!("{NO_DATA}; {OTHER_TYPE}")),
+            _ => Self::NoData,
         }
     }
 }
 
 impl Report {
+    /// Whether the disk's temperature is its only failure.
+    pub(super) fn is_hot(&self) -> bool {
+        matches!(&self.failures[..], [failure] if failure.is_temperature)
+    }
+
     fn of(json: &Value) -> Self {
         let nvme = &json["nvme_smart_health_information_log"];
         let uncorrected = ["read", "write", "verify"]
@@ -201,22 +243,30 @@ fn has_failed_self_test(json: &Value) -> bool {
         || matches!(count(&json["scsi_self_test_0"]["result"]["value"]), Some(4..=7))
 }
 
-fn failures(json: &Value) -> Vec<String> {
+fn failures(json: &Value) -> Vec<Failure> {
     let nvme = &json["nvme_smart_health_information_log"];
     let spare = count(&nvme["available_spare"]).zip(count(&nvme["available_spare_threshold"]));
     let lacks_spare = spare.is_some_and(|(spare, least)| spare < least);
     let bits = count(&nvme["critical_warning"]).unwrap_or(0) | u64::from(lacks_spare);
     let warnings = NVME_WARNINGS.iter().enumerate().filter(|(bit, _)| bits >> bit & 1 == 1);
-    let mut failures: Vec<String> = warnings.map(|(_, text)| (*text).to_owned()).collect();
+    let mut failures: Vec<Failure> = warnings
+        .map(|(bit, text)| Failure {
+            text: (*text).to_owned(),
+            is_temperature: bit == NVME_TEMPERATURE_BIT,
+        })
+        .collect();
     if bits >> NVME_WARNINGS.len() != 0 {
-        failures.push(format!("critical warning {bits:#x}"));
+        failures
+            .push(Failure { text: format!("critical warning {bits:#x}"), is_temperature: false });
     }
     // Only pre-failure attributes count. The others measure age or the environment.
     let attributes = entries(&json["ata_smart_attributes"]["table"])
         .filter(|it| it["when_failed"] == "now" && it["flags"]["prefailure"] == true);
     let names = attributes.filter_map(|attribute| text(&attribute["name"]));
-    failures.extend(names.map(|name| format!("{name} is beyond its threshold")));
-    failures.extend(text(&json["smart_status"]["scsi"]["ie_string"]));
+    failures
+        .extend(names.map(|name| Failure::named(&name, format!("{name} is beyond its threshold"))));
+    let exception = text(&json["smart_status"]["scsi"]["ie_string"]);
+    failures.extend(exception.map(|exception| Failure::named(&exception, exception.clone())));
     failures
 }
 

@@ -59,24 +59,24 @@ pub(super) fn apply(
     item: Item,
     report: &Report,
     counters: &[Option<Counter>; 4],
-    last: Option<&Item>,
+    last_item: Option<&Item>,
+    was_hot: bool,
     now_ms: u64,
 ) -> Item {
     let (mut failures, mut warnings) = (Vec::<(Problem, String)>::new(), Vec::new());
-    let is_hot = matches!(&report.failures[..], [it] if it.to_lowercase().contains("temperature"));
-    let was_hot = last.is_some_and(|it| {
-        it.state == Some(ItemState::Failed) || it.problem.as_deref() == Some(HOT.1)
-    });
+    let is_hot = report.is_hot();
+    let had_failed = last_item.is_some_and(|it| it.state == Some(ItemState::Failed));
     if !is_hot {
         let status = (report.passed == Some(false))
             .then(|| "SMART says that the disk is failing".to_owned());
-        failures.extend(status.into_iter().chain(report.failures.clone()).map(|it| (FAILING, it)));
-    } else if was_hot {
-        failures.push((HOT, report.failures[0].clone()));
+        let reported = report.failures.iter().map(|failure| failure.text.clone());
+        failures.extend(status.into_iter().chain(reported).map(|it| (FAILING, it)));
+    } else if was_hot || had_failed {
+        failures.push((HOT, report.failures[0].text.clone()));
     } else {
         // Only warn at first. A reading stands for minutes, but a burst of writes heats an SSD for
         // seconds.
-        warnings.push(report.failures[0].clone());
+        warnings.push(report.failures[0].text.clone());
     }
     for (index, (name, counter)) in COUNTS.iter().zip(counters).enumerate() {
         let Some(it @ Counter { count: count @ 1.., base, grown_ms }) = *counter else { continue };

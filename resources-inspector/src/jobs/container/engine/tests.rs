@@ -68,6 +68,7 @@ impl Stage {
         while self
             .engine
             .items(Some(&[]), now_ms())
+            .items
             .into_iter()
             .map(said)
             .ne(expected.iter().copied())
@@ -105,7 +106,7 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     stage.answer("/containers/ab", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
     assert_eq!(
-        stage.engine.items(Some(&[]), now_ms() + PATIENCE_MS)[1].state,
+        stage.engine.items(Some(&[]), now_ms() + PATIENCE_MS).items[1].state,
         Some(ItemState::Failed)
     );
     assert_eq!(stage.engine.is_in_use(), None);

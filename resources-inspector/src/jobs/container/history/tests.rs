@@ -235,7 +235,7 @@ fn the_crashed_tasks_of_a_swarm_are_one_loop() {
     });
     let states = |tasks: &[History], now_ms| {
         let items = tasks.iter().map(|it| (it, it.item("", now_ms).unwrap())).collect();
-        super::super::swarm::join(items, now_ms).iter().map(|it| it.state).collect::<Vec<_>>()
+        super::super::swarm::join(items, now_ms).items.iter().map(|it| it.state).collect::<Vec<_>>()
     };
     assert_eq!(states(&tasks, T), [Some(ItemState::Failed)]);
     assert_eq!(states(&tasks[..2], T), [Some(ItemState::Ok)]);
