@@ -128,6 +128,13 @@ impl Disks {
                 unread(last, &answer, device, is_lost)
             });
         }
+        self.forget_old(&items, now_ms);
+        let missed = self.missing_items(&items, &newcomers, has_unnamed_sleeper, now_ms);
+        items.into_values().chain(missed).collect()
+    }
+
+    /// Marks the disks in `items` as present today, and forgets disks that have long been absent.
+    fn forget_old(&mut self, items: &BTreeMap<String, Item>, now_ms: u64) {
         let today = now_ms / DAY_MS;
         self.disks.retain(|name, disk| {
             if items.contains_key(name) {
@@ -136,14 +143,24 @@ impl Disks {
             today.saturating_sub(disk.day) <= KEPT_DAYS
         });
         self.places.retain(|_, name| self.disks.contains_key(name));
+    }
+
+    /// The items for the expected disks that are not in `items`. `newcomers` has the labels of the
+    /// built-in disks that are new in this inspection.
+    fn missing_items(
+        &mut self,
+        items: &BTreeMap<String, Item>,
+        newcomers: &[String],
+        has_unnamed_sleeper: bool,
+        now_ms: u64,
+    ) -> Vec<Item> {
         let absent =
             self.disks.iter_mut().filter(|(name, it)| it.is_expected && !items.contains_key(*name));
         let mut absent: Vec<&mut Disk> = absent.map(|(_, disk)| disk).collect();
         // Each new disk replaces an absent one, preferably the one that had the same path.
         absent.sort_by_key(|disk| !newcomers.iter().any(|label| label == disk.label()));
         absent.drain(..newcomers.len().min(absent.len())).for_each(|disk| disk.is_expected = false);
-        let missed = absent.into_iter().filter_map(|disk| disk.missed(has_unnamed_sleeper, now_ms));
-        items.into_values().chain(missed).collect()
+        absent.into_iter().filter_map(|disk| disk.missed(has_unnamed_sleeper, now_ms)).collect()
     }
 
     fn take(&mut self, name: String, report: &Report, device: &Device, now_ms: u64) -> Item {
