@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use resources_model::contract::{Column, Item, List, LogLines};
 
-use crate::machine::Machine;
+use crate::host::Host;
 
 /// How often each file is written or touched. The tracker considers it stale after three such
 /// periods.
@@ -32,10 +32,10 @@ pub(crate) trait Job: Send {
     fn period(&self) -> Duration;
 
     /// Summarises what there is to inspect, such as `2 disks`. Runs no program and wakes no device.
-    fn detect(&self, machine: &Machine) -> Option<String>;
+    fn detect(&self, host: &Host) -> Option<String>;
 
     /// Reads the current items. It may block, but every wait needs a timeout.
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError>;
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError>;
 
     /// Blocks until the next inspection is due. A job that is driven by events returns earlier.
     fn wait(&mut self) {
@@ -60,9 +60,9 @@ pub(crate) fn outline(job: &dyn Job) -> List {
 }
 
 /// Runs one inspection. Returns `None` if the host has nothing for this job.
-pub(crate) fn list_of(job: &mut dyn Job, machine: &Machine) -> Option<List> {
+pub(crate) fn list_of(job: &mut dyn Job, host: &Host) -> Option<List> {
     let mut list = outline(job);
-    match job.inspect(machine) {
+    match job.inspect(host) {
         Ok(items) => list.items = items,
         Err(JobError::Absent) => return None,
         Err(JobError::Failed(reason)) => list = list.with_error(&reason),

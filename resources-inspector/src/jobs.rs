@@ -22,15 +22,15 @@ pub(crate) fn all(smart_devices: &[smart::SmartDevices], reads_logs: bool) -> Ve
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::host::Host;
     use crate::job::JobError;
-    use crate::machine::Machine;
 
     #[test]
     fn every_job_is_silent_on_a_machine_without_its_things() {
         for mut job in all(&[], true) {
-            let (_root, machine) = Machine::with_files(&[]);
-            assert_eq!(job.detect(&machine), None, "{}", job.kind());
-            assert_eq!(job.inspect(&machine), Err(JobError::Absent), "{}", job.kind());
+            let (_root, host) = Host::with_files(&[]);
+            assert_eq!(job.detect(&host), None, "{}", job.kind());
+            assert_eq!(job.inspect(&host), Err(JobError::Absent), "{}", job.kind());
         }
     }
 

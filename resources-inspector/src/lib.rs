@@ -7,10 +7,10 @@
 
 mod command_line;
 mod folder;
+mod host;
 mod job;
 mod jobs;
 mod log_text;
-mod machine;
 mod program;
 mod supervisor;
 
@@ -20,8 +20,8 @@ use resources_model::text::escape_direction_marks;
 use resources_service::Failure;
 
 use self::folder::Folder;
+use self::host::Host;
 use self::job::Job;
-use self::machine::Machine;
 
 pub use self::command_line::CommandLine;
 
@@ -62,38 +62,38 @@ pub fn start(args: &CommandLine) -> Result<(), Failure> {
     args.log.init()?;
     let jobs = args.select(jobs::all(&args.smart_devices, args.failure_logs))?;
     if args.detect {
-        return detect(&jobs, &Machine::new(args.host_root.as_deref(), None));
+        return detect(&jobs, &Host::new(args.host_root.as_deref(), None));
     }
     if args.once {
-        return print_once(jobs, &Machine::new(args.host_root.as_deref(), None));
+        return print_once(jobs, &Host::new(args.host_root.as_deref(), None));
     }
     let mut folder = Folder::open(&args.textfile_dir)?;
     for kind in &args.exclude {
         folder.remove(kind).map_err(Failure::failed)?;
     }
-    let machine = Machine::new(args.host_root.as_deref(), args.state_dir.as_deref());
+    let host = Host::new(args.host_root.as_deref(), args.state_dir.as_deref());
     let group = &args.failure_logs_group;
     if args.failure_logs
-        && let Err(error) = folder.share_logs_with(machine.group(group))
+        && let Err(error) = folder.share_logs_with(host.group(group))
     {
         tracing::warn!(
             "the group {group} cannot be given access to log lines: {error}; name the tracker's group \
          with --failure-logs-group, and allow the inspector CAP_CHOWN"
         );
     }
-    supervisor::run(jobs, &machine, &folder)
+    supervisor::run(jobs, &host, &folder)
 }
 
-fn detect(jobs: &[Box<dyn Job>], machine: &Machine) -> Result<(), Failure> {
-    let found: Vec<String> = jobs.iter().filter_map(|job| job.detect(machine)).collect();
+fn detect(jobs: &[Box<dyn Job>], host: &Host) -> Result<(), Failure> {
+    let found: Vec<String> = jobs.iter().filter_map(|job| job.detect(host)).collect();
     if found.is_empty() {
         return Err(Failure::failed("this host has nothing to inspect"));
     }
     print(&found.join(", "))
 }
 
-fn print_once(jobs: Vec<Box<dyn Job>>, machine: &Machine) -> Result<(), Failure> {
-    for list in jobs.into_iter().filter_map(|mut job| job::list_of(&mut *job, machine)) {
+fn print_once(jobs: Vec<Box<dyn Job>>, host: &Host) -> Result<(), Failure> {
+    for list in jobs.into_iter().filter_map(|mut job| job::list_of(&mut *job, host)) {
         print(&serde_json::to_string(&list).map_err(Failure::failed)?)?;
     }
     Ok(())

@@ -12,8 +12,8 @@ use resources_model::contract::List;
 use resources_service::Failure;
 
 use crate::folder::Folder;
+use crate::host::Host;
 use crate::job::{self, HEARTBEAT, Job};
-use crate::machine::Machine;
 
 /// The timeout for one inspection. `smartctl` may run into its own timeout on several disks.
 const LONGEST: Duration = Duration::from_secs(5 * 60);
@@ -36,20 +36,16 @@ struct Output {
 }
 
 /// Runs the jobs. Returns only with an error.
-pub(crate) fn run(
-    jobs: Vec<Box<dyn Job>>,
-    machine: &Machine,
-    folder: &Folder,
-) -> Result<(), Failure> {
+pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, folder: &Folder) -> Result<(), Failure> {
     tracing::info!("writing lists into {}", folder.path().display());
     // A job blocks while the queue is full.
     let (sender, findings) = mpsc::sync_channel(jobs.len());
     let (mut outputs, mut threads) = (Vec::new(), Vec::new());
     for (index, job) in jobs.into_iter().enumerate() {
         outputs.push(Output::new(job::outline(&*job), job.period() + LONGEST));
-        let (machine, sender) = (machine.clone(), sender.clone());
+        let (host, sender) = (host.clone(), sender.clone());
         let thread = std::thread::Builder::new().name(job.kind().to_owned());
-        let thread = thread.spawn(move || repeat(index, job, &machine, &sender));
+        let thread = thread.spawn(move || repeat(index, job, &host, &sender));
         threads.push(thread.map_err(Failure::failed)?);
     }
     // The list `service` is the inspector's heartbeat. It is needed because a job's file stays
@@ -80,8 +76,8 @@ pub(crate) fn run(
     }
 }
 
-fn repeat(index: usize, mut job: Box<dyn Job>, machine: &Machine, findings: &SyncSender<Finding>) {
-    while findings.send((index, job::list_of(&mut *job, machine))).is_ok() {
+fn repeat(index: usize, mut job: Box<dyn Job>, host: &Host, findings: &SyncSender<Finding>) {
+    while findings.send((index, job::list_of(&mut *job, host))).is_ok() {
         job.wait();
     }
 }

@@ -22,8 +22,8 @@ use resources_model::contract::{Item, ItemState};
 use resources_service::now_ms;
 
 use self::engine::Engine;
+use crate::host::Host;
 use crate::job::{Job, JobError};
-use crate::machine::Machine;
 
 pub(crate) use self::engine::fuzz;
 pub(crate) use self::logs::unframed;
@@ -63,9 +63,9 @@ impl Containers {
         }
     }
 
-    fn follow_new_engines(&mut self, machine: &Machine) -> Result<(), JobError> {
-        let in_use = self.in_use.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
-        let sockets = socket::find(machine, &in_use.keys().cloned().collect::<Vec<_>>());
+    fn follow_new_engines(&mut self, host: &Host) -> Result<(), JobError> {
+        let in_use = self.in_use.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
+        let sockets = socket::find(host, &in_use.keys().cloned().collect::<Vec<_>>());
         self.engines.retain(|engine| sockets.contains(engine.socket()));
         for socket in sockets {
             if self.engines.iter().all(|engine| *engine.socket() != socket) {
@@ -97,18 +97,17 @@ impl Job for Containers {
         Duration::from_secs(10)
     }
 
-    fn detect(&self, machine: &Machine) -> Option<String> {
-        let sockets = socket::find(machine, &[]);
+    fn detect(&self, host: &Host) -> Option<String> {
+        let sockets = socket::find(host, &[]);
         let is_there = |name: &&str| {
-            sockets.iter().any(|socket| socket.engine == *name)
-                || socket::is_installed(machine, name)
+            sockets.iter().any(|socket| socket.engine == *name) || socket::is_installed(host, name)
         };
         let names: Vec<&str> = ["Docker", "Podman"].into_iter().filter(is_there).collect();
         (!names.is_empty()).then(|| names.join(", "))
     }
 
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
-        self.follow_new_engines(machine)?;
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
+        self.follow_new_engines(host)?;
         if self.engines.is_empty() {
             return Err(JobError::Absent);
         }
@@ -126,7 +125,7 @@ impl Job for Containers {
                 if failed.as_ref() != before {
                     in_use.remove(name);
                     in_use.extend(failed.map(|failed| (name.to_owned(), failed)));
-                    machine.store(KIND, in_use);
+                    host.store(KIND, in_use);
                 }
             }
             items.extend(found);
@@ -171,9 +170,9 @@ mod tests {
     #[test]
     fn an_engine_that_had_containers_is_missed_until_it_is_uninstalled() {
         let files = [("/container.json", r#"{"Docker": ["db"]}"#), ("/bin/dockerd", "")];
-        let (_root, machine) = Machine::with_files(&files);
+        let (_root, host) = Host::with_files(&files);
         let mut job = Containers::new(false);
-        let [engine, db] = job.inspect(&machine).unwrap().try_into().unwrap();
+        let [engine, db] = job.inspect(&host).unwrap().try_into().unwrap();
         assert_eq!(
             (&*engine.name, &*db.name, db.state),
             ("Docker engine", "db", Some(ItemState::Unknown))
@@ -182,8 +181,8 @@ mod tests {
             job.engines[0].items(Some(&[]), now_ms() + 600_000).items[0].state,
             Some(ItemState::Failed)
         );
-        std::fs::remove_file(machine.path("/bin/dockerd")).unwrap();
-        assert_eq!(job.inspect(&machine), Err(JobError::Absent));
+        std::fs::remove_file(host.path("/bin/dockerd")).unwrap();
+        assert_eq!(job.inspect(&host), Err(JobError::Absent));
     }
 
     #[test]

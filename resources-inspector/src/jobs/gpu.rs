@@ -16,8 +16,8 @@ use resources_model::contract::{Item, ItemState};
 
 pub(crate) use self::answer::parse;
 use self::answer::{COLUMNS, QUERY, lost};
+use crate::host::Host;
 use crate::job::{Job, JobError};
-use crate::machine::Machine;
 use crate::program::Program;
 
 const PROGRAM: &str = "nvidia-smi";
@@ -72,30 +72,30 @@ impl Job for Gpu {
         Duration::from_secs(10)
     }
 
-    fn detect(&self, machine: &Machine) -> Option<String> {
-        machine.program(PROGRAM)?;
-        Some(match addresses(machine).len() {
+    fn detect(&self, host: &Host) -> Option<String> {
+        host.program(PROGRAM)?;
+        Some(match addresses(host).len() {
             0 => PROGRAM.to_owned(),
             1 => "1 NVIDIA card".to_owned(),
             count => format!("{count} NVIDIA cards"),
         })
     }
 
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
-        self.inspect_at(machine, Instant::now())
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
+        self.inspect_at(host, Instant::now())
     }
 }
 
 impl Gpu {
-    fn inspect_at(&mut self, machine: &Machine, now: Instant) -> Result<Vec<Item>, JobError> {
-        let program = machine.program(PROGRAM).ok_or(JobError::Absent)?;
-        let mut present = addresses(machine);
+    fn inspect_at(&mut self, host: &Host, now: Instant) -> Result<Vec<Item>, JobError> {
+        let program = host.program(PROGRAM).ok_or(JobError::Absent)?;
+        let mut present = addresses(host);
         let is_hidden = present.is_empty();
-        present.retain(|address| !has_other_driver(machine, address));
+        present.retain(|address| !has_other_driver(host, address));
         let mut found = Vec::new();
         let mut due = Vec::new();
         for address in &present {
-            match self.without_asking(machine, address, now) {
+            match self.without_asking(host, address, now) {
                 Some(item) => found.push(item),
                 None => due.push(address.as_str()),
             }
@@ -111,26 +111,26 @@ impl Gpu {
         for item in answered.into_iter().filter(|item| was_asked(&item.name)) {
             let usage = item.values.first().copied().flatten();
             let is_idle = usage.is_none_or(|usage| usage < IDLE_BELOW);
-            let can_sleep = attribute(machine, &item.name, "power/control") == "auto";
-            self.card(machine, &item.name).idle = (is_idle && can_sleep).then_some(now);
+            let can_sleep = attribute(host, &item.name, "power/control") == "auto";
+            self.card(host, &item.name).idle = (is_idle && can_sleep).then_some(now);
             found.push(item);
         }
-        self.remember(machine, &present, found);
+        self.remember(host, &present, found);
         let items: Vec<Item> = self.cards.values().map(|card| card.item.clone()).collect();
         if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
     }
 
     /// Returns the item for a card that must not be queried now, or `None` if it should be queried.
-    fn without_asking(&mut self, machine: &Machine, address: &str, now: Instant) -> Option<Item> {
-        let card = self.card(machine, address);
-        if attribute(machine, address, "power/runtime_status").starts_with("suspend") {
+    fn without_asking(&mut self, host: &Host, address: &str, now: Instant) -> Option<Item> {
+        let card = self.card(host, address);
+        if attribute(host, address, "power/runtime_status").starts_with("suspend") {
             card.idle = None;
             return Some(Item::new(address).with_text("sleeps"));
         }
         if card.idle.is_some_and(|at| now.saturating_duration_since(at) < IDLE_PAUSE) {
             return Some(card.item.clone());
         }
-        is_off_the_bus(machine, address).then(|| lost(address))
+        is_off_the_bus(host, address).then(|| lost(address))
     }
 
     /// Looks for cards that sysfs does not show, as in WSL. `nvidia-smi` may also be installed on a
@@ -148,7 +148,7 @@ impl Gpu {
     }
 
     /// Stores the items that were `found`, and decides the state of the known cards that have none.
-    fn remember(&mut self, machine: &Machine, present: &[String], mut found: Vec<Item>) {
+    fn remember(&mut self, host: &Host, present: &[String], mut found: Vec<Item>) {
         self.cards.retain(|address, card| {
             let item = match found.iter().position(|item| *item.name == **address) {
                 Some(at) => found.swap_remove(at),
@@ -156,7 +156,7 @@ impl Gpu {
                     .with_state(ItemState::Unknown)
                     .with_text("`nvidia-smi` does not list it; see `dmesg | grep NVRM`"),
                 None if card.place == Place::BuiltIn
-                    && attribute(machine, address, "vendor").is_empty() =>
+                    && attribute(host, address, "vendor").is_empty() =>
                 {
                     lost(address)
                 }
@@ -171,11 +171,11 @@ impl Gpu {
         });
     }
 
-    fn card(&mut self, machine: &Machine, address: &str) -> &mut Card {
+    fn card(&mut self, host: &Host, address: &str) -> &mut Card {
         self.cards.entry(address.to_owned()).or_insert_with(|| {
-            let place = if attribute(machine, address, "vendor").is_empty() {
+            let place = if attribute(host, address, "vendor").is_empty() {
                 Place::Hidden
-            } else if attribute(machine, address, "removable") == "removable" {
+            } else if attribute(host, address, "removable") == "removable" {
                 Place::External
             } else {
                 Place::BuiltIn
@@ -221,31 +221,31 @@ fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
 }
 
 /// The PCI addresses of the NVIDIA cards in sysfs.
-fn addresses(machine: &Machine) -> Vec<String> {
-    let mut addresses = machine.names(PCI);
+fn addresses(host: &Host) -> Vec<String> {
+    let mut addresses = host.names(PCI);
     addresses.retain(|address| {
-        attribute(machine, address, "vendor") == "0x10de"
-            && attribute(machine, address, "class").starts_with("0x03")
+        attribute(host, address, "vendor") == "0x10de"
+            && attribute(host, address, "class").starts_with("0x03")
     });
     addresses
 }
 
 /// Whether another driver, such as nouveau or vfio, is bound to the card.
-fn has_other_driver(machine: &Machine, address: &str) -> bool {
-    let driver = machine.path(&format!("{PCI}/{address}/driver")).read_link();
+fn has_other_driver(host: &Host, address: &str) -> bool {
+    let driver = host.path(&format!("{PCI}/{address}/driver")).read_link();
     driver.is_ok_and(|driver| !driver.ends_with("nvidia"))
 }
 
 /// Reads a sysfs attribute. The text is empty if the device lacks it.
-fn attribute(machine: &Machine, address: &str, name: &str) -> String {
-    machine.text(&format!("{PCI}/{address}/{name}")).unwrap_or_default()
+fn attribute(host: &Host, address: &str, name: &str) -> String {
+    host.text(&format!("{PCI}/{address}/{name}")).unwrap_or_default()
 }
 
 /// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
 /// compared, because the first four are also all ones on a healthy virtual function. Reading it
 /// wakes a card.
-fn is_off_the_bus(machine: &Machine, address: &str) -> bool {
-    let (file, mut head) = (File::open(machine.path(&format!("{PCI}/{address}/config"))), [0; 8]);
+fn is_off_the_bus(host: &Host, address: &str) -> bool {
+    let (file, mut head) = (File::open(host.path(&format!("{PCI}/{address}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]
 }
 

@@ -10,9 +10,9 @@ use std::time::Duration;
 use resources_model::contract::{Item, LogLines};
 use serde_json::Value;
 
+use crate::host::Host;
 use crate::job::{Job, JobError, MOST_WITH_LOGS};
 use crate::log_text;
-use crate::machine::Machine;
 use crate::program::Program;
 
 /// Matches systemd's message "Failed with result…". No other process can forge `_PID`.
@@ -51,12 +51,12 @@ impl Job for Journal {
         Duration::from_secs(10)
     }
 
-    fn detect(&self, machine: &Machine) -> Option<String> {
-        self.program(machine).map(|_| "the logs of failed services".to_owned())
+    fn detect(&self, host: &Host) -> Option<String> {
+        self.program(host).map(|_| "the logs of failed services".to_owned())
     }
 
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
-        let journalctl = self.program(machine).ok_or(JobError::Absent)?;
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
+        let journalctl = self.program(host).ok_or(JobError::Absent)?;
         // Read far back at the start, so that a unit in a restart loop does not hide older
         // failures.
         let count = if self.failures.is_empty() { 1000 } else { 64 };
@@ -87,8 +87,8 @@ impl Journal {
         Self { is_enabled, failures: Vec::new() }
     }
 
-    fn program(&self, machine: &Machine) -> Option<Program> {
-        self.is_enabled.then(|| machine.program("journalctl"))?
+    fn program(&self, host: &Host) -> Option<Program> {
+        self.is_enabled.then(|| host.program("journalctl"))?
     }
 }
 
@@ -185,9 +185,9 @@ esac"#;
 
     #[test]
     fn the_lines_of_the_last_failed_run_are_read_only_after_opting_in() {
-        let (_root, machine) = Machine::with_files(&[("/bin/journalctl", JOURNALCTL)]);
-        assert_eq!(Journal::new(false).inspect(&machine), Err(JobError::Absent));
-        let [item] = Journal::new(true).inspect(&machine).unwrap().try_into().unwrap();
+        let (_root, host) = Host::with_files(&[("/bin/journalctl", JOURNALCTL)]);
+        assert_eq!(Journal::new(false).inspect(&host), Err(JobError::Absent));
+        let [item] = Journal::new(true).inspect(&host).unwrap().try_into().unwrap();
         assert_eq!((&*item.name, item.since_ms), ("a.service", Some(9000)));
         assert_eq!(item.log_lines.lines().join("|"), "copying|disk full");
     }

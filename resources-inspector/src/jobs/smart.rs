@@ -17,8 +17,8 @@ use resources_service::now_ms;
 use self::devices::Device;
 use self::disks::Disks;
 use self::report::Answer;
+use crate::host::Host;
 use crate::job::{Job, JobError};
-use crate::machine::Machine;
 use crate::program::Program;
 
 pub(crate) use self::devices::{SmartDevice, SmartDevices};
@@ -69,18 +69,18 @@ impl Job for Smart {
         Duration::from_secs(4 * 60)
     }
 
-    fn detect(&self, machine: &Machine) -> Option<String> {
-        let count = match devices::all(machine, &[], &self.named).len() {
+    fn detect(&self, host: &Host) -> Option<String> {
+        let count = match devices::all(host, &[], &self.named).len() {
             0 => return None,
             1 => "1 disk".to_owned(),
             count => format!("{count} disks"),
         };
-        let has_program = machine.program("smartctl").is_some();
+        let has_program = host.program("smartctl").is_some();
         Some(if has_program { count } else { count + " (once smartmontools is installed)" })
     }
 
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
-        self.inspect_at(machine, now_ms())
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
+        self.inspect_at(host, now_ms())
     }
 }
 
@@ -91,8 +91,8 @@ impl Smart {
         Self { named, scanned: Vec::new(), disks: None, visits: HashMap::new() }
     }
 
-    fn inspect_at(&mut self, machine: &Machine, now_ms: u64) -> Result<Vec<Item>, JobError> {
-        let smartctl = machine.program("smartctl");
+    fn inspect_at(&mut self, host: &Host, now_ms: u64) -> Result<Vec<Item>, JobError> {
+        let smartctl = host.program("smartctl");
         if let Some(smartctl) = &smartctl {
             // Unlike `--scan-open`, this opens no disk.
             let output = smartctl.run(&["--json=c", "--scan"], LIMIT).map_err(|reason| {
@@ -102,29 +102,29 @@ impl Smart {
                 self.scanned = scanned;
             }
         }
-        let devices = devices::all(machine, &self.scanned, &self.named);
-        let disks = self.disks.get_or_insert_with(|| machine.load(KIND).unwrap_or_default());
+        let devices = devices::all(host, &self.scanned, &self.named);
+        let disks = self.disks.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
         self.visits.retain(|place, _| devices.iter().any(|device| device.place == *place));
         let answers = devices.iter().map(|device| {
             let visit = self.visits.entry(device.place.clone()).or_default();
             let answer = match &smartctl {
                 None => Answer::Unreadable(NO_PROGRAM.to_owned()),
-                Some(_) if device.is_suspended(machine) => Answer::Asleep,
-                Some(_) if visit.may_rest(device, machine, now_ms) && !disks.has_failed(device) => {
+                Some(_) if device.is_suspended(host) => Answer::Asleep,
+                Some(_) if visit.may_rest(device, host, now_ms) && !disks.has_failed(device) => {
                     if visit.was_asleep {
                         Answer::Asleep
                     } else {
                         Answer::Idle
                     }
                 }
-                Some(smartctl) => visit.ask(smartctl, device, machine, now_ms),
+                Some(smartctl) => visit.ask(smartctl, device, host, now_ms),
             };
             (device, answer)
         });
         let answers = answers.collect();
         let before = disks.clone();
         for ignored in self.named.iter().filter(|it| it.is_ignored()) {
-            disks.expect_none_at(&devices::without_link(machine, ignored).path);
+            disks.expect_none_at(&devices::without_link(host, ignored).path);
         }
         if smartctl.is_none() {
             // Only `smartctl --scan` finds the disks behind a RAID controller.
@@ -132,26 +132,20 @@ impl Smart {
         }
         let items = disks.judge(answers, now_ms);
         if *disks != before {
-            machine.store(KIND, disks);
+            host.store(KIND, disks);
         }
         if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
     }
 }
 
 impl Visit {
-    fn may_rest(&self, device: &Device, machine: &Machine, now_ms: u64) -> bool {
+    fn may_rest(&self, device: &Device, host: &Host, now_ms: u64) -> bool {
         self.activity.is_some()
-            && self.activity == device.activity(machine)
+            && self.activity == device.activity(host)
             && now_ms.abs_diff(self.at_ms) < REST_MS
     }
 
-    fn ask(
-        &mut self,
-        smartctl: &Program,
-        device: &Device,
-        machine: &Machine,
-        now_ms: u64,
-    ) -> Answer {
+    fn ask(&mut self, smartctl: &Program, device: &Device, host: &Host, now_ms: u64) -> Answer {
         let sat = (self.needs_sat == Some(true)).then_some("sat");
         let mut answer = ask(smartctl, &device.path, device.kind.as_deref().or(sat));
         // Try `-d sat` only once, as a bridge that does not know the command may need a reset.
@@ -170,7 +164,7 @@ impl Visit {
         self.at_ms = now_ms;
         self.was_asleep = answer == Answer::Asleep;
         let has_answered = self.was_asleep || matches!(answer, Answer::Report(_));
-        self.activity = device.activity(machine).filter(|_| has_answered);
+        self.activity = device.activity(host).filter(|_| has_answered);
         answer
     }
 }

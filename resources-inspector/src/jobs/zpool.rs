@@ -16,8 +16,8 @@ use resources_service::now_ms;
 use self::errors::Suspects;
 use self::expected::{Expected, UNAVAILABLE};
 use self::status::Pool;
+use crate::host::Host;
 use crate::job::{Job, JobError};
-use crate::machine::Machine;
 
 const KIND: &str = "zpool";
 /// The names of the state files for [`ErrorHistory`] and [`Expected`].
@@ -53,45 +53,45 @@ impl Job for Zpool {
         Duration::from_secs(30)
     }
 
-    fn detect(&self, machine: &Machine) -> Option<String> {
-        match pools_of_kernel(machine) {
+    fn detect(&self, host: &Host) -> Option<String> {
+        match pools_of_kernel(host) {
             0 => None,
             1 => Some("1 ZFS pool".to_owned()),
             count => Some(format!("{count} ZFS pools")),
         }
     }
 
-    fn inspect(&mut self, machine: &Machine) -> Result<Vec<Item>, JobError> {
-        self.inspect_at(machine, now_ms() / 1000)
+    fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
+        self.inspect_at(host, now_ms() / 1000)
     }
 }
 
 impl Zpool {
-    fn inspect_at(&mut self, machine: &Machine, now_s: u64) -> Result<Vec<Item>, JobError> {
-        let mut items = match self.imported(machine, now_s) {
+    fn inspect_at(&mut self, host: &Host, now_s: u64) -> Result<Vec<Item>, JobError> {
+        let mut items = match self.imported(host, now_s) {
             Err(JobError::Absent) => Vec::new(),
             items => items?,
         };
         let before = self.expected.clone();
         items.extend(self.expected.follow(self.listed.as_deref().unwrap_or_default(), now_s));
         if self.expected != before {
-            machine.store(EXPECTED, &self.expected);
+            host.store(EXPECTED, &self.expected);
         }
         if items.is_empty() { Err(JobError::Absent) } else { Ok(items) }
     }
 
     /// The items of the pools that are imported.
-    fn imported(&mut self, machine: &Machine, now_s: u64) -> Result<Vec<Item>, JobError> {
-        let zpool = machine.program("zpool").ok_or(JobError::Absent)?;
+    fn imported(&mut self, host: &Host, now_s: u64) -> Result<Vec<Item>, JobError> {
+        let zpool = host.program("zpool").ok_or(JobError::Absent)?;
         let is_first = self.listed.is_none();
         let has_pools =
-            !self.listed.get_or_insert_default().is_empty() || pools_of_kernel(machine) > 0;
+            !self.listed.get_or_insert_default().is_empty() || pools_of_kernel(host) > 0;
         // The kernel lists no pools for zfs-fuse or OpenZFS before 0.8, so `zpool` is run once
         // regardless.
         if is_first {
-            self.scrubs = machine.load(KIND).unwrap_or_default();
-            self.suspects = machine.load(SUSPECTS).unwrap_or_default();
-            self.expected = machine.load::<Expected>(EXPECTED).unwrap_or_default().restarted(now_s);
+            self.scrubs = host.load(KIND).unwrap_or_default();
+            self.suspects = host.load(SUSPECTS).unwrap_or_default();
+            self.expected = host.load::<Expected>(EXPECTED).unwrap_or_default().restarted(now_s);
         } else if !has_pools {
             return Err(JobError::Absent);
         }
@@ -107,7 +107,7 @@ impl Zpool {
             true => JobError::Failed(format!("{reason}; run it by hand, and see `journalctl -k`")),
             false => JobError::Absent,
         })?;
-        let errors = self.errors(machine, &pools, now_s);
+        let errors = self.errors(host, &pools, now_s);
         if pools.is_empty() {
             return Ok(Vec::new());
         }
@@ -117,10 +117,10 @@ impl Zpool {
         };
         let scrubs: Scrubs = pools.iter().filter_map(scrub).collect();
         if scrubs != self.scrubs {
-            machine.store(KIND, &scrubs);
+            host.store(KIND, &scrubs);
             self.scrubs = scrubs;
         }
-        let rooms = rooms(machine, &pools).map_err(JobError::Failed)?;
+        let rooms = rooms(host, &pools).map_err(JobError::Failed)?;
         let items = |(pool, errors): (&Pool, Item)| {
             let age_s = self.scrubs.get(&pool.name).map(|at_s| now_s.saturating_sub(*at_s));
             [item(pool, room_of(&pool.name, &rooms), age_s), errors]
@@ -129,31 +129,31 @@ impl Zpool {
     }
 
     /// Builds the item `NAME errors` for each of `pools`.
-    fn errors(&mut self, machine: &Machine, pools: &[Pool], now_s: u64) -> Vec<Item> {
+    fn errors(&mut self, host: &Host, pools: &[Pool], now_s: u64) -> Vec<Item> {
         let names = pools.iter().map(|pool| pool.name.clone()).collect();
         let (present, before) =
             (self.listed.replace(names).unwrap_or_default(), self.suspects.clone());
         let follow = |pool: &Pool| self.suspects.follow(pool, present.contains(&pool.name), now_s);
         let items = pools.iter().map(follow).collect();
         if self.suspects != before {
-            machine.store(SUSPECTS, &self.suspects);
+            host.store(SUSPECTS, &self.suspects);
         }
         items
     }
 }
 
-fn pools_of_kernel(machine: &Machine) -> usize {
+fn pools_of_kernel(host: &Host) -> usize {
     const FOLDER: &str = "/proc/spl/kstat/zfs";
-    let is_pool = |name: &&String| machine.path(&format!("{FOLDER}/{name}/state")).exists();
-    machine.names(FOLDER).iter().filter(is_pool).count()
+    let is_pool = |name: &&String| host.path(&format!("{FOLDER}/{name}/state")).exists();
+    host.names(FOLDER).iter().filter(is_pool).count()
 }
 
 /// Runs `zfs get`, and returns its lines of pool, property and bytes.
-fn rooms(machine: &Machine, pools: &[Pool]) -> Result<String, String> {
+fn rooms(host: &Host, pools: &[Pool]) -> Result<String, String> {
     // A suspended pool would make `zfs` hang.
     let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
     let names: Vec<&str> = working.map(|pool| &*pool.name).collect();
-    let Some(zfs) = machine.program("zfs").filter(|_| !names.is_empty()) else {
+    let Some(zfs) = host.program("zfs").filter(|_| !names.is_empty()) else {
         return Ok(String::new());
     };
     let options = ["get", "-Hp", "-o", "name,property,value", "used,available"];

@@ -9,7 +9,7 @@ use std::time::Duration;
 use rustix::net::sockopt::{self, Timeout};
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 
-use crate::machine::Machine;
+use crate::host::Host;
 
 /// Each engine, and the path of its socket below `/run` or `/run/user/UID`.
 const PLACES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
@@ -87,25 +87,25 @@ pub(super) enum Activation {
 /// Finds this host's engine sockets, root's first. Symbolic links are skipped, as one usually makes
 /// Podman appear as Docker. An engine of root that is named in `in_use` is included for as long as
 /// it is installed, even if it is stopped.
-pub(super) fn find(machine: &Machine, in_use: &[String]) -> Vec<Socket> {
-    let users = machine.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
+pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
+    let users = host.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
     let mut sockets = Vec::new();
     for uid in [None].into_iter().chain(users.map(Some::<u32>)) {
         let folder = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
         for (engine, name) in PLACES {
-            let path = machine.path(&format!("{folder}/{name}"));
+            let path = host.path(&format!("{folder}/{name}"));
             let is_there = path.symlink_metadata().is_ok_and(|file| {
                 file.file_type().is_socket() && uid.is_none_or(|uid| uid == file.uid())
             });
             let is_expected = uid.is_none()
                 && in_use.iter().any(|name| name == engine)
-                && (is_there || is_installed(machine, engine));
+                && (is_there || is_installed(host, engine));
             if !is_there && !is_expected {
                 continue;
             }
-            let user = uid.map(|uid| (uid, user_name(machine, uid)));
-            let invocation = (engine == "Docker" && uid.is_none() && has_socket_unit(machine))
-                .then(|| machine.path("/run/systemd/units/invocation:docker.service"));
+            let user = uid.map(|uid| (uid, user_name(host, uid)));
+            let invocation = (engine == "Docker" && uid.is_none() && has_socket_unit(host))
+                .then(|| host.path("/run/systemd/units/invocation:docker.service"));
             let socket = Socket { engine, path, user, invocation };
             if is_expected || !socket.is_stopped() {
                 sockets.push(socket);
@@ -116,19 +116,19 @@ pub(super) fn find(machine: &Machine, in_use: &[String]) -> Vec<Socket> {
     sockets
 }
 
-pub(super) fn is_installed(machine: &Machine, engine: &str) -> bool {
-    machine.program(if engine == "Docker" { "dockerd" } else { "podman" }).is_some()
+pub(super) fn is_installed(host: &Host, engine: &str) -> bool {
+    host.program(if engine == "Docker" { "dockerd" } else { "podman" }).is_some()
 }
 
 /// Whether systemd may be holding Docker's socket. No file shows whether that unit is active.
-fn has_socket_unit(machine: &Machine) -> bool {
-    let has_unit = |top| machine.path(&format!("{top}/systemd/system/docker.socket")).exists();
-    machine.path("/run/systemd/units").exists()
+fn has_socket_unit(host: &Host) -> bool {
+    let has_unit = |top| host.path(&format!("{top}/systemd/system/docker.socket")).exists();
+    host.path("/run/systemd/units").exists()
         && ["/etc", "/lib", "/usr/lib"].into_iter().any(has_unit)
 }
 
-fn user_name(machine: &Machine, uid: u32) -> String {
-    let (users, uid) = (machine.text("/etc/passwd").unwrap_or_default(), uid.to_string());
+fn user_name(host: &Host, uid: u32) -> String {
+    let (users, uid) = (host.text("/etc/passwd").unwrap_or_default(), uid.to_string());
     let line = users.lines().find(|line| line.split(':').nth(2) == Some(&uid));
     line.and_then(|line| line.split(':').next()).map_or_else(|| uid.clone(), str::to_owned)
 }
@@ -145,16 +145,13 @@ mod tests {
     #[test]
     fn a_rootless_socket_counts_only_for_its_own_user() {
         let uid = rustix::process::geteuid().as_raw();
-        let (_root, machine) =
-            Machine::with_files(&[("/etc/passwd", &format!("ada:x:{uid}:0::/:"))]);
+        let (_root, host) = Host::with_files(&[("/etc/passwd", &format!("ada:x:{uid}:0::/:"))]);
         let _listeners = [uid, uid + 1].map(|uid| {
-            machine.write(&format!("/run/user/{uid}/podman/x"), "");
-            UnixListener::bind(machine.path(&format!("/run/user/{uid}/podman/podman.sock")))
-                .unwrap()
+            host.write(&format!("/run/user/{uid}/podman/x"), "");
+            UnixListener::bind(host.path(&format!("/run/user/{uid}/podman/podman.sock"))).unwrap()
         });
-        symlink(format!("user/{uid}/podman/podman.sock"), machine.path("/run/docker.sock"))
-            .unwrap();
-        let [mut socket] = find(&machine, &[]).try_into().unwrap();
+        symlink(format!("user/{uid}/podman/podman.sock"), host.path("/run/docker.sock")).unwrap();
+        let [mut socket] = find(&host, &[]).try_into().unwrap();
         assert_eq!((socket.engine, &socket.user), ("Podman", &Some((uid, "ada".into()))));
         assert!(socket.connect(LIMIT).is_ok());
         socket.user = Some((uid + 1, "other".into()));
@@ -163,22 +160,22 @@ mod tests {
 
     #[test]
     fn a_stopped_docker_is_not_started_through_its_socket() {
-        let (_root, machine) = Machine::with_files(&[
+        let (_root, host) = Host::with_files(&[
             ("/run/systemd/units/x", ""),
             ("/lib/systemd/system/docker.socket", ""),
         ]);
-        let _listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
-        let invocation = machine.path("/run/systemd/units/invocation:docker.service");
+        let _listener = UnixListener::bind(host.path("/run/docker.sock")).unwrap();
+        let invocation = host.path("/run/systemd/units/invocation:docker.service");
         symlink("1", &invocation).unwrap();
-        let [socket] = find(&machine, &[]).try_into().unwrap();
+        let [socket] = find(&host, &[]).try_into().unwrap();
         std::fs::remove_file(invocation).unwrap();
-        assert!(socket.connect(LIMIT).is_err() && find(&machine, &[]).is_empty());
+        assert!(socket.connect(LIMIT).is_err() && find(&host, &[]).is_empty());
         assert_eq!(
-            find(&machine, &["Docker".into(), "Podman".into()]),
+            find(&host, &["Docker".into(), "Podman".into()]),
             std::slice::from_ref(&socket),
             "it is missed"
         );
-        machine.write("/run/docker.pid", "7");
+        host.write("/run/docker.pid", "7");
         assert!(socket.connect(LIMIT).is_ok(), "it was started by hand");
     }
 }

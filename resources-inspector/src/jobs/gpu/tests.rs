@@ -14,28 +14,28 @@ const STAND_IN: &str =
     "#!/bin/sh\ncd \"${0%/*}/..\"; echo \"${3:-all}\" >> asked; cat \"./${3:-all}\"";
 
 /// A host with these cards in sysfs, whose `nvidia-smi` prints `all`.
-fn machine(cards: &[&str], all: &str) -> (tempfile::TempDir, Machine) {
-    let (root, machine) = Machine::with_files(&[("/bin/nvidia-smi", STAND_IN), ("/all", all)]);
+fn host(cards: &[&str], all: &str) -> (tempfile::TempDir, Host) {
+    let (root, host) = Host::with_files(&[("/bin/nvidia-smi", STAND_IN), ("/all", all)]);
     for card in cards {
-        set(&machine, card, "vendor", "0x10de");
-        set(&machine, card, "class", "0x030000");
+        set(&host, card, "vendor", "0x10de");
+        set(&host, card, "class", "0x030000");
     }
-    (root, machine)
+    (root, host)
 }
 
-fn set(machine: &Machine, card: &str, name: &str, text: &str) {
-    machine.write(&format!("{PCI}/{card}/{name}"), text);
+fn set(host: &Host, card: &str, name: &str, text: &str) {
+    host.write(&format!("{PCI}/{card}/{name}"), text);
 }
 
 /// The cards that were queried since the last call.
-fn asked(machine: &Machine) -> String {
-    let asked = machine.text("/asked").unwrap_or_default();
-    machine.write("/asked", "");
+fn asked(host: &Host) -> String {
+    let asked = host.text("/asked").unwrap_or_default();
+    host.write("/asked", "");
     asked
 }
 
-fn states(gpu: &mut Gpu, machine: &Machine) -> Vec<Option<ItemState>> {
-    gpu.inspect(machine).unwrap().iter().map(|item| item.state).collect()
+fn states(gpu: &mut Gpu, host: &Host) -> Vec<Option<ItemState>> {
+    gpu.inspect(host).unwrap().iter().map(|item| item.state).collect()
 }
 
 const OK: Option<ItemState> = Some(ItemState::Ok);
@@ -74,10 +74,10 @@ fn each_way_to_report_a_broken_card_is_a_failure() {
 
 #[test]
 fn a_card_is_neither_woken_nor_kept_awake_while_it_is_idle() {
-    let (_root, machine) = machine(&[A, B], &format!("{ROW_A}\n{ROW_B}"));
+    let (_root, host) = host(&[A, B], &format!("{ROW_A}\n{ROW_B}"));
     let only_a = format!("--id={A}");
-    machine.write(&only_a, ROW_A);
-    set(&machine, B, "power/control", "auto");
+    host.write(&only_a, ROW_A);
+    set(&host, B, "power/control", "auto");
     let (mut gpu, start) = (Gpu::default(), Instant::now());
     for (seconds, status, expected, state) in [
         (0, "suspended", &*only_a, None),
@@ -86,59 +86,59 @@ fn a_card_is_neither_woken_nor_kept_awake_while_it_is_idle() {
         (70, "active", "all", OK),
         (80, "suspended", &only_a, None),
     ] {
-        set(&machine, B, "power/runtime_status", status);
-        let items = gpu.inspect_at(&machine, start + Duration::from_secs(seconds)).unwrap();
-        assert_eq!((&*asked(&machine), items[1].state), (expected, state), "at {seconds} s");
+        set(&host, B, "power/runtime_status", status);
+        let items = gpu.inspect_at(&host, start + Duration::from_secs(seconds)).unwrap();
+        assert_eq!((&*asked(&host), items[1].state), (expected, state), "at {seconds} s");
         assert_eq!(items[1].values.is_empty(), state.is_none());
     }
-    set(&machine, A, "power/runtime_status", "suspended");
-    assert_eq!(states(&mut gpu, &machine), [None, None]);
-    assert_eq!(asked(&machine), "");
+    set(&host, A, "power/runtime_status", "suspended");
+    assert_eq!(states(&mut gpu, &host), [None, None]);
+    assert_eq!(asked(&host), "");
 }
 
 #[test]
 fn a_lost_card_costs_no_other() {
     let error = "Unable to determine the device handle for GPU0000:01:00.0: Unknown Error";
-    let (_root, machine) = machine(&[A, B], error);
-    machine.write(&format!("--id={B}"), ROW_B);
-    assert_eq!(states(&mut Gpu::default(), &machine), [FAILED, OK]);
-    machine.write("/all", "");
-    std::fs::write(machine.path(&format!("{PCI}/{A}/config")), [0xff; 64]).unwrap();
-    assert_eq!(states(&mut Gpu::default(), &machine), [FAILED, OK]);
+    let (_root, host) = host(&[A, B], error);
+    host.write(&format!("--id={B}"), ROW_B);
+    assert_eq!(states(&mut Gpu::default(), &host), [FAILED, OK]);
+    host.write("/all", "");
+    std::fs::write(host.path(&format!("{PCI}/{A}/config")), [0xff; 64]).unwrap();
+    assert_eq!(states(&mut Gpu::default(), &host), [FAILED, OK]);
 }
 
 #[test]
 fn a_card_that_vanishes_has_failed_unless_it_is_external() {
-    let (_root, machine) = machine(&[A, B], &format!("{ROW_A}\n{ROW_B}"));
-    set(&machine, B, "removable", "removable");
+    let (_root, host) = host(&[A, B], &format!("{ROW_A}\n{ROW_B}"));
+    set(&host, B, "removable", "removable");
     let mut gpu = Gpu::default();
-    assert_eq!(states(&mut gpu, &machine), [OK, OK]);
-    machine.write("/all", ROW_A);
-    assert_eq!(states(&mut gpu, &machine), [OK, Some(ItemState::Unknown)]);
-    machine.write("/all", "No devices were found");
-    std::fs::remove_dir_all(machine.path(PCI)).unwrap();
-    assert_eq!(states(&mut gpu, &machine), [FAILED]);
+    assert_eq!(states(&mut gpu, &host), [OK, OK]);
+    host.write("/all", ROW_A);
+    assert_eq!(states(&mut gpu, &host), [OK, Some(ItemState::Unknown)]);
+    host.write("/all", "No devices were found");
+    std::fs::remove_dir_all(host.path(PCI)).unwrap();
+    assert_eq!(states(&mut gpu, &host), [FAILED]);
 }
 
 #[test]
 fn a_card_of_a_virtual_machine_is_left_alone() {
-    let ((_root, machine), mut gpu) = (machine(&[A], ROW_A), Gpu::default());
-    assert_eq!((states(&mut gpu, &machine), &*asked(&machine)), (vec![OK], "all"));
-    let link = machine.path(&format!("{PCI}/{A}/driver"));
+    let ((_root, host), mut gpu) = (host(&[A], ROW_A), Gpu::default());
+    assert_eq!((states(&mut gpu, &host), &*asked(&host)), (vec![OK], "all"));
+    let link = host.path(&format!("{PCI}/{A}/driver"));
     std::os::unix::fs::symlink("../drivers/vfio-pci", link).unwrap();
-    assert_eq!((gpu.inspect(&machine), &*asked(&machine)), (Err(JobError::Absent), ""));
+    assert_eq!((gpu.inspect(&host), &*asked(&host)), (Err(JobError::Absent), ""));
 }
 
 #[test]
 fn a_failing_program_is_an_error_only_on_a_machine_with_a_card() {
     let mismatch = "Failed to initialize NVML: Driver/library version mismatch";
-    let (_root, with_card) = machine(&[A], mismatch);
+    let (_root, with_card) = host(&[A], mismatch);
     let Err(JobError::Failed(error)) = Gpu::default().inspect(&with_card) else {
         panic!("no error")
     };
     assert!(error.contains(mismatch) && error.ends_with("needs a reboot"), "{error}");
 
-    let ((_root, without), mut gpu) = (machine(&[], mismatch), Gpu::default());
+    let ((_root, without), mut gpu) = (host(&[], mismatch), Gpu::default());
     for expected in ["all", ""] {
         assert_eq!((gpu.inspect(&without), &*asked(&without)), (Err(JobError::Absent), expected));
     }
@@ -146,10 +146,10 @@ fn a_failing_program_is_an_error_only_on_a_machine_with_a_card() {
 
 #[test]
 fn a_card_that_sysfs_does_not_show_is_found_by_the_program() {
-    let ((_root, machine), mut gpu) = (machine(&[], ROW_A), Gpu::default());
-    assert_eq!(states(&mut gpu, &machine), [OK]);
-    machine.write("/all", "");
-    assert!(matches!(gpu.inspect(&machine), Err(JobError::Failed(_))));
+    let ((_root, host), mut gpu) = (host(&[], ROW_A), Gpu::default());
+    assert_eq!(states(&mut gpu, &host), [OK]);
+    host.write("/all", "");
+    assert!(matches!(gpu.inspect(&host), Err(JobError::Failed(_))));
 }
 
 proptest! {

@@ -6,7 +6,7 @@
 
 use std::str::FromStr;
 
-use crate::machine::Machine;
+use crate::host::Host;
 
 /// Substrings of the vendor or model that identify the disks of a hypervisor or a storage server.
 const VIRTUAL: &[&str] = &[
@@ -104,7 +104,7 @@ impl Device {
         Self { place: device.label(), ..device }
     }
 
-    fn new(machine: &Machine, path: &str, kind: Option<&str>) -> Self {
+    fn new(host: &Host, path: &str, kind: Option<&str>) -> Self {
         let mut device = Self::at(path, kind);
         let name = path.trim_start_matches("/dev/");
         if device.is_behind_controller() {
@@ -116,11 +116,11 @@ impl Device {
             device.block = Some(format!("/sys/block/{name}"));
             (format!("/sys/block/{name}/device"), "wwid")
         };
-        let text = |file: &str| machine.text(&format!("{folder}/{file}")).unwrap_or_default();
+        let text = |file: &str| host.text(&format!("{folder}/{file}")).unwrap_or_default();
         let model = format!("{} {}", text("vendor"), text("model")).to_lowercase();
         device.is_optional = VIRTUAL.iter().any(|part| model.contains(part))
-            || device.text(machine, "removable").as_deref() == Some("1");
-        device.is_removable |= device.is_optional || is_external(machine, &folder);
+            || device.text(host, "removable").as_deref() == Some("1");
+        device.is_removable |= device.is_optional || is_external(host, &folder);
         let identifier = text(identifier);
         if !identifier.is_empty() {
             device.place = identifier;
@@ -152,27 +152,27 @@ impl Device {
 
     /// Whether the kernel has suspended the device. Opening it would wake it, regardless of
     /// `smartctl -n`.
-    pub(super) fn is_suspended(&self, machine: &Machine) -> bool {
-        self.text(machine, "device/power/runtime_status").as_deref() == Some("suspended")
+    pub(super) fn is_suspended(&self, host: &Host) -> bool {
+        self.text(host, "device/power/runtime_status").as_deref() == Some("suspended")
     }
 
     /// For a hard disk, a string that changes whenever it is read or written.
-    pub(super) fn activity(&self, machine: &Machine) -> Option<String> {
-        self.text(machine, "queue/rotational").filter(|turns| turns == "1")?;
-        let counters = self.text(machine, "stat")?;
+    pub(super) fn activity(&self, host: &Host) -> Option<String> {
+        self.text(host, "queue/rotational").filter(|turns| turns == "1")?;
+        let counters = self.text(host, "stat")?;
         let mut counters = counters.split_whitespace();
         // Use the sector counts, because some kernels count a `smartctl` command as a request.
         Some(format!("{} {}", counters.nth(2)?, counters.nth(3)?))
     }
 
-    fn text(&self, machine: &Machine, file: &str) -> Option<String> {
-        machine.text(&format!("{}/{file}", self.block.as_ref()?))
+    fn text(&self, host: &Host, file: &str) -> Option<String> {
+        host.text(&format!("{}/{file}", self.block.as_ref()?))
     }
 }
 
 /// Whether the device with the sysfs directory `dir` is attached by USB or Thunderbolt.
-fn is_external(machine: &Machine, folder: &str) -> bool {
-    let path = machine.path(folder).canonicalize().unwrap_or_default();
+fn is_external(host: &Host, folder: &str) -> bool {
+    let path = host.path(folder).canonicalize().unwrap_or_default();
     path.ancestors().take_while(|it| !it.ends_with("sys")).any(|bus| {
         bus.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"usb"))
             || std::fs::read(bus.join("removable")).is_ok_and(|it| it.starts_with(b"removable"))
@@ -180,17 +180,13 @@ fn is_external(machine: &Machine, folder: &str) -> bool {
 }
 
 /// Lists each device once. The operator's `named` devices take precedence.
-pub(super) fn all(
-    machine: &Machine,
-    scanned: &[SmartDevice],
-    named: &[SmartDevice],
-) -> Vec<Device> {
-    let named: Vec<SmartDevice> = named.iter().map(|it| without_link(machine, it)).collect();
+pub(super) fn all(host: &Host, scanned: &[SmartDevice], named: &[SmartDevice]) -> Vec<Device> {
+    let named: Vec<SmartDevice> = named.iter().map(|it| without_link(host, it)).collect();
     let is_ignored = |path: &str| named.iter().any(|it| it.is_ignored() && it.path == path);
-    let device = |it: &SmartDevice| Device::new(machine, &it.path, it.kind.as_deref());
+    let device = |it: &SmartDevice| Device::new(host, &it.path, it.kind.as_deref());
     let own = named.iter().map(|it| Device { is_optional: false, ..device(it) });
     let mut devices: Vec<Device> = Vec::new();
-    for found in own.chain(scanned.iter().map(device)).chain(of_kernel(machine)) {
+    for found in own.chain(scanned.iter().map(device)).chain(of_kernel(host)) {
         let is_same = |other: &Device| other.label() == found.label();
         if !is_ignored(&found.path) && !devices.iter().any(is_same) {
             devices.push(found);
@@ -208,17 +204,17 @@ pub(super) fn all(
 }
 
 /// Resolves the path of `device` if it is a symbolic link, as in `/dev/disk/by-id`.
-pub(super) fn without_link(machine: &Machine, device: &SmartDevice) -> SmartDevice {
-    let target = machine.path(&device.path).read_link().ok();
+pub(super) fn without_link(host: &Host, device: &SmartDevice) -> SmartDevice {
+    let target = host.path(&device.path).read_link().ok();
     let path = target.and_then(|it| Some(format!("/dev/{}", it.file_name()?.to_str()?)));
     SmartDevice { path: path.unwrap_or_else(|| device.path.clone()), kind: device.kind.clone() }
 }
 
 /// The physical disks that the kernel lists.
-fn of_kernel(machine: &Machine) -> impl Iterator<Item = Device> {
-    let scsi = machine.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
-    let paths = scsi.chain(machine.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
+fn of_kernel(host: &Host) -> impl Iterator<Item = Device> {
+    let scsi = host.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
+    let paths = scsi.chain(host.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
     // A container sees the outer host's disks in `/sys`, but not in `/dev`.
-    let paths = paths.filter(|path| machine.path(path).exists());
-    paths.map(|path| Device::new(machine, &path, None)).filter(|device| !device.is_optional)
+    let paths = paths.filter(|path| host.path(path).exists());
+    paths.map(|path| Device::new(host, &path, None)).filter(|device| !device.is_optional)
 }

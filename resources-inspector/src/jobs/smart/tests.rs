@@ -18,15 +18,15 @@ printf %s "$line"; exit 216
 /// A host with a fake `smartctl`, and the job.
 struct Rig {
     _root: tempfile::TempDir,
-    machine: Machine,
+    host: Host,
     job: Smart,
     now_ms: u64,
 }
 
 impl Rig {
     fn new(scanned: &[(&str, &str)]) -> Self {
-        let (_root, machine) = Machine::with_files(&[("/bin/smartctl", SMARTCTL)]);
-        let rig = Self { _root, machine, job: Smart::new(&[]), now_ms: 1000 * HOUR_MS };
+        let (_root, host) = Host::with_files(&[("/bin/smartctl", SMARTCTL)]);
+        let rig = Self { _root, host, job: Smart::new(&[]), now_ms: 1000 * HOUR_MS };
         rig.scan(scanned);
         rig
     }
@@ -37,23 +37,23 @@ impl Rig {
 
     fn scan(&self, devices: &[(&str, &str)]) {
         let devices = devices.iter().map(|(name, kind)| json!({"name": name, "type": kind}));
-        self.machine.write("/scan", &json!({"devices": devices.collect::<Value>()}).to_string());
+        self.host.write("/scan", &json!({"devices": devices.collect::<Value>()}).to_string());
     }
 
     fn answer(&self, arguments: &str, answer: &Value) {
-        self.machine.write(&format!("/answers/{arguments}"), &answer.to_string());
+        self.host.write(&format!("/answers/{arguments}"), &answer.to_string());
     }
 
     fn sysfs(&self, disk: &str, files: &[(&str, &str)]) {
-        self.machine.write(&format!("/dev/{disk}"), "");
+        self.host.write(&format!("/dev/{disk}"), "");
         for (file, text) in files {
-            self.machine.write(&format!("/sys/block/{disk}/{file}"), text);
+            self.host.write(&format!("/sys/block/{disk}/{file}"), text);
         }
     }
 
     fn items(&mut self) -> Vec<Item> {
-        self.machine.write("/calls", "");
-        match self.job.inspect_at(&self.machine, self.now_ms) {
+        self.host.write("/calls", "");
+        match self.job.inspect_at(&self.host, self.now_ms) {
             Err(JobError::Absent) => Vec::new(),
             items => items.unwrap(),
         }
@@ -78,7 +78,7 @@ impl Rig {
 
     /// The calls of the last inspection, without the scan.
     fn calls(&self) -> Vec<String> {
-        let calls = self.machine.text("/calls").unwrap();
+        let calls = self.host.text("/calls").unwrap();
         assert!(calls.starts_with("--json=c --scan") && !calls.contains("--scan-open"));
         let arguments = |line: &str| line.strip_prefix("--json=c -a -n standby ").unwrap().into();
         calls.lines().skip(1).map(arguments).collect()
@@ -336,10 +336,10 @@ fn a_disk_that_disappears_is_missing_for_a_week_unless_it_was_replaced() {
     assert!(rig.items().is_empty());
     rig.scan(&[("/dev/sda", "scsi")]);
     assert_eq!(&*rig.item(&standby()).name, "/dev/sda");
-    assert!(rig.machine.text("/smart.json").unwrap().contains("Acme"));
+    assert!(rig.host.text("/smart.json").unwrap().contains("Acme"));
     rig.now_ms += 31 * 24 * HOUR_MS;
     rig.items();
-    assert!(!rig.machine.text("/smart.json").unwrap().contains("Acme"));
+    assert!(!rig.host.text("/smart.json").unwrap().contains("Acme"));
 }
 
 #[test]
@@ -377,7 +377,7 @@ fn a_bridge_that_the_scan_misses_is_tried_with_sat_once() {
 fn the_operator_adds_and_ignores_devices() {
     let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
     rig.sysfs("sdb", &[("device/model", "Enclosure")]);
-    std::os::unix::fs::symlink("../sdb", rig.machine.path("/dev/usb-0:0")).unwrap();
+    std::os::unix::fs::symlink("../sdb", rig.host.path("/dev/usb-0:0")).unwrap();
     let named = ["/dev/sg0:cciss,1  /dev/sda:sat,12 ", "/dev/usb-0:0:ignore"];
     rig.job = Smart::new(&named.map(|text| text.parse().unwrap()));
     rig.items();
@@ -396,28 +396,28 @@ fn virtual_disks_and_memory_cards_without_smart_are_left_out() {
     rig.answer("/dev/sda", &json!({"scsi_model_name": "QEMU HARDDISK"}));
     rig.answer("/dev/sdb", &message("Smartctl open device: /dev/sdb failed: No medium found"));
     assert!(rig.items().is_empty());
-    assert_eq!(rig.job.detect(&rig.machine), None);
+    assert_eq!(rig.job.detect(&rig.host), None);
 }
 
 #[test]
 fn real_disks_are_unknown_without_a_usable_smartctl() {
     let mut rig = Rig::new(&[]);
     rig.sysfs("sda", &[("device/model", "Acme HD4")]);
-    rig.machine.write("/sys/block/sdb/device/model", "Only the host of this container has it");
-    assert_eq!(rig.job.detect(&rig.machine).unwrap(), "1 disk");
+    rig.host.write("/sys/block/sdb/device/model", "Only the host of this container has it");
+    assert_eq!(rig.job.detect(&rig.host).unwrap(), "1 disk");
     let old = json!("=======> UNRECOGNIZED OPTION: json=c");
     rig.expect(&old, Unknown, "smartctl prints no JSON; install version 7 or newer");
-    std::fs::remove_file(rig.machine.path("/bin/smartctl")).unwrap();
+    std::fs::remove_file(rig.host.path("/bin/smartctl")).unwrap();
     rig.expect(&old, Unknown, NO_PROGRAM);
-    assert_eq!(rig.job.detect(&rig.machine).unwrap(), "1 disk (once smartmontools is installed)");
+    assert_eq!(rig.job.detect(&rig.host).unwrap(), "1 disk (once smartmontools is installed)");
 }
 
 #[test]
 fn unplugged_usb_disks_and_ignored_disks_are_not_missing() {
     let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
-    rig.machine.write("/sys/devices/usb2/2-1/model", "Enclosure");
-    rig.machine.write("/sys/block/sda/removable", "0");
-    let link = rig.machine.path("/sys/block/sda/device");
+    rig.host.write("/sys/devices/usb2/2-1/model", "Enclosure");
+    rig.host.write("/sys/block/sda/removable", "0");
+    let link = rig.host.path("/sys/block/sda/device");
     std::os::unix::fs::symlink("../../devices/usb2/2-1", link).unwrap();
     rig.answer("/dev/sda", &ata("A", 0, 0));
     rig.answer("/dev/sdb", &ata("B", 0, 0));

@@ -53,10 +53,10 @@ fn printing(text: &str) -> String {
 fn errors_that_a_reboot_resets_are_a_warning_until_the_next_scrub() {
     let damaged =
         HEALTHY.replace("sda              ONLINE       0", "sda              ONLINE       7");
-    let (_root, machine) = Machine::with_files(&[(STATE, "ONLINE")]);
+    let (_root, host) = Host::with_files(&[(STATE, "ONLINE")]);
     let state_of = |job: &mut Zpool, status: &str| {
-        machine.write("/bin/zpool", &printing(status));
-        job.inspect_at(&machine, SCRUBBED_S + 60).unwrap()[1].state.unwrap()
+        host.write("/bin/zpool", &printing(status));
+        job.inspect_at(&host, SCRUBBED_S + 60).unwrap()[1].state.unwrap()
     };
     let job = &mut Zpool::default();
     assert_eq!(state_of(job, &damaged), ItemState::Failed);
@@ -70,35 +70,35 @@ fn errors_that_a_reboot_resets_are_a_warning_until_the_next_scrub() {
 
 #[test]
 fn a_pool_is_missed_after_a_reboot_and_not_after_an_export() {
-    let (_root, machine) = Machine::with_files(&[]);
+    let (_root, host) = Host::with_files(&[]);
     let read = |job: &mut Zpool, status: &str, now_s| {
-        machine.write("/bin/zpool", &printing(status));
-        let pool = job.inspect_at(&machine, now_s).ok()?.remove(0);
+        host.write("/bin/zpool", &printing(status));
+        let pool = job.inspect_at(&host, now_s).ok()?.remove(0);
         Some((pool.state?, pool.missing))
     };
     assert_eq!(read(&mut Zpool::default(), HEALTHY, 0), Some((ItemState::Ok, false)));
     let job = &mut Zpool::default();
     assert_eq!(read(job, "", 100), Some((ItemState::Unknown, false)));
     assert_eq!(read(job, "", 400), Some((ItemState::Failed, true)));
-    machine.write(STATE, "ONLINE");
+    host.write(STATE, "ONLINE");
     assert_eq!(read(job, HEALTHY, 500), Some((ItemState::Ok, false)));
     assert_eq!([read(job, "", 600), read(&mut Zpool::default(), "", 700)], [None; 2]);
 }
 
 #[test]
 fn a_pool_full_of_zvols_shows_that_and_keeps_its_last_scrub_during_a_resilver() {
-    let (_root, machine) = Machine::with_files(&[
+    let (_root, host) = Host::with_files(&[
         (STATE, "ONLINE"),
         ("/bin/zpool", &printing(HEALTHY)),
         ("/bin/zfs", &printing("tank\tused\t950\ntank\tavailable\t50\n")),
     ]);
-    assert_eq!(Zpool::default().detect(&machine).unwrap(), "1 ZFS pool");
-    let read = || Zpool::default().inspect_at(&machine, SCRUBBED_S + 7300).unwrap().remove(0);
+    assert_eq!(Zpool::default().detect(&host).unwrap(), "1 ZFS pool");
+    let read = || Zpool::default().inspect_at(&host, SCRUBBED_S + 7300).unwrap().remove(0);
     let item = read();
     assert_eq!((&*item.name, item.state), ("tank", Some(ItemState::Ok)));
     assert_eq!(item.values[..6], [95.0, 1000.0, 50.0, 0.0, 0.0, 7200.0].map(Some));
 
-    machine.write("/bin/zpool", &printing(RESILVERING));
+    host.write("/bin/zpool", &printing(RESILVERING));
     let item = read();
     assert_eq!(item.values[5..], [Some(7200.0), Some(12.21)]);
     let text = "DEGRADED, /dev/sdb1 is UNAVAIL, resilver at 12.21 %; see `zpool status`";
@@ -151,23 +151,23 @@ fn errors_are_an_item_of_their_own_and_hide_no_degraded_pool() {
 #[test]
 fn zfs_is_not_asked_about_a_suspended_pool() {
     let suspended = HEALTHY.replace("tank", "usb").replace("state: ONLINE", "state: SUSPENDED");
-    let (_root, machine) = Machine::with_files(&[
+    let (_root, host) = Host::with_files(&[
         ("/bin/zpool", &printing(&format!("{HEALTHY}\n{suspended}"))),
         ("/bin/zfs", "#!/bin/sh\nshift 5; echo \"$*\" > \"$0.asked\""),
     ]);
-    assert_eq!(Zpool::default().inspect(&machine).unwrap().len(), 4);
-    assert_eq!(machine.text("/bin/zfs.asked").unwrap(), "tank");
+    assert_eq!(Zpool::default().inspect(&host).unwrap().len(), 4);
+    assert_eq!(host.text("/bin/zfs.asked").unwrap(), "tank");
 }
 
 #[test]
 fn zpool_is_run_only_once_and_may_fail_until_the_kernel_has_a_pool() {
     let failing = "#!/bin/sh\necho run >> \"$0.runs\"; echo /dev/zfs is required >&2; exit 1";
-    let (_root, machine) = Machine::with_files(&[("/bin/zpool", failing)]);
+    let (_root, host) = Host::with_files(&[("/bin/zpool", failing)]);
     let mut job = Zpool::default();
-    assert_eq!([(); 2].map(|()| job.inspect(&machine)), [(); 2].map(|()| Err(JobError::Absent)));
-    assert_eq!(machine.text("/bin/zpool.runs").unwrap(), "run");
-    machine.write(STATE, "ONLINE");
-    let Err(JobError::Failed(reason)) = job.inspect(&machine) else { panic!("it did not fail") };
+    assert_eq!([(); 2].map(|()| job.inspect(&host)), [(); 2].map(|()| Err(JobError::Absent)));
+    assert_eq!(host.text("/bin/zpool.runs").unwrap(), "run");
+    host.write(STATE, "ONLINE");
+    let Err(JobError::Failed(reason)) = job.inspect(&host) else { panic!("it did not fail") };
     assert!(reason.starts_with("`zpool status` failed: /dev/zfs is required; "), "{reason}");
 }
 

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::super::socket;
 use super::*;
-use crate::machine::Machine;
+use crate::host::Host;
 
 const HEAD: &str = "HTTP/1.0 200 OK\r\nServer: test\r\n\r\n";
 
@@ -38,10 +38,10 @@ struct Stage {
 impl Stage {
     /// Starts with one healthy container. Also returns the event stream.
     fn start() -> (Self, UnixStream) {
-        let (_root, machine) = Machine::with_files(&[("/run/x", "")]);
-        let listener = UnixListener::bind(machine.path("/run/docker.sock")).unwrap();
+        let (_root, host) = Host::with_files(&[("/run/x", "")]);
+        let listener = UnixListener::bind(host.path("/run/docker.sock")).unwrap();
         let (sender, changed) = mpsc::sync_channel(1);
-        let engine = Engine::follow(socket::find(&machine, &[]).remove(0), false, sender).unwrap();
+        let engine = Engine::follow(socket::find(&host, &[]).remove(0), false, sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
         let events = stage.answer("/events?", HEAD);
         stage.answer(

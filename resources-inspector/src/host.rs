@@ -12,7 +12,7 @@ use crate::program::Program;
 
 /// A job's view of the host. Jobs use the host's own paths, even with `--host-root`.
 #[derive(Debug, Clone)]
-pub(crate) struct Machine {
+pub(crate) struct Host {
     root: PathBuf,
     /// The directories in `PATH`. With `--host-root` they are the container's, where the libraries
     /// are too.
@@ -20,7 +20,7 @@ pub(crate) struct Machine {
     state: Option<PathBuf>,
 }
 
-impl Machine {
+impl Host {
     pub(crate) fn new(root: Option<&Path>, state: Option<&Path>) -> Self {
         let path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/sbin:/usr/bin".into());
         Self {
@@ -94,9 +94,9 @@ impl Machine {
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
         let folder = tempfile::tempdir().unwrap();
         let root = folder.path().to_owned();
-        let machine = Self { programs: vec![root.join("bin")], state: Some(root.clone()), root };
-        files.iter().for_each(|(path, text)| machine.write(path, text));
-        (folder, machine)
+        let host = Self { programs: vec![root.join("bin")], state: Some(root.clone()), root };
+        files.iter().for_each(|(path, text)| host.write(path, text));
+        (folder, host)
     }
 
     /// Writes a file on a fake host from [`with_files`](Self::with_files).
