@@ -41,8 +41,8 @@ impl Host {
     }
 
     /// The sorted names in a directory; empty if it cannot be read.
-    pub(crate) fn names(&self, folder: &str) -> Vec<String> {
-        let entries = fs::read_dir(self.path(folder)).into_iter().flatten().flatten();
+    pub(crate) fn names(&self, dir: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.path(dir)).into_iter().flatten().flatten();
         let mut names: Vec<_> =
             entries.filter_map(|it| it.file_name().into_string().ok()).collect();
         names.sort();
@@ -60,7 +60,7 @@ impl Host {
 
     /// The program `name`, if it is installed.
     pub(crate) fn program(&self, name: &str) -> Option<Program> {
-        let mut paths = self.programs.iter().map(|folder| folder.join(name));
+        let mut paths = self.programs.iter().map(|dir| dir.join(name));
         paths.find(|path| path.is_file()).map(Program::new)
     }
 
@@ -79,8 +79,8 @@ impl Host {
 
     /// Stores `state` for the next start of the job `kind`. A failure is logged.
     pub(crate) fn store(&self, kind: &str, state: &impl Serialize) {
-        let Some(folder) = &self.state else { return };
-        let path = folder.join(format!("{kind}.json"));
+        let Some(dir) = &self.state else { return };
+        let path = dir.join(format!("{kind}.json"));
         let json = serde_json::to_vec(state).map_err(Into::into);
         let stored = json.and_then(|json| atomic_file::write(&path, &json, None));
         if let Err(error) = stored {
@@ -92,11 +92,11 @@ impl Host {
     /// its programs.
     #[cfg(test)]
     pub(crate) fn with_files(files: &[(&str, &str)]) -> (tempfile::TempDir, Self) {
-        let folder = tempfile::tempdir().unwrap();
-        let root = folder.path().to_owned();
+        let dir = tempfile::tempdir().unwrap();
+        let root = dir.path().to_owned();
         let host = Self { programs: vec![root.join("bin")], state: Some(root.clone()), root };
         files.iter().for_each(|(path, text)| host.write(path, text));
-        (folder, host)
+        (dir, host)
     }
 
     /// Writes a file on a fake host from [`with_files`](Self::with_files).

@@ -6,11 +6,11 @@
 //! thread, and `supervisor` writes their results.
 
 mod command_line;
-mod folder;
 mod host;
 mod job;
 mod jobs;
 mod log_text;
+mod output_dir;
 mod program;
 mod supervisor;
 
@@ -19,9 +19,9 @@ use std::io::Write as _;
 use resources_model::text::escape_direction_marks;
 use resources_service::Failure;
 
-use self::folder::Folder;
 use self::host::Host;
 use self::job::Job;
+use self::output_dir::OutputDir;
 
 pub use self::command_line::CommandLine;
 
@@ -67,21 +67,21 @@ pub fn start(args: &CommandLine) -> Result<(), Failure> {
     if args.once {
         return print_once(jobs, &Host::new(args.host_root.as_deref(), None));
     }
-    let mut folder = Folder::open(&args.textfile_dir)?;
+    let mut dir = OutputDir::open(&args.textfile_dir)?;
     for kind in &args.exclude {
-        folder.remove(kind).map_err(Failure::failed)?;
+        dir.remove(kind).map_err(Failure::failed)?;
     }
     let host = Host::new(args.host_root.as_deref(), args.state_dir.as_deref());
     let group = &args.failure_logs_group;
     if args.failure_logs
-        && let Err(error) = folder.share_logs_with(host.group(group))
+        && let Err(error) = dir.share_logs_with(host.group(group))
     {
         tracing::warn!(
             "the group {group} cannot be given access to log lines: {error}; name the tracker's group \
          with --failure-logs-group, and allow the inspector CAP_CHOWN"
         );
     }
-    supervisor::run(jobs, &host, &folder)
+    supervisor::run(jobs, &host, &dir)
 }
 
 fn detect(jobs: &[Box<dyn Job>], host: &Host) -> Result<(), Failure> {

@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 use resources_model::contract::List;
 use resources_service::Failure;
 
-use crate::folder::Folder;
 use crate::host::Host;
 use crate::job::{self, HEARTBEAT, Job};
+use crate::output_dir::OutputDir;
 
 /// The timeout for one inspection. `smartctl` may run into its own timeout on several disks.
 const LONGEST: Duration = Duration::from_secs(5 * 60);
@@ -36,8 +36,8 @@ struct Output {
 }
 
 /// Runs the jobs. Returns only with an error.
-pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, folder: &Folder) -> Result<(), Failure> {
-    tracing::info!("writing lists into {}", folder.path().display());
+pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Result<(), Failure> {
+    tracing::info!("writing lists into {}", dir.path().display());
     // A job blocks while the queue is full.
     let (sender, findings) = mpsc::sync_channel(jobs.len());
     let (mut outputs, mut threads) = (Vec::new(), Vec::new());
@@ -52,14 +52,14 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, folder: &Folder) -> Resu
     // stale until the job's first inspection ends.
     let own = List::new("service", HEARTBEAT.as_millis() as u64);
     let mut life = Output::new(own.clone(), Duration::MAX);
-    life.take(Some(own), folder);
+    life.take(Some(own), dir);
     outputs.push(life);
     let mut beat = Instant::now() + HEARTBEAT;
     loop {
         if let Ok((index, list)) =
             findings.recv_timeout(beat.saturating_duration_since(Instant::now()))
         {
-            outputs[index].take(list, folder);
+            outputs[index].take(list, dir);
         }
         let now = Instant::now();
         if now < beat {
@@ -69,10 +69,10 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, folder: &Folder) -> Resu
         if threads.iter().any(|thread| thread.is_finished()) {
             return Err(Failure::failed("a job has crashed; see the lines above"));
         }
-        if folder.is_gone() {
-            return Err(Failure::failed(format!("{} was removed", folder.path().display())));
+        if dir.is_gone() {
+            return Err(Failure::failed(format!("{} was removed", dir.path().display())));
         }
-        outputs.iter_mut().for_each(|output| output.confirm(now, folder));
+        outputs.iter_mut().for_each(|output| output.confirm(now, dir));
     }
 }
 
@@ -88,12 +88,12 @@ impl Output {
         Self { outline, patience, found, list: None, is_written: false, problem: None }
     }
 
-    fn take(&mut self, list: Option<List>, folder: &Folder) {
+    fn take(&mut self, list: Option<List>, dir: &OutputDir) {
         self.found = Instant::now();
-        self.show(list, folder);
+        self.show(list, dir);
     }
 
-    fn show(&mut self, list: Option<List>, folder: &Folder) {
+    fn show(&mut self, list: Option<List>, dir: &OutputDir) {
         if self.is_written && self.list == list {
             return;
         }
@@ -101,8 +101,8 @@ impl Output {
             tracing::info!("inspecting {}", self.outline.kind);
         }
         let written = match &list {
-            Some(list) => folder.write(list),
-            None => folder.remove(&self.outline.kind),
+            Some(list) => dir.write(list),
+            None => dir.remove(&self.outline.kind),
         };
         self.is_written = written.is_ok();
         let unwritten = written.err().map(|error| format!("its file cannot be written: {error}"));
@@ -111,14 +111,14 @@ impl Output {
     }
 
     /// Keeps the file fresh, and writes an error to it if the job hangs.
-    fn confirm(&mut self, now: Instant, folder: &Folder) {
+    fn confirm(&mut self, now: Instant, dir: &OutputDir) {
         if now.saturating_duration_since(self.found) > self.patience {
             let reason = "an inspection has not ended for 5 minutes; check the devices behind it";
-            self.show(Some(self.outline.clone().with_error(reason)), folder);
+            self.show(Some(self.outline.clone().with_error(reason)), dir);
         }
-        if self.list.is_some() && (!self.is_written || folder.touch(&self.outline.kind).is_err()) {
+        if self.list.is_some() && (!self.is_written || dir.touch(&self.outline.kind).is_err()) {
             self.is_written = false;
-            self.show(self.list.clone(), folder);
+            self.show(self.list.clone(), dir);
         }
     }
 
@@ -143,33 +143,33 @@ mod tests {
     #[test]
     fn a_file_follows_its_job_and_gets_an_error_when_the_job_hangs() {
         let root = tempfile::tempdir().unwrap();
-        let folder = Folder::open(root.path()).unwrap();
-        let path = folder.path().join("smart.json");
+        let dir = OutputDir::open(root.path()).unwrap();
+        let path = dir.path().join("smart.json");
         let read = || serde_json::from_slice::<List>(&std::fs::read(&path).ok()?).ok();
         let mut list = List::new("smart", 1000);
         let mut output = Output::new(list.clone(), LONGEST);
         list.items.push(Item::new("disk"));
 
-        output.take(Some(list.clone()), &folder);
+        output.take(Some(list.clone()), &dir);
         assert_eq!(read().as_ref(), Some(&list));
         std::fs::remove_file(&path).unwrap();
-        output.confirm(Instant::now(), &folder);
+        output.confirm(Instant::now(), &dir);
         assert_eq!(read().as_ref(), Some(&list), "a removed file is written again");
 
-        output.confirm(Instant::now() + 2 * LONGEST, &folder);
+        output.confirm(Instant::now() + 2 * LONGEST, &dir);
         assert!(read().is_some_and(|list| list.error.is_some() && list.items.is_empty()));
-        output.take(None, &folder);
+        output.take(None, &dir);
         assert!(!path.exists());
     }
 
     #[test]
     fn the_file_of_an_earlier_run_is_not_kept_fresh() {
         let root = tempfile::tempdir().unwrap();
-        let folder = Folder::open(root.path()).unwrap();
-        let (list, path) = (List::new("smart", 1000), folder.path().join("smart.json"));
-        folder.write(&list).unwrap();
+        let dir = OutputDir::open(root.path()).unwrap();
+        let (list, path) = (List::new("smart", 1000), dir.path().join("smart.json"));
+        dir.write(&list).unwrap();
         std::fs::File::open(&path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
-        Output::new(list, LONGEST).confirm(Instant::now(), &folder);
+        Output::new(list, LONGEST).confirm(Instant::now(), &dir);
         assert_eq!(path.metadata().unwrap().modified().unwrap(), std::time::UNIX_EPOCH);
     }
 }

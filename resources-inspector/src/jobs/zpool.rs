@@ -143,9 +143,9 @@ impl Zpool {
 }
 
 fn pools_of_kernel(host: &Host) -> usize {
-    const FOLDER: &str = "/proc/spl/kstat/zfs";
-    let is_pool = |name: &&String| host.path(&format!("{FOLDER}/{name}/state")).exists();
-    host.names(FOLDER).iter().filter(is_pool).count()
+    const KSTAT_DIR: &str = "/proc/spl/kstat/zfs";
+    let is_pool = |name: &&String| host.path(&format!("{KSTAT_DIR}/{name}/state")).exists();
+    host.names(KSTAT_DIR).iter().filter(is_pool).count()
 }
 
 /// Runs `zfs get`, and returns its lines of pool, property and bytes.

@@ -91,9 +91,9 @@ pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
     let users = host.names("/run/user").into_iter().filter_map(|name| name.parse().ok());
     let mut sockets = Vec::new();
     for uid in [None].into_iter().chain(users.map(Some::<u32>)) {
-        let folder = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
+        let dir = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
         for (engine, name) in PLACES {
-            let path = host.path(&format!("{folder}/{name}"));
+            let path = host.path(&format!("{dir}/{name}"));
             let is_there = path.symlink_metadata().is_ok_and(|file| {
                 file.file_type().is_socket() && uid.is_none_or(|uid| uid == file.uid())
             });

@@ -110,17 +110,17 @@ impl Device {
         if device.is_behind_controller() {
             return device;
         }
-        let (folder, identifier) = if name.starts_with("nvme") {
+        let (dir, identifier) = if name.starts_with("nvme") {
             (format!("/sys/class/nvme/{name}"), "serial")
         } else {
             device.block = Some(format!("/sys/block/{name}"));
             (format!("/sys/block/{name}/device"), "wwid")
         };
-        let text = |file: &str| host.text(&format!("{folder}/{file}")).unwrap_or_default();
+        let text = |file: &str| host.text(&format!("{dir}/{file}")).unwrap_or_default();
         let model = format!("{} {}", text("vendor"), text("model")).to_lowercase();
         device.is_optional = VIRTUAL.iter().any(|part| model.contains(part))
             || device.text(host, "removable").as_deref() == Some("1");
-        device.is_removable |= device.is_optional || is_external(host, &folder);
+        device.is_removable |= device.is_optional || is_external(host, &dir);
         let identifier = text(identifier);
         if !identifier.is_empty() {
             device.place = identifier;
@@ -171,8 +171,8 @@ impl Device {
 }
 
 /// Whether the device with the sysfs directory `dir` is attached by USB or Thunderbolt.
-fn is_external(host: &Host, folder: &str) -> bool {
-    let path = host.path(folder).canonicalize().unwrap_or_default();
+fn is_external(host: &Host, dir: &str) -> bool {
+    let path = host.path(dir).canonicalize().unwrap_or_default();
     path.ancestors().take_while(|it| !it.ends_with("sys")).any(|bus| {
         bus.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"usb"))
             || std::fs::read(bus.join("removable")).is_ok_and(|it| it.starts_with(b"removable"))

@@ -22,23 +22,23 @@ use rustix::io::Errno;
 const NAME: &str = "inspector";
 
 #[derive(Debug)]
-pub(crate) struct Folder {
+pub(crate) struct OutputDir {
     handle: OwnedFd,
     path: PathBuf,
     log_group: Option<u32>,
 }
 
-impl Folder {
+impl OutputDir {
     /// Opens the output directory within the tracker's directory `parent`, and creates both if
     /// necessary.
-    pub(crate) fn open(above: &Path) -> Result<Self, Failure> {
-        let path = above.join(NAME);
+    pub(crate) fn open(parent: &Path) -> Result<Self, Failure> {
+        let path = parent.join(NAME);
         let unusable = |error: io::Error| {
             let remedy =
                 "run the inspector as root, or name the tracker's directory with --textfile-dir";
             Failure::caused_by(&error, format!("cannot use {}: {error}; {remedy}", path.display()))
         };
-        let handle = create(above, &path).map_err(unusable)?;
+        let handle = create(parent, &path).map_err(unusable)?;
         let owner = fs::fstat(&handle).map_err(|error| unusable(error.into()))?.st_uid;
         if owner != rustix::process::geteuid().as_raw() {
             let path = path.display();
@@ -54,7 +54,7 @@ impl Folder {
 
     /// Whether the directory has been deleted.
     pub(crate) fn is_gone(&self) -> bool {
-        fs::fstat(&self.handle).is_ok_and(|folder| folder.st_nlink == 0)
+        fs::fstat(&self.handle).is_ok_and(|dir| dir.st_nlink == 0)
     }
 
     /// Lets `group` read the log lines. The permission is tested now, so that a later failure
@@ -74,12 +74,17 @@ impl Folder {
         let logs: BTreeMap<_, _> =
             logged.map(|it| (&it.name, std::mem::take(&mut it.log_lines))).collect();
         if logs.is_empty() {
-            self.unlink(&logs_of(&list.kind))?;
+            self.unlink(&logs_file(&list.kind))?;
         } else {
             let mode = if self.log_group.is_some() { 0o640 } else { 0o600 };
-            self.replace(&logs_of(&list.kind), &serde_json::to_vec(&logs)?, mode, self.log_group)?;
+            self.replace(
+                &logs_file(&list.kind),
+                &serde_json::to_vec(&logs)?,
+                mode,
+                self.log_group,
+            )?;
         }
-        self.replace(&file_of(&list.kind), &serde_json::to_vec(&list)?, 0o644, None)
+        self.replace(&list_file(&list.kind), &serde_json::to_vec(&list)?, 0o644, None)
     }
 
     /// Replaces a file atomically.
@@ -106,13 +111,13 @@ impl Folder {
     pub(crate) fn touch(&self, kind: &str) -> io::Result<()> {
         let now = Timespec { tv_sec: 0, tv_nsec: fs::UTIME_NOW };
         let times = Timestamps { last_access: now, last_modification: now };
-        Ok(fs::utimensat(&self.handle, file_of(kind), &times, AtFlags::SYMLINK_NOFOLLOW)?)
+        Ok(fs::utimensat(&self.handle, list_file(kind), &times, AtFlags::SYMLINK_NOFOLLOW)?)
     }
 
     /// Removes the files of `kind`, which ends that list.
     pub(crate) fn remove(&self, kind: &str) -> io::Result<()> {
-        self.unlink(&logs_of(kind))?;
-        self.unlink(&file_of(kind))
+        self.unlink(&logs_file(kind))?;
+        self.unlink(&list_file(kind))
     }
 
     fn unlink(&self, name: &str) -> io::Result<()> {
@@ -123,10 +128,10 @@ impl Folder {
     }
 }
 
-fn create(above: &Path, path: &Path) -> io::Result<OwnedFd> {
-    if !above.exists() {
-        std::fs::create_dir_all(above)?;
-        fs::chmod(above, Mode::from(0o755))?;
+fn create(parent: &Path, path: &Path) -> io::Result<OwnedFd> {
+    if !parent.exists() {
+        std::fs::create_dir_all(parent)?;
+        fs::chmod(parent, Mode::from(0o755))?;
     }
     match fs::mkdir(path, Mode::from(0o755)) {
         Ok(()) | Err(Errno::EXIST) => {}
@@ -136,11 +141,11 @@ fn create(above: &Path, path: &Path) -> io::Result<OwnedFd> {
     Ok(fs::open(path, flags, Mode::empty())?)
 }
 
-fn file_of(kind: &str) -> String {
+fn list_file(kind: &str) -> String {
     format!("{kind}.json")
 }
 
-fn logs_of(kind: &str) -> String {
+fn logs_file(kind: &str) -> String {
     format!("{kind}.logs")
 }
 
@@ -153,35 +158,35 @@ mod tests {
     #[test]
     fn no_link_in_the_folder_is_followed() {
         let root = tempfile::tempdir().unwrap();
-        let (above, victim) = (root.path().join("textfile"), root.path().join("victim"));
+        let (parent, victim) = (root.path().join("textfile"), root.path().join("victim"));
         std::fs::write(&victim, "untouched").unwrap();
-        let folder = Folder::open(&above).unwrap();
+        let dir = OutputDir::open(&parent).unwrap();
         for name in ["smart.json", ".smart.new"] {
-            symlink(&victim, folder.path().join(name)).unwrap();
+            symlink(&victim, dir.path().join(name)).unwrap();
         }
-        folder.write(&List::new("smart", 1000)).unwrap();
+        dir.write(&List::new("smart", 1000)).unwrap();
         assert_eq!(std::fs::read_to_string(&victim).unwrap(), "untouched");
-        let written = folder.path().join("smart.json").symlink_metadata().unwrap();
+        let written = dir.path().join("smart.json").symlink_metadata().unwrap();
         assert_eq!(written.permissions().mode(), 0o100_644);
 
-        std::fs::remove_dir_all(folder.path()).unwrap();
-        symlink(root.path(), folder.path()).unwrap();
-        assert!(Folder::open(&above).is_err());
+        std::fs::remove_dir_all(dir.path()).unwrap();
+        symlink(root.path(), dir.path()).unwrap();
+        assert!(OutputDir::open(&parent).is_err());
     }
 
     #[test]
     fn log_lines_are_only_in_a_file_that_other_users_cannot_read() {
         let root = tempfile::tempdir().unwrap();
-        let (mut folder, mut list) = (Folder::open(root.path()).unwrap(), List::new("a", 1000));
+        let (mut dir, mut list) = (OutputDir::open(root.path()).unwrap(), List::new("a", 1000));
         list.items.push(serde_json::from_str(r#"{"name": "b", "log_lines": ["secret"]}"#).unwrap());
-        let logs = folder.path().join("a.logs");
+        let logs = dir.path().join("a.logs");
         for mode in [0o100_600, 0o100_640] {
-            folder.write(&list).unwrap();
+            dir.write(&list).unwrap();
             assert_eq!(logs.metadata().unwrap().permissions().mode(), mode);
-            folder.share_logs_with(Some(rustix::process::getegid().as_raw())).unwrap();
+            dir.share_logs_with(Some(rustix::process::getegid().as_raw())).unwrap();
         }
         assert!(!std::fs::read_to_string(logs.with_extension("json")).unwrap().contains("secret"));
-        folder.write(&List::new("a", 1000)).unwrap();
+        dir.write(&List::new("a", 1000)).unwrap();
         assert!(!logs.exists());
     }
 }
