@@ -31,7 +31,7 @@ pub(crate) use self::logs::unframed;
 const KIND: &str = "container";
 
 /// How long to wait for a new engine's first response before writing a list without its containers.
-const FIRST_ANSWER: Duration = Duration::from_secs(20);
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Events come in bursts, such as from `docker compose up`. All events within this time result in
 /// one list.
@@ -74,7 +74,7 @@ impl Containers {
                 self.engines.push(engine.map_err(failed)?);
             }
         }
-        let end = Instant::now() + FIRST_ANSWER;
+        let end = Instant::now() + FIRST_RESPONSE_TIMEOUT;
         while self.engines.iter().any(Engine::is_starting)
             && let Some(left) = end.checked_duration_since(Instant::now())
         {

@@ -5,7 +5,7 @@
 //! only once a minute. For the same reason the program is started for each inspection, as in loop
 //! mode it keeps its cards open.
 
-mod answer;
+mod output;
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 
 use resources_model::contract::{Item, ItemState};
 
-pub(crate) use self::answer::parse;
-use self::answer::{COLUMNS, QUERY, lost};
+pub(crate) use self::output::parse;
+use self::output::{COLUMNS, QUERY, lost};
 use crate::host::Host;
 use crate::job::{Job, JobError};
 use crate::program::Program;
@@ -95,20 +95,20 @@ impl Gpu {
         let mut found = Vec::new();
         let mut due = Vec::new();
         for address in &present {
-            match self.without_asking(host, address, now) {
+            match self.item_without_query(host, address, now) {
                 Some(item) => found.push(item),
                 None => due.push(address.as_str()),
             }
         }
-        let answered = if !due.is_empty() {
-            ask(&program, &due, due.len() == present.len())?
+        let queried = if !due.is_empty() {
+            query_due(&program, &due, due.len() == present.len())?
         } else if is_hidden {
             self.search(&program, now)?
         } else {
             Vec::new()
         };
-        let was_asked = |name: &str| is_hidden || due.contains(&name);
-        for item in answered.into_iter().filter(|item| was_asked(&item.name)) {
+        let was_queried = |name: &str| is_hidden || due.contains(&name);
+        for item in queried.into_iter().filter(|item| was_queried(&item.name)) {
             let usage = item.values.first().copied().flatten();
             let is_idle = usage.is_none_or(|usage| usage < IDLE_BELOW);
             let can_sleep = attribute(host, &item.name, "power/control") == "auto";
@@ -121,7 +121,7 @@ impl Gpu {
     }
 
     /// Returns the item for a card that must not be queried now, or `None` if it should be queried.
-    fn without_asking(&mut self, host: &Host, address: &str, now: Instant) -> Option<Item> {
+    fn item_without_query(&mut self, host: &Host, address: &str, now: Instant) -> Option<Item> {
         let card = self.card(host, address);
         if attribute(host, address, "power/runtime_status").starts_with("suspend") {
             card.idle = None;
@@ -139,9 +139,9 @@ impl Gpu {
         if self.searched.is_some_and(|at| now.saturating_duration_since(at) < SEARCH_PERIOD) {
             return Ok(Vec::new());
         }
-        let answered = ask(program, &[], true);
-        if answered.is_ok() || self.cards.values().any(|card| card.place == Place::Hidden) {
-            return answered;
+        let queried = query_due(program, &[], true);
+        if queried.is_ok() || self.cards.values().any(|card| card.place == Place::Hidden) {
+            return queried;
         }
         self.searched = Some(now);
         Ok(Vec::new())
@@ -186,7 +186,7 @@ impl Gpu {
 }
 
 /// Queries the cards that are `due`. With `is_all`, the command names no address.
-fn ask(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
+fn query_due(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
     let mut items = query(program, if is_all { &[] } else { due })?;
     // Older versions of `nvidia-smi` stop at the first lost card, so query the rest again.
     if items.iter().all(|item| item.values.is_empty()) {

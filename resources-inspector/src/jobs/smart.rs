@@ -16,7 +16,7 @@ use resources_service::now_ms;
 
 use self::devices::Device;
 use self::disks::Disks;
-use self::report::Answer;
+use self::report::DriveResponse;
 use crate::host::Host;
 use crate::job::{Job, JobError};
 use crate::program::Program;
@@ -41,12 +41,12 @@ pub(super) struct Smart {
     /// The stored state, which is loaded at the first inspection.
     disks: Option<Disks>,
     /// The last query of each device that is present, by [`Device::key`].
-    visits: HashMap<String, Visit>,
+    last_queries: HashMap<String, LastQuery>,
 }
 
 /// The circumstances of a device's last query.
 #[derive(Debug, Default)]
-struct Visit {
+struct LastQuery {
     at_ms: u64,
     /// The device's I/O counters at that time, if it responded.
     activity: Option<String>,
@@ -88,7 +88,7 @@ impl Smart {
     /// Creates the job with the devices that the operator has named.
     pub(super) fn new(named: &[SmartDevices]) -> Self {
         let named = named.iter().flat_map(|devices| devices.0.clone()).collect();
-        Self { named, scanned: Vec::new(), disks: None, visits: HashMap::new() }
+        Self { named, scanned: Vec::new(), disks: None, last_queries: HashMap::new() }
     }
 
     fn inspect_at(&mut self, host: &Host, now_ms: u64) -> Result<Vec<Item>, JobError> {
@@ -104,24 +104,26 @@ impl Smart {
         }
         let devices = devices::all(host, &self.scanned, &self.named);
         let disks = self.disks.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
-        self.visits.retain(|place, _| devices.iter().any(|device| device.place == *place));
-        let answers = devices.iter().map(|device| {
-            let visit = self.visits.entry(device.place.clone()).or_default();
-            let answer = match &smartctl {
-                None => Answer::Unreadable(NO_PROGRAM.to_owned()),
-                Some(_) if device.is_suspended(host) => Answer::Asleep,
-                Some(_) if visit.may_rest(device, host, now_ms) && !disks.has_failed(device) => {
-                    if visit.was_asleep {
-                        Answer::Asleep
+        self.last_queries.retain(|place, _| devices.iter().any(|device| device.place == *place));
+        let responses = devices.iter().map(|device| {
+            let last_query = self.last_queries.entry(device.place.clone()).or_default();
+            let response = match &smartctl {
+                None => DriveResponse::Unreadable(NO_PROGRAM.to_owned()),
+                Some(_) if device.is_suspended(host) => DriveResponse::Asleep,
+                Some(_)
+                    if last_query.may_rest(device, host, now_ms) && !disks.has_failed(device) =>
+                {
+                    if last_query.was_asleep {
+                        DriveResponse::Asleep
                     } else {
-                        Answer::Idle
+                        DriveResponse::Idle
                     }
                 }
-                Some(smartctl) => visit.ask(smartctl, device, host, now_ms),
+                Some(smartctl) => last_query.query(smartctl, device, host, now_ms),
             };
-            (device, answer)
+            (device, response)
         });
-        let answers = answers.collect();
+        let responses = responses.collect();
         let before = disks.clone();
         for ignored in self.named.iter().filter(|it| it.is_ignored()) {
             disks.expect_none_at(&devices::without_link(host, ignored).path);
@@ -130,7 +132,7 @@ impl Smart {
             // Only `smartctl --scan` finds the disks behind a RAID controller.
             disks.expect_none_behind_controllers();
         }
-        let items = disks.judge(answers, now_ms);
+        let items = disks.judge(responses, now_ms);
         if *disks != before {
             host.store(KIND, disks);
         }
@@ -138,49 +140,57 @@ impl Smart {
     }
 }
 
-impl Visit {
+impl LastQuery {
     fn may_rest(&self, device: &Device, host: &Host, now_ms: u64) -> bool {
         self.activity.is_some()
             && self.activity == device.activity(host)
             && now_ms.abs_diff(self.at_ms) < REST_MS
     }
 
-    fn ask(&mut self, smartctl: &Program, device: &Device, host: &Host, now_ms: u64) -> Answer {
+    fn query(
+        &mut self,
+        smartctl: &Program,
+        device: &Device,
+        host: &Host,
+        now_ms: u64,
+    ) -> DriveResponse {
         let sat = (self.needs_sat == Some(true)).then_some("sat");
-        let mut answer = ask(smartctl, &device.path, device.kind.as_deref().or(sat));
+        let mut response = query(smartctl, &device.path, device.kind.as_deref().or(sat));
         // Try `-d sat` only once, as a bridge that does not know the command may need a reset.
-        if answer.is_unsupported() && self.needs_sat.is_none() && device.may_need_sat() {
-            let second = ask(smartctl, &device.path, Some("sat"));
-            let helps = matches!(second, Answer::Report(_) | Answer::Asleep);
+        if response.is_unsupported() && self.needs_sat.is_none() && device.may_need_sat() {
+            let second = query(smartctl, &device.path, Some("sat"));
+            let helps = matches!(second, DriveResponse::Report(_) | DriveResponse::Asleep);
             self.needs_sat = Some(helps);
             if helps {
-                answer = second;
+                response = second;
             }
         }
         // USB enclosures put their disks into deep sleep on their own.
-        if device.is_removable && answer == Answer::DeepSleep {
-            answer = Answer::Asleep;
+        if device.is_removable && response == DriveResponse::DeepSleep {
+            response = DriveResponse::Asleep;
         }
         self.at_ms = now_ms;
-        self.was_asleep = answer == Answer::Asleep;
-        let has_answered = self.was_asleep || matches!(answer, Answer::Report(_));
-        self.activity = device.activity(host).filter(|_| has_answered);
-        answer
+        self.was_asleep = response == DriveResponse::Asleep;
+        let has_responded = self.was_asleep || matches!(response, DriveResponse::Report(_));
+        self.activity = device.activity(host).filter(|_| has_responded);
+        response
     }
 }
 
-fn ask(smartctl: &Program, path: &str, kind: Option<&str>) -> Answer {
+fn query(smartctl: &Program, path: &str, kind: Option<&str>) -> DriveResponse {
     let mut arguments = vec!["--json=c", "-a", "-n", "standby"];
     arguments.extend(kind.into_iter().flat_map(|kind| ["-d", kind]));
     arguments.push(path);
     // The exit code is ignored. It is a bit mask, and most of its bits come with a full report.
-    smartctl.run(&arguments, LIMIT).map_or_else(Answer::Silent, |it| Answer::parse(&it.stdout))
+    smartctl
+        .run(&arguments, LIMIT)
+        .map_or_else(DriveResponse::Failed, |it| DriveResponse::parse(&it.stdout))
 }
 
 /// Parses arbitrary text as each kind of output of `smartctl`, for the fuzzer.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     report::scanned(text);
-    Disks::default().judge(vec![(&Device::at("/dev/sda", None), Answer::parse(text))], 0)
+    Disks::default().judge(vec![(&Device::at("/dev/sda", None), DriveResponse::parse(text))], 0)
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use resources_model::contract::Item;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
-use super::http::{Answer, Connection};
+use super::http::{Connection, HttpResponse};
 use super::socket::Socket;
 
 /// The events that affect the report, under the names of both engines. Without this filter, each
@@ -218,20 +218,20 @@ impl<'a> Api<'a> {
         content(&self.request(path)?)
     }
 
-    pub(super) fn request(&mut self, path: &str) -> io::Result<Answer> {
+    pub(super) fn request(&mut self, path: &str) -> io::Result<HttpResponse> {
         let mut connection = self.kept.take().map_or_else(|| Connection::open(self.socket), Ok)?;
-        let answer = connection.get(path)?;
+        let response = connection.get(path)?;
         self.kept = self.socket.activation().map(|_| connection);
-        Ok(answer)
+        Ok(response)
     }
 }
 
 /// Parses a response; `None` for status 404. An unusable response is an `InvalidData` error, which
 /// never quotes the body.
-pub(super) fn content<T: DeserializeOwned>(answer: &Answer) -> io::Result<Option<T>> {
+pub(super) fn content<T: DeserializeOwned>(response: &HttpResponse) -> io::Result<Option<T>> {
     let invalid = |reason| io::Error::new(io::ErrorKind::InvalidData, reason);
-    match answer.status {
-        200 => serde_json::from_slice(&answer.body).map(Some).map_err(|error| {
+    match response.status {
+        200 => serde_json::from_slice(&response.body).map(Some).map_err(|error| {
             invalid(format!("its response is unreadable at byte {}", error.column()))
         }),
         404 => Ok(None),

@@ -11,7 +11,7 @@ use resources_service::now_ms;
 
 use super::api::{self, Api, Events};
 use super::history::History;
-use super::http::Answer;
+use super::http::HttpResponse;
 use super::logs;
 use super::socket::{Activation, Socket};
 use super::swarm::{self, Listing};
@@ -42,7 +42,7 @@ pub(super) struct Engine {
 struct Known {
     /// The containers by id.
     containers: BTreeMap<String, History>,
-    has_answered: bool,
+    has_responded: bool,
     /// Why the engine does not respond, and since when.
     error: Option<(io::Error, u64)>,
     /// Whether reconnecting is suspended because the engine may be shutting down.
@@ -73,13 +73,13 @@ impl Engine {
     /// Whether the engine has neither responded nor failed yet.
     pub(super) fn is_starting(&self) -> bool {
         let known = lock(&self.known);
-        !known.has_answered && known.error.is_none()
+        !known.has_responded && known.error.is_none()
     }
 
     /// Whether the engine has containers; `None` if that is unknown, or if it is a user's engine.
     pub(super) fn is_in_use(&self) -> Option<bool> {
         let known = lock(&self.known);
-        let is_known = self.socket.user.is_none() && known.has_answered && known.error.is_none();
+        let is_known = self.socket.user.is_none() && known.has_responded && known.error.is_none();
         is_known.then(|| !known.containers.is_empty())
     }
 
@@ -119,7 +119,7 @@ impl Engine {
         });
         let own = self.engine_item(&known, &prefix, &cause, failed_before.is_some(), now_ms);
         let mut items: Vec<Item> = containers.chain(own).collect();
-        for name in failed_before.unwrap_or_default().iter().filter(|_| !known.has_answered) {
+        for name in failed_before.unwrap_or_default().iter().filter(|_| !known.has_responded) {
             if items.iter().all(|item| item.name != *name) {
                 let item =
                     Item::new(name).with_state(ItemState::Unknown).with_fact("engine", engine);
@@ -155,7 +155,7 @@ impl Engine {
                 });
                 Some(item.with_problem("is not responding", 0).with_text(cause))
             }
-            None if !known.has_answered => {
+            None if !known.has_responded => {
                 Some(item.with_state(ItemState::Unknown).with_text("is slow to respond"))
             }
             None if known.recovered_ms.is_some_and(|ms| now_ms.abs_diff(ms) < REMEMBERED_MS) => {
@@ -222,14 +222,14 @@ impl Follower {
         let mut events = Events::open(&self.socket)?;
         let api = &mut Api::new(&self.socket);
         while self.known.strong_count() > 0 {
-            self.ask_for_all(api)?;
+            self.refresh_all(api)?;
             let end = Instant::now() + POLL;
             loop {
                 match events.next(end) {
                     Ok(Some(event)) => {
                         let id = &event.actor.id;
                         self.change_container(id, |history| history.note(&event, now_ms()));
-                        self.ask_for(api, id)?;
+                        self.refresh(api, id)?;
                     }
                     Ok(None) => break,
                     Err(_) => return Ok(()),
@@ -239,12 +239,12 @@ impl Follower {
         Ok(())
     }
 
-    fn ask_for_all(&self, api: &mut Api<'_>) -> io::Result<()> {
+    fn refresh_all(&self, api: &mut Api<'_>) -> io::Result<()> {
         let mut ids = api.ids()?;
         ids.truncate(self.socket.most_containers());
         ids.sort_unstable();
         self.change(|known| known.containers.retain(|id, _| ids.binary_search(id).is_ok()));
-        ids.iter().try_for_each(|id| self.ask_for(api, id))?;
+        ids.iter().try_for_each(|id| self.refresh(api, id))?;
         self.change(|known| {
             if let Some((_, since_ms)) = known.error.take() {
                 tracing::info!("{} answers again", self.socket.path.display());
@@ -252,12 +252,12 @@ impl Follower {
                     known.recovered_ms = Some(now_ms());
                 }
             }
-            known.has_answered = true;
+            known.has_responded = true;
         });
         Ok(())
     }
 
-    fn ask_for(&self, api: &mut Api<'_>, id: &str) -> io::Result<()> {
+    fn refresh(&self, api: &mut Api<'_>, id: &str) -> io::Result<()> {
         match api.container(id) {
             Ok(Some(container)) => {
                 let (mut takes_lines, mut is_unhealthy) = (false, false);
@@ -306,7 +306,7 @@ fn lock(known: &Mutex<Known>) -> MutexGuard<'_, Known> {
 pub(crate) fn fuzz(bytes: &[u8]) -> Option<Item> {
     let mut history = History::default();
     history.note(&serde_json::from_slice(bytes).unwrap_or_default(), 1);
-    history.update(api::content(&Answer::read(bytes).ok()?).ok()??, 2);
+    history.update(api::content(&HttpResponse::read(bytes).ok()?).ok()??, 2);
     history.item("", 3)
 }
 

@@ -31,10 +31,10 @@ impl Connection {
         })
     }
 
-    pub(super) fn get(&mut self, path: &str) -> io::Result<Answer> {
+    pub(super) fn get(&mut self, path: &str) -> io::Result<HttpResponse> {
         self.send(path, "1.1")?;
         self.reader.get_mut().end = Instant::now() + LIMIT;
-        Answer::read((&mut self.reader).take(self.most_bytes))
+        HttpResponse::read((&mut self.reader).take(self.most_bytes))
     }
 
     /// Requests an endless response, to be read with [`line`](Self::line). It uses HTTP/1.0, so the
@@ -62,12 +62,12 @@ impl Connection {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Answer {
+pub(super) struct HttpResponse {
     pub(super) status: u16,
     pub(super) body: Vec<u8>,
 }
 
-impl Answer {
+impl HttpResponse {
     pub(super) fn read(mut reader: impl BufRead) -> io::Result<Self> {
         let reader = &mut reader;
         let no_http = || io::Error::other("its response is not HTTP");
@@ -144,16 +144,19 @@ mod tests {
             "Content-Length: 3\r\n\r\nabc",
             "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n",
         ] {
-            let answer = format!("HTTP/1.1 200 OK\r\n{rest}");
-            let two = answer.repeat(2);
+            let response = format!("HTTP/1.1 200 OK\r\n{rest}");
+            let two = response.repeat(2);
             let mut bytes = two.as_bytes();
             for _ in 0..2 {
                 assert_eq!(
-                    Answer::read(&mut bytes).unwrap(),
-                    Answer { status: 200, body: b"abc".into() }
+                    HttpResponse::read(&mut bytes).unwrap(),
+                    HttpResponse { status: 200, body: b"abc".into() }
                 );
             }
-            assert!((0..answer.len()).all(|cut| Answer::read(&answer.as_bytes()[..cut]).is_err()));
+            assert!(
+                (0..response.len())
+                    .all(|cut| HttpResponse::read(&response.as_bytes()[..cut]).is_err())
+            );
         }
     }
 }

@@ -17,8 +17,8 @@ pub(super) fn read(api: &mut Api<'_>, id: &str, is_unhealthy: bool) -> LogLines 
     let log = api.request(&path).ok().filter(|it| it.status == 200);
     let mut output = log.map(|it| unframed(&it.body)).unwrap_or_default();
     if is_unhealthy
-        && let Ok(answer) = api.request(&format!("/containers/{id}/json"))
-        && let Ok(Some(container)) = api::content::<Value>(&answer)
+        && let Ok(response) = api.request(&format!("/containers/{id}/json"))
+        && let Ok(Some(container)) = api::content::<Value>(&response)
         && let Some(check) = container["State"]["Health"]["Log"].as_array().and_then(|it| it.last())
     {
         let printed = log_text::tail(check["Output"].as_str().unwrap_or_default().as_bytes());

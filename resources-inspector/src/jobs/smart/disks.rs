@@ -7,7 +7,7 @@ use resources_model::contract::{Item, ItemState};
 use serde::{Deserialize, Serialize};
 
 use super::devices::Device;
-use super::report::{Answer, NO_DATA, Report};
+use super::report::{DriveResponse, NO_DATA, Report};
 use super::verdict::{self, Counter, DAY_MS, LOST, WORN};
 
 /// The values of an item. The last four are the error counts of a report.
@@ -31,7 +31,7 @@ const MISSED_MS: u64 = 7 * DAY_MS;
 
 /// A previously readable disk has failed after this many failed queries without a report in
 /// between.
-const MOST_UNANSWERED: u8 = 3;
+const MAX_FAILED_QUERIES: u8 = 3;
 
 /// The state of all known disks, which is stored across restarts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -50,8 +50,8 @@ struct Disk {
     /// The last day on which the disk was present, in days since 1970.
     day: u64,
     /// The failed queries since the last report, up to [`MAX_FAILED_QUERIES`].
-    #[serde(default)]
-    unanswered: u8,
+    #[serde(default, rename = "unanswered")]
+    failed_queries: u8,
     /// Whether the disk's absence is a failure, because it is built in and was neither replaced nor
     /// ignored.
     #[serde(default)]
@@ -82,19 +82,23 @@ impl Disks {
 
     /// Builds the items from the responses of all present devices, and from the disks that are
     /// absent.
-    pub(super) fn judge(&mut self, mut answers: Vec<(&Device, Answer)>, now_ms: u64) -> Vec<Item> {
-        let has_controller = answers.iter().any(|(device, _)| device.is_behind_controller());
+    pub(super) fn judge(
+        &mut self,
+        mut responses: Vec<(&Device, DriveResponse)>,
+        now_ms: u64,
+    ) -> Vec<Item> {
+        let has_controller = responses.iter().any(|(device, _)| device.is_behind_controller());
         // Forget the keys that are paths and no longer present, as another disk may get that path.
         self.places.retain(|place, _| {
-            !place.starts_with('/') || answers.iter().any(|(device, _)| device.place == *place)
+            !place.starts_with('/') || responses.iter().any(|(device, _)| device.place == *place)
         });
         // If two devices lead to one disk, the one with a report wins.
-        answers.sort_by_key(|(_, answer)| !matches!(answer, Answer::Report(_)));
+        responses.sort_by_key(|(_, response)| !matches!(response, DriveResponse::Report(_)));
         let mut items: BTreeMap<String, Item> = BTreeMap::new();
         let mut wwns: BTreeMap<String, Option<String>> = BTreeMap::new();
         let (mut newcomers, mut has_unnamed_sleeper) = (Vec::new(), false);
-        for (device, answer) in answers {
-            if let Answer::Report(report) = answer {
+        for (device, response) in responses {
+            if let DriveResponse::Report(report) = response {
                 let mut name = name_of(&report, device);
                 // Some controllers give all their disks one serial number.
                 let wwn = wwns.entry(name.clone()).or_insert_with(|| report.wwn.clone());
@@ -112,10 +116,10 @@ impl Disks {
             }
             let known = self.places.get(&device.place).and_then(|it| self.disks.get_key_value(it));
             let is_volume =
-                has_controller && !device.is_behind_controller() && answer.is_unsupported();
-            has_unnamed_sleeper |= known.is_none() && answer == Answer::Asleep;
+                has_controller && !device.is_behind_controller() && response.is_unsupported();
+            has_unnamed_sleeper |= known.is_none() && response == DriveResponse::Asleep;
             let is_empty_dock =
-                matches!(&answer, Answer::Unreadable(it) if it.contains("No medium"));
+                matches!(&response, DriveResponse::Unreadable(it) if it.contains("No medium"));
             let (name, last) = match known {
                 _ if is_empty_dock && device.is_removable => continue,
                 Some((name, disk)) => (name.clone(), disk.item.clone()),
@@ -124,8 +128,8 @@ impl Disks {
             };
             items.entry(name).or_insert_with_key(|name| {
                 let is_lost =
-                    self.disks.get_mut(name).is_some_and(|disk| disk.is_lost_after(&answer));
-                unread(last, &answer, device, is_lost)
+                    self.disks.get_mut(name).is_some_and(|disk| disk.is_lost_after(&response));
+                unread(last, &response, device, is_lost)
             });
         }
         self.forget_old(&items, now_ms);
@@ -197,7 +201,7 @@ impl Disks {
                 item: item.clone(),
                 counters,
                 day: now_ms / DAY_MS,
-                unanswered: 0,
+                failed_queries: 0,
                 is_expected: !device.is_removable,
                 absent_ms: None,
                 was_hot: report.is_hot(),
@@ -236,11 +240,11 @@ impl Disk {
     }
 
     /// Counts a `response` without a report, and returns whether the disk has stopped responding.
-    fn is_lost_after(&mut self, answer: &Answer) -> bool {
-        if matches!(answer, Answer::NoData | Answer::Silent(_)) {
-            self.unanswered = self.unanswered.saturating_add(1).min(MOST_UNANSWERED);
+    fn is_lost_after(&mut self, response: &DriveResponse) -> bool {
+        if matches!(response, DriveResponse::NoData | DriveResponse::Failed(_)) {
+            self.failed_queries = self.failed_queries.saturating_add(1).min(MAX_FAILED_QUERIES);
         }
-        self.unanswered == MOST_UNANSWERED
+        self.failed_queries == MAX_FAILED_QUERIES
     }
 }
 
@@ -250,9 +254,9 @@ fn name_of(report: &Report, device: &Device) -> String {
 }
 
 /// Builds the item of a disk that gave no report from its `last` item.
-fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> Item {
-    let reason = answer.reason();
-    if !matches!(answer, Answer::Asleep | Answer::Idle | Answer::Report(_)) {
+fn unread(mut last: Item, response: &DriveResponse, device: &Device, is_lost: bool) -> Item {
+    let reason = response.reason();
+    if !matches!(response, DriveResponse::Asleep | DriveResponse::Idle | DriveResponse::Report(_)) {
         last.values.clear();
         // A failed disk stays failed when it cannot be read. Any other state becomes unknown.
         last.state = last.state.filter(|state| *state == ItemState::Failed);
@@ -261,7 +265,7 @@ fn unread(mut last: Item, answer: &Answer, device: &Device, is_lost: bool) -> It
         _ if is_lost => {
             (last.state, last.values) = (Some(ItemState::Failed), Vec::new());
             last = last.with_problem("has stopped responding", LOST);
-            let reason = if *answer == Answer::NoData { NO_DATA } else { reason.as_str() };
+            let reason = if *response == DriveResponse::NoData { NO_DATA } else { reason.as_str() };
             format!("has stopped answering; check its cable and `journalctl -k`: {reason}")
         }
         (None, _) => reason,

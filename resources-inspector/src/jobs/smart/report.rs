@@ -8,7 +8,7 @@ use super::devices::SmartDevice;
 
 /// The outcome of querying a device.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum Answer {
+pub(super) enum DriveResponse {
     Report(Box<Report>),
     Asleep,
     /// The device is in deep sleep or does not respond. `smartctl` cannot tell these apart.
@@ -23,7 +23,7 @@ pub(super) enum Answer {
     /// The device cannot be queried, which says nothing about its health.
     Unreadable(String),
     /// The query failed or timed out, which may be the device's fault.
-    Silent(String),
+    Failed(String),
 }
 
 /// The error counts, in this order: reallocated, pending and uncorrectable sectors, and media
@@ -97,7 +97,7 @@ pub(super) const NO_DATA: &str = "gives no SMART data";
 
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
-impl Answer {
+impl DriveResponse {
     /// Whether the device offers no SMART with the device type that was tried.
     pub(super) const fn is_unsupported(&self) -> bool {
         matches!(self, Self::Unsupported(_) | Self::NoData)
@@ -106,7 +106,7 @@ impl Answer {
     /// Explains why there is no new report.
     pub(super) fn reason(&self) -> String {
         match self {
-            Self::Unsupported(reason) | Self::Unreadable(reason) | Self::Silent(reason) => {
+            Self::Unsupported(reason) | Self::Unreadable(reason) | Self::Failed(reason) => {
                 reason.clone()
             }
             Self::NoData => format!("{NO_DATA}; {OTHER_TYPE}"),
@@ -146,7 +146,7 @@ impl Answer {
                 if is_harmless {
                     Self::Unreadable(message.clone())
                 } else {
-                    Self::Silent(message.clone())
+                    Self::Failed(message.clone())
                 }
             }
             _ => Self::NoData,

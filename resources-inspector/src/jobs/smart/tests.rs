@@ -40,8 +40,8 @@ impl Rig {
         self.host.write("/scan", &json!({"devices": devices.collect::<Value>()}).to_string());
     }
 
-    fn answer(&self, arguments: &str, answer: &Value) {
-        self.host.write(&format!("/answers/{arguments}"), &answer.to_string());
+    fn respond(&self, arguments: &str, response: &Value) {
+        self.host.write(&format!("/answers/{arguments}"), &response.to_string());
     }
 
     fn sysfs(&self, disk: &str, files: &[(&str, &str)]) {
@@ -64,15 +64,15 @@ impl Rig {
     }
 
     /// The only item, after `/dev/sda` has sent `response`.
-    fn item(&mut self, answer: &Value) -> Item {
-        self.answer("/dev/sda", answer);
+    fn item(&mut self, response: &Value) -> Item {
+        self.respond("/dev/sda", response);
         let [item] = self.items().try_into().unwrap();
         item
     }
 
     #[track_caller]
-    fn expect(&mut self, answer: &Value, state: ItemState, text: &str) {
-        let item = self.item(answer);
+    fn expect(&mut self, response: &Value, state: ItemState, text: &str) {
+        let item = self.item(response);
         assert_eq!((item.state, item.text.as_deref().unwrap_or_default()), (Some(state), text));
     }
 
@@ -141,23 +141,23 @@ fn packed_raw_values_are_not_taken_for_numbers_and_the_type_scsi_is_not_passed_o
 
 #[test]
 fn a_failing_disk_is_reported_whatever_the_exit_code() {
-    let mut answer = ata("A", 1200, 1);
-    answer["smart_status"]["passed"] = json!(false);
-    answer["ata_smart_attributes"]["table"][0]["when_failed"] = json!("now");
-    answer["ata_smart_attributes"]["table"][0]["flags"] = json!({"prefailure": true});
-    answer["ata_smart_attributes"]["table"][4]["when_failed"] = json!("now");
+    let mut response = ata("A", 1200, 1);
+    response["smart_status"]["passed"] = json!(false);
+    response["ata_smart_attributes"]["table"][0]["when_failed"] = json!("now");
+    response["ata_smart_attributes"]["table"][0]["flags"] = json!({"prefailure": true});
+    response["ata_smart_attributes"]["table"][4]["when_failed"] = json!("now");
     let text = "SMART says that the disk is failing, Reallocated_Sector_Ct is beyond its threshold, \
                 1 pending sector, 1200 reallocated sectors; back it up and replace it";
-    Rig::with_sda().expect(&answer, Failed, text);
+    Rig::with_sda().expect(&response, Failed, text);
 }
 
 #[test]
 fn a_missing_status_is_unknown_and_keeps_the_values() {
-    let mut answer = ata("A", 0, 0);
+    let mut response = ata("A", 0, 0);
     for key in ["smart_status", "model_name", "serial_number"] {
-        answer.as_object_mut().unwrap().remove(key);
+        response.as_object_mut().unwrap().remove(key);
     }
-    let item = Rig::with_sda().item(&answer);
+    let item = Rig::with_sda().item(&response);
     assert_eq!((&*item.name, item.state), ("/dev/sda", Some(Unknown)));
     assert_eq!(value(&item, "temperature"), Some(31.0));
 }
@@ -192,22 +192,22 @@ fn attributes_187_and_198_are_watched_unless_their_maker_counts_something_else()
         (6, 198, "Host_Reads_GiB", Ok),
         (5, 197, "Bogus_Current_Pend_Sect", Ok),
     ] {
-        let (mut rig, mut answer) = (Rig::with_sda(), ata("A", 0, 0));
-        rig.item(&answer);
-        answer["ata_smart_attributes"]["table"][index] = attribute(id, name, 2, "2");
-        assert_eq!(rig.item(&answer).state, Some(state), "{name}");
+        let (mut rig, mut response) = (Rig::with_sda(), ata("A", 0, 0));
+        rig.item(&response);
+        response["ata_smart_attributes"]["table"][index] = attribute(id, name, 2, "2");
+        assert_eq!(rig.item(&response).state, Some(state), "{name}");
     }
 }
 
 #[test]
 fn an_ssd_has_its_wear_and_a_failed_self_test_is_a_failure() {
-    let mut answer = ata("A", 0, 0);
-    answer["ata_smart_attributes"]["table"][3] = attribute(177, "Wear_Leveling_Count", 60, "60");
+    let mut response = ata("A", 0, 0);
+    response["ata_smart_attributes"]["table"][3] = attribute(177, "Wear_Leveling_Count", 60, "60");
     let tests = [json!({"status": {}}), json!({"status": {"passed": false}})];
-    answer["ata_smart_self_test_log"] = json!({"standard": {"table": tests}});
+    response["ata_smart_self_test_log"] = json!({"standard": {"table": tests}});
     let mut rig = Rig::with_sda();
-    assert_eq!(value(&rig.item(&answer), "wear"), Some(3.0));
-    rig.expect(&answer, Failed, "its last self-test failed; back it up and replace it");
+    assert_eq!(value(&rig.item(&response), "wear"), Some(3.0));
+    rig.expect(&response, Failed, "its last self-test failed; back it up and replace it");
 }
 
 #[test]
@@ -254,8 +254,8 @@ fn a_sleeping_disk_keeps_its_verdict_and_an_unreadable_one_is_never_healthy() {
     assert_eq!(value(&rig.item(&standby()), "temperature"), None);
     rig.expect(&message(denied), Unknown, denied);
     assert_eq!(rig.names(), ["Acme HD4 A"]);
-    let no_answer = message("Device is in SLEEP mode, exit(2)");
-    rig.expect(&no_answer, Unknown, "in deep sleep, or does not respond");
+    let no_response = message("Device is in SLEEP mode, exit(2)");
+    rig.expect(&no_response, Unknown, "in deep sleep, or does not respond");
 
     rig.item(&ata("A", 0, 4));
     let last = "when last read: pending sectors grew from 0 to 4; back it up and replace it";
@@ -267,14 +267,14 @@ fn a_sleeping_disk_keeps_its_verdict_and_an_unreadable_one_is_never_healthy() {
 fn a_known_disk_fails_at_the_third_unanswered_question_in_a_row() {
     let silent = message("Read Device Identity failed: Input/output error");
     let mut rig = Rig::with_sda();
-    let mut thrice = |answer: &Value| {
+    let mut thrice = |response: &Value| {
         [(); 3].map(|()| {
             rig.job = Smart::new(&[]);
-            rig.item(answer).state.unwrap()
+            rig.item(response).state.unwrap()
         })
     };
     assert_eq!(thrice(&silent), [Unknown; 3], "it was never read");
-    for (answer, state) in [
+    for (response, state) in [
         (ata("A", 0, 0), Ok),
         (standby(), Ok),
         (message("Device is in SLEEP mode, exit(2)"), Unknown),
@@ -282,8 +282,8 @@ fn a_known_disk_fails_at_the_third_unanswered_question_in_a_row() {
         (json!("no JSON"), Unknown),
     ] {
         assert_eq!(thrice(&ata("A", 0, 0)), [Ok; 3]);
-        assert_eq!(thrice(&answer), [state; 3], "{answer}");
-        assert_eq!(thrice(&silent), [Unknown, Unknown, Failed], "after {answer}");
+        assert_eq!(thrice(&response), [state; 3], "{response}");
+        assert_eq!(thrice(&silent), [Unknown, Unknown, Failed], "after {response}");
         assert_eq!(thrice(&standby()), [Failed; 3], "only a report ends the failure");
     }
     let text = "has stopped answering; check its cable and `journalctl -k`: Read Device Identity \
@@ -299,7 +299,7 @@ fn a_sleeping_disk_is_recognised_at_another_path_after_a_reboot() {
     rig.job = Smart::new(&[]);
     rig.sysfs("sda", &[("device/wwid", "naa.2")]);
     rig.sysfs("sdb", &[("device/wwid", "naa.1"), ("device/power/runtime_status", "suspended")]);
-    rig.answer("/dev/sda", &standby());
+    rig.respond("/dev/sda", &standby());
     let [new, known] = rig.items().try_into().unwrap();
     assert_eq!((&*new.name, new.state), ("/dev/sda", Some(Unknown)));
     assert_eq!((&*known.name, known.state), ("Acme HD4 A", Some(Warning)));
@@ -347,14 +347,14 @@ fn disks_behind_a_controller_share_a_path_and_their_volume_is_left_out() {
     let behind = ["megaraid,0", "megaraid,1", "megaraid,2"].map(|kind| ("/dev/bus/0", kind));
     let mut rig = Rig::new(&[&behind[..], &[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]].concat());
     for (number, serial) in ["A", "B", "B"].into_iter().enumerate() {
-        let mut answer = ata(serial, 0, 0);
-        answer["wwn"] = json!({"id": number});
-        rig.answer(&format!("-d megaraid,{number} /dev/bus/0"), &answer);
+        let mut response = ata(serial, 0, 0);
+        response["wwn"] = json!({"id": number});
+        rig.respond(&format!("-d megaraid,{number} /dev/bus/0"), &response);
     }
     let volume = json!({"smart_support": {"available": false}, "smart_status": {"passed": true}});
-    rig.answer("/dev/sda", &volume);
+    rig.respond("/dev/sda", &volume);
     // The controller also passes this disk through.
-    rig.answer("/dev/sdb", &ata("A", 0, 0));
+    rig.respond("/dev/sdb", &ata("A", 0, 0));
     assert_eq!(rig.names(), ["Acme HD4 A", "Acme HD4 B", "Acme HD4 B (/dev/bus/0 megaraid,2)"]);
 }
 
@@ -363,9 +363,9 @@ fn a_bridge_that_the_scan_misses_is_tried_with_sat_once() {
     let mut rig = Rig::new(&[]);
     for disk in ["sda", "sdb"] {
         rig.sysfs(disk, &[("device/model", "Enclosure")]);
-        rig.answer(&format!("/dev/{disk}"), &message("Unknown USB bridge [0x1234:0x5678]"));
+        rig.respond(&format!("/dev/{disk}"), &message("Unknown USB bridge [0x1234:0x5678]"));
     }
-    rig.answer("-d sat /dev/sda", &ata("A", 0, 0));
+    rig.respond("-d sat /dev/sda", &ata("A", 0, 0));
     let [unknown, known] = rig.items().try_into().unwrap();
     assert_eq!((unknown.state, known.state), (Some(Unknown), Some(Ok)));
     assert!(unknown.text.unwrap().ends_with("--smart-device"));
@@ -393,8 +393,8 @@ fn virtual_disks_and_memory_cards_without_smart_are_left_out() {
     rig.sysfs("sda", &[("device/vendor", "QEMU"), ("device/model", "QEMU HARDDISK")]);
     rig.sysfs("sdb", &[("removable", "1")]);
     rig.sysfs("vda", &[("removable", "0")]);
-    rig.answer("/dev/sda", &json!({"scsi_model_name": "QEMU HARDDISK"}));
-    rig.answer("/dev/sdb", &message("Smartctl open device: /dev/sdb failed: No medium found"));
+    rig.respond("/dev/sda", &json!({"scsi_model_name": "QEMU HARDDISK"}));
+    rig.respond("/dev/sdb", &message("Smartctl open device: /dev/sdb failed: No medium found"));
     assert!(rig.items().is_empty());
     assert_eq!(rig.job.detect(&rig.host), None);
 }
@@ -419,8 +419,8 @@ fn unplugged_usb_disks_and_ignored_disks_are_not_missing() {
     rig.host.write("/sys/block/sda/removable", "0");
     let link = rig.host.path("/sys/block/sda/device");
     std::os::unix::fs::symlink("../../devices/usb2/2-1", link).unwrap();
-    rig.answer("/dev/sda", &ata("A", 0, 0));
-    rig.answer("/dev/sdb", &ata("B", 0, 0));
+    rig.respond("/dev/sda", &ata("A", 0, 0));
+    rig.respond("/dev/sdb", &ata("B", 0, 0));
     assert_eq!(rig.items().len(), 2);
     rig.scan(&[("/dev/sdb", "scsi")]);
     rig.job = Smart::new(&["/dev/sdb:ignore".parse().unwrap()]);
@@ -455,11 +455,11 @@ fn wear_is_read_from_the_raw_value_where_the_controller_counts_there() {
         ("Phison", 0, None),
         ("SandForce", 0, Some(0.0)),
     ] {
-        let mut answer = ata("A", 0, 0);
-        answer["model_family"] = json!(family);
-        answer["ata_smart_attributes"]["table"][3] =
+        let mut response = ata("A", 0, 0);
+        response["model_family"] = json!(family);
+        response["ata_smart_attributes"]["table"][3] =
             json!({"id": 231, "name": "SSD_Life_Left", "value": 100, "raw": {"value": raw}});
-        assert_eq!(value(&Rig::with_sda().item(&answer), "wear"), wear, "{family} {raw}");
+        assert_eq!(value(&Rig::with_sda().item(&response), "wear"), wear, "{family} {raw}");
     }
 }
 

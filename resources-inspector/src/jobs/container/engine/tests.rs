@@ -43,23 +43,23 @@ impl Stage {
         let (sender, changed) = mpsc::sync_channel(1);
         let engine = Engine::follow(socket::find(&host, &[]).remove(0), false, sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
-        let events = stage.answer("/events?", HEAD);
-        stage.answer(
+        let events = stage.response("/events?", HEAD);
+        stage.response(
             "/containers/json?all=1 ",
             &format!("{HEAD}{}", json!([{"Id": id()}, {"Id": "../x"}])),
         );
-        stage.answer(&format!("/containers/{}/json ", id()), &inspected("healthy"));
+        stage.response(&format!("/containers/{}/json ", id()), &inspected("healthy"));
         stage.until(&["db ok"]);
         (stage, events)
     }
 
-    fn answer(&self, path: &str, answer: &str) -> UnixStream {
+    fn response(&self, path: &str, response: &str) -> UnixStream {
         let (mut stream, _) = self.listener.accept().unwrap();
         let mut lines = BufReader::new(&stream).lines().map(Result::unwrap);
         let request = lines.next().unwrap();
         assert!(request.starts_with(&format!("GET {path}")), "{request}");
         lines.find(String::is_empty);
-        stream.write_all(answer.as_bytes()).unwrap();
+        stream.write_all(response.as_bytes()).unwrap();
         stream
     }
 
@@ -86,16 +86,16 @@ fn send(events: &mut UnixStream, action: &str) {
 fn an_event_brings_the_new_state_and_no_secret() {
     let (stage, mut events) = Stage::start();
     send(&mut events, "health_status: unhealthy");
-    stage.answer("/containers/ab", &inspected("unhealthy"));
+    stage.response("/containers/ab", &inspected("unhealthy"));
     stage.until(&["db failed"]);
     assert!(!format!("{:?}", stage.engine).contains("secret"));
 
     send(&mut events, "die");
-    stage.answer("/containers/ab", "HTTP/1.0 500 secret\r\n\r\n");
+    stage.response("/containers/ab", "HTTP/1.0 500 secret\r\n\r\n");
     stage.until(&["db unknown"]);
 
     send(&mut events, "destroy");
-    stage.answer("/containers/ab", "HTTP/1.0 404 Not Found\r\n\r\n");
+    stage.response("/containers/ab", "HTTP/1.0 404 Not Found\r\n\r\n");
     stage.until(&[]);
 }
 
@@ -103,7 +103,7 @@ fn an_event_brings_the_new_state_and_no_secret() {
 fn an_engine_that_fails_makes_its_containers_unknown() {
     let (stage, mut events) = Stage::start();
     send(&mut events, "die");
-    stage.answer("/containers/ab", "");
+    stage.response("/containers/ab", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
     assert_eq!(
         stage.engine.items(Some(&[]), now_ms() + PATIENCE_MS).items[1].state,
@@ -118,10 +118,10 @@ proptest! {
     #[test]
     fn any_answer_gives_a_valid_item_or_none(name: String, time: String, count: u32, cut in 0..800_usize) {
         let state = json!({"Status": "exited", "FinishedAt": time, "ExitCode": 137});
-        let answer = format!("{HEAD}{}", json!({"Name": name, "RestartCount": count, "State": state}));
+        let response = format!("{HEAD}{}", json!({"Name": name, "RestartCount": count, "State": state}));
         let mut list = List::new("container", 1);
         list.columns = super::super::history::COLUMNS.iter().map(|it| resources_model::contract::Column::new(it, "")).collect();
-        list.items.extend(fuzz(&answer.as_bytes()[..cut.min(answer.len())]));
+        list.items.extend(fuzz(&response.as_bytes()[..cut.min(response.len())]));
         prop_assert_eq!(list.validate(), Ok(()));
     }
 }
