@@ -47,11 +47,11 @@ struct Card {
     item: Item,
     /// When the card was last queried, if it was idle then and can sleep.
     idle: Option<Instant>,
-    place: Place,
+    attachment: Attachment,
 }
 
 #[derive(PartialEq)]
-enum Place {
+enum Attachment {
     BuiltIn,
     /// The card can be unplugged.
     External,
@@ -140,7 +140,8 @@ impl Gpu {
             return Ok(Vec::new());
         }
         let queried = query_due(program, &[], true);
-        if queried.is_ok() || self.cards.values().any(|card| card.place == Place::Hidden) {
+        if queried.is_ok() || self.cards.values().any(|card| card.attachment == Attachment::Hidden)
+        {
             return queried;
         }
         self.searched = Some(now);
@@ -155,7 +156,7 @@ impl Gpu {
                 None if present.contains(address) => Item::new(address)
                     .with_state(ItemState::Unknown)
                     .with_text("`nvidia-smi` does not list it; see `dmesg | grep NVRM`"),
-                None if card.place == Place::BuiltIn
+                None if card.attachment == Attachment::BuiltIn
                     && attribute(host, address, "vendor").is_empty() =>
                 {
                     lost(address)
@@ -173,14 +174,14 @@ impl Gpu {
 
     fn card(&mut self, host: &Host, address: &str) -> &mut Card {
         self.cards.entry(address.to_owned()).or_insert_with(|| {
-            let place = if attribute(host, address, "vendor").is_empty() {
-                Place::Hidden
+            let attachment = if attribute(host, address, "vendor").is_empty() {
+                Attachment::Hidden
             } else if attribute(host, address, "removable") == "removable" {
-                Place::External
+                Attachment::External
             } else {
-                Place::BuiltIn
+                Attachment::BuiltIn
             };
-            Card { item: Item::new(address), idle: None, place }
+            Card { item: Item::new(address), idle: None, attachment }
         })
     }
 }

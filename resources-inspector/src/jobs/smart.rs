@@ -104,9 +104,9 @@ impl Smart {
         }
         let devices = devices::all(host, &self.scanned, &self.named);
         let disks = self.disks.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
-        self.last_queries.retain(|place, _| devices.iter().any(|device| device.place == *place));
+        self.last_queries.retain(|key, _| devices.iter().any(|device| device.key == *key));
         let responses = devices.iter().map(|device| {
-            let last_query = self.last_queries.entry(device.place.clone()).or_default();
+            let last_query = self.last_queries.entry(device.key.clone()).or_default();
             let response = match &smartctl {
                 None => DriveResponse::Unreadable(NO_PROGRAM.to_owned()),
                 Some(_) if device.is_suspended(host) => DriveResponse::Asleep,

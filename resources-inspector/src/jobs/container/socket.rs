@@ -12,7 +12,7 @@ use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 use crate::host::Host;
 
 /// Each engine, and the path of its socket below `/run` or `/run/user/UID`.
-const PLACES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
+const ENGINES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
 
 /// The maximum number of watched engines. Each takes a thread.
 const MOST: usize = 32;
@@ -92,7 +92,7 @@ pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
     let mut sockets = Vec::new();
     for uid in [None].into_iter().chain(users.map(Some::<u32>)) {
         let dir = uid.map_or_else(|| "/run".to_owned(), |uid| format!("/run/user/{uid}"));
-        for (engine, name) in PLACES {
+        for (engine, name) in ENGINES {
             let path = host.path(&format!("{dir}/{name}"));
             let is_there = path.symlink_metadata().is_ok_and(|file| {
                 file.file_type().is_socket() && uid.is_none_or(|uid| uid == file.uid())

@@ -79,7 +79,7 @@ pub(super) struct Device {
     pub(super) kind: Option<String>,
     /// Identifies the disk while it cannot be queried. It is the kernel's identifier, which
     /// survives a reboot, or else the device's label.
-    pub(super) place: String,
+    pub(super) key: String,
     /// Whether the device is virtual or a memory card, which is not expected to support SMART.
     pub(super) is_optional: bool,
     /// Whether unplugging the device is routine, as with USB.
@@ -93,15 +93,9 @@ impl Device {
     pub(super) fn at(path: &str, kind: Option<&str>) -> Self {
         let is_removable = kind.is_some_and(|it| it.starts_with("usb") || it.starts_with("snt"));
         let (path, kind) = (path.to_owned(), kind.map(str::to_owned));
-        let device = Self {
-            path,
-            kind,
-            place: String::new(),
-            is_optional: false,
-            is_removable,
-            block: None,
-        };
-        Self { place: device.label(), ..device }
+        let device =
+            Self { path, kind, key: String::new(), is_optional: false, is_removable, block: None };
+        Self { key: device.label(), ..device }
     }
 
     fn new(host: &Host, path: &str, kind: Option<&str>) -> Self {
@@ -123,7 +117,7 @@ impl Device {
         device.is_removable |= device.is_optional || is_external(host, &dir);
         let identifier = text(identifier);
         if !identifier.is_empty() {
-            device.place = identifier;
+            device.key = identifier;
         }
         device
     }
@@ -194,10 +188,10 @@ pub(super) fn all(host: &Host, scanned: &[SmartDevice], named: &[SmartDevice]) -
     }
     // Cheap enclosures can share an identifier, as do two paths to one disk. Use their labels
     // instead.
-    let places: Vec<String> = devices.iter().map(|device| device.place.clone()).collect();
+    let keys: Vec<String> = devices.iter().map(|device| device.key.clone()).collect();
     for device in &mut devices {
-        if places.iter().filter(|place| **place == device.place).count() > 1 {
-            device.place = device.label();
+        if keys.iter().filter(|key| **key == device.key).count() > 1 {
+            device.key = device.label();
         }
     }
     devices

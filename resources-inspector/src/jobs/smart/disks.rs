@@ -39,7 +39,8 @@ pub(super) struct Disks {
     /// The disks by model and serial number.
     disks: BTreeMap<String, Disk>,
     /// The name of the disk that was last read under each [`Device::key`].
-    places: BTreeMap<String, String>,
+    #[serde(rename = "places")]
+    names_by_key: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -66,7 +67,7 @@ struct Disk {
 
 impl Disks {
     pub(super) fn has_failed(&self, device: &Device) -> bool {
-        let disk = self.places.get(&device.place).and_then(|name| self.disks.get(name));
+        let disk = self.names_by_key.get(&device.key).and_then(|name| self.disks.get(name));
         disk.is_some_and(|disk| disk.item.state == Some(ItemState::Failed))
     }
 
@@ -89,8 +90,8 @@ impl Disks {
     ) -> Vec<Item> {
         let has_controller = responses.iter().any(|(device, _)| device.is_behind_controller());
         // Forget the keys that are paths and no longer present, as another disk may get that path.
-        self.places.retain(|place, _| {
-            !place.starts_with('/') || responses.iter().any(|(device, _)| device.place == *place)
+        self.names_by_key.retain(|key, _| {
+            !key.starts_with('/') || responses.iter().any(|(device, _)| device.key == *key)
         });
         // If two devices lead to one disk, the one with a report wins.
         responses.sort_by_key(|(_, response)| !matches!(response, DriveResponse::Report(_)));
@@ -108,13 +109,14 @@ impl Disks {
                 if !device.is_removable && !self.disks.contains_key(&name) {
                     newcomers.push(device.label());
                 }
-                self.places.insert(device.place.clone(), name.clone());
+                self.names_by_key.insert(device.key.clone(), name.clone());
                 items
                     .entry(name.clone())
                     .or_insert_with(|| self.take(name, &report, device, now_ms));
                 continue;
             }
-            let known = self.places.get(&device.place).and_then(|it| self.disks.get_key_value(it));
+            let known =
+                self.names_by_key.get(&device.key).and_then(|it| self.disks.get_key_value(it));
             let is_volume =
                 has_controller && !device.is_behind_controller() && response.is_unsupported();
             has_unnamed_sleeper |= known.is_none() && response == DriveResponse::Asleep;
@@ -146,7 +148,7 @@ impl Disks {
             }
             today.saturating_sub(disk.day) <= KEPT_DAYS
         });
-        self.places.retain(|_, name| self.disks.contains_key(name));
+        self.names_by_key.retain(|_, name| self.disks.contains_key(name));
     }
 
     /// The items for the expected disks that are not in `items`. `newcomers` has the labels of the
