@@ -63,13 +63,13 @@ impl Containers {
         }
     }
 
-    fn follow_new_engines(&mut self, host: &Host) -> Result<(), JobError> {
+    fn watch_new_engines(&mut self, host: &Host) -> Result<(), JobError> {
         let in_use = self.in_use.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
         let sockets = socket::find(host, &in_use.keys().cloned().collect::<Vec<_>>());
         self.engines.retain(|engine| sockets.contains(engine.socket()));
         for socket in sockets {
             if self.engines.iter().all(|engine| *engine.socket() != socket) {
-                let engine = Engine::follow(socket, self.reads_logs, self.changed.0.clone());
+                let engine = Engine::watch(socket, self.reads_logs, self.changed.0.clone());
                 let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
                 self.engines.push(engine.map_err(failed)?);
             }
@@ -107,7 +107,7 @@ impl Job for Containers {
     }
 
     fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
-        self.follow_new_engines(host)?;
+        self.watch_new_engines(host)?;
         if self.engines.is_empty() {
             return Err(JobError::Absent);
         }

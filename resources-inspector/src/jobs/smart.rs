@@ -132,7 +132,7 @@ impl Smart {
             // Only `smartctl --scan` finds the disks behind a RAID controller.
             disks.expect_none_behind_controllers();
         }
-        let items = disks.judge(responses, now_ms);
+        let items = disks.evaluate(responses, now_ms);
         if *disks != before {
             host.store(KIND, disks);
         }
@@ -190,7 +190,7 @@ fn query(smartctl: &Program, path: &str, kind: Option<&str>) -> DriveResponse {
 /// Parses arbitrary text as each kind of output of `smartctl`, for the fuzzer.
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     report::scanned(text);
-    Disks::default().judge(vec![(&Device::at("/dev/sda", None), DriveResponse::parse(text))], 0)
+    Disks::default().evaluate(vec![(&Device::at("/dev/sda", None), DriveResponse::parse(text))], 0)
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use std::time::Duration;
 use resources_model::contract::{Item, ItemState, MAX_INTEGER};
 use resources_service::now_ms;
 
-use self::errors::Suspects;
+use self::errors::ErrorHistory;
 use self::expected::{Expected, UNAVAILABLE};
 use self::status::Pool;
 use crate::host::Host;
@@ -21,7 +21,7 @@ use crate::job::{Job, JobError};
 
 const KIND: &str = "zpool";
 /// The names of the state files for [`ErrorHistory`] and [`Expected`].
-const SUSPECTS: &str = "zpool-errors";
+const ERROR_HISTORY: &str = "zpool-errors";
 const EXPECTED: &str = "zpool-expected";
 
 /// The timeout for `zpool` and `zfs`. Without `/dev/zfs` they wait for 10 s before they report
@@ -36,7 +36,7 @@ pub(super) struct Zpool {
     /// The pools that `zpool` last listed; `None` before the first inspection.
     listed: Option<Vec<String>>,
     scrubs: Scrubs,
-    suspects: Suspects,
+    error_history: ErrorHistory,
     expected: Expected,
 }
 
@@ -73,7 +73,7 @@ impl Zpool {
             items => items?,
         };
         let before = self.expected.clone();
-        items.extend(self.expected.follow(self.listed.as_deref().unwrap_or_default(), now_s));
+        items.extend(self.expected.update(self.listed.as_deref().unwrap_or_default(), now_s));
         if self.expected != before {
             host.store(EXPECTED, &self.expected);
         }
@@ -90,7 +90,7 @@ impl Zpool {
         // regardless.
         if is_first {
             self.scrubs = host.load(KIND).unwrap_or_default();
-            self.suspects = host.load(SUSPECTS).unwrap_or_default();
+            self.error_history = host.load(ERROR_HISTORY).unwrap_or_default();
             self.expected = host.load::<Expected>(EXPECTED).unwrap_or_default().restarted(now_s);
         } else if !has_pools {
             return Err(JobError::Absent);
@@ -132,11 +132,12 @@ impl Zpool {
     fn errors(&mut self, host: &Host, pools: &[Pool], now_s: u64) -> Vec<Item> {
         let names = pools.iter().map(|pool| pool.name.clone()).collect();
         let (present, before) =
-            (self.listed.replace(names).unwrap_or_default(), self.suspects.clone());
-        let follow = |pool: &Pool| self.suspects.follow(pool, present.contains(&pool.name), now_s);
-        let items = pools.iter().map(follow).collect();
-        if self.suspects != before {
-            host.store(SUSPECTS, &self.suspects);
+            (self.listed.replace(names).unwrap_or_default(), self.error_history.clone());
+        let update =
+            |pool: &Pool| self.error_history.update(pool, present.contains(&pool.name), now_s);
+        let items = pools.iter().map(update).collect();
+        if self.error_history != before {
+            host.store(ERROR_HISTORY, &self.error_history);
         }
         items
     }

@@ -35,11 +35,11 @@ const REMEMBERED_MS: u64 = 60 * 60_000;
 #[derive(Debug)]
 pub(super) struct Engine {
     socket: Socket,
-    known: Arc<Mutex<Known>>,
+    known: Arc<Mutex<EngineState>>,
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct EngineState {
     /// The containers by id.
     containers: BTreeMap<String, History>,
     has_responded: bool,
@@ -52,17 +52,17 @@ struct Known {
 }
 
 impl Engine {
-    pub(super) fn follow(
+    pub(super) fn watch(
         socket: Socket,
         reads_logs: bool,
         changed: SyncSender<()>,
     ) -> io::Result<Self> {
         let known = Arc::default();
-        let follower =
-            Follower { socket: socket.clone(), known: Arc::downgrade(&known), reads_logs, changed };
+        let watcher =
+            Watcher { socket: socket.clone(), known: Arc::downgrade(&known), reads_logs, changed };
         std::thread::Builder::new()
             .name(socket.engine.to_lowercase())
-            .spawn(move || follower.run())?;
+            .spawn(move || watcher.run())?;
         Ok(Self { socket, known })
     }
 
@@ -133,7 +133,7 @@ impl Engine {
     /// while after it has recovered.
     fn engine_item(
         &self,
-        known: &Known,
+        known: &EngineState,
         prefix: &str,
         cause: &str,
         was_in_use: bool,
@@ -167,18 +167,18 @@ impl Engine {
 }
 
 /// The thread that keeps the state of an [`Engine`] up to date.
-struct Follower {
+struct Watcher {
     socket: Socket,
-    known: Weak<Mutex<Known>>,
+    known: Weak<Mutex<EngineState>>,
     reads_logs: bool,
     changed: SyncSender<()>,
 }
 
-impl Follower {
+impl Watcher {
     fn run(&self) {
         while self.known.strong_count() > 0 {
             let run = self.socket.activation().filter(|it| *it != Activation::Stopped);
-            let is_closed = match self.follow() {
+            let is_closed = match self.watch() {
                 Ok(()) if run.is_none() => false,
                 Ok(()) => self.fail(io::Error::other("it has closed the connection")),
                 Err(error) => self.fail(error),
@@ -217,7 +217,7 @@ impl Follower {
     }
 
     /// Keeps the state up to date until the event stream ends.
-    fn follow(&self) -> io::Result<()> {
+    fn watch(&self) -> io::Result<()> {
         // Subscribe before listing the containers, so that no change in between is missed.
         let mut events = Events::open(&self.socket)?;
         let api = &mut Api::new(&self.socket);
@@ -228,7 +228,7 @@ impl Follower {
                 match events.next(end) {
                     Ok(Some(event)) => {
                         let id = &event.actor.id;
-                        self.change_container(id, |history| history.note(&event, now_ms()));
+                        self.change_container(id, |history| history.record_event(&event, now_ms()));
                         self.refresh(api, id)?;
                     }
                     Ok(None) => break,
@@ -274,7 +274,7 @@ impl Follower {
             Ok(None) => self.change(|known| drop(known.containers.remove(id))),
             // A working engine may fail for a single container, such as one with damaged storage.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                self.change_container(id, History::doubt);
+                self.change_container(id, History::forget_status);
             }
             Err(error) => return Err(error),
         }
@@ -283,14 +283,14 @@ impl Follower {
 
     /// Applies `change` to a container's history. A new container beyond the limit is skipped.
     fn change_container(&self, id: &str, change: impl FnOnce(&mut History)) {
-        self.change(|Known { containers, .. }| {
+        self.change(|EngineState { containers, .. }| {
             if containers.len() < self.socket.most_containers() || containers.contains_key(id) {
                 change(containers.entry(id.to_owned()).or_default());
             }
         });
     }
 
-    fn change(&self, change: impl FnOnce(&mut Known)) {
+    fn change(&self, change: impl FnOnce(&mut EngineState)) {
         if let Some(known) = self.known.upgrade() {
             change(&mut lock(&known));
             self.changed.try_send(()).ok();
@@ -298,14 +298,14 @@ impl Follower {
     }
 }
 
-fn lock(known: &Mutex<Known>) -> MutexGuard<'_, Known> {
+fn lock(known: &Mutex<EngineState>) -> MutexGuard<'_, EngineState> {
     known.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Parses arbitrary bytes as an event and as the response about a container, for the fuzzer.
 pub(crate) fn fuzz(bytes: &[u8]) -> Option<Item> {
     let mut history = History::default();
-    history.note(&serde_json::from_slice(bytes).unwrap_or_default(), 1);
+    history.record_event(&serde_json::from_slice(bytes).unwrap_or_default(), 1);
     history.update(api::content(&HttpResponse::read(bytes).ok()?).ok()??, 2);
     history.item("", 3)
 }

@@ -37,7 +37,7 @@ pub(super) struct History {
     restarts: Restarts,
     /// The start of the current run, if the container was first seen with many restarts. That run
     /// may be part of a loop.
-    doubted_ms: Option<u64>,
+    unconfirmed_run_ms: Option<u64>,
     /// When somebody last asked the engine to stop the container, since it was started.
     stop_ms: Option<u64>,
     /// Whether somebody has sent the container a signal since it was started. Docker then ignores
@@ -60,7 +60,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn note(&mut self, event: &Event, now_ms: u64) {
+    pub(super) fn record_event(&mut self, event: &Event, now_ms: u64) {
         self.was_signalled |= &*event.action == "kill";
         match &*event.action {
             "start" => (self.stop_ms, self.was_signalled) = (None, false),
@@ -71,7 +71,7 @@ impl History {
                 self.sigkill_ms.take_if(|ms| now_ms.abs_diff(*ms) <= RESTART_TAKES_MS);
             }
             "oom" => self.killed_ms = Some(now_ms),
-            "die" | "died" => self.note_exit(event.exit_code(), now_ms),
+            "die" | "died" => self.record_exit(event.exit_code(), now_ms),
             _ => {}
         }
     }
@@ -84,14 +84,14 @@ impl History {
             None if &*state.status == "restarting" => 0,
             None if is_new && (self.has_seen_exit || (count as usize) < LOOP_RESTARTS) => 0,
             None => {
-                self.doubted_ms =
+                self.unconfirmed_run_ms =
                     time_ms(&state.started_at).filter(|_| count as usize >= LOOP_RESTARTS);
                 count
             }
         };
         // A manual start resets the count.
         if count < before {
-            (self.restarts, self.doubted_ms) = (Restarts::default(), None);
+            (self.restarts, self.unconfirmed_run_ms) = (Restarts::default(), None);
         }
         let has_ended = matches!(&*state.status, "exited" | "stopped" | "restarting");
         if let Some(ended_ms) = time_ms(&state.finished_at).filter(|_| has_ended) {
@@ -99,7 +99,7 @@ impl History {
                 (self.stop_ms, self.sigkill_ms) = (Some(ended_ms), None);
             }
             if self.container.as_ref().is_some_and(|before| &*before.state.status == "running") {
-                self.note_exit(Some(state.exit_code), ended_ms);
+                self.record_exit(Some(state.exit_code), ended_ms);
             }
             self.exit_code = Some(state.exit_code);
             // The flag also stays set after a kill that the container survived, so check the exit
@@ -110,12 +110,12 @@ impl History {
         }
         // A job that succeeds and is restarted by its policy has not crashed.
         if self.exit_code == Some(0) {
-            self.doubted_ms = None;
+            self.unconfirmed_run_ms = None;
         } else if count > before {
             (before..count).take(LOOP_RESTARTS).for_each(|_| self.restarts.add(now_ms));
             let is_old_loop =
                 self.container.is_none() && !is_new && count as usize >= LOOP_RESTARTS;
-            if is_old_loop || self.doubted_ms.is_some_and(|ms| is_in_window(ms, now_ms)) {
+            if is_old_loop || self.unconfirmed_run_ms.is_some_and(|ms| is_in_window(ms, now_ms)) {
                 self.restarts.continue_loop();
             }
         }
@@ -128,11 +128,11 @@ impl History {
     }
 
     /// Forgets the container's status, because the engine no longer reports it.
-    pub(super) fn doubt(&mut self) {
+    pub(super) fn forget_status(&mut self) {
         self.container.iter_mut().for_each(|container| container.state.status = Text::default());
     }
 
-    fn note_exit(&mut self, code: Option<i64>, at_ms: u64) {
+    fn record_exit(&mut self, code: Option<i64>, at_ms: u64) {
         self.has_seen_exit = true;
         self.exit_code = code.or(self.exit_code);
         if code == Some(SIGKILL) && !self.is_intended(at_ms) {
@@ -205,7 +205,7 @@ impl History {
     /// the log lines of a failure that is over.
     pub(super) fn takes_log_lines(&mut self, now_ms: u64) -> bool {
         let Some(container) = &self.container else { return false };
-        let has_failed = self.judge(container, now_ms).0 >= Some(ItemState::Warning)
+        let has_failed = self.evaluate(container, now_ms).0 >= Some(ItemState::Warning)
             || self.restarts.is_looping(false, now_ms)
             || self.killed_ms.max(self.sigkill_ms).is_some_and(|ms| is_in_window(ms, now_ms));
         let failure = (time_ms(&container.state.finished_at), self.killed_ms, self.is_unhealthy());
@@ -227,7 +227,7 @@ impl History {
         // Strip the task id, which differs for each task of a swarm service.
         let name =
             task.and_then(|task| name.strip_suffix(&*task)?.strip_suffix('.')).unwrap_or(name);
-        let (state, text) = self.judge(container, now_ms);
+        let (state, text) = self.evaluate(container, now_ms);
         let mut item = Item::new(&format!("{prefix}{name}")).with_text(&text);
         let has_ended = !matches!(&*container.state.status, "running" | "paused" | "restarting");
         item.state = state;
@@ -275,12 +275,12 @@ impl History {
     }
 
     /// Derives the state and its text. A container that was stopped on purpose has no state.
-    fn judge(&self, container: &Container, now_ms: u64) -> (Option<ItemState>, String) {
+    fn evaluate(&self, container: &Container, now_ms: u64) -> (Option<ItemState>, String) {
         use ItemState::{Failed, Ok, Unknown, Warning};
         let state = &container.state;
         let ended_ms = time_ms(&state.finished_at).unwrap_or_default();
         let is_recent = |ms: u64| now_ms.abs_diff(ms) < UNKNOWN_MS;
-        let is_doubted = self.doubted_ms.is_some_and(is_recent);
+        let is_unconfirmed = self.unconfirmed_run_ms.is_some_and(is_recent);
         let code = state.exit_code;
         if let Some(failure) = self.failure(container, ended_ms) {
             return (Some(Failed), failure);
@@ -299,7 +299,7 @@ impl History {
                 self.started_ms().is_none_or(is_recent).then_some(Unknown),
                 "starting: its health is not known yet",
             ),
-            ("running", _) if is_doubted => {
+            ("running", _) if is_unconfirmed => {
                 (Some(Unknown), "running after many restarts; it may be in a loop")
             }
             ("running", "healthy") => (Some(Ok), "healthy"),

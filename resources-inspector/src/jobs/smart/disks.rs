@@ -83,7 +83,7 @@ impl Disks {
 
     /// Builds the items from the responses of all present devices, and from the disks that are
     /// absent.
-    pub(super) fn judge(
+    pub(super) fn evaluate(
         &mut self,
         mut responses: Vec<(&Device, DriveResponse)>,
         now_ms: u64,

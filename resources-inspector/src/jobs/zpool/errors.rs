@@ -13,31 +13,31 @@ use super::status::Pool;
 /// Remembers which pools had errors, by name. ZFS resets its counts at each import, which repairs
 /// nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Suspects(BTreeMap<String, Suspicion>);
+pub(super) struct ErrorHistory(BTreeMap<String, ErrorState>);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Suspicion {
+enum ErrorState {
     HasErrors,
     /// When the pool's counts were found reset, in seconds since 1970.
     WasReset(u64),
 }
 
-impl Suspects {
+impl ErrorHistory {
     /// Builds the item for `pool`. Counts that fell to 0 mean `zpool clear` only if the pool
     /// `was_present` at the last inspection. Otherwise an import has reset them.
-    pub(super) fn follow(&mut self, pool: &Pool, was_present: bool, now_s: u64) -> Item {
+    pub(super) fn update(&mut self, pool: &Pool, was_present: bool, now_s: u64) -> Item {
         let item = item(pool);
-        let suspicion = match (item.state, self.0.remove(&pool.name)) {
-            (Some(ItemState::Failed), _) => Some(Suspicion::HasErrors),
-            (Some(ItemState::Ok), Some(Suspicion::HasErrors)) => {
-                (!was_present).then_some(Suspicion::WasReset(now_s))
+        let error_state = match (item.state, self.0.remove(&pool.name)) {
+            (Some(ItemState::Failed), _) => Some(ErrorState::HasErrors),
+            (Some(ItemState::Ok), Some(ErrorState::HasErrors)) => {
+                (!was_present).then_some(ErrorState::WasReset(now_s))
             }
-            (_, Some(Suspicion::WasReset(at_s))) if pool.scrubbed_s > Some(at_s) => None,
+            (_, Some(ErrorState::WasReset(at_s))) if pool.scrubbed_s > Some(at_s) => None,
             (_, before) => before,
         };
-        self.0.extend(suspicion.map(|suspicion| (pool.name.clone(), suspicion)));
-        if item.state != Some(ItemState::Ok) || suspicion.is_none() {
+        self.0.extend(error_state.map(|error_state| (pool.name.clone(), error_state)));
+        if item.state != Some(ItemState::Ok) || error_state.is_none() {
             return item;
         }
         item.with_state(ItemState::Warning).with_problem("were reset", 0).with_text(

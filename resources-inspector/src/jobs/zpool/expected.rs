@@ -28,7 +28,7 @@ impl Expected {
     }
 
     /// Records the pools that are `present`, and returns the items for the missing ones.
-    pub(super) fn follow(&mut self, present: &[String], now_s: u64) -> Vec<Item> {
+    pub(super) fn update(&mut self, present: &[String], now_s: u64) -> Vec<Item> {
         self.0.retain(|_, missing_s| missing_s.is_some_and(|at_s| now_s.abs_diff(at_s) < MISSED_S));
         self.0.extend(present.iter().map(|name| (name.clone(), None)));
         self.0.iter().filter_map(|(name, at_s)| Some(missing(name, (*at_s)?, now_s))).collect()

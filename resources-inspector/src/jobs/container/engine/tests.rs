@@ -41,7 +41,7 @@ impl Stage {
         let (_root, host) = Host::with_files(&[("/run/x", "")]);
         let listener = UnixListener::bind(host.path("/run/docker.sock")).unwrap();
         let (sender, changed) = mpsc::sync_channel(1);
-        let engine = Engine::follow(socket::find(&host, &[]).remove(0), false, sender).unwrap();
+        let engine = Engine::watch(socket::find(&host, &[]).remove(0), false, sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
         let events = stage.response("/events?", HEAD);
         stage.response(

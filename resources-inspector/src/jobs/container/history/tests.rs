@@ -71,7 +71,7 @@ fn a_loop_lasts_through_its_short_runs_and_ends_ten_minutes_after_the_last() {
     let mut history = first("always", 7, running());
     for (restarts, minute) in [(8, 1), (9, 2), (10, 3)] {
         assert_eq!(said(&history, T + minute * 60_000), "ok: running");
-        history.note(&event("die", "5"), T + minute * 60_000);
+        history.record_event(&event("die", "5"), T + minute * 60_000);
         history.update(container("always", restarts, running()), T + minute * 60_000);
     }
     let expected = "failed: in a restart loop: last exited with status 5";
@@ -96,7 +96,7 @@ fn a_new_inspector_does_not_call_a_loop_recovered() {
 fn an_intended_stop_is_no_failure_and_no_kill() {
     for actions in [["kill", "die"], ["died", "stop"]] {
         let mut history = first("on-failure", 3, json!({"Status": "restarting"}));
-        actions.iter().for_each(|action| history.note(&event(action, "137"), T + 10));
+        actions.iter().for_each(|action| history.record_event(&event(action, "137"), T + 10));
         let state = json!({"Status": "exited", "ExitCode": 137, "OOMKilled": true});
         history.update(container("on-failure", 3, state), T + 20);
         assert_eq!(said(&history, T + 30), "none: stopped");
@@ -119,7 +119,7 @@ fn kills_are_passed_on_with_their_times() {
     assert_eq!(values(&history), [None, at], "as Podman 4.3 reports a kill");
 
     let mut history = first("always", 0, json!({"Status": "running"}));
-    history.note(&event("oom", ""), T);
+    history.record_event(&event("oom", ""), T);
     assert_eq!(values(&history), [at, None]);
 }
 
@@ -160,7 +160,7 @@ fn an_observed_crash_without_a_policy_is_a_failure_unless_a_person_caused_it() {
         ("kill", 3, false, "none: stopped"),
     ] {
         let mut history = first("no", 0, json!({"Status": "running"}));
-        history.note(&event(action, ""), T);
+        history.record_event(&event(action, ""), T);
         let mut exited = container("no", 0, json!({"Status": "exited", "ExitCode": code}));
         exited.config =
             serde_json::from_value(json!({"Tty": true, "OpenStdin": is_interactive})).unwrap();
@@ -183,7 +183,7 @@ fn a_crash_after_a_signal_is_a_failure_although_the_policy_no_longer_applies() {
     {
         let mut history = first("unless-stopped", 0, json!({"Status": "running"}));
         let kill = json!({"Action": "kill", "Actor": {"Attributes": {"signal": signal}}});
-        history.note(&serde_json::from_value(kill).unwrap(), T - before_ms);
+        history.record_event(&serde_json::from_value(kill).unwrap(), T - before_ms);
         history
             .update(container("unless-stopped", 0, json!({"Status": "exited", "ExitCode": 1})), T);
         assert!(said(&history, T).starts_with(expected), "{signal}: {}", said(&history, T));
@@ -198,7 +198,7 @@ fn successful_runs_and_a_burst_of_crashes_at_the_start_are_no_loop() {
         let running = || json!({"Status": "running", "StartedAt": "2026-01-01T00:00:00Z"});
         let mut history = first("always", 0, running());
         for count in 1..5 {
-            history.note(&event("die", code), T);
+            history.record_event(&event("die", code), T);
             history.update(container("always", count, running()), T + u64::from(count) * apart_ms);
         }
         assert_eq!(
