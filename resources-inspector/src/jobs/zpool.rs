@@ -120,10 +120,10 @@ impl Zpool {
             host.store(KIND, &scrubs);
             self.scrubs = scrubs;
         }
-        let rooms = rooms(host, &pools).map_err(JobError::Failed)?;
+        let space_output = query_space(host, &pools).map_err(JobError::Failed)?;
         let items = |(pool, errors): (&Pool, Item)| {
             let age_s = self.scrubs.get(&pool.name).map(|at_s| now_s.saturating_sub(*at_s));
-            [item(pool, room_of(&pool.name, &rooms), age_s), errors]
+            [item(pool, parse_space(&pool.name, &space_output), age_s), errors]
         };
         Ok(pools.iter().zip(errors).flat_map(items).collect())
     }
@@ -150,7 +150,7 @@ fn pools_of_kernel(host: &Host) -> usize {
 }
 
 /// Runs `zfs get`, and returns its lines of pool, property and bytes.
-fn rooms(host: &Host, pools: &[Pool]) -> Result<String, String> {
+fn query_space(host: &Host, pools: &[Pool]) -> Result<String, String> {
     // A suspended pool would make `zfs` hang.
     let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
     let names: Vec<&str> = working.map(|pool| &*pool.name).collect();
@@ -162,22 +162,23 @@ fn rooms(host: &Host, pools: &[Pool]) -> Result<String, String> {
 }
 
 /// Finds the used and the free bytes of `pool` in the output of `zfs get`.
-fn room_of(pool: &str, rooms: &str) -> Option<[f64; 2]> {
+fn parse_space(pool: &str, space_output: &str) -> Option<[f64; 2]> {
     let bytes = |property: &str| {
         let start = format!("{pool}\t{property}\t");
-        let bytes: u64 = rooms.lines().find_map(|line| line.strip_prefix(&start))?.parse().ok()?;
+        let bytes: u64 =
+            space_output.lines().find_map(|line| line.strip_prefix(&start))?.parse().ok()?;
         (bytes <= MAX_INTEGER / 2).then_some(bytes as f64)
     };
     Some([bytes("used")?, bytes("available")?])
 }
 
-fn item(pool: &Pool, room: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
+fn item(pool: &Pool, space: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item {
     let (state, text) = verdict(pool);
     let mut item = Item::new(&pool.name)
         .with_state(state)
-        .with_value(room.map(|[used, free]| (used / (used + free) * 1e4).round() / 100.0))
-        .with_value(room.map(|[used, free]| used + free))
-        .with_value(room.map(|[_, free]| free))
+        .with_value(space.map(|[used, free]| (used / (used + free) * 1e4).round() / 100.0))
+        .with_value(space.map(|[used, free]| used + free))
+        .with_value(space.map(|[_, free]| free))
         .with_value(pool.device_errors())
         .with_value(pool.data_errors)
         // Round down to whole hours, so that the list of a quiet pool does not change.
@@ -223,7 +224,7 @@ fn verdict(pool: &Pool) -> (ItemState, String) {
 pub(crate) fn fuzz(text: &str) -> Vec<Item> {
     status::parse(text)
         .iter()
-        .flat_map(|pool| [item(pool, room_of(&pool.name, text), None), errors::item(pool)])
+        .flat_map(|pool| [item(pool, parse_space(&pool.name, text), None), errors::item(pool)])
         .collect()
 }
 

@@ -46,8 +46,8 @@ impl Connection {
     /// Reads the next line, or returns `None` at the deadline `end`.
     pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
         self.reader.get_mut().end = end;
-        let room = self.most_bytes.saturating_sub(self.line.len() as u64);
-        match (&mut self.reader).take(room).read_until(b'\n', &mut self.line) {
+        let remaining = self.most_bytes.saturating_sub(self.line.len() as u64);
+        match (&mut self.reader).take(remaining).read_until(b'\n', &mut self.line) {
             Ok(_) if self.line.ends_with(b"\n") => Ok(Some(std::mem::take(&mut self.line))),
             Ok(_) => Err(cut_off()),
             Err(error) if error.kind() == io::ErrorKind::TimedOut => Ok(None),
