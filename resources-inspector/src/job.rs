@@ -11,13 +11,13 @@ use crate::host::Host;
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(10);
 
 /// The maximum number of items in one file. The tracker selects the ones that fit into a measure.
-const MOST_ITEMS: usize = 1024;
+const MAX_ITEMS: usize = 1024;
 
 /// The maximum number of items with log lines in one list. The worst and most recent are kept.
-pub(crate) const MOST_WITH_LOGS: usize = 16;
+pub(crate) const MAX_WITH_LOGS: usize = 16;
 
 /// The size limit that the tracker applies to a file.
-const MOST_BYTES: usize = 1 << 20;
+const MAX_BYTES: usize = 1 << 20;
 
 /// Inspects all things of one kind. The tracker's collector of that kind describes and publishes
 /// them.
@@ -67,11 +67,11 @@ pub(crate) fn list_of(job: &mut dyn Job, host: &Host) -> Option<List> {
         Err(JobError::Absent) => return None,
         Err(JobError::Failed(reason)) => list = list.with_error(&reason),
     }
-    list.keep_items(MOST_ITEMS);
+    list.keep_items(MAX_ITEMS);
     let mut logged: Vec<_> = list.items.iter_mut().filter(|it| !it.log_lines.is_empty()).collect();
     logged.sort_by_key(|item| (item.state, item.since_ms.unwrap_or(u64::MAX)));
-    logged.into_iter().rev().skip(MOST_WITH_LOGS).for_each(|it| it.log_lines = LogLines::default());
-    while serde_json::to_vec(&list).is_ok_and(|bytes| bytes.len() > MOST_BYTES) {
+    logged.into_iter().rev().skip(MAX_WITH_LOGS).for_each(|it| it.log_lines = LogLines::default());
+    while serde_json::to_vec(&list).is_ok_and(|bytes| bytes.len() > MAX_BYTES) {
         list.keep_items(list.items.len() / 2);
     }
     Some(list)

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 /// The size limit of a program's standard output, and of its standard error.
-const MOST_BYTES: usize = 4 << 20;
+const MAX_BYTES: usize = 4 << 20;
 
 /// The maximum number of killed processes of one program that may still exist. A process that waits
 /// for a dead device cannot exit, and each further one would wait behind it.
-const MOST_STUCK: usize = 8;
+const MAX_STUCK: usize = 8;
 
 /// The killed processes that have not exited yet, each with its program and command line.
 static STUCK: Mutex<Vec<(PathBuf, String, Child)>> = Mutex::new(Vec::new());
@@ -39,7 +39,7 @@ impl Program {
     ///
     /// # Errors
     /// A message that names the command. A non-zero exit code is not an error.
-    pub(crate) fn run(&self, arguments: &[&str], limit: Duration) -> Result<Output, String> {
+    pub(crate) fn run(&self, arguments: &[&str], timeout: Duration) -> Result<Output, String> {
         let name = self.0.file_name().unwrap_or_default().to_string_lossy();
         let line = format!("`{name} {}`", arguments.join(" "));
         if self.is_stuck(&line) {
@@ -52,7 +52,7 @@ impl Program {
         );
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().map_err(|error| format!("{line} cannot start: {error}"))?;
-        collect(&mut child, limit).map_err(|reason| {
+        collect(&mut child, timeout).map_err(|reason| {
             child.kill().ok();
             let mut stuck = STUCK.lock().unwrap_or_else(PoisonError::into_inner);
             stuck.push((self.0.clone(), line.clone(), child));
@@ -64,15 +64,15 @@ impl Program {
         let mut stuck = STUCK.lock().unwrap_or_else(PoisonError::into_inner);
         stuck.retain_mut(|(.., child)| matches!(child.try_wait(), Ok(None)));
         let mut own = stuck.iter().filter(|(path, ..)| *path == self.0);
-        own.clone().count() >= MOST_STUCK || own.any(|(_, other, _)| other == line)
+        own.clone().count() >= MAX_STUCK || own.any(|(_, other, _)| other == line)
     }
 }
 
-fn collect(child: &mut Child, limit: Duration) -> Result<Output, String> {
-    let end = Instant::now() + limit;
+fn collect(child: &mut Child, timeout: Duration) -> Result<Output, String> {
+    let end = Instant::now() + timeout;
     let left = || {
         let left = end.checked_duration_since(Instant::now());
-        left.ok_or_else(|| format!("did not end within {}", humantime::format_duration(limit)))
+        left.ok_or_else(|| format!("did not end within {}", humantime::format_duration(timeout)))
     };
     let as_file = |pipe: Option<std::os::fd::OwnedFd>| (pipe.map(std::fs::File::from), Vec::new());
     let mut outputs =
@@ -90,7 +90,7 @@ fn collect(child: &mut Child, limit: Duration) -> Result<Output, String> {
                 Some(Ok(count @ 1..)) => bytes.extend(&part[..count]),
                 _ => *pipe = None,
             }
-            if bytes.len() > MOST_BYTES {
+            if bytes.len() > MAX_BYTES {
                 return Err("printed more than 4 MiB".to_owned());
             }
         }
@@ -111,8 +111,8 @@ fn collect(child: &mut Child, limit: Duration) -> Result<Output, String> {
 mod tests {
     use super::*;
 
-    fn shell(script: &str, limit: Duration) -> Result<Output, String> {
-        Program::new("/bin/sh".into()).run(&["-c", script], limit)
+    fn shell(script: &str, timeout: Duration) -> Result<Output, String> {
+        Program::new("/bin/sh".into()).run(&["-c", script], timeout)
     }
 
     const LONG: Duration = Duration::from_secs(120);

@@ -16,7 +16,7 @@ use crate::job::{self, HEARTBEAT, Job};
 use crate::output_dir::OutputDir;
 
 /// The timeout for one inspection. `smartctl` may run into its own timeout on several disks.
-const LONGEST: Duration = Duration::from_secs(5 * 60);
+const INSPECTION_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 
 /// The index of a job, and the result of one inspection.
 type Finding = (usize, Option<List>);
@@ -42,7 +42,7 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Resu
     let (sender, findings) = mpsc::sync_channel(jobs.len());
     let (mut outputs, mut threads) = (Vec::new(), Vec::new());
     for (index, job) in jobs.into_iter().enumerate() {
-        outputs.push(Output::new(job::outline(&*job), job.period() + LONGEST));
+        outputs.push(Output::new(job::outline(&*job), job.period() + INSPECTION_TIMEOUT));
         let (host, sender) = (host.clone(), sender.clone());
         let thread = std::thread::Builder::new().name(job.kind().to_owned());
         let thread = thread.spawn(move || repeat(index, job, &host, &sender));
@@ -147,7 +147,7 @@ mod tests {
         let path = dir.path().join("smart.json");
         let read = || serde_json::from_slice::<List>(&std::fs::read(&path).ok()?).ok();
         let mut list = List::new("smart", 1000);
-        let mut output = Output::new(list.clone(), LONGEST);
+        let mut output = Output::new(list.clone(), INSPECTION_TIMEOUT);
         list.items.push(Item::new("disk"));
 
         output.take(Some(list.clone()), &dir);
@@ -156,7 +156,7 @@ mod tests {
         output.confirm(Instant::now(), &dir);
         assert_eq!(read().as_ref(), Some(&list), "a removed file is written again");
 
-        output.confirm(Instant::now() + 2 * LONGEST, &dir);
+        output.confirm(Instant::now() + 2 * INSPECTION_TIMEOUT, &dir);
         assert!(read().is_some_and(|list| list.error.is_some() && list.items.is_empty()));
         output.take(None, &dir);
         assert!(!path.exists());
@@ -169,7 +169,7 @@ mod tests {
         let (list, path) = (List::new("smart", 1000), dir.path().join("smart.json"));
         dir.write(&list).unwrap();
         std::fs::File::open(&path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
-        Output::new(list, LONGEST).confirm(Instant::now(), &dir);
+        Output::new(list, INSPECTION_TIMEOUT).confirm(Instant::now(), &dir);
         assert_eq!(path.metadata().unwrap().modified().unwrap(), std::time::UNIX_EPOCH);
     }
 }

@@ -25,7 +25,7 @@ const PCI: &str = "/sys/bus/pci/devices";
 
 /// The timeout is long because, without its persistence daemon, the driver takes seconds to start
 /// each card.
-const TIME_LIMIT: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A card below this usage in percent is idle.
 const IDLE_BELOW: f64 = 5.0;
@@ -210,8 +210,7 @@ fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
             "{cause:.300}; run `nvidia-smi` to see more. An upgrade of its driver needs a reboot"
         ))
     };
-    let output =
-        program.run(&arguments.collect::<Vec<_>>(), TIME_LIMIT).map_err(|it| failed(&it))?;
+    let output = program.run(&arguments.collect::<Vec<_>>(), TIMEOUT).map_err(|it| failed(&it))?;
     let printed = format!("{}\n{}", output.stdout, output.stderr);
     let items = parse(&printed);
     if items.is_empty() {

@@ -11,7 +11,7 @@ use resources_model::contract::{Item, LogLines};
 use serde_json::Value;
 
 use crate::host::Host;
-use crate::job::{Job, JobError, MOST_WITH_LOGS};
+use crate::job::{Job, JobError, MAX_WITH_LOGS};
 use crate::log_text;
 use crate::program::Program;
 
@@ -21,7 +21,7 @@ const FAILURES: [&str; 2] = ["_PID=1", "MESSAGE_ID=d9b373ed55a64feb8242e02dbe79a
 const FIELDS: &str = "--output-fields=MESSAGE,UNIT,INVOCATION_ID,_SYSTEMD_INVOCATION_ID";
 
 /// The timeout for `journalctl`.
-const LIMIT: Duration = Duration::from_secs(8);
+const TIMEOUT: Duration = Duration::from_secs(8);
 
 pub(super) struct Journal {
     is_enabled: bool,
@@ -69,7 +69,7 @@ impl Job for Journal {
             }
         }
         self.failures.append(&mut before);
-        self.failures.truncate(MOST_WITH_LOGS);
+        self.failures.truncate(MAX_WITH_LOGS);
         // Read each failure twice, as its last lines can reach the journal after the failure
         // itself.
         for run in self.failures.iter_mut().filter(|run| run.readings < 2) {
@@ -135,7 +135,7 @@ fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Valu
     let count = format!("--lines={count}");
     // Do not use `--boot`. In a system container, the unit's sandbox sees the outer host's boot id.
     let options = ["--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
-    let output = journalctl.run(&[&options, filter].concat(), LIMIT)?;
+    let output = journalctl.run(&[&options, filter].concat(), TIMEOUT)?;
     if output.code != Some(0) && !output.stderr.is_empty() {
         return Err("`journalctl` fails; run it as root to see why".to_owned());
     }

@@ -26,7 +26,7 @@ pub(crate) use self::devices::{SmartDevice, SmartDevices};
 const KIND: &str = "smart";
 
 /// The timeout for `smartctl`. A disk that has to spin up takes about ten seconds.
-const LIMIT: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How long an unused hard disk is not queried. Some disks count a query as activity and would
 /// never spin down, and some USB bridges spin up their disk for any command.
@@ -95,7 +95,7 @@ impl Smart {
         let smartctl = host.program("smartctl");
         if let Some(smartctl) = &smartctl {
             // Unlike `--scan-open`, this opens no disk.
-            let output = smartctl.run(&["--json=c", "--scan"], LIMIT).map_err(|reason| {
+            let output = smartctl.run(&["--json=c", "--scan"], TIMEOUT).map_err(|reason| {
                 JobError::Failed(format!("{reason}; check the controllers with `journalctl -k`"))
             })?;
             if let Some(scanned) = report::scanned(&output.stdout) {
@@ -183,7 +183,7 @@ fn query(smartctl: &Program, path: &str, kind: Option<&str>) -> DriveResponse {
     arguments.push(path);
     // The exit code is ignored. It is a bit mask, and most of its bits come with a full report.
     smartctl
-        .run(&arguments, LIMIT)
+        .run(&arguments, TIMEOUT)
         .map_or_else(DriveResponse::Failed, |it| DriveResponse::parse(&it.stdout))
 }
 

@@ -26,7 +26,7 @@ const EXPECTED: &str = "zpool-expected";
 
 /// The timeout for `zpool` and `zfs`. Without `/dev/zfs` they wait for 10 s before they report
 /// that.
-const LIMIT: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// When each pool was last scrubbed, in seconds since 1970. `zpool` forgets it at the next scrub or resilver.
 type Scrubs = BTreeMap<String, u64>;
@@ -95,7 +95,7 @@ impl Zpool {
         } else if !has_pools {
             return Err(JobError::Absent);
         }
-        let pools = zpool.run(&["status"], LIMIT).and_then(|output| {
+        let pools = zpool.run(&["status"], TIMEOUT).and_then(|output| {
             let pools = status::parse(&output.stdout);
             if pools.is_empty() && output.code != Some(0) {
                 let reason = output.stderr.lines().chain(output.stdout.lines()).next();
@@ -158,7 +158,7 @@ fn query_space(host: &Host, pools: &[Pool]) -> Result<String, String> {
         return Ok(String::new());
     };
     let options = ["get", "-Hp", "-o", "name,property,value", "used,available"];
-    Ok(zfs.run(&[&options, &names[..]].concat(), LIMIT)?.stdout)
+    Ok(zfs.run(&[&options, &names[..]].concat(), TIMEOUT)?.stdout)
 }
 
 /// Finds the used and the free bytes of `pool` in the output of `zfs get`.

@@ -241,7 +241,7 @@ impl Watcher {
 
     fn refresh_all(&self, api: &mut Api<'_>) -> io::Result<()> {
         let mut ids = api.ids()?;
-        ids.truncate(self.socket.most_containers());
+        ids.truncate(self.socket.max_containers());
         ids.sort_unstable();
         self.change(|known| known.containers.retain(|id, _| ids.binary_search(id).is_ok()));
         ids.iter().try_for_each(|id| self.refresh(api, id))?;
@@ -284,7 +284,7 @@ impl Watcher {
     /// Applies `change` to a container's history. A new container beyond the limit is skipped.
     fn change_container(&self, id: &str, change: impl FnOnce(&mut History)) {
         self.change(|EngineState { containers, .. }| {
-            if containers.len() < self.socket.most_containers() || containers.contains_key(id) {
+            if containers.len() < self.socket.max_containers() || containers.contains_key(id) {
                 change(containers.entry(id.to_owned()).or_default());
             }
         });

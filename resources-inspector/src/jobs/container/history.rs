@@ -321,7 +321,7 @@ impl History {
     /// Explains why the container is down although its restart policy should keep it running. An
     /// engine restarts it after any other exit, so in all other cases it was stopped on purpose.
     fn failure(&self, container: &Container, ended_ms: u64) -> Option<String> {
-        let RestartPolicy { name, maximum_retry_count: most } =
+        let RestartPolicy { name, maximum_retry_count: max_retries } =
             container.host_config.as_ref()?.restart_policy.as_ref()?;
         let (state, count) = (&container.state, container.restart_count);
         let is_down = matches!(&*state.status, "exited" | "stopped" | "created");
@@ -338,7 +338,7 @@ impl History {
             return None;
         }
         let why = match &**name {
-            "on-failure" if (1..=count).contains(most) => {
+            "on-failure" if (1..=count).contains(max_retries) => {
                 format!("its restart policy gave up after {count} attempts")
             }
             "unless-stopped" if self.was_signalled => {

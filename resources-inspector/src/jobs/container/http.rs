@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use super::socket::Socket;
 
 /// The timeout for a complete response.
-const LIMIT: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 
 #[derive(Debug)]
 pub(super) struct Connection {
@@ -18,23 +18,19 @@ pub(super) struct Connection {
     /// The part of a line that had arrived when the last wait timed out.
     line: Vec<u8>,
     /// The size limit of a response, and of one line in a stream.
-    most_bytes: u64,
+    max_bytes: u64,
 }
 
 impl Connection {
     pub(super) fn open(socket: &Socket) -> io::Result<Self> {
-        let timed = Timed { stream: socket.connect(LIMIT)?, end: Instant::now() };
-        Ok(Self {
-            reader: BufReader::new(timed),
-            line: Vec::new(),
-            most_bytes: socket.most_bytes(),
-        })
+        let timed = Timed { stream: socket.connect(TIMEOUT)?, end: Instant::now() };
+        Ok(Self { reader: BufReader::new(timed), line: Vec::new(), max_bytes: socket.max_bytes() })
     }
 
     pub(super) fn get(&mut self, path: &str) -> io::Result<HttpResponse> {
         self.send(path, "1.1")?;
-        self.reader.get_mut().end = Instant::now() + LIMIT;
-        HttpResponse::read((&mut self.reader).take(self.most_bytes))
+        self.reader.get_mut().end = Instant::now() + TIMEOUT;
+        HttpResponse::read((&mut self.reader).take(self.max_bytes))
     }
 
     /// Requests an endless response, to be read with [`line`](Self::line). It uses HTTP/1.0, so the
@@ -46,7 +42,7 @@ impl Connection {
     /// Reads the next line, or returns `None` at the deadline `end`.
     pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
         self.reader.get_mut().end = end;
-        let remaining = self.most_bytes.saturating_sub(self.line.len() as u64);
+        let remaining = self.max_bytes.saturating_sub(self.line.len() as u64);
         match (&mut self.reader).take(remaining).read_until(b'\n', &mut self.line) {
             Ok(_) if self.line.ends_with(b"\n") => Ok(Some(std::mem::take(&mut self.line))),
             Ok(_) => Err(cut_off()),

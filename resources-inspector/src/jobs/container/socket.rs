@@ -15,7 +15,7 @@ use crate::host::Host;
 const ENGINES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
 
 /// The maximum number of watched engines. Each takes a thread.
-const MOST: usize = 32;
+const MAX_ENGINES: usize = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Socket {
@@ -47,17 +47,17 @@ impl Socket {
 
     /// The maximum number of watched containers; the newest are kept. It is lower for rootless
     /// engines, because any user can pretend to be one.
-    pub(super) const fn most_containers(&self) -> usize {
+    pub(super) const fn max_containers(&self) -> usize {
         if self.user.is_some() { 128 } else { 2048 }
     }
 
     /// The size limit of a response.
-    pub(super) const fn most_bytes(&self) -> u64 {
-        self.most_containers() as u64 * 8192
+    pub(super) const fn max_bytes(&self) -> u64 {
+        self.max_containers() as u64 * 8192
     }
 
     /// Opens a connection on which connecting and each write end after `timeout`.
-    pub(super) fn connect(&self, limit: Duration) -> io::Result<UnixStream> {
+    pub(super) fn connect(&self, timeout: Duration) -> io::Result<UnixStream> {
         if self.is_stopped() {
             return Err(io::Error::other("it is stopped"));
         }
@@ -65,7 +65,7 @@ impl Socket {
         let socket = rustix::net::socket_with(family, kind, SocketFlags::CLOEXEC, None)?;
         // The send timeout also applies to `connect`, which blocks while the listener's queue is
         // full.
-        sockopt::set_socket_timeout(&socket, Timeout::Send, Some(limit))?;
+        sockopt::set_socket_timeout(&socket, Timeout::Send, Some(timeout))?;
         rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
         // A user could have replaced the path with a link to a socket that only root may use.
         let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
@@ -112,7 +112,7 @@ pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
             }
         }
     }
-    sockets.truncate(MOST);
+    sockets.truncate(MAX_ENGINES);
     sockets
 }
 
@@ -140,7 +140,7 @@ mod tests {
 
     use super::*;
 
-    const LIMIT: Duration = Duration::from_secs(60);
+    const TIMEOUT: Duration = Duration::from_secs(60);
 
     #[test]
     fn a_rootless_socket_counts_only_for_its_own_user() {
@@ -153,9 +153,9 @@ mod tests {
         symlink(format!("user/{uid}/podman/podman.sock"), host.path("/run/docker.sock")).unwrap();
         let [mut socket] = find(&host, &[]).try_into().unwrap();
         assert_eq!((socket.engine, &socket.user), ("Podman", &Some((uid, "ada".into()))));
-        assert!(socket.connect(LIMIT).is_ok());
+        assert!(socket.connect(TIMEOUT).is_ok());
         socket.user = Some((uid + 1, "other".into()));
-        assert!(socket.connect(LIMIT).is_err());
+        assert!(socket.connect(TIMEOUT).is_err());
     }
 
     #[test]
@@ -169,13 +169,13 @@ mod tests {
         symlink("1", &invocation).unwrap();
         let [socket] = find(&host, &[]).try_into().unwrap();
         std::fs::remove_file(invocation).unwrap();
-        assert!(socket.connect(LIMIT).is_err() && find(&host, &[]).is_empty());
+        assert!(socket.connect(TIMEOUT).is_err() && find(&host, &[]).is_empty());
         assert_eq!(
             find(&host, &["Docker".into(), "Podman".into()]),
             std::slice::from_ref(&socket),
             "it is missed"
         );
         host.write("/run/docker.pid", "7");
-        assert!(socket.connect(LIMIT).is_ok(), "it was started by hand");
+        assert!(socket.connect(TIMEOUT).is_ok(), "it was started by hand");
     }
 }

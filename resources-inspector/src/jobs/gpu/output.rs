@@ -7,7 +7,7 @@ pub(super) const QUERY: &str = "--query-gpu=pci.bus_id,utilization.gpu,memory.us
 
 pub(super) const COLUMNS: [&str; 5] = ["usage", "memory", "memory_used", "temperature", "power"];
 
-const MOST_CARDS: usize = 256;
+const MAX_CARDS: usize = 256;
 const MEBIBYTE: f64 = 1_048_576.0;
 
 /// Builds an item for each row, and for each card that an error message names. Other lines are
@@ -15,7 +15,7 @@ const MEBIBYTE: f64 = 1_048_576.0;
 pub(crate) fn parse(printed: &str) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for item in printed.lines().filter_map(|line| row(line).or_else(|| unreachable_card(line))) {
-        if items.len() < MOST_CARDS && items.iter().all(|other| other.name != item.name) {
+        if items.len() < MAX_CARDS && items.iter().all(|other| other.name != item.name) {
             items.push(item);
         }
     }

@@ -246,7 +246,7 @@ fn has_failed_self_test(json: &Value) -> bool {
 fn failures(json: &Value) -> Vec<Failure> {
     let nvme = &json["nvme_smart_health_information_log"];
     let spare = count(&nvme["available_spare"]).zip(count(&nvme["available_spare_threshold"]));
-    let lacks_spare = spare.is_some_and(|(spare, least)| spare < least);
+    let lacks_spare = spare.is_some_and(|(spare, threshold)| spare < threshold);
     let bits = count(&nvme["critical_warning"]).unwrap_or(0) | u64::from(lacks_spare);
     let warnings = NVME_WARNINGS.iter().enumerate().filter(|(bit, _)| bits >> bit & 1 == 1);
     let mut failures: Vec<Failure> = warnings

@@ -3,7 +3,7 @@
 use std::time::UNIX_EPOCH;
 
 /// Error counts are capped at this value, so that their sum stays a valid value.
-const MOST_ERRORS: f64 = 1e15;
+const MAX_ERRORS: f64 = 1e15;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Pool {
@@ -33,7 +33,7 @@ pub(super) struct Device {
 impl Pool {
     pub(super) fn device_errors(&self) -> Option<f64> {
         let counts = self.devices.iter().flat_map(|device| device.errors);
-        counts.reduce(|sum, count| (sum + count).min(MOST_ERRORS))
+        counts.reduce(|sum, count| (sum + count).min(MAX_ERRORS))
     }
 
     fn read_scan(&mut self, line: &str) {
@@ -121,7 +121,7 @@ fn count(word: &str) -> Option<f64> {
     let short = units.find_map(|(unit, power)| Some((word.strip_suffix(unit)?, power)));
     let (number, power) = short.unwrap_or((word, 0));
     let count = number.parse::<f64>().ok()? * 1024_f64.powi(power);
-    (count >= 0.0).then(|| count.round().min(MOST_ERRORS))
+    (count >= 0.0).then(|| count.round().min(MAX_ERRORS))
 }
 
 /// Parses a UTC date such as `Sun Mar  8 00:24:02 2026`.
