@@ -60,7 +60,7 @@ pub(crate) fn outline(job: &dyn Job) -> List {
 }
 
 /// Runs one inspection. Returns `None` if the host has nothing for this job.
-pub(crate) fn list_of(job: &mut dyn Job, host: &Host) -> Option<List> {
+pub(crate) fn inspect_once(job: &mut dyn Job, host: &Host) -> Option<List> {
     let mut list = outline(job);
     match job.inspect(host) {
         Ok(items) => list.items = items,

@@ -93,7 +93,7 @@ fn detect(jobs: &[Box<dyn Job>], host: &Host) -> Result<(), Failure> {
 }
 
 fn print_once(jobs: Vec<Box<dyn Job>>, host: &Host) -> Result<(), Failure> {
-    for list in jobs.into_iter().filter_map(|mut job| job::list_of(&mut *job, host)) {
+    for list in jobs.into_iter().filter_map(|mut job| job::inspect_once(&mut *job, host)) {
         print(&serde_json::to_string(&list).map_err(Failure::failed)?)?;
     }
     Ok(())

@@ -63,8 +63,8 @@ impl Program {
     fn is_stuck(&self, line: &str) -> bool {
         let mut stuck = STUCK.lock().unwrap_or_else(PoisonError::into_inner);
         stuck.retain_mut(|(.., child)| matches!(child.try_wait(), Ok(None)));
-        let mut own = stuck.iter().filter(|(path, ..)| *path == self.0);
-        own.clone().count() >= MAX_STUCK || own.any(|(_, other, _)| other == line)
+        let mut same_program = stuck.iter().filter(|(path, ..)| *path == self.0);
+        same_program.clone().count() >= MAX_STUCK || same_program.any(|(_, other, _)| other == line)
     }
 }
 

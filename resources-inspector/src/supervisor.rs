@@ -23,10 +23,10 @@ type Finding = (usize, Option<List>);
 
 /// The state of one job's file.
 #[derive(Debug)]
-struct Output {
+struct JobFile {
     outline: List,
     /// The maximum time between two results before the job counts as hung.
-    patience: Duration,
+    hang_timeout: Duration,
     found: Instant,
     /// The current list; `None` before the first result, and if the host has nothing for this job.
     list: Option<List>,
@@ -40,9 +40,9 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Resu
     tracing::info!("writing lists into {}", dir.path().display());
     // A job blocks while the queue is full.
     let (sender, findings) = mpsc::sync_channel(jobs.len());
-    let (mut outputs, mut threads) = (Vec::new(), Vec::new());
+    let (mut files, mut threads) = (Vec::new(), Vec::new());
     for (index, job) in jobs.into_iter().enumerate() {
-        outputs.push(Output::new(job::outline(&*job), job.period() + INSPECTION_TIMEOUT));
+        files.push(JobFile::new(job::outline(&*job), job.period() + INSPECTION_TIMEOUT));
         let (host, sender) = (host.clone(), sender.clone());
         let thread = std::thread::Builder::new().name(job.kind().to_owned());
         let thread = thread.spawn(move || repeat(index, job, &host, &sender));
@@ -50,50 +50,50 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Resu
     }
     // The list `service` is the inspector's heartbeat. It is needed because a job's file stays
     // stale until the job's first inspection ends.
-    let own = List::new("service", HEARTBEAT.as_millis() as u64);
-    let mut life = Output::new(own.clone(), Duration::MAX);
-    life.take(Some(own), dir);
-    outputs.push(life);
-    let mut beat = Instant::now() + HEARTBEAT;
+    let heartbeat_list = List::new("service", HEARTBEAT.as_millis() as u64);
+    let mut heartbeat = JobFile::new(heartbeat_list.clone(), Duration::MAX);
+    heartbeat.take(Some(heartbeat_list), dir);
+    files.push(heartbeat);
+    let mut next_heartbeat = Instant::now() + HEARTBEAT;
     loop {
         if let Ok((index, list)) =
-            findings.recv_timeout(beat.saturating_duration_since(Instant::now()))
+            findings.recv_timeout(next_heartbeat.saturating_duration_since(Instant::now()))
         {
-            outputs[index].take(list, dir);
+            files[index].take(list, dir);
         }
         let now = Instant::now();
-        if now < beat {
+        if now < next_heartbeat {
             continue;
         }
-        beat = now + HEARTBEAT;
+        next_heartbeat = now + HEARTBEAT;
         if threads.iter().any(|thread| thread.is_finished()) {
             return Err(Failure::failed("a job has crashed; see the lines above"));
         }
         if dir.is_gone() {
             return Err(Failure::failed(format!("{} was removed", dir.path().display())));
         }
-        outputs.iter_mut().for_each(|output| output.confirm(now, dir));
+        files.iter_mut().for_each(|file| file.refresh(now, dir));
     }
 }
 
 fn repeat(index: usize, mut job: Box<dyn Job>, host: &Host, findings: &SyncSender<Finding>) {
-    while findings.send((index, job::list_of(&mut *job, host))).is_ok() {
+    while findings.send((index, job::inspect_once(&mut *job, host))).is_ok() {
         job.wait();
     }
 }
 
-impl Output {
-    fn new(outline: List, patience: Duration) -> Self {
+impl JobFile {
+    fn new(outline: List, hang_timeout: Duration) -> Self {
         let found = Instant::now();
-        Self { outline, patience, found, list: None, is_written: false, problem: None }
+        Self { outline, hang_timeout, found, list: None, is_written: false, problem: None }
     }
 
     fn take(&mut self, list: Option<List>, dir: &OutputDir) {
         self.found = Instant::now();
-        self.show(list, dir);
+        self.write(list, dir);
     }
 
-    fn show(&mut self, list: Option<List>, dir: &OutputDir) {
+    fn write(&mut self, list: Option<List>, dir: &OutputDir) {
         if self.is_written && self.list == list {
             return;
         }
@@ -105,20 +105,20 @@ impl Output {
             None => dir.remove(&self.outline.kind),
         };
         self.is_written = written.is_ok();
-        let unwritten = written.err().map(|error| format!("its file cannot be written: {error}"));
-        self.log(unwritten.or_else(|| Some(list.as_ref()?.error.as_deref()?.to_owned())));
+        let write_error = written.err().map(|error| format!("its file cannot be written: {error}"));
+        self.log(write_error.or_else(|| Some(list.as_ref()?.error.as_deref()?.to_owned())));
         self.list = list;
     }
 
     /// Keeps the file fresh, and writes an error to it if the job hangs.
-    fn confirm(&mut self, now: Instant, dir: &OutputDir) {
-        if now.saturating_duration_since(self.found) > self.patience {
+    fn refresh(&mut self, now: Instant, dir: &OutputDir) {
+        if now.saturating_duration_since(self.found) > self.hang_timeout {
             let reason = "an inspection has not ended for 5 minutes; check the devices behind it";
-            self.show(Some(self.outline.clone().with_error(reason)), dir);
+            self.write(Some(self.outline.clone().with_error(reason)), dir);
         }
         if self.list.is_some() && (!self.is_written || dir.touch(&self.outline.kind).is_err()) {
             self.is_written = false;
-            self.show(self.list.clone(), dir);
+            self.write(self.list.clone(), dir);
         }
     }
 
@@ -147,18 +147,18 @@ mod tests {
         let path = dir.path().join("smart.json");
         let read = || serde_json::from_slice::<List>(&std::fs::read(&path).ok()?).ok();
         let mut list = List::new("smart", 1000);
-        let mut output = Output::new(list.clone(), INSPECTION_TIMEOUT);
+        let mut file = JobFile::new(list.clone(), INSPECTION_TIMEOUT);
         list.items.push(Item::new("disk"));
 
-        output.take(Some(list.clone()), &dir);
+        file.take(Some(list.clone()), &dir);
         assert_eq!(read().as_ref(), Some(&list));
         std::fs::remove_file(&path).unwrap();
-        output.confirm(Instant::now(), &dir);
+        file.refresh(Instant::now(), &dir);
         assert_eq!(read().as_ref(), Some(&list), "a removed file is written again");
 
-        output.confirm(Instant::now() + 2 * INSPECTION_TIMEOUT, &dir);
+        file.refresh(Instant::now() + 2 * INSPECTION_TIMEOUT, &dir);
         assert!(read().is_some_and(|list| list.error.is_some() && list.items.is_empty()));
-        output.take(None, &dir);
+        file.take(None, &dir);
         assert!(!path.exists());
     }
 
@@ -169,7 +169,7 @@ mod tests {
         let (list, path) = (List::new("smart", 1000), dir.path().join("smart.json"));
         dir.write(&list).unwrap();
         std::fs::File::open(&path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
-        Output::new(list, INSPECTION_TIMEOUT).confirm(Instant::now(), &dir);
+        JobFile::new(list, INSPECTION_TIMEOUT).refresh(Instant::now(), &dir);
         assert_eq!(path.metadata().unwrap().modified().unwrap(), std::time::UNIX_EPOCH);
     }
 }

@@ -62,7 +62,7 @@ impl Job for Journal {
         let count = if self.failures.is_empty() { 1000 } else { 64 };
         let entries = query(&journalctl, count, &FAILURES).map_err(JobError::Failed)?;
         let mut before = std::mem::take(&mut self.failures);
-        for run in entries.iter().filter_map(FailedRun::of) {
+        for run in entries.iter().filter_map(FailedRun::parse) {
             if self.failures.iter().all(|newer| newer.unit != run.unit) {
                 let known = before.extract_if(.., |it| it.unit == run.unit).next();
                 self.failures.push(known.filter(|it| it.at_ms == run.at_ms).unwrap_or(run));
@@ -93,7 +93,7 @@ impl Journal {
 }
 
 impl FailedRun {
-    fn of(entry: &Value) -> Option<Self> {
+    fn parse(entry: &Value) -> Option<Self> {
         Some(Self {
             unit: entry["UNIT"].as_str()?.to_owned(),
             invocation: entry["INVOCATION_ID"].as_str().unwrap_or_default().to_owned(),
@@ -116,9 +116,9 @@ impl FailedRun {
         if entries.is_empty() {
             // Either the next run has logged too much, or the program never started and only
             // systemd says why.
-            let [own, about] =
+            let [from_unit, about_unit] =
                 ["_SYSTEMD_", ""].map(|it| format!("{it}INVOCATION_ID={invocation}"));
-            entries = query(journalctl, LogLines::MOST, &[&own, "+", &about, "_UID=0"])?;
+            entries = query(journalctl, LogLines::MOST, &[&from_unit, "+", &about_unit, "_UID=0"])?;
         }
         Ok(lines(&entries))
     }
@@ -162,7 +162,7 @@ fn lines(newest_first: &[Value]) -> LogLines {
 /// Parses arbitrary text as the output of `journalctl`, for the fuzzer.
 pub(crate) fn fuzz(output: &str) -> LogLines {
     let entries = entries(output);
-    entries.iter().filter_map(FailedRun::of).for_each(drop);
+    entries.iter().filter_map(FailedRun::parse).for_each(drop);
     lines(&entries)
 }
 

@@ -54,7 +54,7 @@ impl Job for Zpool {
     }
 
     fn detect(&self, host: &Host) -> Option<String> {
-        match pools_of_kernel(host) {
+        match count_kernel_pools(host) {
             0 => None,
             1 => Some("1 ZFS pool".to_owned()),
             count => Some(format!("{count} ZFS pools")),
@@ -85,7 +85,7 @@ impl Zpool {
         let zpool = host.program("zpool").ok_or(JobError::Absent)?;
         let is_first = self.listed.is_none();
         let has_pools =
-            !self.listed.get_or_insert_default().is_empty() || pools_of_kernel(host) > 0;
+            !self.listed.get_or_insert_default().is_empty() || count_kernel_pools(host) > 0;
         // The kernel lists no pools for zfs-fuse or OpenZFS before 0.8, so `zpool` is run once
         // regardless.
         if is_first {
@@ -143,7 +143,7 @@ impl Zpool {
     }
 }
 
-fn pools_of_kernel(host: &Host) -> usize {
+fn count_kernel_pools(host: &Host) -> usize {
     const KSTAT_DIR: &str = "/proc/spl/kstat/zfs";
     let is_pool = |name: &&String| host.path(&format!("{KSTAT_DIR}/{name}/state")).exists();
     host.names(KSTAT_DIR).iter().filter(is_pool).count()

@@ -208,8 +208,9 @@ impl<'a> Api<'a> {
             && matches!(&*state.status, "exited" | "stopped")
         {
             // Older versions lack this route or the field, but their events also report a stop.
-            let own = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
-            state.stopped_by_user = own.ok().flatten().is_some_and(|own| own.state.stopped_by_user);
+            let native = self.get::<Container>(&format!("/v4.0.0/libpod/containers/{id}/json"));
+            state.stopped_by_user =
+                native.ok().flatten().is_some_and(|native| native.state.stopped_by_user);
         }
         Ok(container)
     }

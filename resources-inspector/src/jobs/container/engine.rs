@@ -26,7 +26,7 @@ const RETRY: Duration = Duration::from_secs(5);
 const SHUTDOWN: Duration = Duration::from_secs(120);
 
 /// How long an engine may be unresponsive, as during its upgrade, before it counts as failed.
-const PATIENCE_MS: u64 = 60_000;
+const GRACE_MS: u64 = 60_000;
 
 /// How long an engine that has come back is listed as recovered.
 const REMEMBERED_MS: u64 = 60 * 60_000;
@@ -117,8 +117,9 @@ impl Engine {
             }
             item
         });
-        let own = self.engine_item(&known, &prefix, &cause, failed_before.is_some(), now_ms);
-        let mut items: Vec<Item> = containers.chain(own).collect();
+        let engine_item =
+            self.engine_item(&known, &prefix, &cause, failed_before.is_some(), now_ms);
+        let mut items: Vec<Item> = containers.chain(engine_item).collect();
         for name in failed_before.unwrap_or_default().iter().filter(|_| !known.has_responded) {
             if items.iter().all(|item| item.name != *name) {
                 let item =
@@ -147,7 +148,7 @@ impl Engine {
                 let is_unused = !was_in_use && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
                 let item = item.with_state(match is_minor {
-                    _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < PATIENCE_MS => {
+                    _ if known.may_shut_down || now_ms.abs_diff(*since_ms) < GRACE_MS => {
                         ItemState::Unknown
                     }
                     true => ItemState::Warning,
@@ -248,7 +249,7 @@ impl Watcher {
         self.change(|known| {
             if let Some((_, since_ms)) = known.error.take() {
                 tracing::info!("{} answers again", self.socket.path.display());
-                if now_ms().abs_diff(since_ms) >= PATIENCE_MS {
+                if now_ms().abs_diff(since_ms) >= GRACE_MS {
                     known.recovered_ms = Some(now_ms());
                 }
             }

@@ -178,9 +178,9 @@ pub(super) fn all(host: &Host, scanned: &[SmartDevice], named: &[SmartDevice]) -
     let named: Vec<SmartDevice> = named.iter().map(|it| without_link(host, it)).collect();
     let is_ignored = |path: &str| named.iter().any(|it| it.is_ignored() && it.path == path);
     let device = |it: &SmartDevice| Device::new(host, &it.path, it.kind.as_deref());
-    let own = named.iter().map(|it| Device { is_optional: false, ..device(it) });
+    let from_operator = named.iter().map(|it| Device { is_optional: false, ..device(it) });
     let mut devices: Vec<Device> = Vec::new();
-    for found in own.chain(scanned.iter().map(device)).chain(of_kernel(host)) {
+    for found in from_operator.chain(scanned.iter().map(device)).chain(kernel_devices(host)) {
         let is_same = |other: &Device| other.label() == found.label();
         if !is_ignored(&found.path) && !devices.iter().any(is_same) {
             devices.push(found);
@@ -205,7 +205,7 @@ pub(super) fn without_link(host: &Host, device: &SmartDevice) -> SmartDevice {
 }
 
 /// The physical disks that the kernel lists.
-fn of_kernel(host: &Host) -> impl Iterator<Item = Device> {
+fn kernel_devices(host: &Host) -> impl Iterator<Item = Device> {
     let scsi = host.names("/sys/block").into_iter().filter(|name| name.starts_with("sd"));
     let paths = scsi.chain(host.names("/sys/class/nvme")).map(|name| format!("/dev/{name}"));
     // A container sees the outer host's disks in `/sys`, but not in `/dev`.

@@ -121,7 +121,7 @@ impl DriveResponse {
         let Some(json) = json(output) else {
             return Self::Unreadable("smartctl prints no JSON; install version 7 or newer".into());
         };
-        let report = Report::of(&json);
+        let report = Report::parse(&json);
         if report.passed.is_some() || report.counts.iter().any(Option::is_some) {
             return Self::Report(Box::new(report));
         }
@@ -160,7 +160,7 @@ impl Report {
         matches!(&self.failures[..], [failure] if failure.is_temperature)
     }
 
-    fn of(json: &Value) -> Self {
+    fn parse(json: &Value) -> Self {
         let nvme = &json["nvme_smart_health_information_log"];
         let uncorrected = ["read", "write", "verify"]
             .iter()

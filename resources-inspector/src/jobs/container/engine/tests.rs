@@ -64,13 +64,13 @@ impl Stage {
     }
 
     fn until(&self, expected: &[&str]) {
-        let said = |item: Item| format!("{} {}", item.name, item.state.unwrap().as_str());
+        let summary = |item: Item| format!("{} {}", item.name, item.state.unwrap().as_str());
         while self
             .engine
             .items(Some(&[]), now_ms())
             .items
             .into_iter()
-            .map(said)
+            .map(summary)
             .ne(expected.iter().copied())
         {
             self.changed.recv_timeout(Duration::from_secs(120)).unwrap();
@@ -106,7 +106,7 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     stage.response("/containers/ab", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
     assert_eq!(
-        stage.engine.items(Some(&[]), now_ms() + PATIENCE_MS).items[1].state,
+        stage.engine.items(Some(&[]), now_ms() + GRACE_MS).items[1].state,
         Some(ItemState::Failed)
     );
     assert_eq!(stage.engine.is_in_use(), None);

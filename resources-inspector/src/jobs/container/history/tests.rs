@@ -20,7 +20,7 @@ fn event(action: &str, code: &str) -> Event {
     serde_json::from_value(event).unwrap()
 }
 
-fn said(history: &History, now_ms: u64) -> String {
+fn summary(history: &History, now_ms: u64) -> String {
     let item = history.item("", now_ms).unwrap();
     format!("{}: {}", item.state.map_or("none", ItemState::as_str), item.text.unwrap())
 }
@@ -60,8 +60,8 @@ fn the_state_follows_status_health_and_policy() {
         ("always", 40, json!({"Status": "restarting", "ExitCode": 2}), "failed: in a restart loop"),
         ("", 0, json!({"Status": "new word"}), "unknown: "),
     ] {
-        let said = said(&first(policy, restarts, state), T + 60_000);
-        assert!(said.starts_with(expected), "{said}, not {expected}");
+        let summary = summary(&first(policy, restarts, state), T + 60_000);
+        assert!(summary.starts_with(expected), "{summary}, not {expected}");
     }
 }
 
@@ -70,26 +70,26 @@ fn a_loop_lasts_through_its_short_runs_and_ends_ten_minutes_after_the_last() {
     let running = || json!({"Status": "running"});
     let mut history = first("always", 7, running());
     for (restarts, minute) in [(8, 1), (9, 2), (10, 3)] {
-        assert_eq!(said(&history, T + minute * 60_000), "ok: running");
+        assert_eq!(summary(&history, T + minute * 60_000), "ok: running");
         history.record_event(&event("die", "5"), T + minute * 60_000);
         history.update(container("always", restarts, running()), T + minute * 60_000);
     }
     let expected = "failed: in a restart loop: last exited with status 5";
-    assert_eq!(said(&history, T + 12 * 60_000), expected);
-    assert_eq!(said(&history, T + 13 * 60_000), "ok: running");
+    assert_eq!(summary(&history, T + 12 * 60_000), expected);
+    assert_eq!(summary(&history, T + 13 * 60_000), "ok: running");
 
     history.update(container("always", 0, running()), T + 4 * 60_000);
-    assert_eq!(said(&history, T + 4 * 60_000), "ok: running", "a person has restarted it");
+    assert_eq!(summary(&history, T + 4 * 60_000), "ok: running", "a person has restarted it");
 }
 
 #[test]
 fn a_new_inspector_does_not_call_a_loop_recovered() {
     let running = || json!({"Status": "running", "StartedAt": "2026-01-01T00:00:00Z"});
     let mut history = first("always", 40, running());
-    assert!(said(&history, T + 60_000).starts_with("unknown"));
-    assert_eq!(said(&history, T + LOOP_WINDOW_MS), "ok: running");
+    assert!(summary(&history, T + 60_000).starts_with("unknown"));
+    assert_eq!(summary(&history, T + LOOP_WINDOW_MS), "ok: running");
     history.update(container("always", 41, running()), T + 120_000);
-    assert!(said(&history, T + 120_000).starts_with("failed: in a restart loop"));
+    assert!(summary(&history, T + 120_000).starts_with("failed: in a restart loop"));
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn an_intended_stop_is_no_failure_and_no_kill() {
         actions.iter().for_each(|action| history.record_event(&event(action, "137"), T + 10));
         let state = json!({"Status": "exited", "ExitCode": 137, "OOMKilled": true});
         history.update(container("on-failure", 3, state), T + 20);
-        assert_eq!(said(&history, T + 30), "none: stopped");
+        assert_eq!(summary(&history, T + 30), "none: stopped");
         assert_eq!(history.item("", T).unwrap().values, [Some(3.0), None, None]);
     }
 }
@@ -165,7 +165,7 @@ fn an_observed_crash_without_a_policy_is_a_failure_unless_a_person_caused_it() {
         exited.config =
             serde_json::from_value(json!({"Tty": true, "OpenStdin": is_interactive})).unwrap();
         history.update(exited, T);
-        assert_eq!(said(&history, T), expected);
+        assert_eq!(summary(&history, T), expected);
         assert_eq!(
             [(); 2].map(|()| history.takes_log_lines(T)),
             [expected.starts_with("failed"), false]
@@ -173,7 +173,7 @@ fn an_observed_crash_without_a_policy_is_a_failure_unless_a_person_caused_it() {
     }
     let mut history = first("no", 0, json!({"Status": "exited", "ExitCode": 3}));
     history.resume(&["db".into()]);
-    assert_eq!(said(&history, T), "failed: exited with status 3");
+    assert_eq!(summary(&history, T), "failed: exited with status 3");
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn a_crash_after_a_signal_is_a_failure_although_the_policy_no_longer_applies() {
         history.record_event(&serde_json::from_value(kill).unwrap(), T - before_ms);
         history
             .update(container("unless-stopped", 0, json!({"Status": "exited", "ExitCode": 1})), T);
-        assert!(said(&history, T).starts_with(expected), "{signal}: {}", said(&history, T));
+        assert!(summary(&history, T).starts_with(expected), "{signal}: {}", summary(&history, T));
     }
 }
 
@@ -202,7 +202,7 @@ fn successful_runs_and_a_burst_of_crashes_at_the_start_are_no_loop() {
             history.update(container("always", count, running()), T + u64::from(count) * apart_ms);
         }
         assert_eq!(
-            said(&history, T + 5 * apart_ms).starts_with("failed"),
+            summary(&history, T + 5 * apart_ms).starts_with("failed"),
             is_loop,
             "{code} {apart_ms}"
         );
@@ -219,7 +219,7 @@ fn a_pause_does_not_change_the_health() {
         for status in ["paused", "running"] {
             history.update(container("", 0, state(status, "unhealthy")), T);
         }
-        assert!(said(&history, T).starts_with(expected), "{before} {streak}");
+        assert!(summary(&history, T).starts_with(expected), "{before} {streak}");
     }
 }
 
