@@ -26,7 +26,7 @@ mod tests {
     use crate::job::JobError;
 
     #[test]
-    fn every_job_is_silent_on_a_machine_without_its_things() {
+    fn every_job_reports_nothing_on_a_host_without_its_things() {
         for mut job in all(&[], true) {
             let (_root, host) = Host::with_files(&[]);
             assert_eq!(job.detect(&host), None, "{}", job.kind());

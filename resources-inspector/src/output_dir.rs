@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_link_in_the_folder_is_followed() {
+    fn no_link_in_the_directory_is_followed() {
         let root = tempfile::tempdir().unwrap();
         let (parent, victim) = (root.path().join("textfile"), root.path().join("victim"));
         std::fs::write(&victim, "untouched").unwrap();

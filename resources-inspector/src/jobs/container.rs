@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_engine_that_had_containers_is_missed_until_it_is_uninstalled() {
+    fn an_engine_that_had_containers_is_reported_as_down_until_it_is_uninstalled() {
         let files = [("/container.json", r#"{"Docker": ["db"]}"#), ("/bin/dockerd", "")];
         let (_root, host) = Host::with_files(&files);
         let mut job = Containers::new(false);

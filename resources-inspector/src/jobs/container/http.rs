@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_ends_by_its_length_or_its_chunks_and_is_never_taken_in_part() {
+    fn a_response_ends_by_its_length_or_its_chunks_and_is_never_used_in_part() {
         for rest in [
             "Content-Length: 3\r\n\r\nabc",
             "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n",

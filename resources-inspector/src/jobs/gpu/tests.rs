@@ -97,7 +97,7 @@ fn a_card_is_neither_woken_nor_kept_awake_while_it_is_idle() {
 }
 
 #[test]
-fn a_lost_card_costs_no_other() {
+fn a_lost_card_affects_no_other() {
     let error = "Unable to determine the device handle for GPU0000:01:00.0: Unknown Error";
     let (_root, host) = host(&[A, B], error);
     host.write(&format!("--id={B}"), ROW_B);
@@ -121,7 +121,7 @@ fn a_card_that_vanishes_has_failed_unless_it_is_external() {
 }
 
 #[test]
-fn a_card_of_a_virtual_machine_is_left_alone() {
+fn a_card_passed_through_to_a_virtual_machine_is_not_queried() {
     let ((_root, host), mut gpu) = (host(&[A], ROW_A), Gpu::default());
     assert_eq!((states(&mut gpu, &host), &*asked(&host)), (vec![OK], "all"));
     let link = host.path(&format!("{PCI}/{A}/driver"));
@@ -130,7 +130,7 @@ fn a_card_of_a_virtual_machine_is_left_alone() {
 }
 
 #[test]
-fn a_failing_program_is_an_error_only_on_a_machine_with_a_card() {
+fn a_failing_program_is_an_error_only_on_a_host_with_a_card() {
     let mismatch = "Failed to initialize NVML: Driver/library version mismatch";
     let (_root, with_card) = host(&[A], mismatch);
     let Err(JobError::Failed(error)) = Gpu::default().inspect(&with_card) else {

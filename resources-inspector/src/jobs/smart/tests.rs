@@ -211,7 +211,7 @@ fn an_ssd_has_its_wear_and_a_failed_self_test_is_a_failure() {
 }
 
 #[test]
-fn nvme_is_judged_by_its_log_also_when_it_has_passed() {
+fn nvme_is_evaluated_by_its_log_even_if_it_has_passed() {
     let replace = |cause: &str| format!("{cause}; back it up and replace it");
     for (change, state, text) in [
         (("num_err_log_entries", 900), Ok, String::new()),
@@ -264,7 +264,7 @@ fn a_sleeping_disk_keeps_its_verdict_and_an_unreadable_one_is_never_healthy() {
 }
 
 #[test]
-fn a_known_disk_fails_at_the_third_unanswered_question_in_a_row() {
+fn a_known_disk_fails_at_the_third_failed_query_in_a_row() {
     let silent = message("Read Device Identity failed: Input/output error");
     let mut rig = Rig::with_sda();
     let mut thrice = |response: &Value| {

@@ -69,7 +69,7 @@ fn errors_that_a_reboot_resets_are_a_warning_until_the_next_scrub() {
 }
 
 #[test]
-fn a_pool_is_missed_after_a_reboot_and_not_after_an_export() {
+fn a_pool_is_missing_after_a_reboot_but_not_after_an_export() {
     let (_root, host) = Host::with_files(&[]);
     let read = |job: &mut Zpool, status: &str, now_s| {
         host.write("/bin/zpool", &printing(status));
@@ -106,7 +106,7 @@ fn a_pool_full_of_zvols_shows_that_and_keeps_its_last_scrub_during_a_resilver() 
 }
 
 #[test]
-fn a_pool_is_judged_by_its_state_and_its_devices() {
+fn a_pools_state_follows_from_its_status_and_its_devices() {
     use ItemState::{Failed, Ok, Warning};
     for (from, to, state, text) in [
         ("state: ONLINE", "state: SUSPENDED", Failed, "SUSPENDED; see"),
@@ -149,7 +149,7 @@ fn errors_are_an_item_of_their_own_and_hide_no_degraded_pool() {
 }
 
 #[test]
-fn zfs_is_not_asked_about_a_suspended_pool() {
+fn zfs_is_not_run_for_a_suspended_pool() {
     let suspended = HEALTHY.replace("tank", "usb").replace("state: ONLINE", "state: SUSPENDED");
     let (_root, host) = Host::with_files(&[
         ("/bin/zpool", &printing(&format!("{HEALTHY}\n{suspended}"))),

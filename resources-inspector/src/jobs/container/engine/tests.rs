@@ -116,7 +116,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
-    fn any_answer_gives_a_valid_item_or_none(name: String, time: String, count: u32, cut in 0..800_usize) {
+    fn any_response_gives_a_valid_item_or_none(name: String, time: String, count: u32, cut in 0..800_usize) {
         let state = json!({"Status": "exited", "FinishedAt": time, "ExitCode": 137});
         let response = format!("{HEAD}{}", json!({"Name": name, "RestartCount": count, "State": state}));
         let mut list = List::new("container", 1);
