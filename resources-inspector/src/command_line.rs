@@ -12,8 +12,8 @@ use crate::jobs::smart::SmartDevices;
 /// Collects the data that requires root: Docker and Podman containers, SMART, ZFS pools and NVIDIA
 /// cards.
 ///
-/// It writes the results to the tracker's directory. It uses no network, and takes no input from the
-/// tracker.
+/// It writes the results to the tracker's directory. It uses no network, and takes no input from
+/// the tracker.
 #[derive(Debug, Parser)]
 #[command(version, after_help = resources_service::EXIT_CODES)]
 #[doc(hidden)]
@@ -61,7 +61,8 @@ pub struct CommandLine {
     #[arg(long, env = "RESOURCES_FAILURE_LOGS")]
     pub failure_logs: bool,
 
-    /// The tracker's group, by name or number. No other user can read the files that hold log lines.
+    /// The tracker's group, by name or number. No other user can read the files that hold log
+    /// lines.
     #[arg(
         long,
         value_name = "GROUP",

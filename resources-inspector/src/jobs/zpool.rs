@@ -28,7 +28,8 @@ const EXPECTED: &str = "zpool-expected";
 /// that.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// When each pool was last scrubbed, in seconds since 1970. `zpool` forgets it at the next scrub or resilver.
+/// When each pool was last scrubbed, in seconds since 1970. `zpool` forgets it at the next scrub or
+/// resilver.
 type Scrubs = BTreeMap<String, u64>;
 
 #[derive(Default)]
