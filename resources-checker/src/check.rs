@@ -1,4 +1,4 @@
-//! One check: what it calls, how often, and what it expects.
+//! Defines a [`Check`]: its target, its timing, and what it expects.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,32 +9,34 @@ use resources_model::contract::DisplayName;
 use crate::outcome::{Outcome, Status};
 use crate::probe::Probe;
 
-/// One check. Two are equal when the file, and the files that it names, say the same of them.
+/// One check from the checks file. Two checks are equal if their settings, including the contents
+/// of the files that they name, are equal.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Check {
-    /// Joins its results across places.
+    /// The check's identity, which joins its results across locations.
     pub name: Box<str>,
-    /// What people call it.
+    /// The name that is shown to people.
     pub display_name: Option<DisplayName>,
-    /// The heading under which the dashboard lists it.
+    /// The heading under which the dashboard lists the check.
     pub group: Option<DisplayName>,
-    /// The scheme, host and port, and the name of a DNS check. Has no secret.
+    /// The scheme, host and port, and for a DNS check the queried name. It contains no secret.
     pub target: Box<str>,
     /// The time between two attempts.
     pub every: Duration,
     /// The deadline of one attempt.
     pub timeout: Duration,
-    /// The time in which a first failure is confirmed and reported; `None` if it counts at once.
+    /// The time within which a first failure is confirmed by a retry and reported; `None` if it
+    /// counts immediately.
     pub retry: Option<Duration>,
-    /// The response time above which a pass is a warning.
+    /// The response time above which a passing check is a warning.
     pub slow: Option<Duration>,
-    /// How many failures in a row raise its alert.
+    /// How many consecutive failures raise the alert.
     pub failures: u8,
     pub(crate) probe: Arc<Probe>,
 }
 
 impl Check {
-    /// Whether `other` differs at most in how it is displayed.
+    /// Whether `other` differs only in its display name and group, if at all.
     pub(crate) fn runs_like(&self, other: &Self) -> bool {
         let (display_name, group) = (self.display_name.clone(), self.group.clone());
         self.name == other.name && *self == Self { display_name, group, ..other.clone() }
@@ -58,13 +60,14 @@ impl Check {
         }
     }
 
-    /// What is left of the certificate in `outcome` at `now_ms`.
+    /// The remaining lifetime of the certificate in `outcome` at `now_ms`.
     #[must_use]
     pub fn expiry(&self, outcome: &Outcome, now_ms: u64) -> Option<Expiry> {
         Some(outcome.certificate?.expiry(self.probe.certificate_days, now_ms))
     }
 
-    /// What the check does and expects, such as `GET, expects status 200-299`. Has no secret.
+    /// Describes what the check does and expects, such as `GET, expects status 200-299`. The text
+    /// contains no secret.
     #[must_use]
     pub fn describe(&self) -> String {
         self.probe.describe()

@@ -1,4 +1,5 @@
-//! The command line of `resources-checker`. It is in the library so that the reference can describe it.
+//! Defines the command line of `resources-checker`. It is in the library so that the reference can
+//! be generated from it.
 
 use std::path::PathBuf;
 
@@ -7,7 +8,7 @@ use resources_service::LogArgs;
 use resources_service::editing::SettingsDir;
 use resources_service::reload::Source;
 
-/// The file of checks unless another one is named.
+/// The default path of the checks file.
 pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
 
 /// Runs HTTP, TLS, TCP, ping and DNS checks.
@@ -39,12 +40,12 @@ pub struct CommandLine {
 }
 
 impl CommandLine {
-    /// Where the checks come from.
+    /// The checks file to load, and where its last valid copy is kept.
     #[must_use]
     pub fn source(&self) -> Source {
         let mut source = Source::new(&self.checks);
         source.is_optional = self.checks.as_os_str() == DEFAULT_FILE;
-        // systemd sets it for `StateDirectory=`.
+        // systemd sets this environment variable for `StateDirectory=`.
         let state = std::env::var_os("STATE_DIRECTORY").filter(|folders| !folders.is_empty());
         source.copy =
             state.and_then(|it| Some(std::env::split_paths(&it).next()?.join("checks.toml")));

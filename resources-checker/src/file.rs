@@ -1,7 +1,7 @@
-//! The file of checks.
+//! Parses the checks file into [`Check`]s.
 //!
-//! The tables are read by hand and not by serde: which keys are allowed depends on the URL, and each
-//! mistake gets its own remedy.
+//! The tables are read by hand instead of with serde, because the allowed keys depend on the URL,
+//! and because each error gets its own remedy.
 
 mod catalog;
 mod conditions;
@@ -37,12 +37,12 @@ const LONGEST_NAME: usize = 64;
 
 const EXAMPLE: &str = "write [check.NAME], and below it url = \"https://example.com\"";
 
-/// The format of the file of checks.
+/// The format of the checks file.
 #[derive(Debug, Clone, Copy)]
 pub struct ChecksFile;
 
 impl Format for ChecksFile {
-    /// The checks that are enabled, sorted by name.
+    /// The enabled checks, sorted by name.
     type Settings = Vec<Check>;
 
     const NAME: &'static str = "checks";
@@ -67,7 +67,7 @@ impl Format for ChecksFile {
 }
 
 impl Check {
-    /// A check of `url` with all defaults. Its name is the host.
+    /// Creates a check of `url` with all defaults, named after its host.
     ///
     /// # Errors
     /// Says what is wrong with the URL.
@@ -107,11 +107,12 @@ fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
         }
         let keys = Keys::new(table, key.span().start, folder);
         keys.allow_in_check(name)?;
-        // The dashboard uses these, also while the check is paused.
+        // Validate these keys even in a paused check, because the dashboard still uses them.
         keys.read("secret_path", Value::switch)?;
         keys.read("display_name", Value::display_name)?;
         keys.read("group", Value::display_name)?;
-        // Its secrets may be gone, which must not stop the other checks.
+        // Skip the other keys of a paused check. Its secrets may be gone, which must not stop the
+        // other checks.
         if keys.read("enabled", Value::switch)? == Some(false) {
             continue;
         }
@@ -171,7 +172,7 @@ fn table_of_check<'a>(
     name: &str,
     value: &'a Spanned<DeValue<'a>>,
 ) -> Result<&'a DeTable<'a>, String> {
-    // A name of only dots would vanish from the address of the check's page.
+    // A name of only dots would be normalised out of the URL of the check's dashboard page.
     if name.len() > LONGEST_NAME || !name.chars().all(is_in_name) || name.chars().all(|c| c == '.')
     {
         return Err(format!(
@@ -186,7 +187,7 @@ fn table_of_check<'a>(
     }
 }
 
-/// Why `name` cannot stand at the top of the file.
+/// Explains why `name` is not allowed at the top level of the file.
 fn misplaced(name: &str, value: &DeValue<'_>) -> String {
     match (name, value) {
         ("default", _) => "write [default] with single brackets, and its keys below it".to_owned(),

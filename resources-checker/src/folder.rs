@@ -1,4 +1,4 @@
-//! The folder in which the checker leaves its list for the tracker.
+//! Writes the checker's list into the directory from which the tracker reads it.
 
 use std::fs::{self, TryLockError};
 use std::io;
@@ -18,7 +18,7 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// Creates the folder if necessary, and keeps other checkers out.
+    /// Creates the directory if necessary, and locks it against other checkers.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let name = path.display();
         let unusable = |error: io::Error| {
@@ -38,7 +38,8 @@ impl Folder {
         Ok(Self { path: path.to_owned(), _lock: lock, is_failing: false })
     }
 
-    /// Replaces the list in one step. If that fails, the old one becomes stale, and the page says so.
+    /// Replaces the list atomically. If that fails, the old list becomes stale, which the dashboard
+    /// shows.
     pub(crate) fn write(&mut self, list: List) {
         let path = self.path.join(FILE);
         let written = list::encode(list)
@@ -56,7 +57,7 @@ impl Folder {
     }
 }
 
-/// The tracker has another user, and the list has no secret.
+/// Sets the permissions. The tracker runs as another user, and the list contains no secret.
 #[cfg(unix)]
 fn let_all_read(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))

@@ -1,7 +1,7 @@
-//! Checks whether services answer, and writes the results for the tracker of this machine.
+//! The checker runs uptime checks, and writes the results for the tracker on the same host.
 //!
-//! The checker has no link to a broker. Its targets come only from the operator's file and the page's, so
-//! no message can make it call an address.
+//! It has no connection to a broker. Its targets come only from the operator's file and the
+//! dashboard's file, so no message can make it connect to an address.
 
 mod check;
 mod command_line;

@@ -1,4 +1,4 @@
-//! The results as the list that the tracker sends.
+//! Converts the results of the checks into the list that the tracker sends.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use crate::check::Check;
 use crate::outcome::{Outcome, Status};
 use crate::schedule::Counted;
 
-/// The longest time between two lists.
+/// The maximum time between two writes of the list.
 pub(crate) const PERIOD: Duration = Duration::from_secs(10);
 
-/// Leaves a quarter of a measure for the rest of its sample.
+/// The size limit of the list, which leaves a quarter of a measure for the rest of the sample.
 const MOST_BYTES: usize = 192 * 1024;
 
-/// The characters of a cause in a list that is too large.
+/// The length in characters to which causes are cut if the list is too large.
 const SHORT_TEXT: usize = 32;
 
 /// The list without items.
@@ -23,7 +23,8 @@ pub(crate) fn outline() -> List {
     checks::outline(PERIOD.as_secs() * 1_000)
 }
 
-/// The item of `check`. `start_ms` is the time since 1970 at which the steady clock showed zero.
+/// Builds the item for `check`. `start_ms` is the Unix time at which the monotonic clock showed
+/// zero.
 pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> Item {
     let mut item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
     for (fact, text) in [(checks::DISPLAY_NAME, &check.display_name), (checks::GROUP, &check.group)]
@@ -31,7 +32,8 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
     if check.failures > 1 {
-        // Halfway between the longest outage without an alert and the shortest one with an alert.
+        // The hold time is halfway between the longest outage without an alert and the shortest
+        // with one.
         let hold = check.every * u32::from(check.failures) - check.every / 2;
         item = item.with_fact(checks::HOLD_MS, &hold.as_millis().to_string());
     }
@@ -55,7 +57,8 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
     item
 }
 
-/// `list` as JSON. While that is too large it loses detail, and never a vote.
+/// Encodes `list` as JSON. If it is too large, details are dropped step by step, but never a
+/// check's state.
 pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
     let cuts: [fn(&mut Item); 5] = [
         |item| {
@@ -85,7 +88,7 @@ fn decides_alerts(fact: &str) -> bool {
 }
 
 impl Outcome {
-    /// Its value in a column of the list, at `now_ms`.
+    /// The value for the list's column `number`, at `now_ms`.
     #[must_use]
     pub fn number(&self, number: Number, now_ms: u64) -> Option<f64> {
         let time = |time: Option<Duration>| time.map(|it| it.as_secs_f64() * 1_000.0);
@@ -107,7 +110,7 @@ impl Outcome {
 }
 
 impl Status {
-    /// The state of its item.
+    /// The state of the check's item.
     #[must_use]
     pub const fn state(&self) -> ItemState {
         match self {
@@ -118,7 +121,7 @@ impl Status {
         }
     }
 
-    /// Its text, unless it passed without a flaw.
+    /// The cause; `None` if the check passed without a warning.
     #[must_use]
     pub fn cause(&self) -> Option<&str> {
         match self {
@@ -128,7 +131,7 @@ impl Status {
     }
 }
 
-/// Continues a sentence whose subject is the check.
+/// Writes a phrase that can follow the check's name, such as `fails: refused`.
 impl std::fmt::Display for Status {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {

@@ -1,4 +1,4 @@
-//! `resources-checker`: checks whether services answer. The work is in the library beside it.
+//! The `resources-checker` program runs uptime checks. Its logic is in the library.
 
 use std::process::ExitCode;
 
@@ -19,7 +19,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         let stop = resources_service::stop_on_signal().map_err(Failure::failed)?;
         Checker::open(Some(args.source()), &args.page, &args.output_dir)?.run(stop).await
     });
-    // Not waited for: the lookup of a name cannot be cancelled.
+    // Do not wait for the remaining tasks, because a name lookup cannot be cancelled.
     runtime.shutdown_background();
     outcome
 }

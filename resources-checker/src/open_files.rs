@@ -1,12 +1,12 @@
 //! The limit on open files.
 
-/// Raises the limit on open files as far as the system allows. Each attempt that hangs holds up to two,
-/// and the usual limit is 1,024.
+/// Raises the limit on open files as far as needed and allowed. Each hanging attempt holds up to
+/// two descriptors, and the usual limit is 1,024.
 pub fn allow_open_files() {
     #[cfg(unix)]
     {
         use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-        /// macOS refuses more.
+        /// macOS rejects a higher limit.
         const WANTED: u64 = 10_240;
         let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
         let wanted = maximum.map_or(WANTED, |maximum| maximum.min(WANTED));

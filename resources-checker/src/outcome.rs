@@ -1,4 +1,4 @@
-//! The result of one attempt.
+//! Defines the [`Outcome`] of one attempt: its status, its timings and its certificate.
 
 use std::time::Duration;
 
@@ -7,55 +7,57 @@ use resources_model::checks::{Expiry, REFUSED};
 /// The result of one attempt.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Outcome {
-    /// Whether it passed.
+    /// Whether the attempt passed, and if not, why.
     pub status: Status,
-    /// The time without the lookup; for ping the mean round trip. Absent when nothing answered.
+    /// The response time without the DNS lookup, or for ping the mean round trip. `None` if nothing
+    /// responded.
     pub duration: Option<Duration>,
-    /// The phases that were completed.
+    /// The times of the completed phases.
     pub phases: Phases,
-    /// Of all certificates on the way, the one that is closest to its alert. Also known when
-    /// verification fails.
+    /// Of all certificates seen during the attempt, the one that is closest to its alert. It is
+    /// also set if verification fails.
     pub certificate: Option<Certificate>,
     /// The percentage of pings without a reply.
     pub loss: Option<f64>,
-    /// What happened, step by step, for `resources check`. Has no secret and no part of a body.
+    /// What happened, step by step, for `resources check`. It contains no secret and no part of a
+    /// body.
     pub steps: Vec<String>,
 }
 
-/// Whether an attempt passed. The texts are causes in plain words, without secrets.
+/// Whether an attempt passed. The texts are written for people, and contain no secrets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Status {
-    /// The target answered as expected.
+    /// The target responded as expected.
     Passed,
-    /// It passed with a flaw, such as lost pings.
+    /// The attempt passed with a warning, such as lost pings.
     Degraded(String),
-    /// The target, or the way to it, does not work.
+    /// The target, or the network path to it, does not work.
     Failed(String),
-    /// This machine cannot make the check.
+    /// This host cannot run the check, so the target's state is unknown.
     Unknown(String),
 }
 
 /// The time of each phase, summed over redirects.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Phases {
-    /// Looking up the name.
+    /// The DNS lookup.
     pub lookup: Option<Duration>,
-    /// Connecting.
+    /// Establishing the connection.
     pub connect: Option<Duration>,
-    /// The handshake of TLS.
+    /// The TLS handshake.
     pub tls: Option<Duration>,
-    /// From the request to the beginning of the answer.
+    /// From sending the request to the start of the response.
     pub answer: Option<Duration>,
     /// Reading the body.
     pub transfer: Option<Duration>,
 }
 
-/// When a certificate is valid, in milliseconds since 1970.
+/// The validity period of a certificate, in milliseconds since 1970.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Certificate {
-    /// Its first moment.
+    /// The start of the period.
     pub from_ms: u64,
-    /// Its last moment.
+    /// The end of the period.
     pub until_ms: u64,
 }
 
@@ -73,7 +75,8 @@ impl Certificate {
         self.left_ms(now_ms) / 86_400_000.0
     }
 
-    /// `days` is the check's threshold. A certificate that never had so many left would always alert.
+    /// Computes the remaining lifetime. `days` is the check's threshold. It is ignored for a
+    /// certificate whose whole lifetime is shorter, as that would always alert.
     pub(crate) fn expiry(&self, days: Option<u16>, now_ms: u64) -> Expiry {
         // Issuers backdate certificates by up to an hour.
         let usable_days = self.days_left(self.from_ms.saturating_add(3_600_000));
@@ -90,8 +93,9 @@ impl Certificate {
 }
 
 impl Outcome {
-    /// Whether the target answered, as [`Reach`](resources_model::checks::Reach) reads it from the list;
-    /// `None` if the check cannot be made.
+    /// Whether the target responded at all, in the same way that
+    /// [`Reach`](resources_model::checks::Reach) derives it from the list. `None` if the check
+    /// could not be run.
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, answer, .. } = self.phases;
         match &self.status {

@@ -1,4 +1,5 @@
-//! Calls the target of a check, once.
+//! Makes one attempt at a check's target. The submodules implement each protocol, and record their
+//! progress in a [`Trace`].
 
 pub(crate) mod content;
 pub(crate) mod dns;
@@ -28,7 +29,7 @@ use self::route::Route;
 use self::trace::Trace;
 use crate::outcome::{Outcome, Status};
 
-/// What a check calls and expects.
+/// What a check connects to, and what it expects.
 #[derive(PartialEq)]
 pub(crate) struct Probe {
     pub(crate) route: Route,
@@ -40,12 +41,12 @@ pub(crate) struct Probe {
 pub(crate) enum Kind {
     Http(http::Http),
     Stream(stream::Stream),
-    /// With the number of pings.
+    /// A ping check, with the number of pings.
     Ping(u8),
     Dns(Box<dns::Dns>),
 }
 
-/// The fields have secrets.
+/// Prints only the description, because the fields contain secrets.
 impl fmt::Debug for Probe {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.describe())
@@ -57,7 +58,7 @@ impl Probe {
         let mut trace = Trace::new(timeout);
         trace.certificate_days = self.certificate_days;
         let (route, deadline) = (&self.route, trace.deadline);
-        // In a box, so that a check that waits for its turn holds no room for an attempt.
+        // Box the attempt, so that a check that is waiting for its turn takes no memory for it.
         let attempt = match &self.kind {
             Kind::Http(http) => http.attempt(route, &mut trace).boxed(),
             Kind::Stream(stream) => stream.attempt(route, &mut trace).boxed(),

@@ -1,9 +1,14 @@
-//! When each check runs, and which results count. No I/O, no clock.
+//! Decides when each check runs, and which of its results is reported. This module does no I/O and
+//! reads no clock.
 //!
-//! Checks are spread over their interval, so they notice a cut line one after the other. Readers would
-//! then raise an alert for each. So a failure without an answer is shown only when another target has
-//! answered since, or none does; and after none did, a recovery only when all were tried again. Checks that
-//! can decide this run ahead of their time.
+//! Checks are spread over their interval, so they would notice a network outage one after another,
+//! and the hub would raise an alert for each. To prevent that, results are held back:
+//!
+//! - A failure without any response is reported only once another target has responded since, or
+//!   once no target responds.
+//! - After no target responded, a recovery is reported only once all checks have been tried again.
+//!
+//! Checks that can settle these questions run ahead of their schedule.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,31 +19,34 @@ use resources_model::fingerprint;
 use crate::check::Check;
 use crate::outcome::{Outcome, Status};
 
-/// The distance between attempts that run ahead of their time, such as the first ones.
+/// The gap between attempts that run ahead of schedule, such as the first ones.
 const PACE_MS: u64 = 5;
 
-/// Regular attempts begin at multiples of this, so that several share one wake-up.
+/// Regular attempts start at multiples of this, so that several share one wake-up.
 const GRID_MS: u64 = 50;
 
-/// How many checks run ahead of their time to show that this place works. If they fail too, all do.
+/// How many other checks run early as controls, to show that this location's network works. If they
+/// fail too, all checks run.
 const WITNESSES: usize = 2;
 
-/// A failure that is not confirmed yet runs only checks early that run at least this often anyway.
+/// An unconfirmed failure may only use controls that run at least this often anyway.
 const OFTEN: Duration = Duration::from_secs(60);
 
-/// The longest that a result waits for other checks. All have failed after three timeouts.
+/// How long a result is held back at most. In an outage, all checks have failed after three
+/// timeouts.
 const LONGEST_HOLD_MS: u64 = 60_000;
 
-/// How often a check is tried while this host has no network connection, so that its return is seen soon.
+/// How often a check is tried while this host is disconnected, so that a reconnect is noticed
+/// quickly.
 const DISCONNECTED_EVERY_MS: u64 = 5_000;
 
-/// All checks of this place. Times are milliseconds on a steady clock.
+/// The schedule of all checks at this location. Times are milliseconds on a monotonic clock.
 #[derive(Debug, Default)]
 pub(crate) struct Schedule {
     slots: Vec<Slot>,
-    /// When the newest attempt began that a target answered.
+    /// The start of the newest attempt to which a target responded.
     reached_ms: Option<u64>,
-    /// When results that wait for other checks are shown anyway.
+    /// When held results are reported even if the other checks have not decided them.
     held_until_ms: Option<u64>,
     has_news: bool,
 }
@@ -46,32 +54,32 @@ pub(crate) struct Schedule {
 #[derive(Debug)]
 struct Slot {
     check: Arc<Check>,
-    /// The same with its current display name and group, which may change during an attempt.
+    /// The check with its current display name and group, which may change during an attempt.
     displayed: Check,
-    /// Its next regular attempt, or its retry.
+    /// The time of the next regular attempt, or of the retry.
     due_ms: u64,
-    /// An attempt ahead of its time.
+    /// The time of an attempt ahead of schedule.
     early_ms: Option<u64>,
-    /// When the attempt that is under way began.
+    /// When the attempt in progress started.
     running_ms: Option<u64>,
-    /// A first failure, which is tried again before it counts.
+    /// A first failure, which only counts if the retry fails too.
     doubt: Option<Arc<Counted>>,
     counted: Option<Arc<Counted>>,
-    /// Lags behind `counted` while the module's comment says so.
+    /// The result in the list. It lags behind `confirmed` while that is held back.
     shown: Option<Arc<Counted>>,
 }
 
-/// A result that counts.
+/// The outcome of an attempt, with the history that led to it.
 #[derive(Debug)]
 pub(crate) struct Counted {
     pub(crate) outcome: Outcome,
-    /// When the first attempt with this vote began.
+    /// When the first of the consecutive attempts with this vote started.
     pub(crate) since_ms: u64,
-    /// The same for whether the target answers.
+    /// When the first of the consecutive attempts with this reachability started.
     pub(crate) reach_since_ms: u64,
-    /// When its own attempt began.
+    /// When this attempt started.
     pub(crate) read_ms: u64,
-    /// The failures in a row, at most one in each interval.
+    /// The number of consecutive failures, counting at most one per interval.
     pub(crate) failures: u8,
 }
 
@@ -81,7 +89,7 @@ impl Counted {
         (1..check.failures).contains(&self.failures)
     }
 
-    /// Whether it passes; `None` if that is unknown.
+    /// Whether the check passed; `None` if that is unknown.
     const fn vote(&self) -> Option<bool> {
         match self.outcome.status {
             Status::Passed | Status::Degraded(_) => Some(true),
@@ -104,7 +112,8 @@ impl Slot {
         self.running_ms.is_none().then(|| self.due_ms.min(self.early_ms.unwrap_or(u64::MAX)))
     }
 
-    /// The first regular attempt after `now_ms`. Its name gives each check a place in the interval.
+    /// The first regular attempt after `now_ms`. A hash of the check's name sets its offset in the
+    /// interval.
     fn regular_ms(&self, now_ms: u64) -> u64 {
         let every_ms = milliseconds(self.check.every).max(1);
         let phase_ms = fastrand::Rng::with_seed(fingerprint(self.check.name.as_bytes()))
@@ -114,7 +123,7 @@ impl Slot {
         now_ms + every_ms - (now_ms + every_ms - phase_ms) % every_ms
     }
 
-    /// Since when its target does not answer, if that is not shown yet.
+    /// Since when the target has been unreachable, if that is not reported yet.
     fn lost_ms(&self) -> Option<u64> {
         let newest = self.doubt.as_ref().or(self.counted.as_ref());
         let is_new = reaches(newest) == Some(false) && reaches(self.shown.as_ref()) != Some(false);
@@ -125,7 +134,7 @@ impl Slot {
         self.counted.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
     }
 
-    /// Returns whether it has another state now.
+    /// Reports the confirmed result. Returns whether the state has changed, or an alert is now due.
     fn show(&mut self) -> bool {
         let state = |it: &Arc<Counted>| std::mem::discriminant(&it.outcome.status);
         let has_changed = self.shown.as_ref().map(state) != self.counted.as_ref().map(state);
@@ -144,7 +153,7 @@ impl Slot {
 }
 
 impl Schedule {
-    /// Runs `checks` from now on. One that has not changed keeps its result and its time.
+    /// Replaces the checks. An unchanged check keeps its result and its schedule.
     pub(crate) fn set(&mut self, checks: &[Check], now_ms: u64) {
         let mut before = std::mem::take(&mut self.slots);
         let mut due_ms = now_ms;
@@ -164,12 +173,12 @@ impl Schedule {
         self.settle(now_ms);
     }
 
-    /// When [`begin_due`](Self::begin_due) has something to do.
+    /// When [`begin_due`](Self::begin_due) next has something to do.
     pub(crate) fn next_ms(&self) -> Option<u64> {
         self.slots.iter().filter_map(Slot::next_ms).chain(self.held_until_ms).min()
     }
 
-    /// Calls `begin` with each check that is due. Its result goes to [`finish`](Self::finish).
+    /// Calls `begin` for each check that is due. Pass each result to [`finish`](Self::finish).
     pub(crate) fn begin_due(&mut self, now_ms: u64, mut begin: impl FnMut(Arc<Check>)) {
         if self.held_until_ms.is_some_and(|until_ms| until_ms <= now_ms) {
             self.settle(now_ms);
@@ -183,7 +192,7 @@ impl Schedule {
         }
     }
 
-    /// Takes the result of an attempt. That of a check that was changed meanwhile is skipped.
+    /// Takes the result of an attempt. It is ignored if the check has changed in the meantime.
     pub(crate) fn finish(&mut self, check: &Arc<Check>, mut outcome: Outcome, now_ms: u64) {
         let slot = self.slots.iter_mut().find(|slot| Arc::ptr_eq(&slot.check, check));
         let Some((read_ms, slot)) = slot.and_then(|it| Some((it.running_ms.take()?, it))) else {
@@ -200,7 +209,8 @@ impl Schedule {
         if let Some(before) = before.as_ref().filter(|it| it.vote() == new.vote()) {
             (new.since_ms, new.failures) = (before.since_ms, before.failures);
         }
-        // A retry or an early attempt adds no failure. The tolerance is for a first one that began late.
+        // A retry or an early attempt does not count as another failure. The tolerance of a tenth
+        // covers a first attempt that started late.
         let every_ms = milliseconds(check.every);
         let is_next = read_ms + every_ms / 10 >= new.since_ms + u64::from(new.failures) * every_ms;
         if new.vote() == Some(false) && is_next {
@@ -218,7 +228,7 @@ impl Schedule {
             new.vote() == Some(false) && before.is_none_or(|it| it.vote() != Some(false));
         match check.retry.filter(|_| is_first_failure) {
             Some(retry) => {
-                // The other half is for the way to the notification.
+                // Retry after half of the time, and leave the other half for the notification.
                 slot.due_ms = slot.due_ms.min(read_ms + milliseconds(retry) / 2);
                 slot.doubt = Some(Arc::new(new));
             }
@@ -227,17 +237,17 @@ impl Schedule {
         self.settle(now_ms);
     }
 
-    /// Each check with the result that readers get.
+    /// Each check with its reported result.
     pub(crate) fn shown(&self) -> impl Iterator<Item = (&Check, Option<&Counted>)> {
         self.slots.iter().map(|slot| (&slot.displayed, slot.shown.as_deref()))
     }
 
-    /// Whether a check came, went or got another state since the last call.
+    /// Whether a check was added, removed or changed its state since the last call.
     pub(crate) fn take_news(&mut self) -> bool {
         std::mem::take(&mut self.has_news)
     }
 
-    /// Shows the results that are decided, and runs checks early that can decide the others.
+    /// Reports the results that are decided, and runs checks early that can decide the held ones.
     fn settle(&mut self, now_ms: u64) {
         let is_overdue = self.held_until_ms.is_some_and(|until_ms| until_ms <= now_ms);
         let waits = !is_overdue && self.waits_for_recoveries(now_ms);
@@ -262,7 +272,8 @@ impl Schedule {
         }
     }
 
-    /// Whether no target is shown as reached, one answers again, and others were not tried since.
+    /// Whether a recovery must be held back: all targets are reported as unreachable, one responds
+    /// again, and others have not been tried since. Runs those others early.
     fn waits_for_recoveries(&mut self, now_ms: u64) -> bool {
         if self.slots.iter().any(|slot| reaches(slot.shown.as_ref()) == Some(true)) {
             return false;
@@ -280,7 +291,7 @@ impl Schedule {
         waits
     }
 
-    /// Runs checks early whose answer would decide the failures of the slots `open`.
+    /// Runs control checks early, whose responses would decide the failures of the slots in `open`.
     fn call_witnesses(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
         let since_ms = open.iter().filter_map(|at| self.slots[*at].lost_ms()).max();
         let failing = Arc::clone(&self.slots[open[0]].check);

@@ -1,4 +1,5 @@
-//! Runs the checks of a file, and keeps their list current.
+//! Runs the checker's main loop: it starts the attempts that are due, reloads the checks, and
+//! writes the list.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -21,14 +22,14 @@ use crate::list::{self, PERIOD};
 use crate::outcome::Outcome;
 use crate::schedule::{Schedule, milliseconds};
 
-/// The shortest time between two lists.
+/// The minimum time between two writes of the list.
 const LEAST_PAUSE_MS: u64 = 100;
 
-/// A wake-up that is later than this, or a clock that is set by more, begins a new run: the checker
-/// cannot vouch for the time in which it stood still.
+/// If a wake-up is later than this, or the clock is set by more, all checks start over. The checker
+/// cannot vouch for a time in which it was not running.
 const JUMP_MS: u64 = 5_000;
 
-/// A checker that has read its file.
+/// A checker that has loaded its checks.
 #[derive(Debug)]
 pub struct Checker {
     checks: watch::Receiver<Vec<Check>>,
@@ -37,10 +38,11 @@ pub struct Checker {
 }
 
 impl Checker {
-    /// Reads `source` and the checks of the `page`, and opens the `folder` of the list. Needs a runtime.
+    /// Loads the checks from `source` and from the `dashboard`, and opens the output directory
+    /// `dir`. Needs a tokio runtime.
     ///
     /// # Errors
-    /// When the folder cannot be used, or a file that must exist cannot be read or has a mistake.
+    /// When the directory cannot be used, or a required file is unreadable or invalid.
     pub fn open(
         source: Option<Source>,
         page: &SettingsDir,
@@ -59,7 +61,8 @@ impl Checker {
     /// # Errors
     /// When an attempt has panicked.
     pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), Failure>> {
-        // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+        // Boxed, so that the service is compiled once here, and not again in each crate that awaits
+        // it.
         Box::pin(self.run_until(stop))
     }
 
@@ -134,7 +137,7 @@ impl Checker {
         pace.period_ms = shortest.map(|period| milliseconds(period.min(PERIOD)));
     }
 
-    /// The cause of a mistake in a file, and what is in force meanwhile.
+    /// The cause of an error in a checks file, and which checks are active in the meantime.
     fn mistake(&self) -> Option<(Box<str>, String)> {
         let mistakes = self.mistakes.borrow();
         let mistake = mistakes.iter().find(|it| &*it.settings == ChecksFile::NAME)?;
@@ -156,10 +159,10 @@ impl Checker {
     }
 }
 
-/// When the list is written.
+/// Decides when the list is written.
 #[derive(Debug, Default)]
 struct Pace {
-    /// Absent without checks.
+    /// The time between two regular writes; `None` if there are no checks.
     period_ms: Option<u64>,
     written_ms: u64,
     has_news: bool,

@@ -1,7 +1,7 @@
-//! Every key of a check, described once.
+//! Describes every key of a check in one place.
 //!
-//! The parser, the restrictions of the dashboard, its form and the tables of the reference all follow
-//! from [`GROUPS`]. `make reference` writes the last two.
+//! The parser, the restrictions on the dashboard, the dashboard's form and the tables in the
+//! reference are all derived from [`GROUPS`]. `make reference` writes the form and the tables.
 
 use super::target::Scheme::{self, Dns, Http, Https, Ping, Tcp, Tls};
 
@@ -18,26 +18,27 @@ pub(super) struct Group {
 pub(super) struct Key {
     pub(super) name: &'static str,
     pub(super) holds: Holds,
-    /// Whether `[default]` can set it.
+    /// Whether `[default]` can set the key.
     pub(super) is_inherited: bool,
-    /// Whether it decides where secrets go, or who can read them.
+    /// Whether the key decides where secrets are sent, or who can read them.
     pub(super) is_address: bool,
-    /// Fewer schemes than those of its group.
+    /// Restricts the key to fewer schemes than its group.
     only: Option<&'static [Scheme]>,
-    /// In Markdown. A value in backticks at its start is the form's placeholder.
+    /// The default, in Markdown. If it starts with a value in backticks, that is the form's
+    /// placeholder.
     default: &'static str,
     meaning: &'static str,
     field: Option<Field>,
 }
 
-/// The type of a value, as far as it matters outside the function that reads it.
+/// The type of a key's value, as far as code other than the key's parser needs to know it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Holds {
     Plain,
     Secret,
     /// A table of secrets.
     Secrets,
-    /// A path, which the dashboard cannot set.
+    /// A file path, which the dashboard may not set.
     File,
 }
 
@@ -82,7 +83,7 @@ impl Key {
     }
 }
 
-/// Every key, with the schemes that it fits.
+/// Yields every key, with the schemes to which it applies.
 pub(super) fn all() -> impl Iterator<Item = (&'static Key, &'static [Scheme])> {
     let of = |group: &'static Group| {
         group.keys.iter().map(|key| (key, key.only.unwrap_or(group.schemes)))
@@ -98,7 +99,7 @@ const TOP: &str = "top";
 const OPTIONS: &str = "options";
 const REQUEST: &str = "request";
 
-// One key to a paragraph, which rustfmt would spread over eight lines.
+// Keep each key compact. rustfmt would spread one over eight lines.
 #[rustfmt::skip]
 const GROUPS: &[Group] = &[
     Group { heading: "Keys of all types", schemes: &Scheme::ALL, keys: &[

@@ -1,7 +1,7 @@
-//! Reads the key `json`.
+//! Parses the key `json`, which has conditions on the fields of a JSON body.
 //!
-//! A table has only paths and their values, as any operator's name may also be a field's. Operators
-//! are written in a list of tables.
+//! The table form has only paths and expected values, because any operator's name could also be a
+//! field's name. Operators need the other form, a list of tables.
 
 use resources_service::settings_file::Mistake;
 use serde_json::Number;
@@ -22,7 +22,8 @@ pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, Mistake> {
     Ok(fields.into())
 }
 
-/// TOML makes tables of a path without quotes, so both spellings are read alike.
+/// Parses the table form. TOML turns an unquoted dotted path into nested tables, so they are
+/// flattened again.
 fn of_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), Mistake> {
     if let Some(entries) = value.entries().filter(|it| !it.is_empty() || path.is_empty()) {
         let dot = if path.is_empty() { "" } else { "." };
@@ -37,7 +38,7 @@ fn of_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(),
     Ok(())
 }
 
-/// One table of the list.
+/// Parses one table of the list form.
 fn of_entry(entry: Value<'_>) -> Result<Vec<Field>, String> {
     let mut entries = entry
         .entries()

@@ -1,4 +1,4 @@
-//! Reads the keys of one table, and refuses those that do not belong there.
+//! Reads the keys of one table in the checks file, and rejects keys that do not belong there.
 
 use std::fmt::Display;
 use std::ops::RangeInclusive;
@@ -19,7 +19,7 @@ use super::catalog::{self, Holds};
 use super::spelling::nearest;
 use super::target::Scheme;
 
-/// What other tools call our keys.
+/// The names that other tools use for our keys, for suggestions.
 const SYNONYMS: [(&[&str], &str); 17] = [
     (&["name", "title", "friendly_name"], "display_name"),
     (&["interval", "period", "frequency"], "every"),
@@ -42,14 +42,14 @@ const SYNONYMS: [(&[&str], &str); 17] = [
 
 type Entry<'a> = (&'a Spanned<DeString<'a>>, &'a Spanned<DeValue<'a>>);
 
-/// The entries in the order of the file, so that the first mistake is reported first.
+/// The entries in the order of the file, so that the first error is reported first.
 pub(super) fn in_order<'a>(table: &'a DeTable<'a>) -> Vec<Entry<'a>> {
     let mut entries: Vec<_> = table.iter().collect();
     entries.sort_by_key(|(key, _)| key.span().start);
     entries
 }
 
-/// The paths of the certificates and the secrets in a table.
+/// The paths of the certificate and secret files that a table names.
 pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> Vec<&'a str> {
     let of_secret = |secret| items(secret).iter().filter_map(|part| part.get_ref().get("file"));
     let mut paths = Vec::new();
@@ -64,7 +64,7 @@ pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> Vec<&'a str> {
     paths.into_iter().filter_map(|path| path.get_ref().as_str()).collect()
 }
 
-/// The items of a list, or else `value` itself.
+/// The items of `value` if it is a list, or else `value` itself.
 fn items<'a>(value: &'a Spanned<DeValue<'a>>) -> &'a [Spanned<DeValue<'a>>] {
     value.get_ref().as_array().map_or(std::slice::from_ref(value), |it| &**it)
 }
@@ -85,7 +85,8 @@ fn unknown(key: &str) -> String {
     }
 }
 
-/// The rest of a name whose dots TOML took for tables: `.b.c` for `[check.a.b.c]`.
+/// Detects a check name whose unquoted dots TOML has read as nested tables. Returns the rest of the
+/// name: `.b.c` for `[check.a.b.c]`.
 fn dotted_name(table: &DeTable<'_>) -> Option<String> {
     let has_url = table.contains_key("url");
     table.iter().find_map(|(key, value)| {
@@ -96,7 +97,7 @@ fn dotted_name(table: &DeTable<'_>) -> Option<String> {
     })
 }
 
-/// The table of a check, or `[default]`.
+/// The table of one check, or `[default]`.
 pub(super) struct Keys<'a> {
     table: &'a DeTable<'a>,
     header_at: usize,
@@ -151,12 +152,12 @@ impl<'a> Keys<'a> {
         self.table.contains_key(key)
     }
 
-    /// A mistake in the line of `key`, or else in that of the header.
+    /// An error at the line of `key`, or at the table's header if the key is absent.
     pub(super) fn mistake(&self, key: &str, reason: impl ToString) -> Mistake {
         Mistake::at(self.table.get(key).map_or(self.header_at, |it| it.span().start), reason)
     }
 
-    /// The value of `key`, if there is one.
+    /// Parses the value of `key` with `read`; `None` if the key is absent.
     pub(super) fn read<T>(
         &self,
         key: &str,
@@ -166,7 +167,7 @@ impl<'a> Keys<'a> {
         value.map(|value| read(value).map_err(|reason| value.mistake(key, &reason))).transpose()
     }
 
-    /// The values of `key`, which is one value or a list.
+    /// Parses the values of `key`, which may be a single value or a list.
     pub(super) fn read_all<T>(
         &self,
         key: &str,
@@ -179,7 +180,7 @@ impl<'a> Keys<'a> {
     }
 }
 
-/// One value in the file. Its errors are remedies, and lack the key.
+/// One value in the file. The errors of its methods are remedies, to which the caller adds the key.
 #[derive(Clone, Copy)]
 pub(super) struct Value<'a> {
     value: &'a Spanned<DeValue<'a>>,
@@ -200,12 +201,12 @@ impl<'a> Value<'a> {
         Some(entries.map(|(key, value)| (&**key.get_ref(), Self { value, ..self })).collect())
     }
 
-    /// The items of a list, or else this value.
+    /// The items of this value if it is a list, or else the value itself.
     pub(super) fn items(self) -> impl Iterator<Item = Self> {
         items(self.value).iter().map(move |value| Self { value, ..self })
     }
 
-    /// `None` for `off`.
+    /// Parses the value with `read`, or returns `None` for `off`.
     pub(super) fn or_off<T>(
         self,
         read: impl FnOnce(Self) -> Result<T, String>,
@@ -228,7 +229,8 @@ impl<'a> Value<'a> {
         DisplayName::new(self.text()?).map_err(|error| error.to_string())
     }
 
-    /// A text, a number or a switch, with or without quotes. Empty for a list or a table.
+    /// A string, number or boolean as text, so that quotes are optional. Empty for a list or a
+    /// table.
     pub(super) fn word(self) -> String {
         match self.toml() {
             DeValue::String(text) => text.trim().to_owned(),
@@ -252,7 +254,7 @@ impl<'a> Value<'a> {
         number.ok_or_else(|| format!("write a number from {} to {}", range.start(), range.end()))
     }
 
-    /// A duration from `least` to `most`.
+    /// A duration from `min` to `max`.
     pub(super) fn duration(self, least: &str, most: &str) -> Result<Duration, String> {
         let word = self.word();
         let duration = parse_duration(&word)?;
@@ -267,12 +269,12 @@ impl<'a> Value<'a> {
         Ok(self.folder.join(self.text()?))
     }
 
-    /// A secret, or a list of texts and secrets that are joined.
+    /// A secret, or a list of strings and secrets that are concatenated.
     pub(super) fn secret(self) -> Result<String, String> {
         if !self.toml().is_array() {
             return Ok(self.one_secret()?.reveal().to_owned());
         }
-        // A list of plain texts is probably meant as several values.
+        // A list of only plain strings is probably meant as several values.
         if self.items().all(|part| part.toml().is_str()) {
             return Err("write one text; a list joins texts and secrets, as in \
                         [\"Bearer \", { env = \"TOKEN\" }]"
@@ -295,7 +297,8 @@ impl<'a> Value<'a> {
             (_, Some([("file", written)])) => {
                 let path = written.path()?.display().to_string();
                 let is_absolute = Path::new(written.text()?).is_absolute();
-                // A relative path may be the secret itself, written in the wrong place.
+                // Do not quote a relative path. It may be the secret itself, written there by
+                // mistake.
                 let shown = if is_absolute { &path } else { "at this relative path" };
                 let (named, shown) = (format!("file {path}"), format!("file {shown}"));
                 hidden(json!({ "file": path })).map_err(|error| error.replace(&named, &shown))
@@ -306,7 +309,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// A secret that is sent byte for byte, with the line ends that a text in the file has.
+    /// A secret that is sent byte for byte. A string in the checks file keeps its line endings.
     pub(super) fn payload(self) -> Result<Box<[u8]>, String> {
         match self.toml() {
             DeValue::String(text) => Ok(text.as_bytes().into()),

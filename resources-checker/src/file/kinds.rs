@@ -1,4 +1,4 @@
-//! Reads the keys of each kind of check.
+//! Builds a check's [`Probe`] from the keys of its type: HTTP, TCP, TLS, ping or DNS.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -34,7 +34,8 @@ const LARGEST_MAX_BODY: u64 = 64 << 20;
 pub(super) const STARTTLS: [(&str, StartTls); 3] =
     [("smtp", StartTls::Smtp), ("imap", StartTls::Imap), ("pop3", StartTls::Pop3)];
 
-/// The keys that a check takes from `[default]` unless it has its own. `Some(None)` is `off`.
+/// The settings that a check inherits from `[default]` unless it sets them. `Some(None)` means
+/// `off`.
 #[derive(Default)]
 pub(super) struct Inherited {
     pub(super) every: Option<Duration>,
@@ -69,7 +70,8 @@ impl Inherited {
     }
 }
 
-/// The files of authorities that were read. Checks that name the same file share its certificates.
+/// A cache of the CA files that were read, so that checks that name the same file share its
+/// certificates.
 #[derive(Default)]
 pub(super) struct Authorities(HashMap<PathBuf, Arc<Authority>>);
 
@@ -86,7 +88,7 @@ impl Authorities {
 }
 
 fn pem(path: &Path) -> Result<String, String> {
-    // Such a path is the content itself, which may be a private key.
+    // Such a "path" is the PEM content itself. It may be a private key, so do not quote it.
     let shown = path.to_string_lossy();
     if shown.contains("-----BEGIN") || shown.contains('\n') || shown.len() > 255 && !path.exists() {
         return Err("save this text in a file, and write the path of that file".to_owned());
@@ -97,7 +99,7 @@ fn pem(path: &Path) -> Result<String, String> {
 fn retry(value: Value<'_>) -> Result<Option<Duration>, String> {
     match &*value.word() {
         "0" | "0s" => Ok(None),
-        // People take it for the number of attempts.
+        // People mistake `retry` for the number of attempts.
         word if word.parse::<f64>().is_ok() => {
             Err("this is a time, not a count; write one such as \
                                                     \"3s\", or set `failures`"
@@ -176,7 +178,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
         }
         route.family = None;
     }
-    // With a proxy, the connection that has this source goes to the proxy.
+    // The families need not match with a proxy, because the source then connects to the proxy.
     let needed =
         route.fixed_address().map(Family::of).or(route.family).filter(|_| route.proxy.is_none());
     if let Some((source, needed)) = route.source.zip(needed)

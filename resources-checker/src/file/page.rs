@@ -1,4 +1,5 @@
-//! The checks that are made on the page. They stand beside the operator's, and change none of those.
+//! Defines how the dashboard may edit checks. Its checks are added to the operator's, and never
+//! change them.
 
 use resources_service::editing::{Editable, Part, Refusal, overlay};
 use toml::{Table, Value};
@@ -29,7 +30,7 @@ impl Editable for ChecksFile {
                 );
                 return Err(Refusal::at(&[CHECK, name], reason));
             }
-            // Also in a paused check, whose values the parser does not read.
+            // Reject files in paused checks too, whose values the parser does not read.
             let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
             if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
                 let key = key.name;
@@ -52,7 +53,7 @@ impl Editable for ChecksFile {
         key_at(path).is_some_and(Key::is_secret)
     }
 
-    /// The URL with `…` for each hidden part.
+    /// Shows a secret URL with `…` for each hidden part.
     fn hint(path: &[&str], secret: &str, check: &serde_json::Value) -> Option<String> {
         if key_at(path)?.name == "proxy" {
             return proxy::hint(secret);

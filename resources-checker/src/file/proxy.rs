@@ -1,4 +1,4 @@
-//! The URL of a proxy. It may have a password, so no error quotes it.
+//! Parses the URL of a proxy. It may contain a password, so errors never quote it.
 
 use percent_encoding::percent_decode_str;
 use resources_model::text::Word;
@@ -8,7 +8,7 @@ use crate::probe::proxy::{Protocol, Proxy};
 
 const FORMS: &str = "write http://host:port, socks5://host:port, socks5h://host:port or \"off\"";
 
-/// `None` for `off`.
+/// Returns `None` for `off`.
 pub(super) fn parse(text: &str) -> Result<Option<Proxy>, String> {
     if Word::of(text) == Some(Word::Off) {
         return Ok(None);
@@ -35,7 +35,7 @@ pub(super) fn parse(text: &str) -> Result<Option<Proxy>, String> {
     Ok(Some(Proxy { protocol, host, port, login }))
 }
 
-/// `text` with `…` for its credentials; `None` unless it is valid.
+/// Replaces the credentials in `text` with `…`. Returns `None` if the URL is invalid.
 pub(super) fn hint(text: &str) -> Option<String> {
     parse(text).ok()?;
     Some(match text.split_once("://").zip(text.rsplit_once('@')) {

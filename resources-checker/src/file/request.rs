@@ -1,4 +1,4 @@
-//! Reads the keys of an HTTP check.
+//! Parses the keys of an HTTP check.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::probe::content::Content;
 use crate::probe::http::{self, Http};
 use crate::probe::tls::Tls;
 
-/// As many as browsers follow.
+/// The default number of redirects, which is as many as browsers follow.
 const REDIRECTS: u8 = 20;
 const MOST_REDIRECTS: u8 = 30;
 
@@ -116,7 +116,7 @@ fn sensitive(text: &str) -> Option<HeaderValue> {
     Some(value)
 }
 
-/// The header of basic authentication, from the URL or from `user` and `password`.
+/// Builds the header for basic authentication, from the URL or from `user` and `password`.
 fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
     let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
         (Some(_), Some(_)) => {

@@ -1,4 +1,4 @@
-//! The URL of a check. It may be a secret, so no error quotes it.
+//! Parses the URL of a check. It may be a secret, so errors never quote it.
 
 use url::{Host, ParseError, Url};
 
@@ -7,10 +7,10 @@ use super::spelling::nearest;
 const FORMS: &str = "https://host/path, http://host/path, tls://host:port, tcp://host:port, \
                      ping://host or dns://server/name";
 
-/// The longest name of DNS.
+/// The maximum length of a DNS name.
 const LONGEST_HOST: usize = 253;
 
-/// The kind of a check.
+/// The scheme of the URL, which selects the type of check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Scheme {
     Http,
@@ -63,14 +63,14 @@ impl Scheme {
     }
 }
 
-/// A URL that fits its scheme.
+/// A URL that is valid for its scheme.
 pub(super) struct Target {
     pub(super) scheme: Scheme,
     pub(super) url: Url,
     pub(super) host: Host,
-    /// 0 for ping.
+    /// The port; 0 for ping.
     pub(super) port: u16,
-    /// The name that a DNS check asks for, in ASCII and lower case.
+    /// The name that a DNS check queries, in lower-case ASCII.
     pub(super) asked: String,
 }
 
@@ -81,13 +81,15 @@ impl Target {
             return Err(format!("the URL has no scheme; write {FORMS}"));
         };
         let scheme = Scheme::parse(scheme)?;
-        // The parser of URLs would drop line ends, and take the path for a missing host.
+        // The URL parser would silently drop line breaks, and would take the path for a missing
+        // host.
         if text.contains(char::is_control) {
             return Err("the URL has a line end or a control character; remove it".to_owned());
         }
         let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
         let url = url.map_err(|error| refusal(error, scheme))?;
-        // Only for http and https has the parser read addresses and international names.
+        // Parse the host again, as the URL parser decodes addresses and international names only
+        // for HTTP(S).
         let host = Host::parse(url.host_str().unwrap_or_default());
         let host = host.map_err(|error| refusal(error, scheme))?;
         if matches!(&host, Host::Domain(name) if !is_name(name)) {
@@ -122,14 +124,15 @@ impl Target {
         Ok(Self { scheme, url, host, port, asked })
     }
 
-    /// Whether the URL says more than [`shown`](Self::shown).
+    /// Whether the URL has more than the parts in [`shown`](Self::shown).
     pub(super) fn has_secret(&self) -> bool {
         let url = &self.url;
         matches!(self.scheme, Scheme::Http | Scheme::Https)
             && (url.path() != "/" || url.query().is_some() || url.authority().contains('@'))
     }
 
-    /// With its path, and with `…` for credentials and for a query.
+    /// Like [`shown`](Self::shown), but with the path, and with `…` for credentials and for a
+    /// query.
     pub(super) fn shown_with_path(&self) -> String {
         let login = if self.url.authority().contains('@') { "://…@" } else { "://" };
         self.shown().replacen("://", login, 1)
@@ -137,7 +140,7 @@ impl Target {
             + self.url.query().map_or("", |_| "?…")
     }
 
-    /// The part that is no secret.
+    /// The parts of the URL that are not secret.
     pub(super) fn shown(&self) -> String {
         let mut shown = format!("{}://{}", self.scheme.name(), self.host);
         let is_usual = Some(self.port) == self.scheme.usual_port() && self.scheme != Scheme::Tls;

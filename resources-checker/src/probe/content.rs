@@ -1,4 +1,4 @@
-//! What a body must and must not have.
+//! Checks a response body against the keys `contains`, `lacks`, `matches` and `json`.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use super::json::Field;
 use super::trace::{Trace, failed, unknown};
 use crate::outcome::Status;
 
-/// A longer body is searched on another thread, so that no other check waits.
+/// A longer body is searched on another thread, so that it delays no other check.
 const SHORT_BYTES: usize = 8 * 1024;
 
 #[derive(PartialEq)]
@@ -20,7 +20,7 @@ pub(crate) struct Content {
     pub(crate) lacks: Box<[Box<str>]>,
     pub(crate) matches: Box<[Pattern]>,
     pub(crate) fields: Box<[Field]>,
-    /// No more than this is read.
+    /// The maximum number of bytes that are read.
     pub(crate) max_bytes: usize,
 }
 
@@ -41,7 +41,8 @@ impl Content {
         contains.chain(lacks).chain(matches).chain(fields)
     }
 
-    /// Judges `body`, which `is_cut` at the limit, and gives it back.
+    /// Checks `body`, and returns it with the first unmet expectation. `is_cut` means that the body
+    /// was truncated at the size limit.
     pub(super) async fn examine(
         self: &Arc<Self>,
         body: Vec<u8>,

@@ -1,4 +1,4 @@
-//! Asks one DNS server for one name.
+//! Runs a DNS check, which queries one server for one name.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -37,22 +37,22 @@ pub(crate) const CODES: [(&str, ResponseCode); 6] = [
     ("NOTIMP", ResponseCode::NotImp),
 ];
 
-/// The size of an answer over UDP that needs no fragments.
+/// The largest UDP response that needs no fragmentation.
 const DATAGRAM_BYTES: u16 = 1232;
 
-/// A question without an answer is sent again after this time: one lost datagram is no outage.
+/// An unanswered query is sent again after this time, since one lost datagram is not an outage.
 const RESEND_AFTER: Duration = Duration::from_secs(1);
 
-/// Most records that a step shows.
+/// The maximum number of records that a step shows.
 const MOST_SHOWN: usize = 10;
 
 #[derive(PartialEq)]
 pub(crate) struct Dns {
-    /// Absolute, so no search domain is added.
+    /// An absolute name, so that no search domain is added.
     pub(crate) name: Name,
     pub(crate) record_type: RecordType,
     pub(crate) code: ResponseCode,
-    /// `None` accepts any records, but at least one.
+    /// The expected records. `None` accepts any records, but requires at least one.
     pub(crate) answers: Option<BTreeSet<String>>,
 }
 
@@ -115,7 +115,7 @@ impl Dns {
         self.judge(code, &records).map_err(failed)
     }
 
-    /// The records of the type that was asked for: the aliases on the way to them do not count.
+    /// The records of the queried type. CNAMEs that lead to them are ignored.
     pub(super) fn records(&self, reply: &Message) -> BTreeSet<String> {
         let records = reply.answers.iter().filter(|it| it.record_type() == self.record_type);
         let text = |data: &RData| match data {
@@ -153,12 +153,13 @@ fn shown(records: &BTreeSet<String>) -> String {
     texts.join(", ")
 }
 
-/// A record without the differences that mean nothing: case, spaces, quotes, the last dot of a name.
+/// Normalises a record for comparison, by removing differences in case, spaces, quotes and a name's
+/// final dot.
 fn normalized(record: &str) -> String {
     let word = |word: &str| {
         let word = word.trim_matches('"');
         match word.strip_suffix('.').filter(|name| !name.is_empty()).unwrap_or(word) {
-            // Records show international names in Unicode.
+            // Records display international names in Unicode, so convert them back to ASCII.
             name if !name.is_ascii() => {
                 url::Host::parse(name).map_or_else(|_| name.to_owned(), |host| host.to_string())
             }
@@ -168,7 +169,8 @@ fn normalized(record: &str) -> String {
     record.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// A record in the file of checks, in the form in which answers are compared.
+/// Validates a record from the checks file, and converts it to the form in which records are
+/// compared.
 pub(crate) fn expected_answer(record_type: RecordType, text: &str) -> Result<String, String> {
     let record = normalized(text);
     let words: Vec<_> = record.split(' ').collect();
@@ -203,18 +205,18 @@ pub(super) enum Reply {
     Invalid,
 }
 
-/// `None` if `bytes` are no reply to `question`.
+/// Parses a reply. Returns `None` if `bytes` are not a reply to `question`.
 pub(super) fn read_reply(bytes: &[u8], question: &Message) -> Option<Reply> {
     let [high, low, flags, ..] = *bytes else { return None };
     if u16::from_be_bytes([high, low]) != question.metadata.id {
         return None;
     }
-    // A truncated message may end inside a record.
+    // Test the flags QR and TC before parsing, as a truncated message may end inside a record.
     if flags & 0x82 == 0x82 {
         return Some(Reply::Truncated);
     }
     let Ok(reply) = Message::from_vec(bytes) else { return Some(Reply::Invalid) };
-    // Servers leave the question out of some errors.
+    // Servers omit the question from some error replies.
     let is_error =
         reply.queries.is_empty() && reply.metadata.response_code != ResponseCode::NoError;
     let is_ours = is_error || reply.queries == question.queries;
@@ -237,7 +239,7 @@ async fn over_udp(
     let socket = UdpSocket::bind(SocketAddr::new(source.unwrap_or(any), 0)).await.map_err(cause)?;
     socket.connect(address).await.map_err(cause)?;
     let bytes = encode(question)?;
-    // Some servers send more than they were offered.
+    // Some servers send more than the size that we advertised.
     let mut buffer = vec![0; 4096];
     loop {
         socket.send(&bytes).await.map_err(cause)?;

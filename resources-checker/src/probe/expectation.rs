@@ -1,4 +1,4 @@
-//! What the expectations of texts and of JSON fields share.
+//! Defines the types that the text conditions in `content` and the JSON conditions in `json` share.
 
 use regex_lite::Regex;
 
@@ -7,7 +7,7 @@ use regex_lite::Regex;
 pub(super) struct Miss {
     pub(super) cause: String,
     pub(super) step: String,
-    /// Whether no further bytes can change it.
+    /// Whether the result is final, so that reading more of the body cannot change it.
     pub(super) is_final: bool,
 }
 

@@ -1,4 +1,5 @@
-//! For fuzzing only; may change at any time. Each function panics when a property does not hold.
+//! Entry points for the fuzz targets. They may change at any time. Each function panics if a
+//! property does not hold.
 
 use futures_util::FutureExt as _;
 use hickory_proto::op::{Message, ResponseCode};
@@ -21,9 +22,9 @@ use super::tls::certificate::Fields;
 use super::tls::survey;
 use crate::{Check, ChecksFile};
 
-/// Reads `text` as a file of checks, and as a URL.
+/// Parses `text` as a checks file, and as a URL.
 pub fn file(text: &str) {
-    // A named file may be a device that never ends.
+    // Skip a text that names files, as one could be an endless device.
     if !ChecksFile.named_files(text).is_empty() {
         return;
     }
@@ -36,7 +37,7 @@ pub fn file(text: &str) {
     }
 }
 
-/// Reads `bytes` as each kind of answer.
+/// Parses `bytes` as each kind of response.
 pub fn answer(bytes: &[u8]) {
     let content = Content {
         contains: [].into(),
@@ -74,7 +75,8 @@ async fn response(mut bytes: &[u8]) {
     assert_eq!(body.kept.map(|it| it.len()), Some(body.count.min(64)));
 }
 
-/// A condition and its opposite never both hold, and no cause grows with the body.
+/// Asserts that a condition and its opposite never both hold, and that no cause grows with the
+/// body.
 fn json(bytes: &[u8]) {
     let Ok(json) = serde_json::from_slice(bytes) else { return };
     for path in ["$", "a", "[0]"] {

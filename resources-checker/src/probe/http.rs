@@ -1,4 +1,4 @@
-//! Checks over HTTP/1.1, with a new connection for each request.
+//! Runs an HTTP check over HTTP/1.1, with a new connection for each request.
 
 pub(super) mod body;
 pub(super) mod charset;
@@ -26,7 +26,8 @@ use crate::outcome::Status;
 
 const USER_AGENT: &str = concat!("resources-checker/", env!("CARGO_PKG_VERSION"));
 
-/// These describe the client and are no credentials, so they follow a redirect to another origin.
+/// These headers describe the client and are not credentials, so they are also sent to another
+/// origin after a redirect.
 const PUBLIC_HEADERS: [HeaderName; 6] = [
     header::USER_AGENT,
     header::ACCEPT,
@@ -40,7 +41,7 @@ const PUBLIC_HEADERS: [HeaderName; 6] = [
 pub(crate) struct Http {
     pub(crate) url: Url,
     pub(crate) method: Method,
-    /// Sent only to the origin of `url`, as is the body, except for [`PUBLIC_HEADERS`].
+    /// Like the body, these are sent only to the origin of `url`, except for [`PUBLIC_HEADERS`].
     pub(crate) headers: Box<[(HeaderName, HeaderValue)]>,
     pub(crate) body: Bytes,
     pub(crate) statuses: Box<[RangeInclusive<u16>]>,
@@ -49,7 +50,7 @@ pub(crate) struct Http {
     pub(crate) content: Arc<Content>,
 }
 
-/// The next request.
+/// The next request in a chain of redirects.
 struct Hop {
     url: Url,
     method: Method,
@@ -57,10 +58,10 @@ struct Hop {
     cookies: Cookies,
 }
 
-/// The status and the target of a redirect that is to be followed.
+/// The status and the target of a redirect to follow, or `None` after the final response.
 type Redirect = Option<(u16, Url)>;
 
-/// The path and query, as the line of a request has them.
+/// The path and query, as they appear in the request line.
 pub(crate) fn path_of(url: &Url) -> Option<Uri> {
     url[Position::BeforePath..Position::AfterQuery].parse().ok()
 }
@@ -108,7 +109,7 @@ impl Http {
             (route.host, route.address) = (host.to_owned(), None);
             (tls.server_name, tls.identity) = (None, None);
         }
-        // Each exchange is in a box, so that an attempt that cannot connect holds no room for it.
+        // Box each exchange, so that an attempt that cannot connect takes no memory for it.
         if hop.url.scheme() == "http" {
             let proxy = route.tunnel().filter(|it| it.forwards());
             let stream = match proxy {
@@ -146,7 +147,8 @@ impl Http {
         }
     }
 
-    /// The step from HTTP to HTTPS on the usual ports counts as the same origin.
+    /// Whether `url` has the check's origin. An upgrade from HTTP to HTTPS on the default ports
+    /// counts as the same origin.
     fn is_own_origin(&self, url: &Url) -> bool {
         let own = &self.url;
         let is_upgrade = url.scheme() == "https" && url.port().is_none();
@@ -161,7 +163,7 @@ impl Http {
         headers.insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
         headers.insert(header::ACCEPT, HeaderValue::from_static("*/*"));
         headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
-        // Some servers answer 411 without it, also when there is no body.
+        // Some servers respond with 411 without this header, even if there is no body.
         if !hop.body.is_empty() || [Method::POST, Method::PUT, Method::PATCH].contains(&hop.method)
         {
             headers.insert(header::CONTENT_LENGTH, hop.body.len().into());
@@ -183,7 +185,8 @@ impl Http {
         Some(http1::request(&hop.method, &target, &headers, &hop.body))
     }
 
-    /// Sends one request, to the `proxy` if that forwards it, and evaluates the response.
+    /// Sends one request, and evaluates the response. `proxy` is set if the connection leads to a
+    /// forwarding proxy.
     async fn exchange(
         &self,
         connection: Box<dyn Connection>,
@@ -195,7 +198,7 @@ impl Http {
         trace.begin(Phase::Answer);
         let (input, mut output) = tokio::io::split(connection);
         let mut input = BufReader::new(input);
-        // A server may respond before it has read the request, so only reading decides.
+        // A server may respond before it has read the request, so write errors are ignored.
         let send = async {
             if output.write_all(&request).await.is_ok() {
                 output.flush().await.ok();
@@ -207,7 +210,7 @@ impl Http {
             never = send => never,
             result = self.receive(&mut input, proxy, hop, trace) => result,
         };
-        // Servers log an error when TLS ends without notice. The verdict does not wait for it.
+        // Servers log an error if TLS ends without close_notify. Send it, but do not wait.
         futures_util::FutureExt::now_or_never(output.shutdown());
         result
     }
@@ -229,7 +232,7 @@ impl Http {
         let is_followed = self.redirects > 0 && matches!(status, 301..=303 | 307 | 308);
         if let Some(location) = head.headers.get(header::LOCATION).filter(|_| is_followed) {
             hop.cookies.store(&hop.url, &head.headers);
-            // Bytes outside ASCII go back as they came, whatever their charset.
+            // Percent-encode non-ASCII bytes unchanged, regardless of their charset.
             let location = percent_encode(location.as_bytes(), &AsciiSet::EMPTY).to_string();
             let next = hop.url.join(&location).ok();
             let next = next.filter(|url| matches!(url.scheme(), "http" | "https"));
@@ -279,9 +282,11 @@ fn bad_redirect() -> Status {
     failed("redirect to an invalid URL")
 }
 
-/// Whether a server of only HTTP/2 fails with this `cause`, if it `has_agreed` to HTTP/1.1 or not.
+/// Whether a server that speaks only HTTP/2 could fail with `cause`. `has_agreed` is whether it has
+/// agreed to HTTP/1.1 through ALPN.
 fn may_need_http2(cause: &str, has_agreed: bool) -> bool {
-    // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any version.
+    // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any HTTP
+    // version.
     let ambiguous = [CLOSED, "connection reset", "status 403", "status 426"];
     [NO_PROTOCOL, NOT_HTTP, "status 464", "status 505"].contains(&cause)
         || (!has_agreed && ambiguous.contains(&cause))

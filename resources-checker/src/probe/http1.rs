@@ -1,6 +1,7 @@
-//! Writes a request and reads a response of HTTP/1.
+//! Writes HTTP/1 requests and reads their responses.
 //!
-//! Libraries are strict, because they reuse connections. A check must accept whatever curl and browsers do.
+//! HTTP libraries are strict because they reuse connections. A check must instead accept everything
+//! that curl and browsers accept.
 
 use std::io::ErrorKind;
 
@@ -15,13 +16,13 @@ use crate::outcome::Status;
 pub(super) const CLOSED: &str = "connection closed without a response";
 pub(super) const NOT_HTTP: &str = "the response is not HTTP/1";
 
-/// Limits the headers, with those of interim responses. curl has the same limit.
+/// The size limit of the headers, including those of interim responses. curl has the same limit.
 const MAX_HEAD_BYTES: usize = 300 * 1024;
 
-/// Limits the size of a chunk with its extensions.
+/// The size limit of a chunk's header line, including its extensions.
 const MAX_CHUNK_LINE_BYTES: usize = 16 * 1024;
 
-/// The headers that a check looks at. Others are dropped.
+/// The headers that a check needs. All others are dropped.
 const KEPT: [&str; 9] = [
     "content-encoding",
     "content-length",
@@ -41,7 +42,7 @@ impl<T: AsyncBufRead + Unpin + Send> Input for T {}
 pub(super) fn request(method: &Method, target: &str, headers: &HeaderMap, body: &[u8]) -> Vec<u8> {
     let mut bytes = format!("{method} {target} HTTP/1.1\r\n").into_bytes();
     for (name, value) in headers {
-        // Small devices understand only the usual capitalization.
+        // Some embedded devices understand only the usual capitalisation.
         let mut previous = b'-';
         for byte in name.as_str().bytes() {
             bytes.push(if previous == b'-' { byte.to_ascii_uppercase() } else { byte });
@@ -58,9 +59,9 @@ pub(super) struct Head {
 }
 
 impl Head {
-    /// Skips interim responses, and reads no byte of the body.
+    /// Reads the status and the headers. Skips interim responses, and reads nothing of the body.
     pub(super) async fn read(from: &mut impl Input) -> Result<Self, Status> {
-        // Other protocols may never send a line ending.
+        // Reject other protocols early, as they may never send a line ending.
         let start = from.fill_buf().await.or_else(|error| nothing_at_end(&error))?;
         if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
             return Err(failed(NOT_HTTP));
@@ -92,7 +93,7 @@ impl Head {
         lines.flat_map(|line| line.split(',')).map(|it| it.trim().to_ascii_lowercase()).collect()
     }
 
-    /// Reads the body that follows this head into `body`, until that is full.
+    /// Reads the body that follows this head into `body`, up to its limit.
     pub(super) async fn read_body(
         &self,
         method: &Method,
@@ -113,14 +114,16 @@ impl Head {
             return Err(failed("the response has conflicting Content-Length headers"));
         }
         match (body.read(from, length.unwrap_or(u64::MAX)).await, length) {
-            // A reset may have cut the body, so only an orderly close ends one without a length.
+            // A body without a length must end with an orderly close, as a reset may have truncated
+            // it.
             (Ok(()), _) | (Err(ErrorKind::UnexpectedEof), None) => Ok(()),
             (Err(_), _) => Err(incomplete()),
         }
     }
 }
 
-/// Small devices close the connection without the closing message of TLS.
+/// Treats an unexpected end as an empty read, because embedded devices close the connection without
+/// TLS's close_notify.
 fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
     if error.kind() == ErrorKind::UnexpectedEof {
         Ok(T::default())
@@ -129,7 +132,8 @@ fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
     }
 }
 
-/// The next line without its ending, or `None` if the connection was closed before it.
+/// Reads a line of at most `budget` bytes, and subtracts its length. Returns it without its ending,
+/// or `None` if the connection was closed before it began.
 async fn line(from: &mut impl Input, room: &mut usize) -> Result<Option<Vec<u8>>, Status> {
     let mut line = Vec::new();
     let read = from.take(*room as u64).read_until(b'\n', &mut line).await;
@@ -159,12 +163,12 @@ fn header_of(line: &[u8]) -> Option<(HeaderName, HeaderValue)> {
     Some((HeaderName::from_static(name), HeaderValue::from_bytes(value[1..].trim_ascii()).ok()?))
 }
 
-/// A body that is read up to a limit.
+/// A body that is read up to a size limit.
 pub(super) struct Body {
     pub(super) limit: usize,
-    /// `None` if the bytes are only counted.
+    /// The bytes read; `None` if they are only counted.
     pub(super) kept: Option<Vec<u8>>,
-    /// Exceeds `limit` if the body does.
+    /// The number of bytes read. It exceeds `limit` if the body does.
     pub(super) count: usize,
 }
 
@@ -186,7 +190,7 @@ impl Body {
         Ok(())
     }
 
-    /// Does not wait for the trailers.
+    /// Reads a chunked body, without waiting for the trailers.
     async fn read_chunks(&mut self, from: &mut impl Input) -> Option<()> {
         while self.count <= self.limit {
             let (mut room, mut size) = (MAX_CHUNK_LINE_BYTES, Vec::new());

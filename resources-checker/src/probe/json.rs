@@ -1,4 +1,4 @@
-//! Conditions on the fields of a JSON body. No cause quotes a value of the body.
+//! Evaluates conditions on the fields of a JSON body. A cause never quotes a value from the body.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -7,20 +7,20 @@ use serde_json::{Number, Value};
 
 use super::expectation::{Miss, Pattern};
 
-/// A cause names the path of a field, and must fit the text of an item.
+/// The maximum length of a path. A cause includes it, and must fit into an item's text.
 const LONGEST_PATH: usize = 200;
 
-/// The keys that a condition can have beside `path`.
+/// The keys that a condition can have besides `path`.
 pub(crate) const OPERATORS: [&str; 10] = [
     "equals", "not", "one_of", "above", "below", "at_least", "at_most", "exists", "length",
     "matches",
 ];
 
-/// A field of JSON, and one condition on it.
+/// The path of a JSON field, and one condition on its value.
 #[derive(PartialEq)]
 pub(crate) struct Field {
     path: Box<str>,
-    /// Keys of objects and indexes of arrays.
+    /// The path's object keys and array indexes.
     steps: Box<[Box<str>]>,
     condition: Condition,
 }
@@ -34,13 +34,13 @@ pub(crate) enum Condition {
     AtLeast(Number),
     AtMost(Number),
     Exists(bool),
-    /// On the number of elements, keys or characters.
+    /// A condition on the number of elements, keys or characters.
     Length(Box<Self>),
     Matches(Pattern),
 }
 
 impl Field {
-    /// Reads a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
+    /// Parses a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
     pub(crate) fn new(path: &str, condition: Condition) -> Result<Self, String> {
         if path.len() > LONGEST_PATH || path.contains(char::is_control) {
             return Err(format!("write a path of at most {LONGEST_PATH} bytes, in one line"));
@@ -63,7 +63,7 @@ impl Field {
             Some(found) => self.condition.flaw(found)?,
             None if self.condition == Condition::Exists(false) => return None,
             None => {
-                // In the table form, `{ count = { above = 1 } }` is the field `count.above`.
+                // In the table form, `{ count = { above = 1 } }` means the field `count.above`.
                 if self.steps.last().is_some_and(|last| OPERATORS.contains(&&**last)) {
                     remedy = "; operators need the list form, json = [{ path = \"a\", above = 1 }]";
                 }
@@ -76,7 +76,7 @@ impl Field {
 }
 
 impl Condition {
-    /// What is wrong with `found`, as the end of a cause.
+    /// Describes what is wrong with `found`, as the end of a cause; `None` if the condition holds.
     fn flaw(&self, found: &Value) -> Option<&'static str> {
         let compare = |bound, accepts: fn(Ordering) -> bool, flaw| match number_in(found) {
             Some(number) => (order(&number, bound).is_some_and(accepts), flaw),
@@ -85,7 +85,8 @@ impl Condition {
         let (holds, flaw) = match self {
             Self::OneOf(values) => (values.iter().any(|it| equals(it, found)), "differs"),
             Self::NoneOf(values) => {
-                // In both directions, as a body that quotes its numbers must not pass for that reason.
+                // Compare in both directions, so that a body does not pass just because it quotes
+                // its numbers.
                 (
                     !values.iter().any(|it| equals(it, found) || equals(found, it)),
                     "has a forbidden value",
@@ -114,12 +115,12 @@ impl Condition {
     }
 }
 
-/// A number, or a string that spells one.
+/// Reads a number, or a string that contains one.
 fn number_in(value: &Value) -> Option<Number> {
     value.as_number().cloned().or_else(|| value.as_str()?.parse().ok())
 }
 
-/// Integers are compared exactly: above 2^53, floats cannot tell neighbours apart.
+/// Compares integers exactly, because floats cannot tell neighbours above 2^53 apart.
 fn order(one: &Number, other: &Number) -> Option<Ordering> {
     match one.as_i128().zip(other.as_i128()) {
         Some((one, other)) => Some(one.cmp(&other)),
@@ -132,7 +133,7 @@ fn equals(expected: &Value, found: &Value) -> bool {
         (_, Value::Number(found)) => {
             number_in(expected).is_some_and(|it| order(&it, found) == Some(Ordering::Equal))
         }
-        // TOML has no null, and other tools compare texts.
+        // Let a string match null or a boolean. TOML has no null, and other tools compare strings.
         (Value::String(text), Value::Null | Value::Bool(_)) => {
             serde_json::to_string(found).is_ok_and(|spelled| spelled == *text)
         }

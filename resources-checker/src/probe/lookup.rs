@@ -1,8 +1,8 @@
 //! Looks up names with the system's resolver, without a cache.
 //!
-//! A lookup blocks a thread and cannot be cancelled. So lookups have threads of their own: in the pool of
-//! the runtime, those that hang would delay other work and the end of the program. Checks of one name
-//! share the lookup in flight, so a name that hangs holds one thread.
+//! A lookup blocks a thread and cannot be cancelled, so lookups have their own threads. In the
+//! runtime's pool, hanging lookups would delay other work and the program's exit. Checks of the
+//! same name share the lookup in flight, so a hanging name occupies only one thread.
 
 use std::collections::{HashMap, VecDeque};
 use std::io;
@@ -16,10 +16,11 @@ use tokio::sync::oneshot;
 use super::trace::{cause, failed, unknown};
 use crate::outcome::Status;
 
-/// Most names in flight: each check can hang without harm to another. Further lookups are unknown.
+/// The maximum number of names in flight. It is high enough for every check to hang without
+/// affecting another. Further lookups make their checks unknown.
 const MOST_NAMES: usize = 2 * List::MOST_CHECKS;
 
-/// A thread ends when it has had no work for this long.
+/// A thread exits after being idle for this long.
 const IDLE_TIME: Duration = Duration::from_secs(20);
 
 type Found = Result<Vec<IpAddr>, Status>;
@@ -32,7 +33,8 @@ pub(super) async fn addresses(name: &str) -> Found {
 
 fn ask_system(name: &str) -> Found {
     let found = resources_service::lookup::addresses(name, 0).map_err(|error| {
-        // Without a free descriptor the resolver reports that the name does not exist.
+        // Without a free descriptor, the resolver reports that the name does not exist. So test for
+        // that.
         let spare = socket2::Socket::new(socket2::Domain::IPV4, socket2::Type::DGRAM, None);
         match spare.map_err(cause) {
             Err(local @ Status::Unknown(_)) => local,
@@ -42,7 +44,8 @@ fn ask_system(name: &str) -> Found {
     Ok(found.iter().map(|address| address.ip()).collect())
 }
 
-/// The standard library has only the words of glibc, musl or macOS for these errors.
+/// Classifies a lookup error by the wording of glibc, musl or macOS, as the standard library
+/// exposes no code for it.
 fn cause_of_lookup(error: &io::Error) -> Status {
     let text = error.to_string();
     let says = |words: [&str; 4]| words.iter().any(|it| text.contains(it));
@@ -62,7 +65,7 @@ struct Resolver {
 #[derive(Default)]
 struct State {
     in_flight: HashMap<String, Vec<oneshot::Sender<Found>>>,
-    /// Never longer than the number of idle threads, so no name waits for another.
+    /// The names to look up. There are never more than idle threads, so no name waits for another.
     queue: VecDeque<String>,
     idle_threads: usize,
 }

@@ -1,4 +1,4 @@
-//! Ping without rights, over a datagram socket for ICMP.
+//! Runs a ping check. It needs no privileges, because it uses an ICMP datagram socket.
 
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};
@@ -15,7 +15,8 @@ use crate::outcome::Status;
 /// The time between two pings.
 const SPACING: Duration = Duration::from_millis(200);
 
-/// Once a reply has come, the last ping is lost after this time, or after thrice the slowest reply.
+/// Once any reply has arrived, the last ping counts as lost after this time, or after three times
+/// the slowest round trip if that is longer.
 const PATIENCE: Duration = Duration::from_secs(1);
 
 const HEADER_BYTES: usize = 8;
@@ -26,7 +27,7 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
     let addresses = route.addresses(trace).await?;
     trace.begin(Phase::Answer);
     trace.awaited = Some(failed("no reply"));
-    // The pings end first, so that the deadline does not discard their replies.
+    // Stop shortly before the deadline, which would otherwise discard the replies so far.
     let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
     let first_reply = |address| async move {
         let mut series = Series::new(address, route.source, count, end)?;
@@ -39,7 +40,7 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
         trace.outcome.loss = None;
     }
     let (address, mut series) = first?;
-    // An error after a reply only means that pings are lost.
+    // An error after the first reply only means that pings are lost.
     series.run(count.into()).await.ok();
     let (sent, replies) = (series.sent.len(), series.round_trips.len());
     let lost = sent - replies;
@@ -59,7 +60,7 @@ struct Series {
     spacing: Duration,
     next_at: Instant,
     end: Instant,
-    /// When each ping was sent; `None` once it has its reply, so that a duplicate does not count.
+    /// When each ping was sent; `None` once it has a reply, so that a duplicate does not count.
     sent: Vec<Option<Instant>>,
     round_trips: Vec<Duration>,
 }
@@ -87,7 +88,7 @@ impl Series {
             is_v6,
             token: fastrand::u128(..).to_be_bytes(),
             count: count.into(),
-            // Half of the time is left for the last reply.
+            // Leave half of the time for the last reply.
             spacing: SPACING.min(end.saturating_duration_since(now) / (2 * u32::from(count))),
             next_at: now,
             end,
@@ -96,7 +97,7 @@ impl Series {
         })
     }
 
-    /// Sends and receives until there are `wanted` replies, or the time is over.
+    /// Sends and receives until there are `wanted` replies, or the time is up.
     async fn run(&mut self, wanted: usize) -> Result<(), Status> {
         let mut packet = [0; 128];
         while self.round_trips.len() < wanted {
@@ -152,9 +153,10 @@ fn request(is_v6: bool, sequence: u16, token: &Token) -> Vec<u8> {
     packet
 }
 
-/// The kernel replaces the identifier, so a reply is known by its payload.
+/// Returns the sequence number if `packet` is a reply to us. A reply is recognised by its payload,
+/// because the kernel replaces the identifier.
 pub(super) fn sequence_of_reply(packet: &[u8], is_v6: bool, token: &Token) -> Option<u16> {
-    // macOS leaves the header of IPv4 in front.
+    // macOS leaves the IPv4 header in front.
     let skipped = packet.first().filter(|first| !is_v6 && *first >> 4 == 4);
     let packet = packet.get(skipped.map_or(0, |first| usize::from(first & 0xf) * 4)..)?;
     let (header, payload) = packet.split_at_checked(HEADER_BYTES)?;

@@ -1,5 +1,3 @@
-//! The proxy through which a check connects.
-
 use url::Host;
 
 #[derive(PartialEq)]
@@ -16,8 +14,8 @@ pub(crate) type Login = (Box<[u8]>, Box<[u8]>);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Protocol {
     Http,
-    /// This host looks up the target's name.
+    /// SOCKS5, where this host looks up the target's name.
     Socks5,
-    /// The proxy looks up the target's name.
+    /// SOCKS5, where the proxy looks up the target's name.
     Socks5h,
 }

@@ -1,4 +1,5 @@
-//! From the host of a URL to the first of its addresses that works.
+//! Resolves the host of a check, and connects to the first of its addresses that works, either
+//! directly or through a proxy.
 
 mod tunnel;
 
@@ -20,10 +21,10 @@ use super::proxy::Proxy;
 use super::trace::{Phase, Trace, cause, failed, unknown};
 use crate::outcome::Status;
 
-/// How long an address has before the next one is tried beside it, as in RFC 8305.
+/// How long an address is tried alone before the next is tried in parallel, as in RFC 8305.
 const HEAD_START: Duration = Duration::from_millis(250);
 
-/// Most addresses of one name that are tried.
+/// The maximum number of addresses of one name that are tried.
 const MOST_ADDRESSES: usize = 6;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,15 +45,15 @@ impl fmt::Display for Family {
     }
 }
 
-/// Where a check calls.
+/// Where a check connects to, and how.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Route {
     pub(crate) host: Host,
     pub(crate) port: u16,
-    /// Stands in for the lookup of `host`.
+    /// The address to use instead of looking up `host`.
     pub(crate) address: Option<IpAddr>,
     pub(crate) family: Option<Family>,
-    /// The address of this host to connect from.
+    /// The local address to connect from.
     pub(crate) source: Option<IpAddr>,
     pub(crate) proxy: Option<Arc<Proxy>>,
 }
@@ -67,7 +68,7 @@ impl Route {
         })
     }
 
-    /// The addresses to try, at least one.
+    /// The addresses to try. There is at least one.
     pub(super) async fn addresses(&self, trace: &mut Trace) -> Result<Vec<SocketAddr>, Status> {
         let mut found = match self.fixed_address() {
             Some(address) => vec![address],
@@ -113,7 +114,7 @@ impl Route {
 
     pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
         match self.tunnel() {
-            // In a box, so that checks without a proxy hold no room for one.
+            // Box it, so that checks without a proxy take no memory for one.
             Some(tunnel) => Box::pin(tunnel.open(trace)).await,
             None => self.connect_directly(trace).await,
         }
@@ -126,7 +127,8 @@ impl Route {
         let (address, stream) = first_working(&addresses, trace, connect).await?;
         trace.end();
         trace.step(format!("connected to {address}"));
-        // The request must not wait for the acknowledgement of the handshake's last message.
+        // Disable Nagle's algorithm, so that the request does not wait for the handshake's last
+        // ACK.
         stream.set_nodelay(true).ok();
         Ok(stream)
     }
@@ -144,7 +146,7 @@ pub(super) async fn connect(
     socket.connect(address).await.map_err(cause)
 }
 
-/// The families take turns, so that a dead one costs one head start.
+/// Alternates between IPv4 and IPv6, so that a dead family costs only one head start.
 fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
     let mut wanted = addresses.first().copied().map(Family::of);
     let next = move || {
@@ -157,7 +159,8 @@ fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
     std::iter::from_fn(next).take(MOST_ADDRESSES)
 }
 
-/// Calls the addresses in turn, each after the failure or the head start of the one before.
+/// Tries `call` on each address, starting the next when the previous one has failed or has had its
+/// head start. Returns the first success.
 pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     addresses: &[SocketAddr],
     trace: &mut Trace,
@@ -185,7 +188,7 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
                     let shown = address.to_string();
                     trace.step(format!("{}: {cause}", shown.trim_end_matches(":0")));
                 }
-                // What a target did says more than what this machine lacks.
+                // A failure of the target is more informative than a limitation of this host.
                 if !matches!(worst, Some(Status::Failed(_))) {
                     worst = Some(status);
                 }
@@ -195,8 +198,8 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     }
 }
 
-/// Many machines have no route for IPv6, which says nothing about a target. A missing route for IPv4 is
-/// left to `uplink`.
+/// Makes a failure unknown if this host has no IPv6 route, which is common and says nothing about
+/// the target. A missing IPv4 route is handled by `uplink`.
 fn blame_missing_ipv6(address: SocketAddr, status: Status) -> Status {
     let has_route = || {
         // Connecting a datagram socket sends nothing.

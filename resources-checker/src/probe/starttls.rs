@@ -1,4 +1,4 @@
-//! The dialogue with which a mail server begins TLS.
+//! Negotiates STARTTLS with an SMTP, IMAP or POP3 server.
 
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
@@ -7,10 +7,10 @@ use super::route::Route;
 use super::trace::{Phase, Trace, cause, failed};
 use crate::outcome::Status;
 
-/// Limits everything that a server says before TLS.
+/// The size limit of everything that a server sends before TLS.
 const MAX_BYTES: u64 = 64 * 1024;
 
-/// A connection on which the handshake of TLS can begin.
+/// Opens a connection on which the TLS handshake can begin.
 pub(super) async fn connect(
     route: &Route,
     starttls: Option<StartTls>,
@@ -23,7 +23,7 @@ pub(super) async fn connect(
     Ok(stream)
 }
 
-/// The protocol that precedes the handshake.
+/// The protocol that is spoken before the handshake.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum StartTls {
     Smtp,
@@ -40,12 +40,12 @@ impl StartTls {
         }
     }
 
-    /// Servers log an error, and may block the client, when a session ends without this command.
+    /// The command that ends a session. Without it, servers log an error and may block the client.
     pub(super) const fn farewell(self) -> &'static [u8] {
         if matches!(self, Self::Imap) { b"z LOGOUT\r\n" } else { b"QUIT\r\n" }
     }
 
-    /// Each command, and how its reply must begin. The greeting needs no command.
+    /// Each command, with the start of its expected reply. The greeting needs no command.
     const fn dialogue(self) -> &'static [(&'static str, &'static str)] {
         match self {
             Self::Smtp => &[
@@ -58,7 +58,8 @@ impl StartTls {
         }
     }
 
-    /// Whatever follows the last reply is dropped, so that no plain text passes for encrypted.
+    /// Runs the dialogue. Anything after the last reply is dropped, so that no plain text can pass
+    /// as encrypted.
     async fn negotiate(self, stream: &mut TcpStream, trace: &mut Trace) -> Result<(), Status> {
         let (mut stream, name) = (BufReader::new(stream).take(MAX_BYTES), self.name());
         trace.begin(Phase::Tls);

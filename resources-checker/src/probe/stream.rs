@@ -1,4 +1,4 @@
-//! Checks of a TCP or TLS port, with an optional exchange of texts.
+//! Runs a TCP or TLS check, which can also send a text and test the response.
 
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -19,7 +19,8 @@ use super::tls_error::of_connection;
 use super::trace::{Phase, Trace, cause, failed};
 use crate::outcome::Status;
 
-/// How long a server has to reject a client certificate, beyond the time that the handshake took.
+/// How long to wait for a server to reject a client certificate, in addition to the handshake's
+/// duration.
 const REJECTION_TIME: Duration = Duration::from_millis(200);
 
 /// A connection, with or without TLS.
@@ -27,7 +28,7 @@ pub(super) trait Connection: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Connection for T {}
 
-/// Only a connection of TLS 1.2 can be asked to renegotiate.
+/// Wraps a TLS 1.2 connection to detect renegotiation, which TLS 1.3 does not have.
 pub(super) fn watched(stream: TlsStream<TcpStream>, trace: &mut Trace) -> Box<dyn Connection> {
     if stream.get_ref().1.protocol_version() != Some(ProtocolVersion::TLSv1_2) {
         return Box::new(stream);
@@ -66,7 +67,8 @@ impl Stream {
         if self.content.is_examined() {
             self.read(&mut connection, trace).await?;
         } else if self.tls.as_ref().is_some_and(|tls| tls.identity.is_some()) {
-            // With TLS 1.3 the server evaluates the client certificate after the client's handshake.
+            // With TLS 1.3, the server evaluates the client certificate only after the client has
+            // finished its handshake.
             let time = REJECTION_TIME + trace.outcome.phases.tls.unwrap_or_default();
             match timeout(time.min(trace.time_left() / 2), connection.read(&mut [0])).await {
                 Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {
@@ -78,12 +80,12 @@ impl Stream {
         if let Some(starttls) = self.starttls {
             futures_util::FutureExt::now_or_never(connection.write_all(starttls.farewell()));
         }
-        // Servers log an error when TLS ends without notice. The verdict does not wait for it.
+        // Servers log an error if TLS ends without close_notify. Send it, but do not wait.
         futures_util::FutureExt::now_or_never(connection.shutdown());
         Ok(())
     }
 
-    /// Reads until the texts have come: a server need not close the connection.
+    /// Reads only until the conditions are decided, because a server need not close the connection.
     async fn read(&self, from: &mut Box<dyn Connection>, trace: &mut Trace) -> Result<(), Status> {
         let (mut answer, limit) = (Vec::new(), self.content.max_bytes);
         loop {

@@ -1,4 +1,4 @@
-//! Checks against servers on loopback.
+//! Tests checks against servers on loopback.
 
 mod curl;
 mod dns;
@@ -21,7 +21,7 @@ use super::stream::Connection;
 use super::trace::failed;
 use crate::{Check, ChecksFile, Outcome, Status};
 
-/// For attempts that must time out after they have reached their server.
+/// A timeout for attempts that must time out after they have reached their server.
 const SHORT: &str = "timeout = '700ms'";
 
 fn check(url: &str, keys: &str) -> Check {
@@ -33,7 +33,8 @@ async fn attempt(url: &str, keys: &str) -> Outcome {
     check(url, keys).attempt().await
 }
 
-/// Answers each request with what `answer` returns. An answer that ends with `…` stays open.
+/// A server that responds to each request with the result of a function. After a response that ends
+/// with `…`, the connection stays open.
 struct Server {
     address: SocketAddr,
     requests: Arc<Mutex<Vec<String>>>,

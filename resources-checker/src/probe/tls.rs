@@ -1,4 +1,5 @@
-//! The handshake of TLS, and the certificate that it shows.
+//! Performs the TLS handshake, and records the server's certificate. If the handshake fails, finds
+//! out whether the server is broken or only needs something that the checker does not support.
 
 mod cause;
 pub(super) mod certificate;
@@ -33,10 +34,10 @@ use super::starttls::{self, StartTls};
 use super::trace::{Phase, Trace, unknown, unsupported};
 use crate::outcome::{Certificate, Status};
 
-/// Each handshake has a copy with its own verifier.
+/// The base configuration. Each handshake uses a copy with its own verifier.
 static CONFIG: LazyLock<ClientConfig> = LazyLock::new(|| {
     let mut config = Trust::new(Vec::new()).into_client_config();
-    // A resumed session shows no certificate.
+    // A resumed session would not show the certificate.
     config.resumption = Resumption::disabled();
     config
 });
@@ -57,7 +58,8 @@ impl Identity {
             "the private key is not supported; use RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519"
         })?;
         let identity = CertifiedKey::new(chain, key);
-        // Other errors are those of parsing a version 1 certificate, which servers may accept.
+        // Ignore other errors. They come from parsing a version 1 certificate, which servers may
+        // accept.
         if identity.keys_match() == Err(rustls::InconsistentKeys::KeyMismatch.into()) {
             return Err("the private key belongs to another certificate; correct `client_key`");
         }
@@ -65,7 +67,7 @@ impl Identity {
     }
 }
 
-/// A certificate has only one key.
+/// Comparing the certificates is enough, as a certificate has only one key.
 impl PartialEq for Identity {
     fn eq(&self, other: &Self) -> bool {
         self.0.cert == other.0.cert
@@ -75,10 +77,10 @@ impl PartialEq for Identity {
 #[derive(Clone, PartialEq)]
 pub(crate) struct Tls {
     pub(crate) identity: Option<Arc<Identity>>,
-    /// Trusted beside the system's authorities.
+    /// The CAs that are trusted in addition to the system's.
     pub(crate) authority: Option<Arc<Authority>>,
     pub(crate) verify: bool,
-    /// Stands in for the host, in the handshake and in the certificate.
+    /// Replaces the host name, both in SNI and when the certificate is verified.
     pub(crate) server_name: Option<ServerName<'static>>,
 }
 
@@ -92,7 +94,7 @@ impl Tls {
         if self.identity.is_some() { expected + ", sends a client certificate" } else { expected }
     }
 
-    /// `protocol` is offered with ALPN.
+    /// Connects and performs the handshake. `protocol` is offered through ALPN.
     pub(super) async fn connect(
         &self,
         route: &Route,
@@ -109,7 +111,7 @@ impl Tls {
                 .map_err(|_| unknown("the host is no valid name for TLS; set `server_name`"))?,
         };
         let handshake = Handshake { tls: self, route, starttls, protocol, name };
-        // In a box, so that an attempt that hangs in another phase holds no room for a handshake.
+        // Box it, so that an attempt that hangs in another phase takes no memory for a handshake.
         Box::pin(handshake.run(stream, trace)).await
     }
 }
@@ -123,7 +125,8 @@ struct Handshake<'a> {
 }
 
 impl Handshake<'_> {
-    /// A server that rejects the offer is asked twice more, to tell its failure from the checker's limits.
+    /// Performs the handshake. If the server rejects it, tries again with rare signature schemes
+    /// and then with a survey, to tell a broken server from a limitation of the checker.
     async fn run(
         &self,
         mut stream: TcpStream,
@@ -134,7 +137,8 @@ impl Handshake<'_> {
         loop {
             let witness = self.witness(rejection.is_some());
             let error = match (self.shake(stream, &witness, trace).await, &rejection) {
-                // It was verified without a rare signature, so the first failure was the server's.
+                // The retry was verified without needing a rare scheme, so the first failure was
+                // the server's fault.
                 (Ok(_), Some(first)) if self.tls.verify => return Err(Status::clone(first)),
                 (Ok(stream), _) => {
                     trace.end();
@@ -182,7 +186,8 @@ impl Handshake<'_> {
         TlsConnector::from(Arc::new(config)).connect(self.name.clone(), stream).await
     }
 
-    /// `None` unless the server turns out to need something that the checker lacks.
+    /// Offers the server everything that curl does, and derives the cause from its choice. Returns
+    /// `None` if that explains nothing.
     async fn survey(&self, mut stream: TcpStream, trace: &mut Trace) -> Option<Status> {
         let witness = self.witness(true);
         let schemes: Vec<_> =
@@ -215,7 +220,8 @@ impl Handshake<'_> {
     }
 }
 
-/// Hands the certificate to the trace, also when the deadline ends the handshake.
+/// Records the certificate in the trace when it is dropped, so even if the deadline cancels the
+/// handshake.
 struct Report<'a> {
     witness: &'a Witness,
     trace: &'a mut Trace,
@@ -232,7 +238,8 @@ impl Drop for Report<'_> {
             time(until_ms)
         ));
         if let Some(earlier) = seen.earlier {
-            // The share that is left must not be larger than that of either certificate.
+            // Combine the periods so that the remaining share is no larger than that of either
+            // certificate.
             (from_ms, until_ms) =
                 (from_ms.min(earlier.validity.from_ms), earlier.validity.until_ms);
             self.trace.step(format!(

@@ -1,4 +1,4 @@
-//! The errors of the TLS protocol, in plain words.
+//! Turns errors of the TLS protocol into causes that people can understand.
 
 use std::io;
 
@@ -12,7 +12,7 @@ pub(super) const NO_PROTOCOL: &str = "the server does not offer HTTP";
 pub(super) const CERTIFICATE_REQUIRED: &str = "client certificate required";
 pub(super) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
 
-/// The cause of an error of a connection, with or without TLS.
+/// Finds the cause of an error on a connection, with or without TLS.
 pub(super) fn of_connection(error: &io::Error) -> Status {
     match (inside(error), error.raw_os_error()) {
         (Some(error), _) => of_protocol(error),

@@ -1,4 +1,5 @@
-//! What an attempt has seen so far. It outlives the attempt, so a timeout loses none of it.
+//! Records an attempt's progress: its phases, steps and certificate. The [`Trace`] outlives the
+//! attempt, so a timeout loses none of that. This module also has the constructors for failures.
 
 use std::io::{self, ErrorKind};
 use std::net::IpAddr;
@@ -25,12 +26,12 @@ pub(crate) enum Phase {
 pub(crate) struct Trace {
     pub(super) deadline: Instant,
     pub(super) outcome: Outcome,
-    /// The cause of a timeout in this phase, where that is more than its name.
+    /// The status to report if the current phase times out, instead of the default for the phase.
     pub(super) awaited: Option<Status>,
     pub(super) certificate_days: Option<u16>,
-    /// The addresses that were tried last.
+    /// The addresses that were last tried.
     pub(super) called: Vec<IpAddr>,
-    /// Set while a server of TLS 1.2 waits for a renegotiation, which explains any failure.
+    /// Set while a TLS 1.2 server is waiting for a renegotiation, which explains any failure.
     pub(super) is_stalled: Option<Arc<AtomicBool>>,
     phase: Phase,
     phase_began: Instant,
@@ -52,7 +53,8 @@ impl Trace {
         }
     }
 
-    /// For a further connection, whose times and steps do not count.
+    /// A separate trace with the same deadline, for an extra connection whose times and steps do
+    /// not count.
     pub(super) fn aside(&self) -> Self {
         Self::new(self.time_left())
     }
@@ -61,7 +63,7 @@ impl Trace {
         (self.phase, self.phase_began, self.awaited) = (phase, Instant::now(), None);
     }
 
-    /// Counts the phase as completed.
+    /// Completes the current phase, and adds its time.
     pub(super) fn end(&mut self) {
         let phases = &mut self.outcome.phases;
         let sum = match self.phase {
@@ -82,7 +84,7 @@ impl Trace {
         self.deadline.saturating_duration_since(Instant::now())
     }
 
-    /// Keeps the certificate that is closest to its alert.
+    /// Records a certificate, and keeps the one that is closest to its alert.
     pub(super) fn see(&mut self, seen: Certificate) {
         let now_ms = now_ms();
         let margin = |it: Certificate| {
@@ -111,7 +113,7 @@ impl Trace {
             status = unsupported("TLS renegotiation", "turn it off on the server");
         }
         let Phases { connect, tls, answer, transfer, .. } = self.outcome.phases;
-        // After a timeout the sum of the completed phases would look like a fast answer.
+        // After a timeout, the sum of the completed phases would look like a fast response.
         let is_measured = !matches!(status, Status::Failed(_) | Status::Unknown(_))
             || (answer.is_some() && Instant::now() < self.deadline);
         let phases = [connect, tls, answer, transfer].into_iter().flatten();
@@ -128,12 +130,13 @@ pub(super) fn unknown(cause: impl Into<String>) -> Status {
     Status::Unknown(cause.into())
 }
 
-/// A server that works, but needs something that the checker lacks.
+/// The status for a server that works, but needs something that the checker does not support.
 pub(super) fn unsupported(need: &str, remedy: &str) -> Status {
     unknown(format!("the checker does not support {need}; {remedy}, or check the port with tcp://"))
 }
 
-/// The cause of an error of a socket, and whether this machine is to blame.
+/// Turns a socket error into a status. It is unknown if this host is to blame, and otherwise
+/// failed.
 pub(super) fn cause(error: io::Error) -> Status {
     match Errno::from_io_error(&error) {
         Some(Errno::MFILE | Errno::NFILE) => {

@@ -1,7 +1,7 @@
-//! Whether this host has lost its own network connection.
+//! Detects whether this host has lost its own network connection.
 //!
-//! Only the kernel's links and routes are evidence. Targets that do not respond are none: they may share a
-//! server, a router or a name server.
+//! Only the kernel's links and routes count as evidence. Several unresponsive targets do not, as
+//! they may share a server, a router or a name server.
 
 use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
@@ -19,11 +19,12 @@ const ANYWHERE: [IpAddr; 2] = [
     IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),
 ];
 
-/// A host in an isolated network never has a default route, and lacks nothing without it.
+/// Whether a default route was ever seen. A host in an isolated network never has one, and is not
+/// disconnected without it.
 static HAD_DEFAULT_ROUTE: AtomicBool = AtomicBool::new(false);
 
-/// Makes a failure unknown if this host had no way to the `called` addresses, and has lost its uplink.
-/// Without addresses, the lookup has failed.
+/// Makes a failure unknown if this host has lost its uplink and had no route to the `called`
+/// addresses. If there are none, the lookup has failed.
 pub(super) fn excuse(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
     if !HAD_DEFAULT_ROUTE.load(Ordering::Relaxed)
         && ANYWHERE.iter().any(|it| source_for(*it).is_ok())
@@ -40,7 +41,7 @@ fn is_disconnected(called: &[IpAddr]) -> bool {
     let Ok(mut links) = if_addrs::get_if_addrs() else { return false };
     links.retain(|link| !link.is_loopback());
     let has_no_way = |target: &IpAddr| match source_for(*target) {
-        // A route that was configured by hand outlasts the carrier of its link.
+        // A manually configured route remains when its link loses the carrier.
         Ok(source) => {
             source != *target && links.iter().any(|link| link.ip() == source && !link.is_oper_up())
         }
@@ -49,7 +50,7 @@ fn is_disconnected(called: &[IpAddr]) -> bool {
     let has_lost_uplink = if HAD_DEFAULT_ROUTE.load(Ordering::Relaxed) {
         ANYWHERE.iter().all(has_no_way)
     } else if links.is_empty() {
-        // Its name server can only be on the host itself.
+        // A host with only loopback can only have a local name server, so a failed lookup is real.
         !called.is_empty()
     } else {
         !links.iter().any(Interface::is_oper_up)
@@ -57,7 +58,8 @@ fn is_disconnected(called: &[IpAddr]) -> bool {
     has_lost_uplink && called.iter().all(has_no_way)
 }
 
-/// The address from which the kernel would call `target`. Connecting a datagram socket sends nothing.
+/// The local address from which the kernel would connect to `target`. Connecting a datagram socket
+/// sends nothing.
 fn source_for(target: IpAddr) -> Result<IpAddr, ErrorKind> {
     let any: IpAddr =
         if target.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };

@@ -2,7 +2,8 @@ use std::collections::BTreeMap;
 
 use super::*;
 
-/// A schedule whose attempts `target` answers with a status and a duration, from a name and the time.
+/// A schedule with simulated attempts. `target` maps a check's name and the time to a status and a
+/// duration.
 struct Rig<F> {
     schedule: Schedule,
     target: F,
@@ -10,7 +11,7 @@ struct Rig<F> {
     running: Vec<(u64, Arc<Check>, Status)>,
     /// The times of the attempts of each check.
     attempts: BTreeMap<Box<str>, Vec<u64>>,
-    /// Each change of how many checks are shown as failed, with its time.
+    /// Each change in the number of checks that are reported as failed, with its time.
     failed: Vec<(u64, usize)>,
 }
 

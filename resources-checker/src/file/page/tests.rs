@@ -13,7 +13,7 @@ const LONG: Duration = Duration::from_secs(60);
 const OWN: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter2@p.test'\n\
                    [check.own]\nurl = 'https://own.test/?key=hunter2'\n";
 
-/// The files of a checker. No check is run.
+/// The settings files of a checker. No check is run.
 struct Files {
     folder: TempDir,
     checks: watch::Receiver<Vec<Check>>,
@@ -28,7 +28,7 @@ impl Files {
         Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), folder }
     }
 
-    /// The error is the path of the field that was refused.
+    /// Sets a value. The error is the path of the rejected field.
     async fn set(&self, path: &str, value: Value) -> Result<(), String> {
         let edits =
             vec![Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }];

@@ -1,4 +1,5 @@
-//! Reads the body of a response up to its limit, and decodes it if it is examined.
+//! Reads a response body up to its size limit. If the check has conditions on the body,
+//! decompresses and decodes it, and tests them.
 
 use std::io::Read;
 use std::sync::Arc;
@@ -13,14 +14,15 @@ use crate::probe::content::Content;
 use crate::probe::http1::{Body, Head, Input};
 use crate::probe::trace::{Phase, Trace, failed, unknown};
 
-/// Other names are ignored, as in browsers: servers also write `identity`, `none` or a charset there.
+/// The known content codings. As in browsers, other names are ignored, since servers also write
+/// `identity`, `none` or a charset there.
 const CODINGS: [&str; 6] = ["gzip", "x-gzip", "deflate", "br", "zstd", "compress"];
 
-/// How the media types of radios, cameras and event feeds begin.
+/// The prefixes of the media types of endless streams, such as radios, cameras and event feeds.
 const STREAMS: [&str; 5] =
     ["audio/", "video/", "application/ogg", "multipart/x-mixed-replace", "text/event-stream"];
 
-/// More layers of compression are not unpacked.
+/// The maximum number of compression layers that are unpacked.
 const MOST_CODINGS: usize = 3;
 
 pub(super) async fn judge(
@@ -33,7 +35,7 @@ pub(super) async fn judge(
     let content_type = head.headers.get_all(CONTENT_TYPE).iter().next_back();
     let content_type = content_type.map_or(&[][..], |it| it.as_bytes());
     let has_length = head.headers.contains_key(CONTENT_LENGTH);
-    // The first byte shows that a stream runs.
+    // For an endless stream, the first byte is enough to show that it works.
     let is_endless = !has_length && is_stream(content_type) && !content.is_examined();
     let limit = if is_endless { 0 } else { content.max_bytes };
     let mut body = Body { limit, kept: content.is_examined().then(Vec::new), count: 0 };
@@ -71,7 +73,7 @@ fn is_stream(content_type: &[u8]) -> bool {
     STREAMS.iter().any(|begin| content_type.starts_with(begin.as_bytes()))
 }
 
-/// The first `limit` bytes of the content, and whether there are more.
+/// Decompresses the first `limit` bytes of the content, and returns whether there are more.
 pub(in crate::probe) fn unpack(
     mut packed: &[u8],
     is_gzip: bool,
@@ -85,11 +87,11 @@ pub(in crate::probe) fn unpack(
             [a, b, ..] if a & 15 == 8 && u16::from_be_bytes([a, b]).is_multiple_of(31) => {
                 Box::new(ZlibDecoder::new(&mut packed))
             }
-            // Some servers leave out the header of zlib.
+            // Some servers omit the zlib header.
             _ => Box::new(DeflateDecoder::new(&mut packed)),
         };
         let read = decoder.take((limit + 1 - body.len()) as u64).read_to_end(&mut body);
-        // A further member may follow, or stray output of a script.
+        // Another gzip member may follow, or stray output from a script.
         if read.is_err() || body.len() > limit || !packed.starts_with(&[0x1f, 0x8b]) {
             break read.is_ok();
         }

@@ -1,8 +1,9 @@
-//! Finds the charset of a body as browsers do: by its byte order mark, its header, or its markup.
+//! Converts a body to UTF-8. As in browsers, its charset comes from its byte order mark, its
+//! header, or its markup.
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 
-/// How much of a body is searched for a declaration.
+/// How much of a body is searched for a charset declaration.
 const MARKUP_BYTES: usize = 4096;
 
 pub(in crate::probe) fn to_utf8(body: Vec<u8>, content_type: &[u8], is_cut: bool) -> Vec<u8> {
@@ -13,7 +14,8 @@ pub(in crate::probe) fn to_utf8(body: Vec<u8>, content_type: &[u8], is_cut: bool
         named(&content_type, "charset").or_else(|| may_be_markup.then(|| in_markup(&body))?)
     });
     match declared {
-        // Servers declare Latin-1 by default, and such text is hardly ever valid UTF-8 by chance.
+        // Servers declare Latin-1 by default, but real Latin-1 is hardly ever valid UTF-8 by
+        // chance.
         _ if is_utf8
             && declared.is_none_or(|it| it.is_single_byte() || it == encoding_rs::UTF_8) =>
         {
@@ -42,7 +44,7 @@ fn in_markup(body: &[u8]) -> Option<&'static Encoding> {
         _ if tag.starts_with("?xml") => named(tag, "encoding"),
         _ => None,
     });
-    // Markup that can be read as ASCII is not UTF-16, whatever it says.
+    // Markup that can be read as ASCII is not UTF-16, regardless of what it declares.
     declared.map(Encoding::output_encoding)
 }
 

@@ -1,10 +1,11 @@
-//! The cookies of one attempt. Some sites redirect until theirs comes back.
+//! Keeps cookies for the duration of one attempt, because some sites redirect until their cookie is
+//! sent back.
 
 use hyper::HeaderMap;
 use hyper::header::{HeaderValue, SET_COOKIE};
 use url::Url;
 
-/// Further cookies are dropped, as are longer ones.
+/// Cookies beyond this number are dropped, and so are cookies longer than `MAX_BYTES`.
 const MOST_COOKIES: usize = 50;
 const MAX_BYTES: usize = 4096;
 
@@ -36,7 +37,8 @@ impl Cookies {
         }
     }
 
-    /// The header for `url` with the check's `own` cookies, if a stored one fits.
+    /// Builds the `Cookie` header for `url` from the check's `configured` cookies and the stored
+    /// ones. Returns `None` if no stored cookie applies.
     pub(in crate::probe) fn header(
         &self,
         url: &Url,
@@ -82,7 +84,8 @@ impl Cookie {
                 "path" if value.starts_with('/') => cookie.path = value.to_owned(),
                 "secure" => cookie.is_secure = true,
                 "max-age" => cookie.is_deleted |= value.parse::<i64>().is_ok_and(|age| age <= 0),
-                // An attempt is short, so only the date with which servers delete a cookie matters.
+                // An attempt is short, so the only date that matters is 1970, with which servers
+                // delete a cookie.
                 "expires" => cookie.is_deleted |= value.contains("1970"),
                 _ => {}
             }

@@ -21,7 +21,7 @@ async fn a_reply_counts_once_and_only_with_its_sequence_and_payload() {
         sent: vec![Some(now); 2],
         round_trips: Vec::new(),
     };
-    // The identifier is the kernel's.
+    // The kernel chooses the identifier.
     let reply = |sequence, token| [&[0, 0, 1, 2, 3, 4, 0, sequence][..], &[token; 16]].concat();
     let behind_ip_header = [&[0x45; 20], &reply(1, 7)[..]].concat();
     for (packet, replies) in [

@@ -1,4 +1,5 @@
-//! Connects through a proxy. A failure of the proxy itself says nothing about the target, so it is unknown.
+//! Connects through an HTTP or SOCKS5 proxy. A failure of the proxy itself says nothing about the
+//! target, so it makes the check unknown.
 
 use std::net::IpAddr;
 
@@ -20,7 +21,7 @@ use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
 const LOGIN: &str = "the proxy needs other credentials; correct them in `proxy`";
 const FORBIDDEN: &str = "the proxy does not allow this connection";
 
-/// The way to a target through a proxy.
+/// A route that leads through a proxy.
 #[derive(Clone, Copy)]
 pub(in crate::probe) struct Tunnel<'a> {
     pub(super) route: &'a Route,
@@ -48,14 +49,15 @@ fn forbidden(status: u16) -> Status {
 }
 
 impl Tunnel<'_> {
-    /// Whether the proxy gets the name of the target, and not an address that was chosen here.
+    /// Whether the proxy gets the target's name, as opposed to an address that was resolved here.
     fn resolves_remotely(self) -> bool {
         self.proxy.protocol != Protocol::Socks5
             && self.route.address.is_none()
             && self.route.family.is_none()
     }
 
-    /// Whether plain HTTP is handed to the proxy. Many allow no tunnel to port 80.
+    /// Whether plain HTTP requests are forwarded by the proxy instead of tunnelled. Many proxies
+    /// allow no tunnel to port 80.
     pub(in crate::probe) fn forwards(self) -> bool {
         self.proxy.protocol == Protocol::Http && self.resolves_remotely()
     }
@@ -68,14 +70,15 @@ impl Tunnel<'_> {
         );
     }
 
-    /// Has a trace of its own: the proxy's address is a secret, and reaching it is not reaching the target.
+    /// Connects to the proxy with a separate trace, because the proxy's address is secret, and
+    /// reaching the proxy does not count as reaching the target.
     async fn dial(self, trace: &Trace) -> Result<TcpStream, Status> {
         let (host, port) = (self.proxy.host.clone(), self.proxy.port);
         let route = Route { host, port, address: None, family: None, proxy: None, ..*self.route };
         route.connect_directly(&mut trace.aside()).await.map_err(blame_proxy)
     }
 
-    /// Begins the phase of connecting, and leaves it open.
+    /// Connects to the proxy. It begins the connect phase, which the caller must end.
     pub(in crate::probe) async fn connect_to_proxy(
         self,
         trace: &mut Trace,
@@ -113,7 +116,8 @@ impl Tunnel<'_> {
                     trace.step(format!("the proxy connected to {host}:{}", self.route.port));
                     return Ok(stream);
                 }
-                // A target's failure says more than an address family that the proxy refuses.
+                // A failure of the target is more informative than an address family that the proxy
+                // rejects.
                 Err(_) if matches!(worst, Some(Status::Failed(_))) => {}
                 Err(status) => worst = Some(status),
             }
@@ -132,7 +136,7 @@ impl Tunnel<'_> {
         self.authorize(&mut headers);
         let request = http1::request(&Method::CONNECT, &target, &headers, &[]);
         stream.write_all(&request).await.map_err(|error| blame_proxy(cause(error)))?;
-        // Byte by byte, as the target's greeting may follow at once.
+        // Read byte by byte, as the target's greeting may follow immediately.
         match self.response(&mut BufReader::with_capacity(1, stream), trace).await?.status {
             200..=299 => Ok(()),
             status @ (500 | 502..=504) => Err(unreachable(format_args!("status {status}"))),
@@ -140,14 +144,15 @@ impl Tunnel<'_> {
         }
     }
 
-    /// Reads what an HTTP proxy responds, unless that is its own refusal.
+    /// Reads a response from an HTTP proxy. An error page of the proxy itself becomes an error.
     pub(in crate::probe) async fn response(
         self,
         from: &mut impl http1::Input,
         trace: &mut Trace,
     ) -> Result<Head, Status> {
         trace.awaited = Some(blame_proxy(failed("timed out")));
-        // The proxy is silent while it waits for a dead target, and also when it hangs itself.
+        // A proxy is silent both when it waits for a dead target and when it hangs. Halfway to the
+        // deadline, test which is the case.
         let watch = async {
             tokio::time::sleep(trace.time_left() / 2).await;
             if self.responds(trace).await.is_some() {
@@ -176,7 +181,8 @@ impl Tunnel<'_> {
         }
     }
 
-    /// Sends a request that names no target, so the proxy must handle it itself.
+    /// Tests whether the proxy works, with a request that has no target and that it must handle
+    /// itself.
     async fn responds(self, trace: &Trace) -> Option<()> {
         let mut stream = self.dial(trace).await.ok()?;
         stream.write_all(b"OPTIONS * HTTP/1.0\r\nMax-Forwards: 0\r\n\r\n").await.ok()?;

@@ -1,5 +1,5 @@
-//! Compares verdicts with those of curl: a target that it accepts is never down, and a chain that it
-//! rejects never passes.
+//! Compares our verdicts with curl's. A target that curl accepts is never down, and a chain that
+//! curl rejects never passes.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
@@ -19,7 +19,7 @@ fn has(program: &str) -> bool {
     is_there
 }
 
-/// What curl prints, if it accepts the target.
+/// Returns curl's output, if it accepts the target.
 async fn curl(url: &str, options: &str, directory: &Path) -> Option<Vec<u8>> {
     let mut curl = Command::new("curl");
     curl.args("-q -sfL --compressed --noproxy * -m 60".split(' ')).args(options.split_whitespace());
@@ -142,7 +142,7 @@ const CIPHERS: &str = "made: the checker does not support the server's ciphers";
 
 const GROUPS: &str = "made: the checker does not support the server's key exchange";
 
-/// The certificate, the options of `openssl s_server`, and a part of the status.
+/// Each server's certificate, its options for `openssl s_server`, and part of the expected status.
 const SERVERS: &[(&str, &str, &str)] = &[
     ("rsa", "", "passes"),
     ("rsa", "-tls1_2", "passes"),
@@ -228,7 +228,7 @@ async fn a_tls_server_is_down_only_if_curl_rejects_it() {
         Command::new("sh").args(["-c", CERTIFICATES]).current_dir(directory).output().unwrap();
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     let keys = format!("authority = '{}/trusted.pem'\ntimeout = '30s'", directory.display());
-    // The security level of Debian and of browsers, whatever this system has.
+    // Use the security level of Debian and of browsers, regardless of this system's setting.
     let strict = "--cacert trusted.pem --ciphers DEFAULT:@SECLEVEL=2";
     for (name, options, expected) in SERVERS {
         let server = Openssl::serve(name, &format!("-www {options}"), directory);

@@ -15,7 +15,7 @@ fn reply(question: &Message, code: ResponseCode) -> Message {
     reply
 }
 
-/// A reply with records of several types, whichever was asked for.
+/// A reply with records of several types, regardless of the queried type.
 fn records(question: &Message) -> Message {
     let mut reply = reply(question, ResponseCode::NoError);
     let data = [
@@ -33,7 +33,8 @@ pub(super) fn any_reply() -> Vec<u8> {
     records(&Message::query()).to_vec().unwrap()
 }
 
-/// The URL of a server that sends the datagrams of `answer`, and over TCP all [`records`].
+/// Starts a server that sends the datagrams from `response`, and over TCP all [`records`]. Returns
+/// its URL.
 async fn serve(mut answer: impl FnMut(&Message) -> Vec<Message> + Send + 'static) -> String {
     let (tcp, udp) = loop {
         let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();

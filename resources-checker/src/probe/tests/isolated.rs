@@ -1,4 +1,5 @@
-//! Tests that change the machine. Each runs again in a process with its own network and mounts.
+//! Tests that change the host's network. Each test runs itself again in a process with its own
+//! network and mount namespaces.
 
 use std::process::Command;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use super::*;
 
 const MARK: &str = "RESOURCES_TEST_ISOLATED";
 
-/// Names come only from this file, and from a server on loopback.
+/// A script after which names resolve only from a hosts file, and from a server on loopback.
 const SETUP: &str = r#"set -e
     ip link set lo up
     mount -t tmpfs none /dev/shm
@@ -22,7 +23,7 @@ const SETUP: &str = r#"set -e
     nft add table inet test
     nft 'add chain inet test input { type filter hook input priority 0; }'"#;
 
-/// Whether this is the isolated process. Otherwise it runs that process, with `variables`.
+/// Whether this is the isolated process. If it is not, runs that process with `variables`.
 fn is_isolated(variables: &[(&str, &str)]) -> bool {
     if std::env::var_os(MARK).is_some() {
         return true;
@@ -173,7 +174,7 @@ async fn only_a_lost_link_or_default_route_excuses_a_target() {
     if !is_isolated(&[]) {
         return;
     }
-    // Within the test's own network, nothing is behind these links.
+    // In the test's own network namespace, nothing is behind these links.
     run("set -e; for n in 1 2; do ip link add near$n type veth peer name far$n
            ip address add 10.0.$n.1/24 dev near$n; ip link set near$n up; ip link set far$n up; done");
     let urls = ["tcp://10.0.1.2:1", "tcp://10.0.2.2:1", "tcp://10.9.9.9:1", "tcp://none.test:1"];
@@ -184,7 +185,7 @@ async fn only_a_lost_link_or_default_route_excuses_a_target() {
         ("ip link set far1 up; ip route delete default", 2, [false, false, true, true]),
     ] {
         run(change);
-        // The kernel reports a change of the carrier up to a second later.
+        // The kernel reports a carrier change up to a second late.
         run(&format!(
             "timeout 30 sh -c 'until [ $(ip link | grep -c \": near.*state UP\") = {running} ]; do sleep 0.1; done'"
         ));

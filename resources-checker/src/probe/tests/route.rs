@@ -1,12 +1,13 @@
-//! Proxies, source addresses and STARTTLS.
+//! Tests proxies, source addresses and STARTTLS.
 
 use tokio::net::TcpStream;
 
 use super::tls::Party;
 use super::*;
 
-/// Sends each of `replies` after it has read something, and then joins the client to `target`. An empty
-/// first reply lets the server speak first. Returns its address, and what the first client has sent.
+/// Starts a server that sends each of `replies` after it has read something, and then connects the
+/// client to `target`. An empty first reply lets the server speak first. Returns its address, and
+/// what the first client has sent.
 async fn relay(
     replies: &[&[u8]],
     target: SocketAddr,

@@ -18,7 +18,7 @@ pub(super) struct Party {
 }
 
 impl Party {
-    /// A name that begins with `ca` is an authority.
+    /// A name that begins with `ca` makes it a CA.
     pub(super) fn new(name: &str, until_year: i32, issuer: Option<&Self>) -> Self {
         Self::changed(name, until_year, issuer, |_| {})
     }
@@ -149,7 +149,7 @@ async fn a_home_made_certificate_is_valid_only_for_its_names_and_from_an_issuer_
     let damaged = |extension: u64| {
         Party::changed("nas.home.test", 3000, Some(&root), |it| {
             it.subject_alt_names.clear();
-            // A list with a DNS name that is not ASCII.
+            // A list of names with a DNS name that is not ASCII.
             let (id, value) = ([2, 5, 29, extension], vec![0x30, 3, 0x82, 1, 0xff]);
             it.custom_extensions.push(rcgen::CustomExtension::from_oid_content(&id, value));
         })
@@ -259,7 +259,7 @@ async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
 #[tokio::test]
 async fn a_self_signed_certificate_is_its_own_authority_and_is_seen_at_each_attempt() {
     let own = Party::new("ca.test", 3000, None);
-    // The body ends with the connection, and without the closing message of TLS.
+    // The body ends with the connection, and without TLS's close_notify.
     let (server, file) = (own.serve(&[], "HTTP/1.0 200 OK\r\n\r\nfine".into()).await, own.file());
     let keys = trusting(&file) + "server_name = 'ca.test'\ncontains = 'fine'";
     let check = check(&server.url("https"), &keys);

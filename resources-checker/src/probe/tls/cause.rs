@@ -1,4 +1,4 @@
-//! Why a handshake failed, in plain words.
+//! Turns a failed TLS handshake into a cause that people can understand.
 
 use std::io::{self, ErrorKind};
 use std::sync::atomic::Ordering;
@@ -13,7 +13,8 @@ use crate::probe::tls_error::{
 };
 use crate::probe::trace::{Trace, failed, unknown, unsupported};
 
-/// Whether `error` is how servers say that they have nothing in common with the client. Windows resets.
+/// Whether `error` is one of the ways in which servers say that they have no parameters in common
+/// with the client. Windows resets the connection.
 pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
         || matches!(
@@ -24,7 +25,7 @@ pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
         )
 }
 
-/// Also leaves a remedy in `trace`, for `resources check`.
+/// Finds the cause of a handshake error. Also adds a remedy to `trace`, for `resources check`.
 pub(super) fn of_handshake(error: &io::Error, witness: &Witness, trace: &mut Trace) -> Status {
     match inside(error) {
         Some(error) => of_tls(error, witness, trace),
@@ -62,7 +63,8 @@ pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Sta
     }
 }
 
-/// Browsers refuse such a server as insecure, so it is down unless the check accepts insecure servers.
+/// The status for a server with only TLS 1.1 or older. Browsers reject it as insecure, so it is
+/// down, unless the check has `verify = false`.
 pub(super) fn old(witness: &Witness, trace: &mut Trace) -> Status {
     if !witness.verifies {
         return unsupported(OLD, "enable TLS 1.2 on the server");
@@ -90,7 +92,7 @@ fn of_certificate(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
             "certificate is for another name",
             Some("use a name of the certificate in the URL, or as `server_name`"),
         ),
-        // The chain is trusted, but the signature of the handshake is not valid.
+        // The chain is trusted, but the handshake's signature is not valid.
         Flaw::ApplicationVerificationFailure => {
             ("the server's key is too weak, or not that of its certificate", None)
         }

@@ -1,4 +1,5 @@
-//! Reads certificates, also those that the usual verifier refuses to parse.
+//! Parses X.509 certificates leniently, including those that the standard verifier, webpki,
+//! rejects.
 
 use std::sync::LazyLock;
 
@@ -19,10 +20,10 @@ use crate::outcome::Certificate;
 pub(super) static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> =
     LazyLock::new(|| ring::default_provider().signature_verification_algorithms);
 
-/// The encoding of an RSA key of 8,192 bits, which is the largest that ring verifies.
+/// The encoded size of an 8,192-bit RSA key, which is the largest that ring verifies.
 const MAX_KEY_BYTES: usize = 1040;
 
-/// Signatures that can be forged. curl and browsers reject them, too.
+/// The signature algorithms that can be forged. curl and browsers also reject them.
 const WEAK: [ObjectIdentifier; 4] = [
     rfc5912::MD_5_WITH_RSA_ENCRYPTION,
     rfc5912::SHA_1_WITH_RSA_ENCRYPTION,
@@ -31,7 +32,7 @@ const WEAK: [ObjectIdentifier; 4] = [
     ObjectIdentifier::new_unwrap("1.2.840.10045.4.1"),
 ];
 
-/// The fields of a certificate. Its extensions are read only on demand, so odd ones do no harm.
+/// The fields of a certificate. Extensions are parsed only on demand, so unusual ones do no harm.
 pub(in crate::probe) struct Fields<'a> {
     pub(super) der: &'a [u8],
     pub(super) validity: Certificate,
@@ -53,7 +54,7 @@ impl<'a> Fields<'a> {
         let mut outer = inside(der)?;
         let signed = outer.tlv_bytes().ok()?;
         let mut fields = inside(signed)?;
-        // Version 1 has no field for its version.
+        // A version 1 certificate has no version field.
         let has_version = next(&mut fields)?.tag().is_context_specific();
         for _serial_and_algorithm in 0..1 + u8::from(has_version) {
             next(&mut fields)?;
@@ -84,7 +85,7 @@ impl<'a> Fields<'a> {
         is_known && self.key.len() <= MAX_KEY_BYTES
     }
 
-    /// Whether its key made `signature` with `algorithm`.
+    /// Whether this certificate's key made `signature` with `algorithm`.
     pub(super) fn has_signed(
         &self,
         algorithm: &dyn SignatureVerificationAlgorithm,
@@ -100,7 +101,8 @@ impl<'a> Fields<'a> {
         algorithm.is_ok_and(|it| WEAK.contains(&it))
     }
 
-    /// `None` if the checker lacks the algorithm to tell.
+    /// Whether `issuer` has signed this certificate; `None` if the checker does not support the
+    /// algorithm.
     pub(super) fn is_signed_by(&self, issuer: &Self) -> Option<bool> {
         if self.has_weak_signature() {
             return Some(false);
@@ -112,7 +114,7 @@ impl<'a> Fields<'a> {
             .then(|| fitting.any(|it| issuer.has_signed(*it, self.signed, self.signature)))
     }
 
-    /// `None` if they cannot be read.
+    /// Returns `None` if the extensions cannot be parsed.
     fn extensions(&self) -> Option<Vec<Extension>> {
         if self.extensions.is_empty() {
             Some(Vec::new())
@@ -126,13 +128,14 @@ impl<'a> Fields<'a> {
         T::from_der(found.extn_value.as_bytes()).ok()
     }
 
-    /// Whether it has the extension `T`, but in a form that cannot be read.
+    /// Whether the certificate has the extension `T` in a form that cannot be parsed.
     fn has_damaged<T: AssociatedOid + DecodeOwned>(&self) -> bool {
         self.extension::<T>().is_none()
             && self.extensions().iter().flatten().any(|it| it.extn_id == T::OID)
     }
 
-    /// Whether trusting it extends to what it signed. A trusted server must not vouch for other names.
+    /// Whether trust in this certificate extends to those that it has signed. A trusted server
+    /// certificate must not vouch for other names.
     pub(super) fn may_issue(&self) -> bool {
         match (self.extension::<BasicConstraints>(), self.extension::<KeyUsage>()) {
             (_, Some(usage)) if !usage.key_cert_sign() => false,
@@ -155,7 +158,7 @@ impl<'a> Fields<'a> {
         !is_damaged && self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
     }
 
-    /// Whether no extension restricts it in a way that this module does not evaluate.
+    /// Whether the certificate has no restricting extension that this module does not evaluate.
     pub(super) fn is_unrestricted(&self) -> bool {
         let known =
             [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectAltName::OID];
@@ -182,12 +185,14 @@ impl<'a> Fields<'a> {
         names
     }
 
-    /// Whether it is made as the short recipes for `openssl` do, which the usual verifier refuses.
+    /// Whether the certificate looks like the result of a short `openssl` recipe, with no
+    /// alternative names or with CA:TRUE. webpki rejects those.
     pub(super) fn is_home_made(&self) -> bool {
         self.alternative_names().is_empty() || self.is_authority()
     }
 
-    /// As in curl, the common name counts if there is no alternative name.
+    /// Whether the certificate is valid for `name`. As in curl, the common name counts if there is
+    /// no alternative name.
     pub(in crate::probe) fn is_for(&self, name: &ServerName<'_>) -> bool {
         let text = name.to_str();
         let (text, is_dns) = (text.trim_end_matches('.'), matches!(name, ServerName::DnsName(_)));

@@ -1,7 +1,7 @@
-//! Verifies a chain of certificates, and finds when it expires.
+//! Verifies a certificate chain, and finds out when it expires.
 //!
-//! The usual verifier decides. Where it refuses, a search of our own tells a bad chain from one that it
-//! does not support.
+//! The standard verifier, webpki, decides. If it rejects a chain, our own path search tells a bad
+//! chain from one that webpki does not support.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -15,20 +15,21 @@ use rustls::{CertificateError, Error};
 use super::certificate::Fields;
 use crate::outcome::Certificate;
 
-/// The system's authorities are read again after this time, as updates change them.
+/// The system's CAs are read again after this time, as updates change them.
 const SYSTEM_KEPT: Duration = Duration::from_secs(600);
 
-/// Limits the search in a chain that a server has made to waste time.
+/// The maximum number of signatures that the path search verifies, since a server could send a
+/// chain that is designed to waste time.
 const MOST_SIGNATURES: u8 = 20;
 
-/// Trusted certificates, each with its subject.
+/// A set of trusted certificates, each with its subject.
 #[derive(Debug, PartialEq)]
 pub(crate) struct Authority(Vec<(Box<[u8]>, CertificateDer<'static>)>);
 
-/// The verdict on a chain. [`Error::General`] says what the checker does not support.
+/// The verdict on a chain. An [`Error::General`] names a feature that the checker does not support.
 pub(super) struct Verified {
     pub(super) result: Result<(), Error>,
-    /// The certificate that expires first, unless that is the server's own.
+    /// The issuer that expires first, if it expires before the server's certificate.
     pub(super) earlier: Option<Link>,
 }
 
@@ -44,18 +45,18 @@ impl Link {
     }
 }
 
-/// The issuers that lead from a certificate to a trusted one.
+/// A summary of the issuers that lead from a certificate to a trusted one.
 struct Path {
     first_to_expire: Link,
     /// Whether every signature could be verified.
     is_proven: bool,
-    /// Whether it consists of one trusted certificate without restrictions.
+    /// Whether the path is a single trusted certificate without restrictions.
     is_direct: bool,
     has_critical_policy: bool,
 }
 
 impl Authority {
-    /// `None` unless `pem` has certificates, and all can be read.
+    /// Returns `None` unless `pem` has at least one certificate, and all of them can be parsed.
     pub(crate) fn of_pem(pem: &str) -> Option<Self> {
         let certificates = CertificateDer::pem_slice_iter(pem.as_bytes());
         let certificates = certificates.collect::<Result<Vec<_>, _>>().ok()?;
@@ -72,7 +73,7 @@ impl Authority {
     pub(super) fn of_system() -> Arc<Self> {
         static SYSTEM: Mutex<Option<(Instant, Arc<Authority>)>> = Mutex::new(None);
         let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
-        // Reading also fails for lack of descriptors, so an empty result is not kept for long.
+        // Reading can also fail for lack of descriptors, so an empty result is cached only briefly.
         let time = |it: &Self| if it.is_empty() { Duration::from_secs(1) } else { SYSTEM_KEPT };
         kept.take_if(|(read, authority)| read.elapsed() > time(authority));
         let read = || (Instant::now(), Arc::new(Self::new(Trust::of_system().certificates())));
@@ -95,7 +96,8 @@ impl Authority {
         let related = authorities.iter().flat_map(|it| &it.0).filter(|(subject, der)| {
             **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
         });
-        // The usual verifier ignores the purpose and the dates of trusted issuers. curl does not.
+        // webpki ignores the purpose and the dates of trusted issuers, but curl does not, so filter
+        // them.
         let trusted = related.filter_map(|(_, der)| Fields::of(der));
         let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || it.may_issue()).collect();
         let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
@@ -132,7 +134,8 @@ impl Authority {
     }
 }
 
-/// The path that expires last: a cross-signature that expires beside another path does no harm.
+/// Finds the path that expires last. An expiring cross-signature is harmless if there is another
+/// path.
 fn longest_lasting(
     from: &Fields<'_>,
     issuers: &[(&Fields<'_>, bool)],
@@ -159,7 +162,8 @@ fn longest_lasting(
     paths.max_by_key(|it| (it.first_to_expire.validity.until_ms, it.is_proven, it.is_direct))
 }
 
-/// The true cause behind an `error` of the usual verifier, which stops at the first thing it cannot read.
+/// Finds the real cause behind an `error` of webpki, which stops at the first thing that it cannot
+/// parse. Accepts a home-made certificate that is signed directly by a trusted one.
 fn reconsider(
     error: Error,
     leaf: &Fields<'_>,

@@ -1,4 +1,5 @@
-//! Notices when a server of TLS 1.2 asks to renegotiate. rustls declines, and most servers then give up.
+//! Detects when a TLS 1.2 server requests a renegotiation. rustls declines it, and most servers
+//! then give up.
 
 use std::io;
 use std::pin::Pin;
@@ -12,7 +13,7 @@ use tokio_rustls::client::TlsStream;
 
 pub(in crate::probe) struct Watched {
     pub(in crate::probe) stream: TlsStream<TcpStream>,
-    /// Whether the server has asked, and has sent no data since.
+    /// Whether the server has requested a renegotiation, and has sent no data since.
     pub(in crate::probe) is_stalled: Arc<AtomicBool>,
 }
 
@@ -24,7 +25,7 @@ impl AsyncRead for Watched {
     ) -> Poll<io::Result<()>> {
         let (had_output, filled) = (self.stream.get_ref().1.wants_write(), buffer.filled().len());
         let read = Pin::new(&mut self.stream).poll_read(context, buffer);
-        // The refusal is the only message that reading leaves to be sent.
+        // The only message that a read can queue for sending is the refusal of a renegotiation.
         if !had_output && self.stream.get_ref().1.wants_write() {
             self.is_stalled.store(true, Ordering::Relaxed);
             drop(Pin::new(&mut self.stream).poll_flush(context));

@@ -1,14 +1,15 @@
 //! Offers a server everything that curl does, to learn why it rejected the checker's handshake.
 //!
-//! The same alert means "no cipher in common" and "no certificate for this name". Only the first is the
-//! checker's shortcoming. The handshake is never completed, so this needs no cryptography.
+//! The same alert can mean "no cipher in common" or "no certificate for this name", and only the
+//! first is a limitation of the checker. The handshake is never completed, so this needs no
+//! cryptography.
 
 use rustls::pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
 pub(super) const TLS_1_2: u16 = 0x303;
 
-/// The ciphers of the checker: those of TLS 1.3, and ECDHE with AES-GCM or ChaCha20.
+/// The checker's cipher suites: those of TLS 1.3, and ECDHE with AES-GCM or ChaCha20.
 pub(super) const OWN_CIPHERS: [u16; 9] =
     [0x1301, 0x1302, 0x1303, 0xc02b, 0xc02c, 0xc02f, 0xc030, 0xcca8, 0xcca9];
 
@@ -28,22 +29,23 @@ const MAX_FLIGHT_BYTES: usize = 128 * 1024;
 
 const KEY_SHARE: u16 = 51;
 
-/// What the server chose.
+/// The parameters that the server chose.
 #[derive(Default)]
 pub(in crate::probe) struct Choice {
     pub(super) version: u16,
     pub(super) cipher: u16,
     pub(super) group: Option<u16>,
-    /// Empty with TLS 1.3, which encrypts it.
+    /// The server's certificates. Empty with TLS 1.3, which encrypts them.
     pub(super) chain: Vec<CertificateDer<'static>>,
 }
 
-/// `bytes` behind their length, which has `width` bytes.
+/// Prefixes `bytes` with their length, as a number of `width` bytes.
 fn sized(width: usize, bytes: &[u8]) -> Vec<u8> {
     [&(bytes.len() as u32).to_be_bytes()[4 - width..], bytes].concat()
 }
 
-/// The record with the ClientHello. It has no key share, so a server of TLS 1.3 names the group it wants.
+/// Builds the ClientHello record. It has no key share, so a TLS 1.3 server names the group that it
+/// wants.
 pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
     let list = |width, parts: &[&[u16]]| {
         sized(width, &parts.concat().into_iter().flat_map(u16::to_be_bytes).collect::<Vec<_>>())
@@ -75,7 +77,7 @@ pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
     [&[22, 3, 1], &sized(2, &message)[..]].concat()
 }
 
-/// `None` if the server rejects this offer, too.
+/// Reads the server's choice. Returns `None` if it rejects this offer too.
 pub(in crate::probe) async fn choice(from: &mut (impl AsyncRead + Unpin)) -> Option<Choice> {
     let mut flight = Vec::new();
     while flight.len() < MAX_FLIGHT_BYTES {
@@ -85,7 +87,7 @@ pub(in crate::probe) async fn choice(from: &mut (impl AsyncRead + Unpin)) -> Opt
         from.read_exact(&mut record).await.ok()?;
         match (header[0], &*record) {
             (22, [_, ..]) => flight.extend(record),
-            // A warning.
+            // Ignore a warning alert.
             (21, [1, _]) => continue,
             _ => return None,
         }
@@ -96,7 +98,7 @@ pub(in crate::probe) async fn choice(from: &mut (impl AsyncRead + Unpin)) -> Opt
     None
 }
 
-/// `None` while the server's messages are incomplete.
+/// Returns `None` while the server's messages are incomplete.
 fn read_flight(mut flight: &[u8]) -> Option<Choice> {
     let mut choice = Choice::default();
     loop {
@@ -127,7 +129,7 @@ fn read_flight(mut flight: &[u8]) -> Option<Choice> {
                 choice.chain =
                     std::iter::from_fn(|| Some(field(&mut chain, 3)?.to_vec().into())).collect();
             }
-            // ServerKeyExchange, with the type of the curve before its name.
+            // ServerKeyExchange, where the curve's type precedes its name.
             12 if OWN_CIPHERS.contains(&choice.cipher) => {
                 choice.group = Some(number(message, 3)? as u16);
             }

@@ -1,4 +1,5 @@
-//! The verifier of one handshake. It notes the certificate before it judges it.
+//! Verifies the server's certificate in one handshake, and records what it saw. So the
+//! certificate's dates are known even if verification fails.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -16,18 +17,18 @@ use crate::outcome::Certificate;
 
 pub(super) const KEY_TYPE: &str = "the server's key type, such as P-521, Ed448 or RSA-PSS";
 
-/// Signatures that the checker cannot verify: P-521, Ed448, RSA-PSS keys, and SHA-1.
+/// The signature schemes that the checker cannot verify: P-521, Ed448, RSA-PSS keys, and SHA-1.
 const RARE_SCHEMES: [u16; 7] = [0x603, 0x808, 0x809, 0x80a, 0x80b, 0x201, 0x203];
 
-/// What the server sent.
+/// The facts about the certificates that the server sent.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Seen {
     pub(super) leaf: Certificate,
-    /// The issuer on the verified path that expires first, if it does so before the leaf.
+    /// The issuer on the verified path that expires first, if it expires before the leaf.
     pub(super) earlier: Option<Link>,
     pub(super) is_self_signed: bool,
     pub(super) has_intermediates: bool,
-    /// Whether there was no authority to verify it with.
+    /// Whether there was no CA at all to verify the chain with.
     pub(super) lacks_authorities: bool,
 }
 
@@ -36,7 +37,7 @@ pub(super) struct Witness {
     pub(super) authority: Option<Arc<Authority>>,
     pub(super) verifies: bool,
     pub(super) identity: Option<Arc<CertifiedKey>>,
-    /// Not at first: a server might prefer a rare signature to one that can be verified.
+    /// Set only for a retry, because a server might prefer a rare scheme to one that we can verify.
     pub(super) offers_rare_schemes: bool,
     pub(super) seen: OnceLock<Seen>,
     pub(super) was_asked_for_identity: AtomicBool,
@@ -49,7 +50,8 @@ impl Witness {
         scheme: SignatureScheme,
         is_valid: impl FnOnce(&Fields<'_>) -> bool,
     ) -> Result<HandshakeSignatureValid, Error> {
-        // Without verification a signature proves nothing, and old devices sign with keys that are refused.
+        // With `verify = false` a signature proves nothing, and old devices sign with keys that we
+        // reject.
         if self.verifies {
             let leaf = Fields::of(certificate).ok_or(CertificateError::BadEncoding)?;
             if !leaf.has_supported_key() {
@@ -87,7 +89,8 @@ impl ServerCertVerifier for Witness {
         let Verified { result, earlier } = if !self.verifies {
             Verified { result: Ok(()), earlier: None }
         } else {
-            // The system's authorities take memory, so they are read only if they are needed.
+            // The system's CAs take memory, so they are loaded only if the check's own CAs are not
+            // enough.
             own.map(|own| verify(&[own])).filter(|it| it.result.is_ok()).unwrap_or_else(|| {
                 let system = Authority::of_system();
                 lacks_authorities = own.is_none() && system.is_empty();
@@ -104,7 +107,8 @@ impl ServerCertVerifier for Witness {
         result.map(|()| ServerCertVerified::assertion())
     }
 
-    // Both take the key from the certificate themselves, as rustls cannot parse version 1.
+    // Both functions extract the key themselves, because rustls cannot parse version 1
+    // certificates.
     fn verify_tls12_signature(
         &self,
         message: &[u8],
