@@ -10,7 +10,6 @@ mod kinds;
 mod page;
 mod proxy;
 mod request;
-mod spelling;
 mod target;
 
 use std::collections::HashMap;
@@ -194,17 +193,22 @@ fn misplaced(name: &str, value: &DeValue<'_>) -> String {
         ("check" | "checks", DeValue::Array(_)) => {
             format!("checks are no list, each has a name; {EXAMPLE}")
         }
-        (_, DeValue::Table(_) | DeValue::Array(_)) => {
-            match spelling::nearest(name, ["check", "default"]) {
-                Some("default") => format!("unknown table `{name}`; write [default]"),
-                _ => format!("unknown table `{name}`; {EXAMPLE}"),
-            }
-        }
+        (_, DeValue::Table(_) | DeValue::Array(_)) => match nearest(name, ["check", "default"]) {
+            Some("default") => format!("unknown table `{name}`; write [default]"),
+            _ => format!("unknown table `{name}`; {EXAMPLE}"),
+        },
         _ if catalog::find(name).is_some_and(|key| key.is_inherited) => {
             format!("`{name}` belongs to no check; write [default] or [check.NAME] above it")
         }
         _ => format!("`{name}` belongs to no check; {EXAMPLE}"),
     }
+}
+
+/// Finds the word in `known` of which `word` seems to be a misspelling.
+fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let word = word.to_ascii_lowercase();
+    let distances = known.into_iter().map(|it| (strsim::damerau_levenshtein(&word, it), it));
+    distances.filter(|(distance, it)| *distance <= it.len() / 3).min().map(|(_, it)| it)
 }
 
 fn with_remedy(error: toml::de::Error) -> Mistake {

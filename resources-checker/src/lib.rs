@@ -8,7 +8,6 @@ mod command_line;
 mod file;
 mod folder;
 mod list;
-mod open_files;
 mod outcome;
 mod probe;
 mod schedule;
@@ -17,8 +16,7 @@ mod service;
 pub use self::check::Check;
 pub use self::command_line::{CommandLine, DEFAULT_FILE};
 pub use self::file::ChecksFile;
-pub use self::open_files::allow_open_files;
 pub use self::outcome::{Certificate, Outcome, Phases, Status};
 #[doc(hidden)]
 pub use self::probe::fuzz;
-pub use self::service::Checker;
+pub use self::service::{Checker, allow_open_files};

@@ -10,7 +10,6 @@ mod http1;
 pub(crate) mod json;
 mod lookup;
 mod ping;
-pub(crate) mod proxy;
 pub(crate) mod route;
 pub(crate) mod starttls;
 pub(crate) mod stream;

@@ -52,7 +52,7 @@ impl Checker {
         let checks = editing::follow(ChecksFile, source, page).inspect_err(|failure| {
             folder.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
-        crate::allow_open_files();
+        allow_open_files();
         Ok(Self { checks, mistakes: mistakes(), folder })
     }
 
@@ -171,6 +171,25 @@ struct Pace {
 impl Pace {
     fn next_ms(&self) -> Option<u64> {
         Some(self.written_ms + if self.has_news { LEAST_PAUSE_MS } else { self.period_ms? })
+    }
+}
+
+/// Raises the limit on open files as far as needed and allowed. Each hanging attempt holds up to
+/// two descriptors, and the usual limit is 1,024.
+pub fn allow_open_files() {
+    #[cfg(unix)]
+    {
+        use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+        /// macOS rejects a higher limit.
+        const WANTED: u64 = 10_240;
+        let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+        let wanted = maximum.map_or(WANTED, |maximum| maximum.min(WANTED));
+        if current.is_some_and(|current| current < wanted)
+            && let Err(error) =
+                setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum })
+        {
+            tracing::warn!("cannot raise the limit on open files to {wanted}: {error}");
+        }
     }
 }
 

@@ -16,7 +16,7 @@ use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
 use super::catalog::{self, Holds};
-use super::spelling::nearest;
+use super::nearest;
 use super::target::Scheme;
 
 /// The names that other tools use for our keys, for suggestions.

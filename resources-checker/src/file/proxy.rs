@@ -4,7 +4,7 @@ use percent_encoding::percent_decode_str;
 use resources_model::text::Word;
 use url::{Host, Position, Url};
 
-use crate::probe::proxy::{Protocol, Proxy};
+use crate::probe::route::{Protocol, Proxy};
 
 const FORMS: &str = "write http://host:port, socks5://host:port, socks5h://host:port or \"off\"";
 

@@ -2,7 +2,7 @@
 
 use url::{Host, ParseError, Url};
 
-use super::spelling::nearest;
+use super::nearest;
 
 const FORMS: &str = "https://host/path, http://host/path, tls://host:port, tcp://host:port, \
                      ping://host or dns://server/name";

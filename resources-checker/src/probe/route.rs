@@ -17,7 +17,6 @@ use url::Host;
 
 pub(super) use self::tunnel::Tunnel;
 use super::lookup;
-use super::proxy::Proxy;
 use super::trace::{Phase, Trace, cause, failed, unknown};
 use crate::outcome::Status;
 
@@ -43,6 +42,27 @@ impl fmt::Display for Family {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if *self == Self::V4 { "IPv4" } else { "IPv6" })
     }
+}
+
+/// The proxy through which a check connects.
+#[derive(PartialEq)]
+pub(crate) struct Proxy {
+    pub(crate) protocol: Protocol,
+    pub(crate) host: Host,
+    pub(crate) port: u16,
+    pub(crate) login: Option<Login>,
+}
+
+/// A user and a password.
+pub(crate) type Login = (Box<[u8]>, Box<[u8]>);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Protocol {
+    Http,
+    /// SOCKS5, where this host looks up the target's name.
+    Socks5,
+    /// SOCKS5, where the proxy looks up the target's name.
+    Socks5h,
 }
 
 /// Where a check connects to, and how.

@@ -12,10 +12,9 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 use url::Host;
 
-use super::Route;
+use super::{Protocol, Proxy, Route};
 use crate::outcome::Status;
 use crate::probe::http1::{self, Head};
-use crate::probe::proxy::{Protocol, Proxy};
 use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
 
 const LOGIN: &str = "the proxy needs other credentials; correct them in `proxy`";
