@@ -61,14 +61,12 @@ impl Check {
     }
 
     /// The remaining lifetime of the certificate in `outcome` at `now_ms`.
-    #[must_use]
     pub fn expiry(&self, outcome: &Outcome, now_ms: u64) -> Option<Expiry> {
         Some(outcome.certificate?.expiry(self.probe.certificate_days, now_ms))
     }
 
     /// Describes what the check does and expects, such as `GET, expects status 200-299`. The text
     /// contains no secret.
-    #[must_use]
     pub fn describe(&self) -> String {
         self.probe.describe()
     }

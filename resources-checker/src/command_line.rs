@@ -41,7 +41,6 @@ pub struct CommandLine {
 
 impl CommandLine {
     /// The checks file to load, and where its last valid copy is kept.
-    #[must_use]
     pub fn source(&self) -> Source {
         let mut source = Source::new(&self.checks);
         source.is_optional = self.checks.as_os_str() == DEFAULT_FILE;

@@ -6,7 +6,6 @@ use resources_model::checks::{self, Number};
 use resources_model::contract::{Item, ItemState, List};
 
 use crate::check::Check;
-use crate::outcome::{Outcome, Status};
 use crate::schedule::Counted;
 
 /// The maximum time between two writes of the list.
@@ -87,66 +86,11 @@ fn decides_alerts(fact: &str) -> bool {
     [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS].contains(&fact)
 }
 
-impl Outcome {
-    /// The value for the list's column `number`, at `now_ms`.
-    #[must_use]
-    pub fn number(&self, number: Number, now_ms: u64) -> Option<f64> {
-        let time = |time: Option<Duration>| time.map(|it| it.as_secs_f64() * 1_000.0);
-        let value = match number {
-            Number::Duration => time(self.duration),
-            Number::Lookup => time(self.phases.lookup),
-            Number::Connect => time(self.phases.connect),
-            Number::Tls => time(self.phases.tls),
-            Number::Answer => time(self.phases.answer),
-            Number::Transfer => time(self.phases.transfer),
-            Number::CertificateLeft => self.certificate.map(|it| it.percent_left(now_ms)),
-            Number::CertificateDays => self.certificate.map(|it| it.days_left(now_ms)),
-            Number::Loss => self.loss,
-            _ => None,
-        }?;
-        let scale = if value.abs() < 10.0 { 100.0 } else { 10.0 };
-        Some((value * scale).round() / scale)
-    }
-}
-
-impl Status {
-    /// The state of the check's item.
-    #[must_use]
-    pub const fn state(&self) -> ItemState {
-        match self {
-            Self::Passed => ItemState::Ok,
-            Self::Degraded(_) => ItemState::Warning,
-            Self::Failed(_) => ItemState::Failed,
-            Self::Unknown(_) => ItemState::Unknown,
-        }
-    }
-
-    /// The cause; `None` if the check passed without a warning.
-    #[must_use]
-    pub fn cause(&self) -> Option<&str> {
-        match self {
-            Self::Passed => None,
-            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => Some(cause),
-        }
-    }
-}
-
-/// Writes a phrase that can follow the check's name, such as `fails: refused`.
-impl std::fmt::Display for Status {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Passed => formatter.write_str("passes"),
-            Self::Degraded(flaw) => write!(formatter, "passes, but: {flaw}"),
-            Self::Failed(cause) => write!(formatter, "fails: {cause}"),
-            Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::outcome::Certificate;
+    use crate::outcome::{Outcome, Status};
 
     const START_MS: u64 = 1_790_000_000_000;
 

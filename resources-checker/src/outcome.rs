@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use resources_model::checks::{Expiry, REFUSED};
+use resources_model::checks::{Expiry, Number, REFUSED};
+use resources_model::contract::ItemState;
 
 /// The result of one attempt.
 #[derive(Debug, Clone, PartialEq)]
@@ -24,6 +25,46 @@ pub struct Outcome {
     pub steps: Vec<String>,
 }
 
+impl Outcome {
+    /// The value for the list's column `number`, at `now_ms`.
+    pub fn number(&self, number: Number, now_ms: u64) -> Option<f64> {
+        let time = |time: Option<Duration>| time.map(|it| it.as_secs_f64() * 1_000.0);
+        let value = match number {
+            Number::Duration => time(self.duration),
+            Number::Lookup => time(self.phases.lookup),
+            Number::Connect => time(self.phases.connect),
+            Number::Tls => time(self.phases.tls),
+            Number::Answer => time(self.phases.answer),
+            Number::Transfer => time(self.phases.transfer),
+            Number::CertificateLeft => self.certificate.map(|it| it.percent_left(now_ms)),
+            Number::CertificateDays => self.certificate.map(|it| it.days_left(now_ms)),
+            Number::Loss => self.loss,
+            _ => None,
+        }?;
+        let scale = if value.abs() < 10.0 { 100.0 } else { 10.0 };
+        Some((value * scale).round() / scale)
+    }
+
+    /// Whether the target responded at all, in the same way that
+    /// [`Reach`](resources_model::checks::Reach) derives it from the list. `None` if the check
+    /// could not be run.
+    pub(crate) fn reaches(&self) -> Option<bool> {
+        let Phases { connect, answer, .. } = self.phases;
+        match &self.status {
+            Status::Passed | Status::Degraded(_) => Some(true),
+            Status::Failed(cause) => Some(connect.or(answer).is_some() || cause == REFUSED),
+            Status::Unknown(_) => None,
+        }
+    }
+}
+
+impl From<Status> for Outcome {
+    fn from(status: Status) -> Self {
+        let phases = Phases::default();
+        Self { status, duration: None, phases, certificate: None, loss: None, steps: Vec::new() }
+    }
+}
+
 /// Whether an attempt passed. The texts are written for people, and contain no secrets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Status {
@@ -35,6 +76,38 @@ pub enum Status {
     Failed(String),
     /// This host cannot run the check, so the target's state is unknown.
     Unknown(String),
+}
+
+impl Status {
+    /// The state of the check's item.
+    pub const fn state(&self) -> ItemState {
+        match self {
+            Self::Passed => ItemState::Ok,
+            Self::Degraded(_) => ItemState::Warning,
+            Self::Failed(_) => ItemState::Failed,
+            Self::Unknown(_) => ItemState::Unknown,
+        }
+    }
+
+    /// The cause; `None` if the check passed without a warning.
+    pub fn cause(&self) -> Option<&str> {
+        match self {
+            Self::Passed => None,
+            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => Some(cause),
+        }
+    }
+}
+
+/// Writes a phrase that can follow the check's name, such as `fails: refused`.
+impl std::fmt::Display for Status {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Passed => formatter.write_str("passes"),
+            Self::Degraded(flaw) => write!(formatter, "passes, but: {flaw}"),
+            Self::Failed(cause) => write!(formatter, "fails: {cause}"),
+            Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
+        }
+    }
 }
 
 /// The time of each phase, summed over redirects.
@@ -63,14 +136,12 @@ pub struct Certificate {
 
 impl Certificate {
     /// The percentage of its lifetime that is left at `now_ms`; negative once it has expired.
-    #[must_use]
     pub fn percent_left(&self, now_ms: u64) -> f64 {
         let lifetime_ms = self.until_ms.saturating_sub(self.from_ms).max(1);
         (100.0 * self.left_ms(now_ms) / lifetime_ms as f64).clamp(-100.0, 100.0)
     }
 
     /// The days that are left at `now_ms`; negative once it has expired.
-    #[must_use]
     pub fn days_left(&self, now_ms: u64) -> f64 {
         self.left_ms(now_ms) / 86_400_000.0
     }
@@ -89,26 +160,5 @@ impl Certificate {
 
     fn left_ms(&self, now_ms: u64) -> f64 {
         self.until_ms as f64 - now_ms as f64
-    }
-}
-
-impl Outcome {
-    /// Whether the target responded at all, in the same way that
-    /// [`Reach`](resources_model::checks::Reach) derives it from the list. `None` if the check
-    /// could not be run.
-    pub(crate) fn reaches(&self) -> Option<bool> {
-        let Phases { connect, answer, .. } = self.phases;
-        match &self.status {
-            Status::Passed | Status::Degraded(_) => Some(true),
-            Status::Failed(cause) => Some(connect.or(answer).is_some() || cause == REFUSED),
-            Status::Unknown(_) => None,
-        }
-    }
-}
-
-impl From<Status> for Outcome {
-    fn from(status: Status) -> Self {
-        let phases = Phases::default();
-        Self { status, duration: None, phases, certificate: None, loss: None, steps: Vec::new() }
     }
 }

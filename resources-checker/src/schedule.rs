@@ -40,35 +40,6 @@ const LONGEST_HOLD_MS: u64 = 60_000;
 /// quickly.
 const DISCONNECTED_EVERY_MS: u64 = 5_000;
 
-/// The schedule of all checks at this location. Times are milliseconds on a monotonic clock.
-#[derive(Debug, Default)]
-pub(crate) struct Schedule {
-    slots: Vec<Slot>,
-    /// The start of the newest attempt to which a target responded.
-    reached_ms: Option<u64>,
-    /// When held results are reported even if the other checks have not decided them.
-    held_until_ms: Option<u64>,
-    has_news: bool,
-}
-
-#[derive(Debug)]
-struct Slot {
-    check: Arc<Check>,
-    /// The check with its current display name and group, which may change during an attempt.
-    displayed: Check,
-    /// The time of the next regular attempt, or of the retry.
-    due_ms: u64,
-    /// The time of an attempt ahead of schedule.
-    early_ms: Option<u64>,
-    /// When the attempt in progress started.
-    running_ms: Option<u64>,
-    /// A first failure, which only counts if the retry fails too.
-    doubt: Option<Arc<Counted>>,
-    counted: Option<Arc<Counted>>,
-    /// The result in the list. It lags behind `confirmed` while that is held back.
-    shown: Option<Arc<Counted>>,
-}
-
 /// The outcome of an attempt, with the history that led to it.
 #[derive(Debug)]
 pub(crate) struct Counted {
@@ -105,6 +76,25 @@ fn reaches(result: Option<&Arc<Counted>>) -> Option<bool> {
 
 pub(crate) fn milliseconds(duration: Duration) -> u64 {
     duration.as_millis().try_into().unwrap_or(u64::MAX)
+}
+
+/// The schedule and the results of one check.
+#[derive(Debug)]
+struct Slot {
+    check: Arc<Check>,
+    /// The check with its current display name and group, which may change during an attempt.
+    displayed: Check,
+    /// The time of the next regular attempt, or of the retry.
+    due_ms: u64,
+    /// The time of an attempt ahead of schedule.
+    early_ms: Option<u64>,
+    /// When the attempt in progress started.
+    running_ms: Option<u64>,
+    /// A first failure, which only counts if the retry fails too.
+    doubt: Option<Arc<Counted>>,
+    counted: Option<Arc<Counted>>,
+    /// The result in the list. It lags behind `confirmed` while that is held back.
+    shown: Option<Arc<Counted>>,
 }
 
 impl Slot {
@@ -150,6 +140,17 @@ impl Slot {
         self.shown.clone_from(&self.counted);
         has_changed || alerts_now
     }
+}
+
+/// The schedule of all checks at this location. Times are milliseconds on a monotonic clock.
+#[derive(Debug, Default)]
+pub(crate) struct Schedule {
+    slots: Vec<Slot>,
+    /// The start of the newest attempt to which a target responded.
+    reached_ms: Option<u64>,
+    /// When held results are reported even if the other checks have not decided them.
+    held_until_ms: Option<u64>,
+    has_news: bool,
 }
 
 impl Schedule {

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::expectation::{Miss, Pattern};
 use super::json::Field;
-use super::trace::{Trace, failed, unknown};
+use super::trace::unknown;
 use crate::outcome::Status;
 
 /// A longer body is searched on another thread, so that it delays no other check.
@@ -99,12 +99,5 @@ impl Content {
 
     fn limit(&self) -> String {
         size(self.max_bytes as u64)
-    }
-}
-
-impl Miss {
-    pub(super) fn report(self, trace: &mut Trace) -> Status {
-        trace.step(self.step);
-        failed(self.cause)
     }
 }

@@ -2,6 +2,9 @@
 
 use regex_lite::Regex;
 
+use super::trace::{Trace, failed};
+use crate::outcome::Status;
+
 /// An expectation that a body does not meet.
 #[derive(Debug, PartialEq)]
 pub(super) struct Miss {
@@ -9,6 +12,13 @@ pub(super) struct Miss {
     pub(super) step: String,
     /// Whether the result is final, so that reading more of the body cannot change it.
     pub(super) is_final: bool,
+}
+
+impl Miss {
+    pub(super) fn report(self, trace: &mut Trace) -> Status {
+        trace.step(self.step);
+        failed(self.cause)
+    }
 }
 
 /// A regular expression.
