@@ -16,7 +16,7 @@ mod service;
 pub use self::check::Check;
 pub use self::command_line::{CommandLine, DEFAULT_FILE};
 pub use self::file::ChecksFile;
-pub use self::outcome::{Certificate, Outcome, Phases, Status};
+pub use self::outcome::{Cause, Certificate, Outcome, Phases, Status};
 #[doc(hidden)]
 pub use self::probe::fuzz;
 pub use self::service::{Checker, allow_open_files};

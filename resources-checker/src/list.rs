@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn a_thousand_long_failures_fit_into_a_measure() {
         let mut check = Check::of_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
-        let result = counted(Status::Failed("long ".repeat(40)));
+        let result = counted(Status::Failed("long ".repeat(40).into()));
         let mut list = outline();
         for i in 0..List::MOST_CHECKS {
             check.name = format!("{i:064}").into();

@@ -52,7 +52,9 @@ impl Outcome {
         let Phases { connect, answer, .. } = self.phases;
         match &self.status {
             Status::Passed | Status::Degraded(_) => Some(true),
-            Status::Failed(cause) => Some(connect.or(answer).is_some() || cause == REFUSED),
+            Status::Failed(cause) => {
+                Some(connect.or(answer).is_some() || cause.as_str() == REFUSED)
+            }
             Status::Unknown(_) => None,
         }
     }
@@ -73,12 +75,20 @@ pub enum Status {
     /// The attempt passed with a warning, such as lost pings.
     Degraded(String),
     /// The target, or the network path to it, does not work.
-    Failed(String),
+    Failed(Cause),
     /// This host cannot run the check, so the target's state is unknown.
-    Unknown(String),
+    Unknown(Cause),
 }
 
 impl Status {
+    /// The kind of the cause, if the attempt did not pass.
+    pub(crate) const fn kind(&self) -> Option<CauseKind> {
+        match self {
+            Self::Passed | Self::Degraded(_) => None,
+            Self::Failed(cause) | Self::Unknown(cause) => Some(cause.kind),
+        }
+    }
+
     /// The state of the check's item.
     pub const fn state(&self) -> ItemState {
         match self {
@@ -93,7 +103,8 @@ impl Status {
     pub fn cause(&self) -> Option<&str> {
         match self {
             Self::Passed => None,
-            Self::Degraded(cause) | Self::Failed(cause) | Self::Unknown(cause) => Some(cause),
+            Self::Degraded(flaw) => Some(flaw),
+            Self::Failed(cause) | Self::Unknown(cause) => Some(cause.as_str()),
         }
     }
 }
@@ -108,6 +119,68 @@ impl std::fmt::Display for Status {
             Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
         }
     }
+}
+
+/// Why an attempt did not pass: a text for people, and a kind for the checker's own decisions.
+#[derive(Debug, Clone, Eq)]
+pub struct Cause {
+    text: Box<str>,
+    pub(crate) kind: CauseKind,
+}
+
+impl Cause {
+    pub(crate) fn new(kind: CauseKind, text: impl Into<Box<str>>) -> Self {
+        Self { text: text.into(), kind }
+    }
+
+    /// The text for people.
+    pub const fn as_str(&self) -> &str {
+        &self.text
+    }
+}
+
+/// Two causes are equal if people would read the same. The kind only classifies the text.
+impl PartialEq for Cause {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
+impl From<&str> for Cause {
+    fn from(text: &str) -> Self {
+        Self::new(CauseKind::Other, text)
+    }
+}
+
+impl From<String> for Cause {
+    fn from(text: String) -> Self {
+        Self::new(CauseKind::Other, text)
+    }
+}
+
+impl std::fmt::Display for Cause {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str(&self.text)
+    }
+}
+
+/// The causes on which the checker bases a decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CauseKind {
+    /// This host lacks the memory, address or permission to open a socket.
+    LocalSocket,
+    NetworkUnreachable,
+    ConnectionReset,
+    /// The server closed the connection without a response.
+    NoResponse,
+    /// The server offers only TLS 1.1 or older.
+    OldTls,
+    /// The server rejected the protocol that was offered through ALPN.
+    NoProtocol,
+    NotHttp,
+    /// The response has a status that the check does not accept.
+    HttpStatus(u16),
+    Other,
 }
 
 /// The time of each phase, summed over redirects.

@@ -16,13 +16,12 @@ use url::{Position, Url};
 
 use self::cookies::Cookies;
 use super::content::Content;
-use super::http1::{self, CLOSED, Head, Input, NOT_HTTP};
+use super::http1::{self, Head, Input};
 use super::route::{Route, Tunnel};
 use super::stream::{Connection, watched};
 use super::tls::Tls;
-use super::tls_error::NO_PROTOCOL;
-use super::trace::{Phase, Trace, failed, unknown};
-use crate::outcome::Status;
+use super::trace::{Phase, Trace, failed, failed_as, unknown};
+use crate::outcome::{CauseKind, Status};
 
 const USER_AGENT: &str = concat!("resources-checker/", env!("CARGO_PKG_VERSION"));
 
@@ -131,7 +130,7 @@ impl Http {
             Err(status) => (Err(status), true),
         };
         match &result {
-            Err(status @ Status::Failed(cause)) if may_need_http2(cause, has_agreed) => {
+            Err(status @ Status::Failed(cause)) if may_need_http2(cause.kind, has_agreed) => {
                 trace.awaited = Some(status.clone());
                 let stream =
                     Box::pin(tls.connect(&route, None, Some(b"h2"), &mut trace.aside())).await;
@@ -239,7 +238,7 @@ impl Http {
             return Ok(Some((status, next.ok_or_else(bad_redirect)?)));
         }
         if !self.statuses.iter().any(|range| range.contains(&status)) {
-            return Err(failed(format!("status {status}")));
+            return Err(failed_as(CauseKind::HttpStatus(status), format!("status {status}")));
         }
         body::judge(head, &hop.method, from, &self.content, trace).await.map(|()| None)
     }
@@ -284,10 +283,13 @@ fn bad_redirect() -> Status {
 
 /// Whether a server that speaks only HTTP/2 could fail with `cause`. `has_agreed` is whether it has
 /// agreed to HTTP/1.1 through ALPN.
-fn may_need_http2(cause: &str, has_agreed: bool) -> bool {
-    // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any HTTP
-    // version.
-    let ambiguous = [CLOSED, "connection reset", "status 403", "status 426"];
-    [NO_PROTOCOL, NOT_HTTP, "status 464", "status 505"].contains(&cause)
-        || (!has_agreed && ambiguous.contains(&cause))
+fn may_need_http2(cause: CauseKind, has_agreed: bool) -> bool {
+    use CauseKind::{ConnectionReset, HttpStatus, NoProtocol, NoResponse, NotHttp};
+    match cause {
+        NoProtocol | NotHttp | HttpStatus(464 | 505) => true,
+        // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any HTTP
+        // version.
+        NoResponse | ConnectionReset | HttpStatus(403 | 426) => !has_agreed,
+        _ => false,
+    }
 }

@@ -10,11 +10,8 @@ use hyper::{HeaderMap, Method};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt as _, AsyncReadExt as _};
 
 use super::tls_error::of_connection;
-use super::trace::failed;
-use crate::outcome::Status;
-
-pub(super) const CLOSED: &str = "connection closed without a response";
-pub(super) const NOT_HTTP: &str = "the response is not HTTP/1";
+use super::trace::{failed, failed_as};
+use crate::outcome::{CauseKind, Status};
 
 /// The size limit of the headers, including those of interim responses. curl has the same limit.
 const MAX_HEAD_BYTES: usize = 300 * 1024;
@@ -64,15 +61,15 @@ impl Head {
         // Reject other protocols early, as they may never send a line ending.
         let start = from.fill_buf().await.or_else(|error| nothing_at_end(&error))?;
         if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
-            return Err(failed(NOT_HTTP));
+            return Err(not_http());
         }
         let mut room = MAX_HEAD_BYTES;
         loop {
-            let first = line(from, &mut room).await?.ok_or_else(|| failed(CLOSED))?;
+            let first = line(from, &mut room).await?.ok_or_else(no_response)?;
             if first.trim_ascii().is_empty() {
                 continue;
             }
-            let status = status_of(&first).ok_or_else(|| failed(NOT_HTTP))?;
+            let status = status_of(&first).ok_or_else(not_http)?;
             let mut lines: Vec<Vec<u8>> = Vec::new();
             while let Some(line) = line(from, &mut room).await?.filter(|it| !it.is_empty()) {
                 match lines.last_mut() {
@@ -122,6 +119,14 @@ impl Head {
     }
 }
 
+pub(super) fn no_response() -> Status {
+    failed_as(CauseKind::NoResponse, "connection closed without a response")
+}
+
+fn not_http() -> Status {
+    failed_as(CauseKind::NotHttp, "the response is not HTTP/1")
+}
+
 /// Treats an unexpected end as an empty read, because embedded devices close the connection without
 /// TLS's close_notify.
 fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
@@ -145,7 +150,7 @@ async fn line(from: &mut impl Input, room: &mut usize) -> Result<Option<Vec<u8>>
             Ok(Some(line))
         }
         _ if *room == 0 => Err(failed("headers too large")),
-        Some(_) => Err(failed(CLOSED)),
+        Some(_) => Err(no_response()),
         None => Ok(None),
     }
 }

@@ -9,7 +9,7 @@ use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
 use super::route::{Route, first_working};
-use super::trace::{Phase, Trace, cause, failed, unknown};
+use super::trace::{Phase, Trace, cause, failed, no_local_socket};
 use crate::outcome::Status;
 
 /// The time between two pings.
@@ -135,7 +135,7 @@ fn cause_of_socket(error: io::Error) -> Status {
     if error.kind() != ErrorKind::PermissionDenied {
         return cause(error);
     }
-    unknown(
+    no_local_socket(
         "this host does not allow ping; to allow it for good, run on the host: echo \
          'net.ipv4.ping_group_range = 0 2147483647' | sudo tee /etc/sysctl.d/60-ping.conf && sudo \
          sysctl -p /etc/sysctl.d/60-ping.conf",

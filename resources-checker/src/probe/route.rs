@@ -18,7 +18,7 @@ use url::Host;
 pub(super) use self::tunnel::Tunnel;
 use super::lookup;
 use super::trace::{Phase, Trace, cause, failed, unknown};
-use crate::outcome::Status;
+use crate::outcome::{CauseKind, Status};
 
 /// How long an address is tried alone before the next is tried in parallel, as in RFC 8305.
 const HEAD_START: Duration = Duration::from_millis(250);
@@ -226,13 +226,10 @@ fn blame_missing_ipv6(address: SocketAddr, status: Status) -> Status {
         let socket = std::net::UdpSocket::bind("[::]:0");
         socket.and_then(|socket| socket.connect((address.ip(), address.port().max(1)))).is_ok()
     };
-    let is_local = |cause: &str| cause.starts_with("this host") || cause == "network unreachable";
-    match &status {
-        Status::Failed(cause) | Status::Unknown(cause)
-            if address.is_ipv6() && is_local(cause) && !has_route() =>
-        {
-            unknown("this host has no IPv6 route to the target")
-        }
-        _ => status,
+    let is_local =
+        matches!(status.kind(), Some(CauseKind::LocalSocket | CauseKind::NetworkUnreachable));
+    if address.is_ipv6() && is_local && !has_route() {
+        return unknown("this host has no IPv6 route to the target");
     }
+    status
 }

@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use tokio_rustls::client::TlsStream;
 
 use super::content::Content;
-use super::http1::CLOSED;
+use super::http1::no_response;
 use super::route::Route;
 use super::starttls::StartTls;
 use super::tls::{Tls, Watched};
@@ -97,7 +97,7 @@ impl Stream {
             };
             if is_first {
                 if count == 0 {
-                    return Err(failed(CLOSED));
+                    return Err(no_response());
                 }
                 trace.end();
                 trace.begin(Phase::Transfer);

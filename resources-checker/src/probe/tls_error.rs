@@ -4,11 +4,10 @@ use std::io;
 
 use rustls::{AlertDescription as Alert, Error, InvalidMessage, PeerIncompatible, PeerMisbehaved};
 
-use super::trace::{cause, failed, unsupported};
-use crate::outcome::Status;
+use super::trace::{cause, failed, failed_as, unsupported};
+use crate::outcome::{CauseKind, Status};
 
 pub(super) const OLD: &str = "TLS older than 1.2";
-pub(super) const NO_PROTOCOL: &str = "the server does not offer HTTP";
 pub(super) const CERTIFICATE_REQUIRED: &str = "client certificate required";
 pub(super) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
 
@@ -31,7 +30,7 @@ pub(super) fn of_protocol(error: &Error) -> Status {
         | Error::PeerIncompatible(
             PeerIncompatible::ServerDoesNotSupportTls12Or13
             | PeerIncompatible::ServerTlsVersionIsDisabledByOurConfig,
-        ) => OLD,
+        ) => return failed_as(CauseKind::OldTls, OLD),
         Error::AlertReceived(Alert::CertificateRequired) => CERTIFICATE_REQUIRED,
         Error::AlertReceived(Alert::BadCertificate) => "client certificate required or rejected",
         Error::AlertReceived(
@@ -44,7 +43,9 @@ pub(super) fn of_protocol(error: &Error) -> Status {
         Error::AlertReceived(Alert::UnrecognisedName) => {
             "the server has no certificate for the name"
         }
-        Error::AlertReceived(Alert::NoApplicationProtocol) => NO_PROTOCOL,
+        Error::AlertReceived(Alert::NoApplicationProtocol) => {
+            return failed_as(CauseKind::NoProtocol, "the server does not offer HTTP");
+        }
         Error::AlertReceived(Alert::HandshakeFailure | Alert::InsufficientSecurity) => {
             "TLS handshake rejected"
         }

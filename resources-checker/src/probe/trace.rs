@@ -12,7 +12,7 @@ use resources_service::now_ms;
 use rustix::io::Errno;
 use tokio::time::Instant;
 
-use crate::outcome::{Certificate, Outcome, Phases, Status};
+use crate::outcome::{Cause, CauseKind, Certificate, Outcome, Phases, Status};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Phase {
@@ -122,12 +122,22 @@ impl Trace {
     }
 }
 
-pub(super) fn failed(cause: impl Into<String>) -> Status {
+pub(super) fn failed(cause: impl Into<Cause>) -> Status {
     Status::Failed(cause.into())
 }
 
-pub(super) fn unknown(cause: impl Into<String>) -> Status {
+pub(super) fn unknown(cause: impl Into<Cause>) -> Status {
     Status::Unknown(cause.into())
+}
+
+/// A failure of a kind on which the checker bases a decision.
+pub(super) fn failed_as(kind: CauseKind, text: impl Into<Box<str>>) -> Status {
+    failed(Cause::new(kind, text))
+}
+
+/// The status if this host cannot open the socket that the check needs.
+pub(super) fn no_local_socket(text: &str) -> Status {
+    unknown(Cause::new(CauseKind::LocalSocket, text))
 }
 
 /// The status for a server that works, but needs something that the checker does not support.
@@ -142,23 +152,25 @@ pub(super) fn cause(error: io::Error) -> Status {
         Some(Errno::MFILE | Errno::NFILE) => {
             return unknown("too many open files on this host; raise the checker's limit");
         }
-        Some(Errno::NOMEM | Errno::NOBUFS) => return unknown("this host is out of memory"),
+        Some(Errno::NOMEM | Errno::NOBUFS) => return no_local_socket("this host is out of memory"),
         Some(Errno::AFNOSUPPORT | Errno::PROTONOSUPPORT) => {
-            return unknown("this host lacks the address family");
+            return no_local_socket("this host lacks the address family");
         }
         _ => {}
     }
     match error.kind() {
         ErrorKind::AddrNotAvailable | ErrorKind::AddrInUse => {
-            unknown("this host has no address or port to call from")
+            no_local_socket("this host has no address or port to call from")
         }
         ErrorKind::ConnectionRefused => failed(resources_model::checks::REFUSED),
         ErrorKind::TimedOut => failed("timed out"),
         ErrorKind::HostUnreachable => failed("host unreachable"),
-        ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => failed("network unreachable"),
+        ErrorKind::NetworkUnreachable | ErrorKind::NetworkDown => {
+            failed_as(CauseKind::NetworkUnreachable, "network unreachable")
+        }
         ErrorKind::PermissionDenied => failed("blocked by a firewall"),
         ErrorKind::ConnectionReset | ErrorKind::ConnectionAborted | ErrorKind::BrokenPipe => {
-            failed("connection reset")
+            failed_as(CauseKind::ConnectionReset, "connection reset")
         }
         ErrorKind::UnexpectedEof => failed("connection closed"),
         ErrorKind::InvalidData => failed("TLS failed"),

@@ -242,7 +242,10 @@ async fn a_tls_server_is_down_only_if_curl_rejects_it() {
         }
         if expected.contains("older") {
             let status = attempt(&server.1, "verify = false").await.status;
-            assert!(matches!(status, Status::Unknown(it) if it.contains("older")), "{options}");
+            assert!(
+                matches!(status, Status::Unknown(it) if it.as_str().contains("older")),
+                "{options}"
+            );
         }
         if expected.contains("cannot verify") {
             assert!(outcome.certificate.is_some(), "{name} {options}");
@@ -268,5 +271,8 @@ async fn a_server_that_insists_on_renegotiation_is_unknown() {
         }
     });
     let status = attempt(&server.1, "verify = false").await.status;
-    assert!(matches!(&status, Status::Unknown(it) if it.contains("renegotiation")), "{status}");
+    assert!(
+        matches!(&status, Status::Unknown(it) if it.as_str().contains("renegotiation")),
+        "{status}"
+    );
 }

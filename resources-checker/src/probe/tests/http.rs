@@ -273,7 +273,7 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
     }
     let first = Server::saying(redirect(307, &other.url("http"))).await;
     let outcome = attempt(&first.url("http"), "method = 'POST'\nbody = 'hidden'").await;
-    assert!(matches!(outcome.status, Status::Unknown(it) if it.contains("send the body")));
+    assert!(matches!(outcome.status, Status::Unknown(it) if it.as_str().contains("send the body")));
     assert_eq!(other.requests().len(), 2);
 }
 

@@ -55,7 +55,10 @@ fn drop_packets(rule: &str) {
 
 #[track_caller]
 fn assert_unknown(outcome: &Outcome, words: &str) {
-    assert!(matches!(&outcome.status, Status::Unknown(it) if it.contains(words)), "{outcome:?}");
+    assert!(
+        matches!(&outcome.status, Status::Unknown(it) if it.as_str().contains(words)),
+        "{outcome:?}"
+    );
     assert_eq!((outcome.loss, outcome.duration), (None, None));
 }
 
@@ -192,7 +195,7 @@ async fn only_a_lost_link_or_default_route_excuses_a_target() {
         for (url, is_excused) in urls.into_iter().zip(excused) {
             let status = attempt(url, "timeout = '200ms'").await.status;
             let is_right = match &status {
-                Status::Unknown(cause) => is_excused && cause == DISCONNECTED,
+                Status::Unknown(cause) => is_excused && cause.as_str() == DISCONNECTED,
                 status => !is_excused && matches!(status, Status::Failed(_)),
             };
             assert!(is_right, "{change}: {url} {status}");

@@ -7,7 +7,7 @@ use resources_service::now_ms;
 use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error};
 
 use super::witness::{Seen, Witness};
-use crate::outcome::Status;
+use crate::outcome::{CauseKind, Status};
 use crate::probe::tls_error::{
     CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD, inside, of_connection, of_protocol,
 };
@@ -57,7 +57,7 @@ pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Sta
             })
         }
         _ => match of_protocol(error) {
-            status if status.cause() == Some(OLD) => old(witness, trace),
+            status if status.kind() == Some(CauseKind::OldTls) => old(witness, trace),
             status => status,
         },
     }
