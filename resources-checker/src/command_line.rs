@@ -45,7 +45,7 @@ impl CommandLine {
         let mut source = Source::new(&self.checks);
         source.is_optional = self.checks.as_os_str() == DEFAULT_FILE;
         // systemd sets this environment variable for `StateDirectory=`.
-        let state = std::env::var_os("STATE_DIRECTORY").filter(|folders| !folders.is_empty());
+        let state = std::env::var_os("STATE_DIRECTORY").filter(|dirs| !dirs.is_empty());
         source.copy =
             state.and_then(|it| Some(std::env::split_paths(&it).next()?.join("checks.toml")));
         source

@@ -49,8 +49,8 @@ impl Format for ChecksFile {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Vec<Check>, Failure> {
-        let folder = Path::new(path).parent().unwrap_or(Path::new(""));
-        settings_file::parse(path, text, |text| read(text, folder)).map_err(Failure::settings)
+        let dir = Path::new(path).parent().unwrap_or(Path::new(""));
+        settings_file::parse(path, text, |text| read(text, dir)).map_err(Failure::settings)
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
@@ -81,14 +81,14 @@ impl Check {
     }
 }
 
-fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
+fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
     let whole = DeTable::parse(text).map_err(with_remedy)?;
     let (mut inherited, mut authorities) = (Inherited::default(), Authorities::default());
     let mut tables = Vec::new();
     for (key, value) in keys::in_order(whole.get_ref()) {
         match (&**key.get_ref(), value.get_ref()) {
             ("default", DeValue::Table(table)) => {
-                let keys = Keys::new(table, key.span().start, folder);
+                let keys = Keys::new(table, key.span().start, dir);
                 keys.allow_in_default()?;
                 inherited = Inherited::default().with(&keys, &mut authorities)?;
             }
@@ -104,7 +104,7 @@ fn read(text: &str, folder: &Path) -> Result<Vec<Check>, Mistake> {
             let reason = format!("the checks {other} and {name} differ only in case; rename one");
             return Err(Mistake::of(key, reason));
         }
-        let keys = Keys::new(table, key.span().start, folder);
+        let keys = Keys::new(table, key.span().start, dir);
         keys.allow_in_check(name)?;
         // Validate these keys even in a paused check, because the dashboard still uses them.
         keys.read("secret_path", Value::switch)?;

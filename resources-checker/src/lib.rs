@@ -6,9 +6,9 @@
 mod check;
 mod command_line;
 mod file;
-mod folder;
 mod list;
 mod outcome;
+mod output_dir;
 mod probe;
 mod schedule;
 mod service;

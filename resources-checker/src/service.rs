@@ -17,9 +17,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::check::Check;
 use crate::file::ChecksFile;
-use crate::folder::Folder;
 use crate::list::{self, PERIOD};
 use crate::outcome::Outcome;
+use crate::output_dir::OutputDir;
 use crate::schedule::{Schedule, milliseconds};
 
 /// The minimum time between two writes of the list.
@@ -34,7 +34,7 @@ const JUMP_MS: u64 = 5_000;
 pub struct Checker {
     checks: watch::Receiver<Vec<Check>>,
     mistakes: watch::Receiver<Vec<FileMistake>>,
-    folder: Folder,
+    dir: OutputDir,
 }
 
 impl Checker {
@@ -43,17 +43,13 @@ impl Checker {
     ///
     /// # Errors
     /// When the directory cannot be used, or a required file is unreadable or invalid.
-    pub fn open(
-        source: Option<Source>,
-        page: &SettingsDir,
-        folder: &Path,
-    ) -> Result<Self, Failure> {
-        let mut folder = Folder::open(folder)?;
+    pub fn open(source: Option<Source>, page: &SettingsDir, dir: &Path) -> Result<Self, Failure> {
+        let mut dir = OutputDir::open(dir)?;
         let checks = editing::follow(ChecksFile, source, page).inspect_err(|failure| {
-            folder.write(list::outline().with_error(&format!("no check runs: {failure}")));
+            dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
         allow_open_files();
-        Ok(Self { checks, mistakes: mistakes(), folder })
+        Ok(Self { checks, mistakes: mistakes(), dir })
     }
 
     /// Runs the checks until `stop`.
@@ -80,7 +76,7 @@ impl Checker {
         let outcome = stop.run_until_cancelled(running).await.unwrap_or(Ok(()));
         if !self.checks.borrow().is_empty() {
             let reason = "the checker was stopped; start the service resources-checker";
-            self.folder.write(list::outline().with_error(reason));
+            self.dir.write(list::outline().with_error(reason));
         }
         outcome
     }
@@ -101,7 +97,7 @@ impl Checker {
             });
             pace.has_news |= schedule.take_news();
             if pace.next_ms().is_some_and(|next_ms| next_ms <= steady_ms) {
-                self.folder.write(self.list(&schedule, start_ms));
+                self.dir.write(self.list(&schedule, start_ms));
                 (pace.written_ms, pace.has_news) = (steady_ms, false);
             }
             let wake_ms = schedule.next_ms().into_iter().chain(pace.next_ms()).min();

@@ -101,12 +101,12 @@ fn dotted_name(table: &DeTable<'_>) -> Option<String> {
 pub(super) struct Keys<'a> {
     table: &'a DeTable<'a>,
     header_at: usize,
-    folder: &'a Path,
+    dir: &'a Path,
 }
 
 impl<'a> Keys<'a> {
-    pub(super) const fn new(table: &'a DeTable<'a>, header_at: usize, folder: &'a Path) -> Self {
-        Self { table, header_at, folder }
+    pub(super) const fn new(table: &'a DeTable<'a>, header_at: usize, dir: &'a Path) -> Self {
+        Self { table, header_at, dir }
     }
 
     fn refuse(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), Mistake> {
@@ -163,7 +163,7 @@ impl<'a> Keys<'a> {
         key: &str,
         read: impl FnOnce(Value<'a>) -> Result<T, String>,
     ) -> Result<Option<T>, Mistake> {
-        let value = self.table.get(key).map(|value| Value { value, folder: self.folder });
+        let value = self.table.get(key).map(|value| Value { value, dir: self.dir });
         value.map(|value| read(value).map_err(|reason| value.mistake(key, &reason))).transpose()
     }
 
@@ -174,7 +174,7 @@ impl<'a> Keys<'a> {
         read: impl Fn(Value<'a>) -> Result<T, String>,
     ) -> Result<Option<Box<[T]>>, Mistake> {
         let Some(value) = self.table.get(key) else { return Ok(None) };
-        let values = Value { value, folder: self.folder }.items();
+        let values = Value { value, dir: self.dir }.items();
         let read = |value: Value<'a>| read(value).map_err(|reason| value.mistake(key, &reason));
         values.map(read).collect::<Result<_, _>>().map(Some)
     }
@@ -184,7 +184,7 @@ impl<'a> Keys<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct Value<'a> {
     value: &'a Spanned<DeValue<'a>>,
-    folder: &'a Path,
+    dir: &'a Path,
 }
 
 impl<'a> Value<'a> {
@@ -266,7 +266,7 @@ impl<'a> Value<'a> {
     }
 
     pub(super) fn path(self) -> Result<PathBuf, String> {
-        Ok(self.folder.join(self.text()?))
+        Ok(self.dir.join(self.text()?))
     }
 
     /// A secret, or a list of strings and secrets that are concatenated.

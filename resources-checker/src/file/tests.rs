@@ -85,17 +85,17 @@ fn texts_and_secrets_in_a_list_are_joined() {
 
 #[test]
 fn a_client_certificate_needs_its_own_key() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let [own, other] = [(); 2].map(|()| rcgen::generate_simple_self_signed([]).unwrap());
     let [key, other] = [&own, &other].map(|it| it.signing_key.serialize_pem());
     let files =
         [("both", own.cert.pem() + &key), ("cert", own.cert.pem()), ("key", key), ("other", other)];
     for (name, text) in files {
-        std::fs::write(folder.path().join(name), text).unwrap();
+        std::fs::write(dir.path().join(name), text).unwrap();
     }
     let read = |keys| {
         let text = format!("[check.a]\nurl = 'https://h'\nclient_certificate = {keys}");
-        read(&text, folder.path()).map_err(|mistake| mistake.reason)
+        read(&text, dir.path()).map_err(|mistake| mistake.reason)
     };
     assert_eq!(read("'both'").unwrap(), read("'cert'\nclient_key = 'key'").unwrap());
     assert!(read("'cert'").unwrap_err().contains("no private key"));
@@ -280,8 +280,8 @@ fn the_check_after_the_last_that_fits_the_list_is_refused() {
 
 #[tokio::test]
 async fn named_files_begin_at_the_folder_of_the_file_and_a_change_of_one_changes_the_check() {
-    let folder = tempfile::tempdir().unwrap();
-    let write = |name, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let write = |name, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
     let pem = || rcgen::generate_simple_self_signed([]).unwrap().cert.pem();
     let text = "[default]\nauthority = 'ca.pem'\n\
                 [check.file]\nurl = 'https://h'\nheaders.Key.file = 'key'\njson = { file = 'x' }";
@@ -289,7 +289,7 @@ async fn named_files_begin_at_the_folder_of_the_file_and_a_change_of_one_changes
     write("checks.toml", text);
     write("ca.pem", &pem());
     write("key", "one\n");
-    let mut checks = Source::new(folder.path().join("checks.toml")).follow(ChecksFile).unwrap();
+    let mut checks = Source::new(dir.path().join("checks.toml")).follow(ChecksFile).unwrap();
     for (name, text) in [("key", "two".to_owned()), ("ca.pem", pem())] {
         let before = checks.borrow_and_update().clone();
         write(name, &text);

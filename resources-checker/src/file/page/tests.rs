@@ -15,17 +15,17 @@ const OWN: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter2@p.test'\
 
 /// The settings files of a checker. No check is run.
 struct Files {
-    folder: TempDir,
+    dir: TempDir,
     checks: watch::Receiver<Vec<Check>>,
 }
 
 impl Files {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        std::fs::write(folder.path().join("own.toml"), OWN).unwrap();
-        let source = Source::new(folder.path().join("own.toml"));
-        let page = SettingsDir { settings_dir: Some(folder.path().to_owned()) };
-        Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), folder }
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::write(dir.path().join("own.toml"), OWN).unwrap();
+        let source = Source::new(dir.path().join("own.toml"));
+        let page = SettingsDir { settings_dir: Some(dir.path().to_owned()) };
+        Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), dir }
     }
 
     /// Sets a value. The error is the path of the rejected field.
@@ -33,14 +33,14 @@ impl Files {
         let edits =
             vec![Edit { path: path.split('.').map(str::to_owned).collect(), value, entry: None }];
         let request = Request::Change { part_of: None, by: "ada".to_owned(), seen: None, edits };
-        match exchange::ask(&self.folder.path().join("checks"), &request, LONG).await.unwrap() {
+        match exchange::ask(&self.dir.path().join("checks"), &request, LONG).await.unwrap() {
             Answer::Refused(refusal) => Err(refusal.field.join(".")),
             _ => Ok(()),
         }
     }
 
     fn state(&self) -> State {
-        exchange::state(&self.folder.path().join("checks")).unwrap().unwrap()
+        exchange::state(&self.dir.path().join("checks")).unwrap().unwrap()
     }
 }
 
@@ -115,7 +115,7 @@ async fn a_name_that_the_operator_takes_later_stops_no_other_check() {
     let mut files = Files::new();
     files.set("check.a", json!({"url": "tcp://page.test:1"})).await.unwrap();
     files.set("check.b", json!({"url": "tcp://page.test:2"})).await.unwrap();
-    std::fs::write(files.folder.path().join("own.toml"), "[check.a]\nurl = 'tcp://own.test:1'")
+    std::fs::write(files.dir.path().join("own.toml"), "[check.a]\nurl = 'tcp://own.test:1'")
         .unwrap();
     let wanted = ["tcp://own.test:1", "tcp://page.test:2"];
     let reloaded = files.checks.wait_for(|checks| targets(checks) == wanted);

@@ -59,13 +59,13 @@ impl Cookie {
     fn parse(url: &Url, line: &str) -> Option<Self> {
         let mut parts = line.split(';');
         let (name, value) = parts.next()?.split_once('=')?;
-        let folder = url.path().rsplit_once('/').map_or("", |(folder, _)| folder);
+        let dir = url.path().rsplit_once('/').map_or("", |(dir, _)| dir);
         let mut cookie = Self {
             name: name.trim().to_owned(),
             value: value.trim().to_owned(),
             domain: url.host_str()?.to_owned(),
             has_subdomains: false,
-            path: if folder.is_empty() { "/" } else { folder }.to_owned(),
+            path: if dir.is_empty() { "/" } else { dir }.to_owned(),
             is_secure: false,
             is_deleted: false,
         };

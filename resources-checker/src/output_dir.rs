@@ -11,13 +11,13 @@ use resources_service::{Failure, FileLock, atomic_file};
 use crate::list;
 
 #[derive(Debug)]
-pub(crate) struct Folder {
+pub(crate) struct OutputDir {
     path: PathBuf,
     _lock: FileLock,
     is_failing: bool,
 }
 
-impl Folder {
+impl OutputDir {
     /// Creates the directory if necessary, and locks it against other checkers.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let name = path.display();
@@ -27,7 +27,7 @@ impl Folder {
             Failure::caused_by(&error, format_args!("cannot use {name}: {error}; {remedy}"))
         };
         if !path.is_dir() {
-            fs::create_dir_all(path).and_then(|()| let_all_read(path, 0o755)).map_err(unusable)?;
+            fs::create_dir_all(path).and_then(|()| set_mode(path, 0o755)).map_err(unusable)?;
         }
         let lock = FileLock::take(&path.join(".lock")).map_err(|error| match error {
             TryLockError::Error(error) => unusable(error),
@@ -59,11 +59,11 @@ impl Folder {
 
 /// Sets the permissions. The tracker runs as another user, and the list contains no secret.
 #[cfg(unix)]
-fn let_all_read(path: &Path, mode: u32) -> io::Result<()> {
+fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
 }
 
 #[cfg(not(unix))]
-fn let_all_read(_: &Path, _: u32) -> io::Result<()> {
+fn set_mode(_: &Path, _: u32) -> io::Result<()> {
     Ok(())
 }
