@@ -33,7 +33,7 @@ pub struct CommandLine {
     pub output_dir: PathBuf,
 
     #[command(flatten)]
-    pub page: SettingsDir,
+    pub dashboard: SettingsDir,
 
     #[command(flatten)]
     pub log: LogArgs,

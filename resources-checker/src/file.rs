@@ -5,9 +5,9 @@
 
 mod catalog;
 mod conditions;
+mod dashboard;
 mod keys;
 mod kinds;
-mod page;
 mod proxy;
 mod request;
 mod target;

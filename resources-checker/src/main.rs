@@ -17,7 +17,7 @@ fn start(args: &CommandLine) -> Result<(), Failure> {
         .map_err(Failure::failed)?;
     let outcome = runtime.block_on(async {
         let stop = resources_service::stop_on_signal().map_err(Failure::failed)?;
-        Checker::open(Some(args.source()), &args.page, &args.output_dir)?.run(stop).await
+        Checker::open(Some(args.source()), &args.dashboard, &args.output_dir)?.run(stop).await
     });
     // Do not wait for the remaining tasks, because a name lookup cannot be cancelled.
     runtime.shutdown_background();

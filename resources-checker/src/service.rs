@@ -43,9 +43,13 @@ impl Checker {
     ///
     /// # Errors
     /// When the directory cannot be used, or a required file is unreadable or invalid.
-    pub fn open(source: Option<Source>, page: &SettingsDir, dir: &Path) -> Result<Self, Failure> {
+    pub fn open(
+        source: Option<Source>,
+        dashboard: &SettingsDir,
+        dir: &Path,
+    ) -> Result<Self, Failure> {
         let mut dir = OutputDir::open(dir)?;
-        let checks = editing::follow(ChecksFile, source, page).inspect_err(|failure| {
+        let checks = editing::follow(ChecksFile, source, dashboard).inspect_err(|failure| {
             dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
         allow_open_files();

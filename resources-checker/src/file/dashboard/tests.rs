@@ -10,7 +10,7 @@ use crate::{Check, ChecksFile};
 
 const LONG: Duration = Duration::from_secs(60);
 
-const OWN: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter2@p.test'\n\
+const OPERATOR_FILE: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter2@p.test'\n\
                    [check.own]\nurl = 'https://own.test/?key=hunter2'\n";
 
 /// The settings files of a checker. No check is run.
@@ -22,7 +22,7 @@ struct Files {
 impl Files {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
-        std::fs::write(dir.path().join("own.toml"), OWN).unwrap();
+        std::fs::write(dir.path().join("own.toml"), OPERATOR_FILE).unwrap();
         let source = Source::new(dir.path().join("own.toml"));
         let page = SettingsDir { settings_dir: Some(dir.path().to_owned()) };
         Self { checks: editing::follow(ChecksFile, Some(source), &page).unwrap(), dir }

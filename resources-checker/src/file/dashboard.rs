@@ -13,17 +13,17 @@ const CHECK: &str = "check";
 impl Editable for ChecksFile {
     const PART: Part = Part::Checks;
 
-    fn join(&self, mut own: Table, page: Table) -> Result<Table, Refusal> {
-        if let Some(key) = page.keys().find(|key| *key != CHECK) {
+    fn join(&self, mut operator: Table, dashboard: Table) -> Result<Table, Refusal> {
+        if let Some(key) = dashboard.keys().find(|key| *key != CHECK) {
             let reason = "the dashboard only adds checks; set the keys in each [check.NAME]";
             return Err(Refusal::at(&[key], reason));
         }
-        let Some(checks) = page.get(CHECK) else { return Ok(own) };
+        let Some(checks) = dashboard.get(CHECK) else { return Ok(operator) };
         let checks = checks.as_table().ok_or_else(|| {
             Refusal::at(&[CHECK], "checks are a table in which each check has a name")
         })?;
         for (name, check) in checks {
-            if has_check(&own, name) {
+            if has_check(&operator, name) {
                 let reason = format!(
                     "the operator's file has a check called {name}, too; choose another name, or \
                      remove one of them"
@@ -39,13 +39,13 @@ impl Editable for ChecksFile {
                 return Err(Refusal::at(&[CHECK, name, key], reason));
             }
         }
-        overlay(&mut own, page);
-        Ok(own)
+        overlay(&mut operator, dashboard);
+        Ok(operator)
     }
 
-    fn give_way(own: &Table, page: &mut Table) {
-        if let Some(Value::Table(checks)) = page.get_mut(CHECK) {
-            checks.retain(|name, _| !has_check(own, name));
+    fn give_way(operator: &Table, dashboard: &mut Table) {
+        if let Some(Value::Table(checks)) = dashboard.get_mut(CHECK) {
+            checks.retain(|name, _| !has_check(operator, name));
         }
     }
 
