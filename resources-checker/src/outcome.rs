@@ -34,7 +34,7 @@ impl Outcome {
             Number::Lookup => time(self.phases.lookup),
             Number::Connect => time(self.phases.connect),
             Number::Tls => time(self.phases.tls),
-            Number::Answer => time(self.phases.answer),
+            Number::Answer => time(self.phases.response),
             Number::Transfer => time(self.phases.transfer),
             Number::CertificateLeft => self.certificate.map(|it| it.percent_left(now_ms)),
             Number::CertificateDays => self.certificate.map(|it| it.days_left(now_ms)),
@@ -49,11 +49,11 @@ impl Outcome {
     /// [`Reach`](resources_model::checks::Reach) derives it from the list. `None` if the check
     /// could not be run.
     pub(crate) fn reaches(&self) -> Option<bool> {
-        let Phases { connect, answer, .. } = self.phases;
+        let Phases { connect, response, .. } = self.phases;
         match &self.status {
             Status::Passed | Status::Degraded(_) => Some(true),
             Status::Failed(cause) => {
-                Some(connect.or(answer).is_some() || cause.as_str() == REFUSED)
+                Some(connect.or(response).is_some() || cause.as_str() == REFUSED)
             }
             Status::Unknown(_) => None,
         }
@@ -193,7 +193,7 @@ pub struct Phases {
     /// The TLS handshake.
     pub tls: Option<Duration>,
     /// From sending the request to the start of the response.
-    pub answer: Option<Duration>,
+    pub response: Option<Duration>,
     /// Reading the body.
     pub transfer: Option<Duration>,
 }

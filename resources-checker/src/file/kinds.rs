@@ -152,7 +152,7 @@ pub(super) fn probe(
         Scheme::Ping => {
             Kind::Ping(keys.read("count", |it| it.number(1..=MOST_PINGS))?.unwrap_or(PINGS))
         }
-        Scheme::Dns => Kind::Dns(Box::new(question(&target.asked, keys)?)),
+        Scheme::Dns => Kind::Dns(Box::new(question(&target.query_name, keys)?)),
     };
     Ok(Probe { route, kind, certificate_days: settings.certificate_days.flatten() })
 }
@@ -236,21 +236,21 @@ fn one_of<T: Copy>(value: Value<'_>, known: &[(&str, T)]) -> Result<T, String> {
     })
 }
 
-fn question(asked: &str, keys: &Keys<'_>) -> Result<Dns, Mistake> {
+fn question(query_name: &str, keys: &Keys<'_>) -> Result<Dns, Mistake> {
     let written_type = keys.read("type", |value| one_of(value, &dns::TYPES))?;
-    let (name, record_type) = match (asked.parse::<IpAddr>(), written_type) {
+    let (name, record_type) = match (query_name.parse::<IpAddr>(), written_type) {
         (Ok(address), None | Some(RecordType::PTR)) => (Name::from(address), RecordType::PTR),
         (Ok(_), Some(_)) => {
             return Err(keys.mistake("type", "an address has only the type PTR; ask for a name"));
         }
         (Err(_), _) => {
-            let name = Name::from_ascii(format!("{asked}."));
+            let name = Name::from_ascii(format!("{query_name}."));
             let name = name.map_err(|_| keys.mistake("url", "the name to ask for is not valid"))?;
             (name, written_type.unwrap_or(RecordType::A))
         }
     };
     let code = keys.read("rcode", |it| one_of(it, &dns::CODES))?.unwrap_or(ResponseCode::NoError);
-    let answers = keys.read_all("answers", |it| dns::expected_answer(record_type, it.text()?))?;
+    let answers = keys.read_all("answers", |it| dns::expected_record(record_type, it.text()?))?;
     if code != ResponseCode::NoError && answers.as_ref().is_some_and(|it| !it.is_empty()) {
         return Err(keys.mistake("answers", "only NOERROR has answers; remove them, or `rcode`"));
     }

@@ -71,7 +71,7 @@ pub(super) struct Target {
     /// The port; 0 for ping.
     pub(super) port: u16,
     /// The name that a DNS check queries, in lower-case ASCII.
-    pub(super) asked: String,
+    pub(super) query_name: String,
 }
 
 impl Target {
@@ -106,13 +106,13 @@ impl Target {
         };
         let path = url.path().trim_matches('/');
         let has_more = url.authority().contains('@') || url.query().or(url.fragment()).is_some();
-        let asked = match scheme {
+        let query_name = match scheme {
             Scheme::Http | Scheme::Https => String::new(),
             Scheme::Dns if has_more => {
                 return Err("write only dns://server/name; the kind of record is a key of its own"
                     .to_owned());
             }
-            Scheme::Dns => asked_name(path)?,
+            Scheme::Dns => parse_query_name(path)?,
             _ if has_more || !path.is_empty() => {
                 return Err(format!(
                     "{}:// takes no credentials, path or query; remove them",
@@ -121,7 +121,7 @@ impl Target {
             }
             _ => String::new(),
         };
-        Ok(Self { scheme, url, host, port, asked })
+        Ok(Self { scheme, url, host, port, query_name })
     }
 
     /// Whether the URL has more than the parts in [`shown`](Self::shown).
@@ -148,7 +148,7 @@ impl Target {
             shown += &format!(":{}", self.port);
         }
         if self.scheme == Scheme::Dns {
-            shown += &format!("/{}", self.asked);
+            shown += &format!("/{}", self.query_name);
         }
         shown
     }
@@ -163,7 +163,7 @@ fn is_name(name: &str) -> bool {
     name.len() <= LONGEST_HOST && name.split('.').all(is_label)
 }
 
-fn asked_name(path: &str) -> Result<String, String> {
+fn parse_query_name(path: &str) -> Result<String, String> {
     if path.is_empty() {
         return Err("the name to ask for is missing; write dns://server/name".to_owned());
     }

@@ -75,7 +75,7 @@ impl Dns {
         let mut edns = Edns::new();
         edns.set_max_payload(DATAGRAM_BYTES);
         question.set_edns(edns);
-        trace.begin(Phase::Answer);
+        trace.begin(Phase::Response);
         trace.awaited = Some(failed("timed out"));
         let resend_after = RESEND_AFTER.min(trace.time_left() / 3);
         let ask = |address| over_udp(address, route.source, &question, resend_after);
@@ -85,7 +85,7 @@ impl Dns {
             Reply::Whole(reply) if reply.metadata.response_code == ResponseCode::FormErr => {
                 trace.step("the server rejects EDNS; asking again without it");
                 question.edns = None;
-                trace.begin(Phase::Answer);
+                trace.begin(Phase::Response);
                 let reply = over_udp(address, route.source, &question, resend_after).await?;
                 trace.end();
                 reply
@@ -112,7 +112,7 @@ impl Dns {
         let (code, records) = (reply.metadata.response_code, self.records(&reply));
         let listed = if records.is_empty() { "no record".to_owned() } else { shown(&records) };
         trace.step(format!("{address} answered {} with {listed}", name_of(code)));
-        self.judge(code, &records).map_err(failed)
+        self.evaluate(code, &records).map_err(failed)
     }
 
     /// The records of the queried type. CNAMEs that lead to them are ignored.
@@ -125,7 +125,7 @@ impl Dns {
         records.map(|record| text(&record.data)).collect()
     }
 
-    fn judge(&self, code: ResponseCode, records: &BTreeSet<String>) -> Result<(), String> {
+    fn evaluate(&self, code: ResponseCode, records: &BTreeSet<String>) -> Result<(), String> {
         match (code, &self.answers) {
             (ResponseCode::NXDomain, _) if code != self.code => {
                 Err("name not found (NXDOMAIN)".to_owned())
@@ -171,7 +171,7 @@ fn normalized(record: &str) -> String {
 
 /// Validates a record from the checks file, and converts it to the form in which records are
 /// compared.
-pub(crate) fn expected_answer(record_type: RecordType, text: &str) -> Result<String, String> {
+pub(crate) fn expected_record(record_type: RecordType, text: &str) -> Result<String, String> {
     let record = normalized(text);
     let words: Vec<_> = record.split(' ').collect();
     let has = |numbers, count| {

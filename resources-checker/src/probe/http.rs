@@ -194,7 +194,7 @@ impl Http {
         trace: &mut Trace,
     ) -> Result<Redirect, Status> {
         let request = self.request(hop, proxy).ok_or_else(bad_redirect)?;
-        trace.begin(Phase::Answer);
+        trace.begin(Phase::Response);
         let (input, mut output) = tokio::io::split(connection);
         let mut input = BufReader::new(input);
         // A server may respond before it has read the request, so write errors are ignored.
@@ -240,7 +240,7 @@ impl Http {
         if !self.statuses.iter().any(|range| range.contains(&status)) {
             return Err(failed_as(CauseKind::HttpStatus(status), format!("status {status}")));
         }
-        body::judge(head, &hop.method, from, &self.content, trace).await.map(|()| None)
+        body::evaluate(head, &hop.method, from, &self.content, trace).await.map(|()| None)
     }
 
     fn follow(

@@ -27,11 +27,11 @@ type Found = Result<Vec<IpAddr>, Status>;
 
 /// The addresses of `name`, in the order that the system prefers.
 pub(super) async fn addresses(name: &str) -> Found {
-    static SYSTEM: LazyLock<Arc<Resolver>> = LazyLock::new(|| Resolver::new(ask_system));
+    static SYSTEM: LazyLock<Arc<Resolver>> = LazyLock::new(|| Resolver::new(resolve_with_system));
     SYSTEM.look_up(name).await
 }
 
-fn ask_system(name: &str) -> Found {
+fn resolve_with_system(name: &str) -> Found {
     let found = resources_service::lookup::addresses(name, 0).map_err(|error| {
         // Without a free descriptor, the resolver reports that the name does not exist. So test for
         // that.
@@ -57,7 +57,7 @@ fn cause_of_lookup(error: &io::Error) -> Status {
 }
 
 struct Resolver {
-    ask: Box<dyn Fn(&str) -> Found + Send + Sync>,
+    resolve: Box<dyn Fn(&str) -> Found + Send + Sync>,
     state: Mutex<State>,
     has_work: Condvar,
 }
@@ -71,8 +71,12 @@ struct State {
 }
 
 impl Resolver {
-    fn new(ask: impl Fn(&str) -> Found + Send + Sync + 'static) -> Arc<Self> {
-        Arc::new(Self { ask: Box::new(ask), state: Mutex::default(), has_work: Condvar::new() })
+    fn new(resolve: impl Fn(&str) -> Found + Send + Sync + 'static) -> Arc<Self> {
+        Arc::new(Self {
+            resolve: Box::new(resolve),
+            state: Mutex::default(),
+            has_work: Condvar::new(),
+        })
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -119,7 +123,7 @@ impl Resolver {
             state.idle_threads -= 1;
             let Some(name) = state.queue.pop_front() else { return };
             drop(state);
-            let found = (self.ask)(&name);
+            let found = (self.resolve)(&name);
             state = self.state();
             state.idle_threads += 1;
             for sender in state.in_flight.remove(&name).unwrap_or_default() {

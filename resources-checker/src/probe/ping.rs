@@ -25,7 +25,7 @@ type Token = [u8; 16];
 
 pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Result<(), Status> {
     let addresses = route.addresses(trace).await?;
-    trace.begin(Phase::Answer);
+    trace.begin(Phase::Response);
     trace.awaited = Some(failed("no reply"));
     // Stop shortly before the deadline, which would otherwise discard the replies so far.
     let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
@@ -45,7 +45,7 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
     let (sent, replies) = (series.sent.len(), series.round_trips.len());
     let lost = sent - replies;
     trace.outcome.loss = Some(100.0 * lost as f64 / sent as f64);
-    trace.outcome.phases.answer =
+    trace.outcome.phases.response =
         Some(series.round_trips.iter().sum::<Duration>() / replies as u32);
     trace.step(format!("{} replied to {replies} of {sent} pings", address.ip()));
     if lost > 0 { Err(Status::Degraded(format!("{lost} of {sent} pings lost"))) } else { Ok(()) }

@@ -59,7 +59,7 @@ impl Stream {
             Some(tls) => watched(tls.connect(route, self.starttls, None, trace).await?, trace),
             None => Box::new(route.connect(trace).await?),
         };
-        trace.begin(Phase::Answer);
+        trace.begin(Phase::Response);
         if let Some(text) = &self.send {
             connection.write_all(text).await.map_err(cause)?;
             connection.flush().await.map_err(cause)?;
@@ -87,11 +87,11 @@ impl Stream {
 
     /// Reads only until the conditions are decided, because a server need not close the connection.
     async fn read(&self, from: &mut Box<dyn Connection>, trace: &mut Trace) -> Result<(), Status> {
-        let (mut answer, limit) = (Vec::new(), self.content.max_bytes);
+        let (mut response, limit) = (Vec::new(), self.content.max_bytes);
         loop {
-            let is_first = answer.is_empty();
-            answer.reserve(512);
-            let count = match from.read_buf(&mut answer).await {
+            let is_first = response.is_empty();
+            response.reserve(512);
+            let count = match from.read_buf(&mut response).await {
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => 0,
                 read => read.map_err(|error| of_connection(&error))?,
             };
@@ -102,17 +102,17 @@ impl Stream {
                 trace.end();
                 trace.begin(Phase::Transfer);
             }
-            let is_cut = answer.len() > limit;
-            answer.truncate(limit);
+            let is_cut = response.len() > limit;
+            response.truncate(limit);
             let miss;
-            (answer, miss) = self.content.examine(answer, is_cut).await?;
+            (response, miss) = self.content.examine(response, is_cut).await?;
             match miss {
                 Some(miss) if !miss.is_final && count > 0 => {
                     trace.awaited = Some(failed(miss.cause));
                 }
                 miss => {
                     trace.end();
-                    trace.step(format!("received {} bytes", answer.len()));
+                    trace.step(format!("received {} bytes", response.len()));
                     return miss.map_or(Ok(()), |miss| Err(miss.report(trace)));
                 }
             }

@@ -43,18 +43,18 @@ struct Server {
 impl Server {
     async fn start<A: Into<Vec<u8>>>(
         tls: Option<TlsAcceptor>,
-        answer: impl Fn(&str) -> A + Send + Sync + 'static,
+        response: impl Fn(&str) -> A + Send + Sync + 'static,
     ) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let server = Self { address: listener.local_addr().unwrap(), requests: Arc::default() };
         let requests = Arc::clone(&server.requests);
-        let answer = Arc::new(move |request: String| {
+        let response = Arc::new(move |request: String| {
             requests.lock().unwrap().push(request.clone());
-            answer(&request).into()
+            response(&request).into()
         });
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (tls, answer) = (tls.clone(), Arc::clone(&answer));
+                let (tls, response) = (tls.clone(), Arc::clone(&response));
                 tokio::spawn(async move {
                     let mut stream: Box<dyn Connection> = match tls {
                         Some(tls) => Box::new(tls.accept(stream).await?),
@@ -62,9 +62,10 @@ impl Server {
                     };
                     let mut request = vec![0; 8192];
                     let length = stream.read(&mut request).await?;
-                    let answer = answer(String::from_utf8_lossy(&request[..length]).into_owned());
-                    let open = answer.strip_suffix("…".as_bytes());
-                    stream.write_all(open.unwrap_or(&answer)).await?;
+                    let response =
+                        response(String::from_utf8_lossy(&request[..length]).into_owned());
+                    let open = response.strip_suffix("…".as_bytes());
+                    stream.write_all(open.unwrap_or(&response)).await?;
                     stream.flush().await?;
                     if open.is_some() {
                         stream.read_to_end(&mut request).await?;
@@ -76,9 +77,9 @@ impl Server {
         server
     }
 
-    async fn saying(answer: impl Into<Vec<u8>>) -> Self {
-        let answer = answer.into();
-        Self::start(None, move |_| answer.clone()).await
+    async fn saying(response: impl Into<Vec<u8>>) -> Self {
+        let response = response.into();
+        Self::start(None, move |_| response.clone()).await
     }
 
     fn url(&self, scheme: &str) -> String {
@@ -114,7 +115,7 @@ async fn the_time_of_a_port_leaves_the_lookup_out() {
     let server = Server::saying("").await;
     let outcome = attempt(&format!("tcp://localhost:{}", server.address.port()), "").await;
     assert_eq!(outcome.status, Status::Passed);
-    assert!(outcome.phases.lookup.is_some() && outcome.phases.answer.is_none());
+    assert!(outcome.phases.lookup.is_some() && outcome.phases.response.is_none());
     assert_eq!(outcome.duration, Some(outcome.phases.connect.unwrap()));
 }
 
@@ -128,8 +129,8 @@ async fn a_port_is_sent_a_text_and_read_until_the_expected_one() {
         ("-ERR…", "contains = 'PONG'\ntimeout = '700ms'", failed("text missing")),
         ("", "lacks = 'ERR'", failed("connection closed without a response")),
     ];
-    for (answer, keys, status) in cases {
-        let server = Server::saying(answer).await;
+    for (response, keys, status) in cases {
+        let server = Server::saying(response).await;
         let outcome = attempt(&server.url("tcp"), &format!("send = \"PING\\r\\n\"\n{keys}")).await;
         assert_eq!(
             (outcome.status, server.requests()),
@@ -145,7 +146,7 @@ fn a_check_that_waits_for_its_turn_is_small() {
     assert!(size_of_val(&check.attempt()) < 600, "{}", size_of_val(&check.attempt()));
 }
 
-fn valid_answers() -> Vec<Vec<u8>> {
+fn valid_responses() -> Vec<Vec<u8>> {
     vec![
         dns::any_reply(),
         tls::any_certificate(),
@@ -164,7 +165,7 @@ proptest! {
 
     #[test]
     fn a_damaged_answer_breaks_no_parser(
-        mut bytes in prop::sample::select(valid_answers()),
+        mut bytes in prop::sample::select(valid_responses()),
         changes in prop::collection::vec(any::<(prop::sample::Index, u8)>(), 0..4),
         length in prop::option::of(0..200_usize),
     ) {

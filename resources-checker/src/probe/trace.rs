@@ -19,7 +19,7 @@ pub(crate) enum Phase {
     Lookup,
     Connect,
     Tls,
-    Answer,
+    Response,
     Transfer,
 }
 
@@ -70,7 +70,7 @@ impl Trace {
             Phase::Lookup => &mut phases.lookup,
             Phase::Connect => &mut phases.connect,
             Phase::Tls => &mut phases.tls,
-            Phase::Answer => &mut phases.answer,
+            Phase::Response => &mut phases.response,
             Phase::Transfer => &mut phases.transfer,
         };
         *sum.get_or_insert_default() += self.phase_began.elapsed();
@@ -101,7 +101,7 @@ impl Trace {
                 Phase::Lookup => "name lookup timed out",
                 Phase::Connect => "timed out",
                 Phase::Tls => "timed out in the TLS handshake",
-                Phase::Answer => "timed out waiting for the response",
+                Phase::Response => "timed out waiting for the response",
                 Phase::Transfer => "timed out reading the body",
             })
         })
@@ -112,11 +112,11 @@ impl Trace {
         if is_stalled && matches!(status, Status::Failed(_)) {
             status = unsupported("TLS renegotiation", "turn it off on the server");
         }
-        let Phases { connect, tls, answer, transfer, .. } = self.outcome.phases;
+        let Phases { connect, tls, response, transfer, .. } = self.outcome.phases;
         // After a timeout, the sum of the completed phases would look like a fast response.
         let is_measured = !matches!(status, Status::Failed(_) | Status::Unknown(_))
-            || (answer.is_some() && Instant::now() < self.deadline);
-        let phases = [connect, tls, answer, transfer].into_iter().flatten();
+            || (response.is_some() && Instant::now() < self.deadline);
+        let phases = [connect, tls, response, transfer].into_iter().flatten();
         let duration = phases.reduce(|sum, phase| sum + phase).filter(|_| is_measured);
         Outcome { status, duration, ..self.outcome }
     }

@@ -25,7 +25,7 @@ const STREAMS: [&str; 5] =
 /// The maximum number of compression layers that are unpacked.
 const MOST_CODINGS: usize = 3;
 
-pub(super) async fn judge(
+pub(super) async fn evaluate(
     head: Head,
     method: &Method,
     from: &mut impl Input,

@@ -104,9 +104,9 @@ impl Tunnel<'_> {
         for host in &hosts {
             let mut stream = self.connect_to_proxy(trace).await?;
             let asked = match self.proxy.protocol {
-                Protocol::Http => self.ask_http(&mut stream, host, trace).await,
+                Protocol::Http => self.request_http_tunnel(&mut stream, host, trace).await,
                 Protocol::Socks5 | Protocol::Socks5h => {
-                    self.ask_socks(&mut stream, host, trace).await
+                    self.request_socks_tunnel(&mut stream, host, trace).await
                 }
             };
             match asked {
@@ -124,7 +124,7 @@ impl Tunnel<'_> {
         Err(worst.unwrap_or_else(|| failed("name not found")))
     }
 
-    async fn ask_http(
+    async fn request_http_tunnel(
         self,
         stream: &mut TcpStream,
         host: &Host,
@@ -188,7 +188,7 @@ impl Tunnel<'_> {
         stream.read(&mut [0]).await.ok().map(drop)
     }
 
-    async fn ask_socks(
+    async fn request_socks_tunnel(
         self,
         stream: &mut TcpStream,
         host: &Host,

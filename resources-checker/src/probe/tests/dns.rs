@@ -35,7 +35,7 @@ pub(super) fn any_reply() -> Vec<u8> {
 
 /// Starts a server that sends the datagrams from `response`, and over TCP all [`records`]. Returns
 /// its URL.
-async fn serve(mut answer: impl FnMut(&Message) -> Vec<Message> + Send + 'static) -> String {
+async fn serve(mut response: impl FnMut(&Message) -> Vec<Message> + Send + 'static) -> String {
     let (tcp, udp) = loop {
         let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();
         if let Ok(udp) = UdpSocket::bind(tcp.local_addr().unwrap()).await {
@@ -48,7 +48,7 @@ async fn serve(mut answer: impl FnMut(&Message) -> Vec<Message> + Send + 'static
         while let Ok((length, from)) = udp.recv_from(&mut bytes).await {
             let question = Message::from_vec(&bytes[..length]).unwrap();
             assert_eq!(question.queries[0].name, name("shop.test."));
-            for reply in answer(&question) {
+            for reply in response(&question) {
                 udp.send_to(&reply.to_vec().unwrap(), from).await.unwrap();
             }
         }
@@ -82,7 +82,7 @@ async fn the_records_of_the_type_are_compared_as_a_set() {
     ] {
         let outcome = attempt(&url, keys).await;
         assert_eq!(outcome.status, status, "{keys}: {:?}", outcome.steps);
-        assert!(outcome.duration.is_some() && outcome.duration == outcome.phases.answer);
+        assert!(outcome.duration.is_some() && outcome.duration == outcome.phases.response);
     }
 }
 

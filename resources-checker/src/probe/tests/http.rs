@@ -12,8 +12,8 @@ pub(super) fn gzip(text: &str) -> Vec<u8> {
 }
 
 /// An empty cause means that the check passes.
-async fn assert_cause(answer: impl Into<Vec<u8>>, keys: &str, cause: &str) {
-    let outcome = attempt(&Server::saying(answer).await.url("http"), keys).await;
+async fn assert_cause(response: impl Into<Vec<u8>>, keys: &str, cause: &str) {
+    let outcome = attempt(&Server::saying(response).await.url("http"), keys).await;
     let status = if cause.is_empty() { Status::Passed } else { failed(cause) };
     assert_eq!(outcome.status, status, "{keys}");
 }
@@ -34,7 +34,7 @@ async fn a_request_has_the_method_headers_login_and_body_and_each_phase_is_timed
     }
     let phases = outcome.phases;
     assert_eq!((phases.lookup, phases.tls), (None, None));
-    let sum = phases.connect.unwrap() + phases.answer.unwrap() + phases.transfer.unwrap();
+    let sum = phases.connect.unwrap() + phases.response.unwrap() + phases.transfer.unwrap();
     assert_eq!(outcome.duration, Some(sum));
 }
 
@@ -42,7 +42,7 @@ async fn a_request_has_the_method_headers_login_and_body_and_each_phase_is_timed
 async fn a_broken_answer_has_its_own_cause() {
     let unavailable = "HTTP/1.1 503 Hidden\r\n\r\n";
     let huge = format!("HTTP/1.1 200 OK\r\nA: {}…", "a".repeat(400_000));
-    for (answer, keys, cause) in [
+    for (response, keys, cause) in [
         (unavailable, "", "status 503"),
         (unavailable, "status = [200, '500-503']", ""),
         ("HTTP/1.1 302 Found\r\n\r\n", "", "status 302"),
@@ -65,7 +65,7 @@ async fn a_broken_answer_has_its_own_cause() {
         (&redirect(302, "/"), "status = 302", ""),
         (&redirect(302, "file:///a"), "", "redirect to an invalid URL"),
     ] {
-        assert_cause(answer, keys, cause).await;
+        assert_cause(response, keys, cause).await;
     }
 }
 
@@ -122,11 +122,11 @@ async fn one_deadline_ends_each_phase() {
             "timed out reading the body",
         ),
     ];
-    join_all(cases.map(|(scheme, answer, cause)| async move {
-        let outcome = attempt(&Server::saying(answer).await.url(scheme), SHORT).await;
+    join_all(cases.map(|(scheme, response, cause)| async move {
+        let outcome = attempt(&Server::saying(response).await.url(scheme), SHORT).await;
         assert_eq!((outcome.status, outcome.duration), (failed(cause), None));
         assert!(outcome.phases.connect.is_some());
-        assert_eq!(outcome.phases.answer.is_some(), answer.contains("body"));
+        assert_eq!(outcome.phases.response.is_some(), response.contains("body"));
     }))
     .await;
 }
@@ -177,14 +177,14 @@ async fn a_stream_passes_with_its_first_bytes_and_another_endless_body_names_the
 
 #[tokio::test]
 async fn a_compressed_body_cannot_hide_a_forbidden_text() {
-    let answer = |encoding: &str, text: &str| {
+    let response = |encoding: &str, text: &str| {
         let head = format!("HTTP/1.1 200 OK\r\nContent-Encoding: {encoding}\r\n\r\n");
         [head.into_bytes(), gzip(text)].concat()
     };
     let long = "error ".repeat(9000);
-    assert_cause(answer("gzip", &long), "lacks = 'error error'", "forbidden text found").await;
+    assert_cause(response("gzip", &long), "lacks = 'error error'", "forbidden text found").await;
     assert_cause(
-        answer("gzip", &long),
+        response("gzip", &long),
         "lacks = 'x'\nmax_body = '2KiB'",
         "body larger than 2.0 KiB",
     )
@@ -192,7 +192,8 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
     let mut deflated = b"HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n".to_vec();
     deflated.extend(&gzip(&long)[10..30]);
     assert_cause(deflated, "lacks = 'x'", "body is no valid deflate").await;
-    let outcome = attempt(&Server::saying(answer("br", "")).await.url("http"), "lacks = 'x'").await;
+    let outcome =
+        attempt(&Server::saying(response("br", "")).await.url("http"), "lacks = 'x'").await;
     assert!(matches!(outcome.status, Status::Unknown(_)), "{outcome:?}");
 }
 
@@ -279,9 +280,9 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
 
 #[tokio::test]
 async fn the_own_origin_gets_the_request_again_at_the_fixed_address() {
-    let answer =
+    let response =
         |request: &str| if request.contains("/new") { ok("") } else { redirect(308, "new") };
-    let server = Server::start(None, answer).await;
+    let server = Server::start(None, response).await;
     let keys = "address = '127.0.0.1'\nmethod = 'POST'\nbody = 'b'\nheaders = { Key = 'k' }";
     let outcome = attempt(&format!("http://shop.test:{}/old", server.address.port()), keys).await;
     assert_eq!(outcome.status, Status::Passed);

@@ -77,7 +77,7 @@ async fn a_proxy_gets_the_credentials_and_the_target_does_not() {
 #[tokio::test]
 async fn only_a_working_proxy_can_tell_that_a_target_is_down() {
     const BROKEN: &str = "cannot be made: the proxy does not work";
-    for (url, answer, expected) in [
+    for (url, response, expected) in [
         (
             "tcp://shop.test:1",
             "HTTP/1.1 502 Bad\r\n\r\n",
@@ -98,7 +98,7 @@ async fn only_a_working_proxy_can_tell_that_a_target_is_down() {
         ("http://shop.test", "", BROKEN),
         ("http://shop.test", "…", BROKEN),
     ] {
-        let keys = format!("proxy = '{}'\n{SHORT}", Server::saying(answer).await.url("http"));
+        let keys = format!("proxy = '{}'\n{SHORT}", Server::saying(response).await.url("http"));
         assert_status(&attempt(url, &keys).await, expected);
     }
     let waiting =

@@ -88,13 +88,13 @@ impl Party {
         builder.unwrap().with_client_cert_verifier(clients).with_single_cert(chain, key).unwrap()
     }
 
-    pub(super) async fn serve(&self, chain: &[&Self], answer: String) -> Server {
-        serve(self.config(chain, None), answer).await
+    pub(super) async fn serve(&self, chain: &[&Self], response: String) -> Server {
+        serve(self.config(chain, None), response).await
     }
 }
 
-async fn serve(config: ServerConfig, answer: String) -> Server {
-    Server::start(Some(Arc::new(config).into()), move |_| answer.clone()).await
+async fn serve(config: ServerConfig, response: String) -> Server {
+    Server::start(Some(Arc::new(config).into()), move |_| response.clone()).await
 }
 
 pub(super) fn any_certificate() -> Vec<u8> {
@@ -236,7 +236,7 @@ async fn a_client_certificate_goes_only_to_the_host_of_the_url_and_its_rejection
 
 #[tokio::test]
 async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
-    for (protocols, answer, expected) in [
+    for (protocols, response, expected) in [
         (&["h2"][..], "", "cannot be made: the server speaks only HTTP/2"),
         (
             &["h2", "http/1.1"],
@@ -251,7 +251,7 @@ async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
         let mut config = Party::new("127.0.0.1", 3000, None).config(&[], None);
         config.alpn_protocols = protocols.iter().map(|it| Vec::from(*it)).collect();
         let outcome =
-            attempt(&serve(config, answer.into()).await.url("https"), "verify = false").await;
+            attempt(&serve(config, response.into()).await.url("https"), "verify = false").await;
         assert!(outcome.status.to_string().starts_with(expected), "{protocols:?}: {outcome:?}");
     }
 }
@@ -271,10 +271,10 @@ async fn a_self_signed_certificate_is_its_own_authority_and_is_seen_at_each_atte
 
 #[tokio::test]
 async fn of_all_hops_the_certificate_with_the_least_lifetime_left_counts() {
-    let (mut answer, mut url) = (ok(""), String::new());
+    let (mut response, mut url) = (ok(""), String::new());
     for year in [4000, 3000, 5000] {
-        url = Party::new("127.0.0.1", year, None).serve(&[], answer).await.url("https");
-        answer = redirect(302, &url);
+        url = Party::new("127.0.0.1", year, None).serve(&[], response).await.url("https");
+        response = redirect(302, &url);
     }
     let outcome = attempt(&url, "verify = false").await;
     assert_eq!(outcome.status, Status::Passed);
@@ -293,13 +293,13 @@ async fn the_authority_applies_after_a_redirect_to_https() {
 async fn a_server_without_a_current_tls_is_named() {
     let hello_of_tls_1_0 =
         [&[22, 3, 1, 0, 42, 2, 0, 0, 38, 3, 1][..], &[9; 32], &[0, 0, 0x2f, 0]].concat();
-    for (answer, cause) in [
+    for (response, cause) in [
         (hello_of_tls_1_0, "TLS older than 1.2"),
         (vec![21, 3, 1, 0, 2, 2, 70], "TLS older than 1.2"),
         (b"HTTP/1.1 400 Bad Request\r\n\r\n".to_vec(), "the port does not speak TLS"),
         (Vec::new(), "connection closed in the TLS handshake"),
     ] {
-        let outcome = attempt(&Server::saying(answer).await.url("tls"), "").await;
+        let outcome = attempt(&Server::saying(response).await.url("tls"), "").await;
         assert_eq!((outcome.status, outcome.certificate), (failed(cause), None));
     }
 }
