@@ -77,7 +77,7 @@ impl Check {
         let no_keys = DeTable::new();
         let keys = Keys::new(&no_keys, 0, Path::new(""));
         build(name, target, &keys, &Inherited::default(), &mut Authorities::default())
-            .map_err(|mistake| mistake.reason)
+            .map_err(|error| error.reason)
     }
 }
 
@@ -147,7 +147,7 @@ fn build(
             "`slow` must be below the timeout of {timeout}; write a time such as \"500ms\", or raise \
              `timeout`"
         );
-        return Err(keys.mistake("slow", reason));
+        return Err(keys.error("slow", reason));
     }
     Ok(Check {
         name: name.into(),
@@ -212,14 +212,14 @@ fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&
 }
 
 fn with_remedy(error: toml::de::Error) -> Mistake {
-    let mut mistake = Mistake::from(error);
-    if mistake.reason.starts_with("duplicate key") {
-        mistake.reason += "; give each check its own name, and write each key once: several texts \
+    let mut error = Mistake::from(error);
+    if error.reason.starts_with("duplicate key") {
+        error.reason += "; give each check its own name, and write each key once: several texts \
                            are a list, such as [\"a\", \"b\"]";
-    } else if mistake.reason.contains("escape") {
-        mistake.reason += "; write a text with backslashes in single quotes, such as '\\d+'";
+    } else if error.reason.contains("escape") {
+        error.reason += "; write a text with backslashes in single quotes, such as '\\d+'";
     }
-    mistake
+    error
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ const JUMP_MS: u64 = 5_000;
 #[derive(Debug)]
 pub struct Checker {
     checks: watch::Receiver<Vec<Check>>,
-    mistakes: watch::Receiver<Vec<FileMistake>>,
+    file_errors: watch::Receiver<Vec<FileMistake>>,
     dir: OutputDir,
 }
 
@@ -53,7 +53,7 @@ impl Checker {
             dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
         })?;
         allow_open_files();
-        Ok(Self { checks, mistakes: mistakes(), dir })
+        Ok(Self { checks, file_errors: mistakes(), dir })
     }
 
     /// Runs the checks until `stop`.
@@ -113,7 +113,7 @@ impl Checker {
                 Ok(()) = self.checks.changed() => {
                     self.reload(&mut schedule, &mut pace, milliseconds(start.elapsed()));
                 }
-                Ok(()) = self.mistakes.changed() => pace.has_news = true,
+                Ok(()) = self.file_errors.changed() => pace.has_news = true,
             }
             let steady_ms = milliseconds(start.elapsed());
             let jump_ms = now_ms().abs_diff(start_ms + steady_ms);
@@ -138,17 +138,17 @@ impl Checker {
     }
 
     /// The cause of an error in a checks file, and which checks are active in the meantime.
-    fn mistake(&self) -> Option<(Box<str>, String)> {
-        let mistakes = self.mistakes.borrow();
-        let mistake = mistakes.iter().find(|it| &*it.settings == ChecksFile::NAME)?;
-        Some((mistake.cause.clone()?, mistake.effect.to_string()))
+    fn file_error(&self) -> Option<(Box<str>, String)> {
+        let errors = self.file_errors.borrow();
+        let error = errors.iter().find(|it| &*it.settings == ChecksFile::NAME)?;
+        Some((error.cause.clone()?, error.effect.to_string()))
     }
 
     fn list(&self, schedule: &Schedule, start_ms: u64) -> List {
         let mut list = list::outline();
         list.items =
             schedule.shown().map(|(it, result)| list::item(it, result, start_ms)).collect();
-        match (self.mistake(), list.items.is_empty()) {
+        match (self.file_error(), list.items.is_empty()) {
             (Some((cause, _)), true) => list.with_error(&format!("no check runs: {cause}")),
             (Some((cause, effect)), false) => list.with_hint(&format!("{effect}: {cause}")),
             (None, is_empty) => {

@@ -34,7 +34,7 @@ fn of_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(),
     let field = expected(value)
         .map_err(|reason| format!("{reason}; operators need {LIST}"))
         .and_then(|expected| Field::new(path, Condition::OneOf([expected].into())));
-    fields.push(field.map_err(|reason| value.mistake("json", &reason))?);
+    fields.push(field.map_err(|reason| value.error("json", &reason))?);
     Ok(())
 }
 

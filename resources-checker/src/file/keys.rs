@@ -109,13 +109,13 @@ impl<'a> Keys<'a> {
         Self { table, header_at, dir }
     }
 
-    fn refuse(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), Mistake> {
-        let mistake = |(key, _): Entry<'_>| Some(Mistake::of(key, reason(key.get_ref())?));
-        in_order(self.table).into_iter().find_map(mistake).map_or(Ok(()), Err)
+    fn reject(&self, reason: impl Fn(&str) -> Option<String>) -> Result<(), Mistake> {
+        let error = |(key, _): Entry<'_>| Some(Mistake::of(key, reason(key.get_ref())?));
+        in_order(self.table).into_iter().find_map(error).map_or(Ok(()), Err)
     }
 
     pub(super) fn allow_in_default(&self) -> Result<(), Mistake> {
-        self.refuse(|name| match catalog::find(name) {
+        self.reject(|name| match catalog::find(name) {
             Some(key) if key.is_inherited => None,
             Some(_) => {
                 let inherited = catalog::all().filter(|(key, _)| key.is_inherited);
@@ -131,13 +131,13 @@ impl<'a> Keys<'a> {
         if let Some(rest) = dotted_name(self.table) {
             let first = rest.split('.').nth(1).unwrap_or_default();
             let reason = format!("a name with dots needs quotes; write [check.\"{name}{rest}\"]");
-            return Err(self.mistake(first, reason));
+            return Err(self.error(first, reason));
         }
-        self.refuse(|key| schemes_of(key).is_none().then(|| unknown(key)))
+        self.reject(|key| schemes_of(key).is_none().then(|| unknown(key)))
     }
 
     pub(super) fn allow_for(&self, scheme: Scheme) -> Result<(), Mistake> {
-        self.refuse(|key| {
+        self.reject(|key| {
             let fitting = schemes_of(key).filter(|schemes| !schemes.contains(&scheme))?;
             let fitting: Vec<_> = fitting.iter().map(|it| format!("{}://", it.name())).collect();
             Some(format!(
@@ -153,7 +153,7 @@ impl<'a> Keys<'a> {
     }
 
     /// An error at the line of `key`, or at the table's header if the key is absent.
-    pub(super) fn mistake(&self, key: &str, reason: impl ToString) -> Mistake {
+    pub(super) fn error(&self, key: &str, reason: impl ToString) -> Mistake {
         Mistake::at(self.table.get(key).map_or(self.header_at, |it| it.span().start), reason)
     }
 
@@ -164,7 +164,7 @@ impl<'a> Keys<'a> {
         read: impl FnOnce(Value<'a>) -> Result<T, String>,
     ) -> Result<Option<T>, Mistake> {
         let value = self.table.get(key).map(|value| Value { value, dir: self.dir });
-        value.map(|value| read(value).map_err(|reason| value.mistake(key, &reason))).transpose()
+        value.map(|value| read(value).map_err(|reason| value.error(key, &reason))).transpose()
     }
 
     /// Parses the values of `key`, which may be a single value or a list.
@@ -175,7 +175,7 @@ impl<'a> Keys<'a> {
     ) -> Result<Option<Box<[T]>>, Mistake> {
         let Some(value) = self.table.get(key) else { return Ok(None) };
         let values = Value { value, dir: self.dir }.items();
-        let read = |value: Value<'a>| read(value).map_err(|reason| value.mistake(key, &reason));
+        let read = |value: Value<'a>| read(value).map_err(|reason| value.error(key, &reason));
         values.map(read).collect::<Result<_, _>>().map(Some)
     }
 }
@@ -188,7 +188,7 @@ pub(super) struct Value<'a> {
 }
 
 impl<'a> Value<'a> {
-    pub(super) fn mistake(self, key: &str, reason: &str) -> Mistake {
+    pub(super) fn error(self, key: &str, reason: &str) -> Mistake {
         Mistake::of(self.value, format_args!("`{key}`: {reason}"))
     }
 

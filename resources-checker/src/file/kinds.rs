@@ -173,7 +173,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
     {
         if keys.has("family") {
             let reason = format!("{fixed} is no address of {family}; remove `family`");
-            return Err(keys.mistake("family", reason));
+            return Err(keys.error("family", reason));
         }
         route.family = None;
     }
@@ -185,7 +185,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
     {
         if keys.has("source") {
             let reason = format!("{source} cannot reach a target over {needed}; change `source`");
-            return Err(keys.mistake("source", reason));
+            return Err(keys.error("source", reason));
         }
         route.source = None;
     }
@@ -241,18 +241,18 @@ fn question(query_name: &str, keys: &Keys<'_>) -> Result<Dns, Mistake> {
     let (name, record_type) = match (query_name.parse::<IpAddr>(), written_type) {
         (Ok(address), None | Some(RecordType::PTR)) => (Name::from(address), RecordType::PTR),
         (Ok(_), Some(_)) => {
-            return Err(keys.mistake("type", "an address has only the type PTR; ask for a name"));
+            return Err(keys.error("type", "an address has only the type PTR; ask for a name"));
         }
         (Err(_), _) => {
             let name = Name::from_ascii(format!("{query_name}."));
-            let name = name.map_err(|_| keys.mistake("url", "the name to ask for is not valid"))?;
+            let name = name.map_err(|_| keys.error("url", "the name to ask for is not valid"))?;
             (name, written_type.unwrap_or(RecordType::A))
         }
     };
     let code = keys.read("rcode", |it| one_of(it, &dns::CODES))?.unwrap_or(ResponseCode::NoError);
     let answers = keys.read_all("answers", |it| dns::expected_record(record_type, it.text()?))?;
     if code != ResponseCode::NoError && answers.as_ref().is_some_and(|it| !it.is_empty()) {
-        return Err(keys.mistake("answers", "only NOERROR has answers; remove them, or `rcode`"));
+        return Err(keys.error("answers", "only NOERROR has answers; remove them, or `rcode`"));
     }
     Ok(Dns { name, record_type, code, answers: answers.map(|it| it.into_iter().collect()) })
 }

@@ -31,24 +31,24 @@ pub(super) fn read(
 ) -> Result<Http, Mistake> {
     if http::path_of(&url).is_none() {
         let reason = "the path is too long or has a character that needs %-encoding; change it";
-        return Err(keys.mistake("url", reason));
+        return Err(keys.error("url", reason));
     }
     let method = keys.read("method", method)?.unwrap_or(Method::GET);
     if method == Method::HEAD && content.is_examined() {
         let reason = "the response to HEAD has no body to examine; use GET";
-        return Err(keys.mistake("method", reason));
+        return Err(keys.error("method", reason));
     }
     let mut headers = headers(keys)?;
     if let Some(login) = login(&url, keys)? {
         if headers.iter().any(|(name, _)| name == AUTHORIZATION) {
             let reason = "the check has credentials and the header Authorization; remove one";
-            return Err(keys.mistake("headers", reason));
+            return Err(keys.error("headers", reason));
         }
         headers.push((AUTHORIZATION, login));
     }
     let statuses = keys.read_all("status", statuses)?.unwrap_or_else(|| [200..=299].into());
     if statuses.is_empty() {
-        return Err(keys.mistake("status", "`status` is empty, so no response passes; remove it"));
+        return Err(keys.error("status", "`status` is empty, so no response passes; remove it"));
     }
     // A check that expects a redirect could never pass by following it.
     let expects_redirect = statuses.iter().all(|it| *it.start() >= 300 && *it.end() < 400);
@@ -92,18 +92,18 @@ fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, Mistake> {
     let entries = keys.read("headers", |value| value.entries().ok_or_else(remedy))?;
     let mut headers = Vec::new();
     for (name, value) in entries.unwrap_or_default() {
-        let refuse = |reason: &str| value.mistake("headers", reason);
+        let reject = |reason: &str| value.error("headers", reason);
         let name = HeaderName::try_from(name)
-            .map_err(|_| refuse("the name of a header has no spaces or colons; remove them"))?;
+            .map_err(|_| reject("the name of a header has no spaces or colons; remove them"))?;
         if [CONTENT_LENGTH, TRANSFER_ENCODING].contains(&name) {
-            return Err(refuse(&format!("{name} follows from `body`; remove it")));
+            return Err(reject(&format!("{name} follows from `body`; remove it")));
         }
         if headers.iter().any(|(other, _)| *other == name) {
-            return Err(refuse(&format!("{name} is there twice; remove one")));
+            return Err(reject(&format!("{name} is there twice; remove one")));
         }
-        let secret = value.secret().map_err(|reason| refuse(&reason))?;
+        let secret = value.secret().map_err(|reason| reject(&reason))?;
         let value = sensitive(&secret).ok_or_else(|| {
-            refuse(&format!("the value of {name} has a line end or a control character; remove it"))
+            reject(&format!("the value of {name} has a line end or a control character; remove it"))
         })?;
         headers.push((name, value));
     }
@@ -119,9 +119,7 @@ fn sensitive(text: &str) -> Option<HeaderValue> {
 /// Builds the header for basic authentication, from the URL or from `user` and `password`.
 fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
     let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
-        (Some(_), Some(_)) => {
-            Err(keys.mistake(key, format!("the url has a {key}, too; remove one")))
-        }
+        (Some(_), Some(_)) => Err(keys.error(key, format!("the url has a {key}, too; remove one"))),
         (in_url, written) => Ok(in_url.map(|it| percent_decode_str(it).collect()).or(written)),
     };
     let user = keys.read("user", |value| match value.text()? {
@@ -131,7 +129,7 @@ fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
     let password = keys.read("password", |value| Ok(value.secret()?.into()))?;
     let user = either("user", Some(url.username()).filter(|it| !it.is_empty()), user)?;
     if user.is_none() && password.is_some() {
-        return Err(keys.mistake("password", "`password` needs a user; add user = \"NAME\""));
+        return Err(keys.error("password", "`password` needs a user; add user = \"NAME\""));
     }
     let login = match (user, either("password", url.password(), password)?) {
         (None, None) => return Ok(None),

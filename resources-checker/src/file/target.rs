@@ -87,13 +87,13 @@ impl Target {
             return Err("the URL has a line end or a control character; remove it".to_owned());
         }
         let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
-        let url = url.map_err(|error| refusal(error, scheme))?;
+        let url = url.map_err(|error| describe_error(error, scheme))?;
         // Parse the host again, as the URL parser decodes addresses and international names only
         // for HTTP(S).
         let host = Host::parse(url.host_str().unwrap_or_default());
-        let host = host.map_err(|error| refusal(error, scheme))?;
+        let host = host.map_err(|error| describe_error(error, scheme))?;
         if matches!(&host, Host::Domain(name) if !is_name(name)) {
-            return Err(refusal(ParseError::InvalidDomainCharacter, scheme));
+            return Err(describe_error(ParseError::InvalidDomainCharacter, scheme));
         }
         let port = match (scheme, url.port().or(scheme.usual_port())) {
             (Scheme::Ping, None) => 0,
@@ -101,7 +101,7 @@ impl Target {
                 return Err("ping has no port; remove it, or use tcp://host:port".to_owned());
             }
             (_, None) => return Err("the port is missing; write tcp://host:port".to_owned()),
-            (_, Some(0)) => return Err(refusal(ParseError::InvalidPort, scheme)),
+            (_, Some(0)) => return Err(describe_error(ParseError::InvalidPort, scheme)),
             (_, Some(port)) => port,
         };
         let path = url.path().trim_matches('/');
@@ -176,7 +176,7 @@ fn parse_query_name(path: &str) -> Result<String, String> {
     }
 }
 
-fn refusal(error: ParseError, scheme: Scheme) -> String {
+fn describe_error(error: ParseError, scheme: Scheme) -> String {
     let scheme = scheme.name();
     match error {
         ParseError::EmptyHost if scheme == "dns" => {

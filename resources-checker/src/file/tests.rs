@@ -17,10 +17,10 @@ fn one(keys: &str) -> Check {
 }
 
 #[track_caller]
-fn assert_refused(text: &str, line: usize, words: &str) {
+fn assert_rejected(text: &str, line: usize, words: &str) {
     let error = parse(text).unwrap_err();
-    let place = format!("checks.toml, line {line}: ");
-    assert!(error.starts_with(&place) && error.contains(words), "{text}\n{error}");
+    let position = format!("checks.toml, line {line}: ");
+    assert!(error.starts_with(&position) && error.contains(words), "{text}\n{error}");
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn a_client_certificate_needs_its_own_key() {
     }
     let read = |keys| {
         let text = format!("[check.a]\nurl = 'https://h'\nclient_certificate = {keys}");
-        read(&text, dir.path()).map_err(|mistake| mistake.reason)
+        read(&text, dir.path()).map_err(|error| error.reason)
     };
     assert_eq!(read("'both'").unwrap(), read("'cert'\nclient_key = 'key'").unwrap());
     assert!(read("'cert'").unwrap_err().contains("no private key"));
@@ -175,7 +175,7 @@ fn a_wrong_header_is_refused_with_the_right_one() {
         ("[check.a]\nurl = 'ping://h'\n[check.A]", 3, "differ only in case"),
         ("[check.a]\nurl = “ping://h”", 2, "write plain quotes"),
     ] {
-        assert_refused(text, line, words);
+        assert_rejected(text, line, words);
     }
 }
 
@@ -199,7 +199,7 @@ fn a_wrong_url_is_refused_without_being_quoted() {
         ("dns:///hidden", "has no server"),
         ("dns://h/hidden?type=MX", "is a key of its own"),
     ] {
-        assert_refused(&format!("[check.a]\nurl = '{url}'"), 2, words);
+        assert_rejected(&format!("[check.a]\nurl = '{url}'"), 2, words);
         assert!(!Check::of_url(url).unwrap_err().contains("hidden"), "{url}");
     }
 }
@@ -266,7 +266,7 @@ fn a_wrong_key_or_value_is_refused_with_its_line_and_a_remedy() {
         ("dns://h/a", "answers = 'mail'\ntype = 'MX'", "10 mail.example.com"),
         ("dns://h/a", "answers = '10.0.0.1'\nrcode = 'NXDOMAIN'", "only NOERROR has answers"),
     ] {
-        assert_refused(&format!("[check.a]\nurl = '{url}'\n{keys}"), 3, words);
+        assert_rejected(&format!("[check.a]\nurl = '{url}'\n{keys}"), 3, words);
     }
 }
 
@@ -275,7 +275,7 @@ fn the_check_after_the_last_that_fits_the_list_is_refused() {
     let checks = |count| (0..count).map(|n| format!("[check.c{n}]\nurl = 'ping://h'\n"));
     let most = List::MOST_CHECKS;
     assert_eq!(parse(&checks(most).collect::<String>()).unwrap().len(), most);
-    assert_refused(&checks(most + 1).collect::<String>(), 2 * most + 1, "more than 1000 checks");
+    assert_rejected(&checks(most + 1).collect::<String>(), 2 * most + 1, "more than 1000 checks");
 }
 
 #[tokio::test]
