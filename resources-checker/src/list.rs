@@ -6,7 +6,7 @@ use resources_model::checks::{self, Number};
 use resources_model::contract::{Item, ItemState, List};
 
 use crate::check::Check;
-use crate::schedule::Counted;
+use crate::schedule::CheckResult;
 
 /// The maximum time between two writes of the list.
 pub(crate) const PERIOD: Duration = Duration::from_secs(10);
@@ -24,7 +24,7 @@ pub(crate) fn outline() -> List {
 
 /// Builds the item for `check`. `start_ms` is the Unix time at which the monotonic clock showed
 /// zero.
-pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> Item {
+pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64) -> Item {
     let mut item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
     for (fact, text) in [(checks::DISPLAY_NAME, &check.display_name), (checks::GROUP, &check.group)]
     {
@@ -36,16 +36,16 @@ pub(crate) fn item(check: &Check, counted: Option<&Counted>, start_ms: u64) -> I
         let hold = check.every * u32::from(check.failures) - check.every / 2;
         item = item.with_fact(checks::HOLD_MS, &hold.as_millis().to_string());
     }
-    let Some(counted @ Counted { outcome, since_ms, read_ms, .. }) = counted else {
+    let Some(confirmed @ CheckResult { outcome, since_ms, read_ms, .. }) = confirmed else {
         return item.with_state(ItemState::Unknown).with_text("no result yet");
     };
     let mut item = item.with_state(outcome.status.state());
     if let Some(cause) = outcome.status.cause() {
         item = item.with_text(cause);
     }
-    if counted.is_pending(check) {
+    if confirmed.is_pending(check) {
         item = item
-            .with_fact(checks::FAILURES, &format!("{} of {}", counted.failures, check.failures));
+            .with_fact(checks::FAILURES, &format!("{} of {}", confirmed.failures, check.failures));
     }
     if let Some(days) = check.expiry(outcome, start_ms + read_ms).and_then(|it| it.renew_days) {
         item = item.with_fact(checks::RENEW_DAYS, &days.to_string());
@@ -94,19 +94,19 @@ mod tests {
 
     const START_MS: u64 = 1_790_000_000_000;
 
-    fn counted(status: Status) -> Counted {
+    fn confirmed(status: Status) -> CheckResult {
         let mut outcome = Outcome::from(status);
         let time = Some(Duration::from_micros(123_456));
         (outcome.duration, outcome.phases.connect, outcome.phases.tls) = (time, time, time);
         outcome.certificate =
             Some(Certificate { from_ms: START_MS - 259_200_000, until_ms: START_MS + 86_400_000 });
-        Counted { outcome, since_ms: 5, reach_since_ms: 5, read_ms: 9, failures: 1 }
+        CheckResult { outcome, since_ms: 5, reach_since_ms: 5, read_ms: 9, failures: 1 }
     }
 
     #[test]
     fn a_failed_item_has_its_cause_times_and_certificate() {
         let check = Check::of_url("https://shop.test/secret?key=1").unwrap();
-        let item = item(&check, Some(&counted(Status::Failed("status 503".into()))), START_MS);
+        let item = item(&check, Some(&confirmed(Status::Failed("status 503".into()))), START_MS);
         assert_eq!(
             (item.state, item.text.as_deref()),
             (Some(ItemState::Failed), Some("status 503"))
@@ -124,7 +124,7 @@ mod tests {
         let facts = |keys: &str| {
             let text = format!("[check.a]\nurl = 'https://h'\n{keys}");
             let check = &crate::ChecksFile.parse("checks.toml", &text).unwrap()[0];
-            let item = item(check, Some(&counted(Status::Failed("x".into()))), START_MS);
+            let item = item(check, Some(&confirmed(Status::Failed("x".into()))), START_MS);
             [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS]
                 .map(|it| item.facts.get(it).cloned())
         };
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn a_thousand_long_failures_fit_into_a_measure() {
         let mut check = Check::of_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
-        let result = counted(Status::Failed("long ".repeat(40).into()));
+        let result = confirmed(Status::Failed("long ".repeat(40).into()));
         let mut list = outline();
         for i in 0..List::MOST_CHECKS {
             check.name = format!("{i:064}").into();

@@ -27,10 +27,10 @@ const GRID_MS: u64 = 50;
 
 /// How many other checks run early as controls, to show that this location's network works. If they
 /// fail too, all checks run.
-const WITNESSES: usize = 2;
+const CONTROL_CHECKS: usize = 2;
 
 /// An unconfirmed failure may only use controls that run at least this often anyway.
-const OFTEN: Duration = Duration::from_secs(60);
+const FREQUENT_INTERVAL: Duration = Duration::from_secs(60);
 
 /// How long a result is held back at most. In an outage, all checks have failed after three
 /// timeouts.
@@ -42,7 +42,7 @@ const DISCONNECTED_EVERY_MS: u64 = 5_000;
 
 /// The outcome of an attempt, with the history that led to it.
 #[derive(Debug)]
-pub(crate) struct Counted {
+pub(crate) struct CheckResult {
     pub(crate) outcome: Outcome,
     /// When the first of the consecutive attempts with this vote started.
     pub(crate) since_ms: u64,
@@ -54,7 +54,7 @@ pub(crate) struct Counted {
     pub(crate) failures: u8,
 }
 
-impl Counted {
+impl CheckResult {
     /// Whether `check` has failed, but not yet often enough for an alert.
     pub(crate) fn is_pending(&self, check: &Check) -> bool {
         (1..check.failures).contains(&self.failures)
@@ -70,7 +70,7 @@ impl Counted {
     }
 }
 
-fn reaches(result: Option<&Arc<Counted>>) -> Option<bool> {
+fn reaches(result: Option<&Arc<CheckResult>>) -> Option<bool> {
     result?.outcome.reaches()
 }
 
@@ -91,10 +91,10 @@ struct Slot {
     /// When the attempt in progress started.
     running_ms: Option<u64>,
     /// A first failure, which only counts if the retry fails too.
-    doubt: Option<Arc<Counted>>,
-    counted: Option<Arc<Counted>>,
+    unconfirmed: Option<Arc<CheckResult>>,
+    confirmed: Option<Arc<CheckResult>>,
     /// The result in the list. It lags behind `confirmed` while that is held back.
-    shown: Option<Arc<Counted>>,
+    reported: Option<Arc<CheckResult>>,
 }
 
 impl Slot {
@@ -115,29 +115,30 @@ impl Slot {
 
     /// Since when the target has been unreachable, if that is not reported yet.
     fn lost_ms(&self) -> Option<u64> {
-        let newest = self.doubt.as_ref().or(self.counted.as_ref());
-        let is_new = reaches(newest) == Some(false) && reaches(self.shown.as_ref()) != Some(false);
+        let newest = self.unconfirmed.as_ref().or(self.confirmed.as_ref());
+        let is_new =
+            reaches(newest) == Some(false) && reaches(self.reported.as_ref()) != Some(false);
         newest.filter(|_| is_new).map(|it| it.reach_since_ms)
     }
 
     fn may_reach(&self) -> bool {
-        self.counted.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
+        self.confirmed.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
     }
 
     /// Reports the confirmed result. Returns whether the state has changed, or an alert is now due.
-    fn show(&mut self) -> bool {
-        let state = |it: &Arc<Counted>| std::mem::discriminant(&it.outcome.status);
-        let has_changed = self.shown.as_ref().map(state) != self.counted.as_ref().map(state);
-        if has_changed && let Some(counted) = &self.counted {
-            let (check, status) = (&*self.check.name, &counted.outcome.status);
-            if self.shown.is_some() || *status != Status::Passed {
+    fn report(&mut self) -> bool {
+        let state = |it: &Arc<CheckResult>| std::mem::discriminant(&it.outcome.status);
+        let has_changed = self.reported.as_ref().map(state) != self.confirmed.as_ref().map(state);
+        if has_changed && let Some(confirmed) = &self.confirmed {
+            let (check, status) = (&*self.check.name, &confirmed.outcome.status);
+            if self.reported.is_some() || *status != Status::Passed {
                 tracing::info!(check, "the check {check} {status}");
             }
         }
-        let is_pending = |it: &Arc<Counted>| it.is_pending(&self.check);
-        let alerts_now = self.shown.as_ref().is_some_and(is_pending)
-            && !self.counted.as_ref().is_some_and(is_pending);
-        self.shown.clone_from(&self.counted);
+        let is_pending = |it: &Arc<CheckResult>| it.is_pending(&self.check);
+        let alerts_now = self.reported.as_ref().is_some_and(is_pending)
+            && !self.confirmed.as_ref().is_some_and(is_pending);
+        self.reported.clone_from(&self.confirmed);
         has_changed || alerts_now
     }
 }
@@ -150,7 +151,7 @@ pub(crate) struct Schedule {
     reached_ms: Option<u64>,
     /// When held results are reported even if the other checks have not decided them.
     held_until_ms: Option<u64>,
-    has_news: bool,
+    has_changes: bool,
 }
 
 impl Schedule {
@@ -164,13 +165,23 @@ impl Schedule {
                 None => {
                     due_ms += PACE_MS;
                     let (check, displayed) = (Arc::new(check.clone()), check.clone());
-                    let (early_ms, running_ms, doubt, counted, shown) = Default::default();
-                    Slot { check, displayed, due_ms, early_ms, running_ms, doubt, counted, shown }
+                    let (early_ms, running_ms, unconfirmed, confirmed, reported) =
+                        Default::default();
+                    Slot {
+                        check,
+                        displayed,
+                        due_ms,
+                        early_ms,
+                        running_ms,
+                        unconfirmed,
+                        confirmed,
+                        reported,
+                    }
                 }
             };
             self.slots.push(slot);
         }
-        self.has_news = true;
+        self.has_changes = true;
         self.settle(now_ms);
     }
 
@@ -203,10 +214,15 @@ impl Schedule {
         if outcome.status.cause() == Some(DISCONNECTED) {
             slot.due_ms = slot.due_ms.min(now_ms + DISCONNECTED_EVERY_MS);
         }
-        let mut new =
-            Counted { outcome, since_ms: read_ms, reach_since_ms: read_ms, read_ms, failures: 0 };
-        let before = slot.doubt.take().filter(|_| new.vote() == Some(false));
-        let before = before.or_else(|| slot.counted.clone());
+        let mut new = CheckResult {
+            outcome,
+            since_ms: read_ms,
+            reach_since_ms: read_ms,
+            read_ms,
+            failures: 0,
+        };
+        let before = slot.unconfirmed.take().filter(|_| new.vote() == Some(false));
+        let before = before.or_else(|| slot.confirmed.clone());
         if let Some(before) = before.as_ref().filter(|it| it.vote() == new.vote()) {
             (new.since_ms, new.failures) = (before.since_ms, before.failures);
         }
@@ -231,21 +247,21 @@ impl Schedule {
             Some(retry) => {
                 // Retry after half of the time, and leave the other half for the notification.
                 slot.due_ms = slot.due_ms.min(read_ms + milliseconds(retry) / 2);
-                slot.doubt = Some(Arc::new(new));
+                slot.unconfirmed = Some(Arc::new(new));
             }
-            None => slot.counted = Some(Arc::new(new)),
+            None => slot.confirmed = Some(Arc::new(new)),
         }
         self.settle(now_ms);
     }
 
     /// Each check with its reported result.
-    pub(crate) fn shown(&self) -> impl Iterator<Item = (&Check, Option<&Counted>)> {
-        self.slots.iter().map(|slot| (&slot.displayed, slot.shown.as_deref()))
+    pub(crate) fn reported(&self) -> impl Iterator<Item = (&Check, Option<&CheckResult>)> {
+        self.slots.iter().map(|slot| (&slot.displayed, slot.reported.as_deref()))
     }
 
     /// Whether a check was added, removed or changed its state since the last call.
-    pub(crate) fn take_news(&mut self) -> bool {
-        std::mem::take(&mut self.has_news)
+    pub(crate) fn take_changes(&mut self) -> bool {
+        std::mem::take(&mut self.has_changes)
     }
 
     /// Reports the results that are decided, and runs checks early that can decide the held ones.
@@ -258,16 +274,17 @@ impl Schedule {
             let is_open =
                 !is_decided && slot.lost_ms().is_some_and(|ms| self.reached_ms < Some(ms));
             open.extend(is_open.then_some(at));
-            if is_open && slot.doubt.is_none() {
+            if is_open && slot.unconfirmed.is_none() {
                 holds = true;
-            } else if slot.shown.as_ref().map(Arc::as_ptr) != slot.counted.as_ref().map(Arc::as_ptr)
+            } else if slot.reported.as_ref().map(Arc::as_ptr)
+                != slot.confirmed.as_ref().map(Arc::as_ptr)
             {
-                self.has_news |= slot.show();
+                self.has_changes |= slot.report();
             }
         }
         self.held_until_ms = holds.then(|| self.held_until_ms.unwrap_or(now_ms + LONGEST_HOLD_MS));
         if !open.is_empty() {
-            self.call_witnesses(&open, holds, now_ms);
+            self.run_controls(&open, holds, now_ms);
         } else if !waits && !is_overdue {
             self.slots.iter_mut().for_each(|slot| slot.early_ms = None);
         }
@@ -276,15 +293,15 @@ impl Schedule {
     /// Whether a recovery must be held back: all targets are reported as unreachable, one responds
     /// again, and others have not been tried since. Runs those others early.
     fn waits_for_recoveries(&mut self, now_ms: u64) -> bool {
-        if self.slots.iter().any(|slot| reaches(slot.shown.as_ref()) == Some(true)) {
+        if self.slots.iter().any(|slot| reaches(slot.reported.as_ref()) == Some(true)) {
             return false;
         }
-        let counted = self.slots.iter().filter_map(|slot| slot.counted.as_ref());
-        let reaching = counted.filter(|it| it.outcome.reaches() == Some(true));
+        let confirmed = self.slots.iter().filter_map(|slot| slot.confirmed.as_ref());
+        let reaching = confirmed.filter(|it| it.outcome.reaches() == Some(true));
         let Some(back_ms) = reaching.map(|it| it.reach_since_ms).min() else { return false };
         let is_outdated = |slot: &&mut Slot| {
-            reaches(slot.shown.as_ref()) == Some(false)
-                && slot.counted.as_ref().is_some_and(|it| it.read_ms < back_ms)
+            reaches(slot.reported.as_ref()) == Some(false)
+                && slot.confirmed.as_ref().is_some_and(|it| it.read_ms < back_ms)
         };
         let outdated: Vec<&mut Slot> = self.slots.iter_mut().filter(is_outdated).collect();
         let waits = !outdated.is_empty();
@@ -293,23 +310,25 @@ impl Schedule {
     }
 
     /// Runs control checks early, whose responses would decide the failures of the slots in `open`.
-    fn call_witnesses(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
+    fn run_controls(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
         let since_ms = open.iter().filter_map(|at| self.slots[*at].lost_ms()).max();
         let failing = Arc::clone(&self.slots[open[0]].check);
         let can_tell = |slot: &&mut Slot| {
-            slot.may_reach() && slot.doubt.is_none() && (is_confirmed || slot.check.every <= OFTEN)
+            slot.may_reach()
+                && slot.unconfirmed.is_none()
+                && (is_confirmed || slot.check.every <= FREQUENT_INTERVAL)
         };
-        let mut witnesses: Vec<&mut Slot> = self.slots.iter_mut().filter(can_tell).collect();
-        if open.len() <= WITNESSES {
-            witnesses.sort_by_key(|slot| {
+        let mut controls: Vec<&mut Slot> = self.slots.iter_mut().filter(can_tell).collect();
+        if open.len() <= CONTROL_CHECKS {
+            controls.sort_by_key(|slot| {
                 let is_called = slot.early_ms.is_some() || slot.running_ms >= since_ms;
                 let is_beside =
                     host_of_target(&slot.check.target) == host_of_target(&failing.target);
                 (!is_called, slot.running_ms.is_some(), is_beside, slot.check.every)
             });
-            witnesses.truncate(WITNESSES);
+            controls.truncate(CONTROL_CHECKS);
         }
-        run_early(witnesses, now_ms);
+        run_early(controls, now_ms);
     }
 }
 

@@ -99,10 +99,10 @@ impl Checker {
                     (check, outcome)
                 });
             });
-            pace.has_news |= schedule.take_news();
+            pace.has_changes |= schedule.take_changes();
             if pace.next_ms().is_some_and(|next_ms| next_ms <= steady_ms) {
                 self.dir.write(self.list(&schedule, start_ms));
-                (pace.written_ms, pace.has_news) = (steady_ms, false);
+                (pace.written_ms, pace.has_changes) = (steady_ms, false);
             }
             let wake_ms = schedule.next_ms().into_iter().chain(pace.next_ms()).min();
             let mut ended = None;
@@ -113,7 +113,7 @@ impl Checker {
                 Ok(()) = self.checks.changed() => {
                     self.reload(&mut schedule, &mut pace, milliseconds(start.elapsed()));
                 }
-                Ok(()) = self.file_errors.changed() => pace.has_news = true,
+                Ok(()) = self.file_errors.changed() => pace.has_changes = true,
             }
             let steady_ms = milliseconds(start.elapsed());
             let jump_ms = now_ms().abs_diff(start_ms + steady_ms);
@@ -147,7 +147,7 @@ impl Checker {
     fn list(&self, schedule: &Schedule, start_ms: u64) -> List {
         let mut list = list::outline();
         list.items =
-            schedule.shown().map(|(it, result)| list::item(it, result, start_ms)).collect();
+            schedule.reported().map(|(it, result)| list::item(it, result, start_ms)).collect();
         match (self.file_error(), list.items.is_empty()) {
             (Some((cause, _)), true) => list.with_error(&format!("no check runs: {cause}")),
             (Some((cause, effect)), false) => list.with_hint(&format!("{effect}: {cause}")),
@@ -165,12 +165,12 @@ struct Pace {
     /// The time between two regular writes; `None` if there are no checks.
     period_ms: Option<u64>,
     written_ms: u64,
-    has_news: bool,
+    has_changes: bool,
 }
 
 impl Pace {
     fn next_ms(&self) -> Option<u64> {
-        Some(self.written_ms + if self.has_news { LEAST_PAUSE_MS } else { self.period_ms? })
+        Some(self.written_ms + if self.has_changes { LEAST_PAUSE_MS } else { self.period_ms? })
     }
 }
 

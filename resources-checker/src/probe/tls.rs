@@ -6,7 +6,7 @@ pub(super) mod certificate;
 mod chain;
 mod renegotiation;
 pub(super) mod survey;
-mod witness;
+mod verifier;
 
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, UNIX_EPOCH};
@@ -28,7 +28,7 @@ use self::certificate::Fields;
 pub(crate) use self::chain::Authority;
 pub(super) use self::renegotiation::Watched;
 use self::survey::{OWN_CIPHERS, OWN_GROUPS, TLS_1_2};
-use self::witness::{KEY_TYPE, Witness};
+use self::verifier::{KEY_TYPE, RecordingVerifier};
 use super::route::Route;
 use super::starttls::{self, StartTls};
 use super::trace::{Phase, Trace, unknown, unsupported};
@@ -135,8 +135,8 @@ impl Handshake<'_> {
         trace.begin(Phase::Tls);
         let mut rejection = None;
         loop {
-            let witness = self.witness(rejection.is_some());
-            let error = match (self.shake(stream, &witness, trace).await, &rejection) {
+            let verifier = self.verifier(rejection.is_some());
+            let error = match (self.connect(stream, &verifier, trace).await, &rejection) {
                 // The retry was verified without needing a rare scheme, so the first failure was
                 // the server's fault.
                 (Ok(_), Some(first)) if self.tls.verify => return Err(Status::clone(first)),
@@ -146,8 +146,8 @@ impl Handshake<'_> {
                 }
                 (Err(error), _) => error,
             };
-            let status = cause::of_handshake(&error, &witness, trace);
-            if witness.seen.get().is_some() || !cause::may_be_mismatch(&error) {
+            let status = cause::of_handshake(&error, &verifier, trace);
+            if verifier.seen.get().is_some() || !cause::may_be_mismatch(&error) {
                 return Err(status);
             }
             trace.awaited = Some(status.clone());
@@ -162,47 +162,47 @@ impl Handshake<'_> {
         }
     }
 
-    fn witness(&self, offers_rare_schemes: bool) -> Arc<Witness> {
-        Arc::new(Witness {
+    fn verifier(&self, offers_rare_schemes: bool) -> Arc<RecordingVerifier> {
+        Arc::new(RecordingVerifier {
             authority: self.tls.authority.clone(),
             verifies: self.tls.verify,
             identity: self.tls.identity.as_ref().map(|it| Arc::clone(&it.0)),
             offers_rare_schemes,
-            ..Witness::default()
+            ..RecordingVerifier::default()
         })
     }
 
-    async fn shake(
+    async fn connect(
         &self,
         stream: TcpStream,
-        witness: &Arc<Witness>,
+        verifier: &Arc<RecordingVerifier>,
         trace: &mut Trace,
     ) -> std::io::Result<TlsStream<TcpStream>> {
         let mut config = CONFIG.clone();
-        config.dangerous().set_certificate_verifier(Arc::clone(witness) as _);
-        config.client_auth_cert_resolver = Arc::clone(witness) as _;
+        config.dangerous().set_certificate_verifier(Arc::clone(verifier) as _);
+        config.client_auth_cert_resolver = Arc::clone(verifier) as _;
         config.alpn_protocols.extend(self.protocol.map(Vec::from));
-        let _report = Report { witness, trace };
+        let _recorder = CertificateRecorder { verifier, trace };
         TlsConnector::from(Arc::new(config)).connect(self.name.clone(), stream).await
     }
 
     /// Offers the server everything that curl does, and derives the cause from its choice. Returns
     /// `None` if that explains nothing.
     async fn survey(&self, mut stream: TcpStream, trace: &mut Trace) -> Option<Status> {
-        let witness = self.witness(true);
+        let verifier = self.verifier(true);
         let schemes: Vec<_> =
-            witness.supported_verify_schemes().into_iter().map(u16::from).collect();
+            verifier.supported_verify_schemes().into_iter().map(u16::from).collect();
         stream.write_all(&survey::hello(&self.name, &schemes)).await.ok()?;
         let choice = survey::choice(&mut stream).await?;
         let verified = choice.chain.split_first().map(|(leaf, intermediates)| {
-            let _report = Report { witness: &witness, trace };
-            witness.verify_server_cert(leaf, intermediates, &self.name, &[], UnixTime::now())
+            let _recorder = CertificateRecorder { verifier: &verifier, trace };
+            verifier.verify_server_cert(leaf, intermediates, &self.name, &[], UnixTime::now())
         });
         let leaf = choice.chain.first().and_then(|it| Fields::of(it));
         Some(if choice.version < TLS_1_2 {
-            cause::old(&witness, trace)
+            cause::old(&verifier, trace)
         } else if let Some(flaw @ Status::Failed(_)) =
-            verified.and_then(Result::err).map(|it| cause::of_tls(&it, &witness, trace))
+            verified.and_then(Result::err).map(|it| cause::of_tls(&it, &verifier, trace))
         {
             flaw
         } else if !OWN_CIPHERS.contains(&choice.cipher) {
@@ -222,14 +222,14 @@ impl Handshake<'_> {
 
 /// Records the certificate in the trace when it is dropped, so even if the deadline cancels the
 /// handshake.
-struct Report<'a> {
-    witness: &'a Witness,
+struct CertificateRecorder<'a> {
+    verifier: &'a RecordingVerifier,
     trace: &'a mut Trace,
 }
 
-impl Drop for Report<'_> {
+impl Drop for CertificateRecorder<'_> {
     fn drop(&mut self) {
-        let Some(seen) = self.witness.seen.get() else { return };
+        let Some(seen) = self.verifier.seen.get() else { return };
         let time = |ms| humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(ms));
         let Certificate { mut from_ms, mut until_ms } = seen.leaf;
         self.trace.step(format!(

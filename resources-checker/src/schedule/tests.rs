@@ -59,8 +59,8 @@ impl<F: Fn(&str, u64) -> (Status, u64)> Rig<F> {
             }
             for (_, check, status) in self.running.extract_if(.., |it| it.0 <= now_ms) {
                 self.schedule.finish(&check, status.into(), now_ms);
-                let shown = self.schedule.shown().filter_map(|(_, result)| result?.vote());
-                let failed = shown.filter(|passes| !passes).count();
+                let reported = self.schedule.reported().filter_map(|(_, result)| result?.vote());
+                let failed = reported.filter(|passes| !passes).count();
                 if self.failed.last().map_or(0, |it| it.1) != failed {
                     self.failed.push((now_ms, failed));
                 }
@@ -77,8 +77,8 @@ impl<F: Fn(&str, u64) -> (Status, u64)> Rig<F> {
         self.failed.iter().map(|(_, count)| *count).collect()
     }
 
-    fn result(&self, name: &str) -> Option<&Counted> {
-        self.schedule.shown().find(|(check, _)| &*check.name == name)?.1
+    fn result(&self, name: &str) -> Option<&CheckResult> {
+        self.schedule.reported().find(|(check, _)| &*check.name == name)?.1
     }
 }
 
@@ -176,7 +176,7 @@ fn one_dead_target_runs_only_two_others_early() {
             },
         );
     assert_eq!(rig.until(90_000).counts(), [1]);
-    assert_eq!(rig.attempts.values().filter(|times| times.len() > 1).count(), 1 + WITNESSES);
+    assert_eq!(rig.attempts.values().filter(|times| times.len() > 1).count(), 1 + CONTROL_CHECKS);
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn a_reload_keeps_unchanged_checks_and_skips_old_attempts_of_changed_ones() {
     rig.until(5_000).schedule.set(&all[..2], 5_000);
     assert_eq!(rig.until(9_500).result("c0").unwrap().since_ms, PACE_MS);
     assert_eq!(rig.result("c1").unwrap().outcome.status, Status::Passed);
-    assert_eq!(rig.schedule.shown().count(), 2);
+    assert_eq!(rig.schedule.reported().count(), 2);
 }
 
 #[test]
@@ -213,7 +213,7 @@ fn a_new_display_name_or_group_keeps_the_result() {
     let mut rig = Rig::new(&all, |_: &str, _| passes());
     (all[0].display_name, all[0].group) = ("My Shop".parse().ok(), "Websites".parse().ok());
     rig.until(5_000).schedule.set(&all, 5_000);
-    let (check, result) = rig.schedule.shown().next().unwrap();
+    let (check, result) = rig.schedule.reported().next().unwrap();
     assert_eq!(result.unwrap().since_ms, PACE_MS);
     let facts = crate::list::item(check, result, 0).facts;
     assert_eq!((&*facts["display_name"], &*facts["group"]), ("My Shop", "Websites"));
@@ -239,8 +239,8 @@ fn a_failure_waits_at_most_a_minute_for_a_slow_witness() {
         ("c0", _) => unreachable(),
         _ => (Status::Failed("timed out".into()), 300_000),
     });
-    let shown = rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).result("c0");
-    assert_eq!(shown.unwrap().vote(), Some(false));
+    let reported = rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).result("c0");
+    assert_eq!(reported.unwrap().vote(), Some(false));
 }
 
 #[test]
@@ -268,8 +268,8 @@ fn failures_are_counted_once_in_each_interval_and_start_again_after_a_pass() {
     let regular_ms = *rig.until(19_999).attempts["c0"].last().unwrap();
     let states = [1, 2, 3, 4, 5, 6].map(|round| {
         rig.until(regular_ms + round * 10_000 + 2_000);
-        let has_news = rig.schedule.take_news();
-        rig.result("c0").map(|it| (it.failures, it.is_pending(&check), has_news)).unwrap()
+        let has_changes = rig.schedule.take_changes();
+        rig.result("c0").map(|it| (it.failures, it.is_pending(&check), has_changes)).unwrap()
     });
     let [first, second] = [(1, true, true), (2, true, false)];
     assert_eq!(states, [first, second, (0, false, true), first, second, (3, false, true)]);

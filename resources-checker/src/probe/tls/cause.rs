@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use resources_service::now_ms;
 use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error};
 
-use super::witness::{Seen, Witness};
+use super::verifier::{RecordingVerifier, Seen};
 use crate::outcome::{CauseKind, Status};
 use crate::probe::tls_error::{
     CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD, inside, of_connection, of_protocol,
@@ -26,9 +26,13 @@ pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
 }
 
 /// Finds the cause of a handshake error. Also adds a remedy to `trace`, for `resources check`.
-pub(super) fn of_handshake(error: &io::Error, witness: &Witness, trace: &mut Trace) -> Status {
+pub(super) fn of_handshake(
+    error: &io::Error,
+    verifier: &RecordingVerifier,
+    trace: &mut Trace,
+) -> Status {
     match inside(error) {
-        Some(error) => of_tls(error, witness, trace),
+        Some(error) => of_tls(error, verifier, trace),
         None if error.kind() == ErrorKind::UnexpectedEof => {
             failed("connection closed in the TLS handshake")
         }
@@ -36,8 +40,8 @@ pub(super) fn of_handshake(error: &io::Error, witness: &Witness, trace: &mut Tra
     }
 }
 
-pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Status {
-    match (error, witness.seen.get()) {
+pub(super) fn of_tls(error: &Error, verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
+    match (error, verifier.seen.get()) {
         (Error::InvalidCertificate(flaw), Some(seen)) => {
             let (status, remedy) = of_certificate(flaw, *seen);
             trace.outcome.steps.extend(remedy.map(str::to_owned));
@@ -48,16 +52,16 @@ pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Sta
             "the checker cannot verify {need}; issue another certificate, or set verify = false"
         )),
         (Error::AlertReceived(Alert::HandshakeFailure | Alert::BadCertificate), _)
-            if witness.was_asked_for_identity.load(Ordering::Relaxed) =>
+            if verifier.was_asked_for_identity.load(Ordering::Relaxed) =>
         {
-            failed(if witness.identity.is_some() {
+            failed(if verifier.identity.is_some() {
                 CERTIFICATE_REJECTED
             } else {
                 CERTIFICATE_REQUIRED
             })
         }
         _ => match of_protocol(error) {
-            status if status.kind() == Some(CauseKind::OldTls) => old(witness, trace),
+            status if status.kind() == Some(CauseKind::OldTls) => old(verifier, trace),
             status => status,
         },
     }
@@ -65,8 +69,8 @@ pub(super) fn of_tls(error: &Error, witness: &Witness, trace: &mut Trace) -> Sta
 
 /// The status for a server with only TLS 1.1 or older. Browsers reject it as insecure, so it is
 /// down, unless the check has `verify = false`.
-pub(super) fn old(witness: &Witness, trace: &mut Trace) -> Status {
-    if !witness.verifies {
+pub(super) fn old(verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
+    if !verifier.verifies {
         return unsupported(OLD, "enable TLS 1.2 on the server");
     }
     trace.step("enable TLS 1.2 on the server, or check the port with tcp://");

@@ -33,7 +33,7 @@ pub(super) struct Seen {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Witness {
+pub(super) struct RecordingVerifier {
     pub(super) authority: Option<Arc<Authority>>,
     pub(super) verifies: bool,
     pub(super) identity: Option<Arc<CertifiedKey>>,
@@ -43,7 +43,7 @@ pub(super) struct Witness {
     pub(super) was_asked_for_identity: AtomicBool,
 }
 
-impl Witness {
+impl RecordingVerifier {
     fn verify_signature(
         &self,
         certificate: &CertificateDer<'_>,
@@ -70,7 +70,7 @@ impl Witness {
     }
 }
 
-impl ServerCertVerifier for Witness {
+impl ServerCertVerifier for RecordingVerifier {
     fn verify_server_cert(
         &self,
         leaf: &CertificateDer<'_>,
@@ -143,7 +143,7 @@ impl ServerCertVerifier for Witness {
     }
 }
 
-impl ResolvesClientCert for Witness {
+impl ResolvesClientCert for RecordingVerifier {
     fn resolve(&self, _issuers: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
         self.was_asked_for_identity.store(true, Ordering::Relaxed);
         self.identity.clone()
