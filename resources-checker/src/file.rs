@@ -32,7 +32,7 @@ use crate::check::Check;
 const EVERY: Duration = Duration::from_secs(30);
 const TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY: Duration = Duration::from_secs(3);
-const LONGEST_NAME: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
 const EXAMPLE: &str = "write [check.NAME], and below it url = \"https://example.com\"";
 
@@ -73,7 +73,7 @@ impl Check {
     pub fn of_url(url: &str) -> Result<Self, String> {
         let target = Target::parse(url)?;
         let name = target.host.to_string();
-        let name = name.replace(|c| !is_in_name(c), "_").chars().take(LONGEST_NAME).collect();
+        let name = name.replace(|c| !is_in_name(c), "_").chars().take(MAX_NAME_CHARS).collect();
         let no_keys = DeTable::new();
         let keys = Keys::new(&no_keys, 0, Path::new(""));
         build(name, target, &keys, &Inherited::default(), &mut Authorities::default())
@@ -120,8 +120,8 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
             return Err(Mistake::of(key, reason));
         };
         if checks.len() == List::MOST_CHECKS {
-            let most = List::MOST_CHECKS;
-            let reason = format!("more than {most} checks; move some to another host");
+            let max = List::MOST_CHECKS;
+            let reason = format!("more than {max} checks; move some to another host");
             return Err(Mistake::of(key, reason));
         }
         checks.push(build(name.to_owned(), target, &keys, &inherited, &mut authorities)?);
@@ -172,10 +172,12 @@ fn table_of_check<'a>(
     value: &'a Spanned<DeValue<'a>>,
 ) -> Result<&'a DeTable<'a>, String> {
     // A name of only dots would be normalised out of the URL of the check's dashboard page.
-    if name.len() > LONGEST_NAME || !name.chars().all(is_in_name) || name.chars().all(|c| c == '.')
+    if name.len() > MAX_NAME_CHARS
+        || !name.chars().all(is_in_name)
+        || name.chars().all(|c| c == '.')
     {
         return Err(format!(
-            "this is no name of a check; write 1 to {LONGEST_NAME} letters, digits, _, - and ., such \
+            "this is no name of a check; write 1 to {MAX_NAME_CHARS} letters, digits, _, - and ., such \
              as [check.shop-api]"
         ));
     }

@@ -12,7 +12,7 @@ use crate::schedule::CheckResult;
 pub(crate) const PERIOD: Duration = Duration::from_secs(10);
 
 /// The size limit of the list, which leaves a quarter of a measure for the rest of the sample.
-const MOST_BYTES: usize = 192 * 1024;
+const MAX_BYTES: usize = 192 * 1024;
 
 /// The length in characters to which causes are cut if the list is too large.
 const SHORT_TEXT: usize = 32;
@@ -73,7 +73,7 @@ pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
     ];
     let mut json = serde_json::to_vec(&list)?;
     for cut in cuts {
-        if json.len() > MOST_BYTES {
+        if json.len() > MAX_BYTES {
             list.items.iter_mut().for_each(cut);
             json.clear();
             serde_json::to_writer(&mut json, &list)?;

@@ -34,7 +34,7 @@ const FREQUENT_INTERVAL: Duration = Duration::from_secs(60);
 
 /// How long a result is held back at most. In an outage, all checks have failed after three
 /// timeouts.
-const LONGEST_HOLD_MS: u64 = 60_000;
+const MAX_HOLD_MS: u64 = 60_000;
 
 /// How often a check is tried while this host is disconnected, so that a reconnect is noticed
 /// quickly.
@@ -282,7 +282,7 @@ impl Schedule {
                 self.has_changes |= slot.report();
             }
         }
-        self.held_until_ms = holds.then(|| self.held_until_ms.unwrap_or(now_ms + LONGEST_HOLD_MS));
+        self.held_until_ms = holds.then(|| self.held_until_ms.unwrap_or(now_ms + MAX_HOLD_MS));
         if !open.is_empty() {
             self.run_controls(&open, holds, now_ms);
         } else if !waits && !is_overdue {

@@ -23,7 +23,7 @@ use crate::output_dir::OutputDir;
 use crate::schedule::{Schedule, milliseconds};
 
 /// The minimum time between two writes of the list.
-const LEAST_PAUSE_MS: u64 = 100;
+const MIN_PAUSE_MS: u64 = 100;
 
 /// If a wake-up is later than this, or the clock is set by more, all checks start over. The checker
 /// cannot vouch for a time in which it was not running.
@@ -170,7 +170,7 @@ struct Pace {
 
 impl Pace {
     fn next_ms(&self) -> Option<u64> {
-        Some(self.written_ms + if self.has_changes { LEAST_PAUSE_MS } else { self.period_ms? })
+        Some(self.written_ms + if self.has_changes { MIN_PAUSE_MS } else { self.period_ms? })
     }
 }
 

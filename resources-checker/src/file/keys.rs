@@ -255,14 +255,14 @@ impl<'a> Value<'a> {
     }
 
     /// A duration from `min` to `max`.
-    pub(super) fn duration(self, least: &str, most: &str) -> Result<Duration, String> {
+    pub(super) fn duration(self, min: &str, max: &str) -> Result<Duration, String> {
         let word = self.word();
         let duration = parse_duration(&word)?;
-        if (parse_duration(least)?..=parse_duration(most)?).contains(&duration) {
+        if (parse_duration(min)?..=parse_duration(max)?).contains(&duration) {
             return Ok(duration);
         }
         let unit = if word.parse::<f64>().is_ok() { " seconds" } else { "" };
-        Err(format!("{word}{unit} is out of range; write \"{least}\" to \"{most}\""))
+        Err(format!("{word}{unit} is out of range; write \"{min}\" to \"{max}\""))
     }
 
     pub(super) fn path(self) -> Result<PathBuf, String> {

@@ -26,7 +26,7 @@ use crate::probe::tls::{Authority, Identity, Tls};
 use crate::probe::{Kind, Probe};
 
 const PINGS: u8 = 3;
-const MOST_PINGS: u8 = 20;
+const MAX_PINGS: u8 = 20;
 const MAX_BODY: usize = 1 << 20;
 const LARGEST_MAX_BODY: u64 = 64 << 20;
 
@@ -150,7 +150,7 @@ pub(super) fn probe(
             content: content(keys)?,
         }),
         Scheme::Ping => {
-            Kind::Ping(keys.read("count", |it| it.number(1..=MOST_PINGS))?.unwrap_or(PINGS))
+            Kind::Ping(keys.read("count", |it| it.number(1..=MAX_PINGS))?.unwrap_or(PINGS))
         }
         Scheme::Dns => Kind::Dns(Box::new(question(&target.query_name, keys)?)),
     };

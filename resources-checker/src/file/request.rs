@@ -18,7 +18,7 @@ use crate::probe::tls::Tls;
 
 /// The default number of redirects, which is as many as browsers follow.
 const REDIRECTS: u8 = 20;
-const MOST_REDIRECTS: u8 = 30;
+const MAX_REDIRECTS: u8 = 30;
 
 const METHODS: [&str; 9] =
     ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "PROPFIND"];
@@ -54,7 +54,7 @@ pub(super) fn read(
     let expects_redirect = statuses.iter().all(|it| *it.start() >= 300 && *it.end() < 400);
     let redirects = keys.read("redirects", |value| match value.toml().as_bool() {
         Some(follows) => Ok(if follows { REDIRECTS } else { 0 }),
-        None => value.number(0..=MOST_REDIRECTS),
+        None => value.number(0..=MAX_REDIRECTS),
     })?;
     Ok(Http {
         url,

@@ -8,7 +8,7 @@ const FORMS: &str = "https://host/path, http://host/path, tls://host:port, tcp:/
                      ping://host or dns://server/name";
 
 /// The maximum length of a DNS name.
-const LONGEST_HOST: usize = 253;
+const MAX_HOST_BYTES: usize = 253;
 
 /// The scheme of the URL, which selects the type of check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -160,7 +160,7 @@ fn is_name(name: &str) -> bool {
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
     };
     let name = name.strip_suffix('.').unwrap_or(name);
-    name.len() <= LONGEST_HOST && name.split('.').all(is_label)
+    name.len() <= MAX_HOST_BYTES && name.split('.').all(is_label)
 }
 
 fn parse_query_name(path: &str) -> Result<String, String> {

@@ -44,7 +44,7 @@ const DATAGRAM_BYTES: u16 = 1232;
 const RESEND_AFTER: Duration = Duration::from_secs(1);
 
 /// The maximum number of records that a step shows.
-const MOST_SHOWN: usize = 10;
+const MAX_SHOWN: usize = 10;
 
 #[derive(PartialEq)]
 pub(crate) struct Dns {
@@ -146,10 +146,9 @@ fn name_of(code: ResponseCode) -> String {
 }
 
 fn shown(records: &BTreeSet<String>) -> String {
-    let mut texts: Vec<_> = records.iter().take(MOST_SHOWN).map(|it| plain_line(it)).collect();
-    texts.extend(
-        (records.len() > MOST_SHOWN).then(|| format!("{} more", records.len() - MOST_SHOWN)),
-    );
+    let mut texts: Vec<_> = records.iter().take(MAX_SHOWN).map(|it| plain_line(it)).collect();
+    texts
+        .extend((records.len() > MAX_SHOWN).then(|| format!("{} more", records.len() - MAX_SHOWN)));
     texts.join(", ")
 }
 

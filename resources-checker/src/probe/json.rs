@@ -8,7 +8,7 @@ use serde_json::{Number, Value};
 use super::expectation::{Miss, Pattern};
 
 /// The maximum length of a path. A cause includes it, and must fit into an item's text.
-const LONGEST_PATH: usize = 200;
+const MAX_PATH_BYTES: usize = 200;
 
 /// The keys that a condition can have besides `path`.
 pub(crate) const OPERATORS: [&str; 10] = [
@@ -42,8 +42,8 @@ pub(crate) enum Condition {
 impl Field {
     /// Parses a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
     pub(crate) fn new(path: &str, condition: Condition) -> Result<Self, String> {
-        if path.len() > LONGEST_PATH || path.contains(char::is_control) {
-            return Err(format!("write a path of at most {LONGEST_PATH} bytes, in one line"));
+        if path.len() > MAX_PATH_BYTES || path.contains(char::is_control) {
+            return Err(format!("write a path of at most {MAX_PATH_BYTES} bytes, in one line"));
         }
         let steps = steps(path).ok_or_else(|| {
             format!(

@@ -18,7 +18,7 @@ use crate::outcome::Status;
 
 /// The maximum number of names in flight. It is high enough for every check to hang without
 /// affecting another. Further lookups make their checks unknown.
-const MOST_NAMES: usize = 2 * List::MOST_CHECKS;
+const MAX_NAMES: usize = 2 * List::MOST_CHECKS;
 
 /// A thread exits after being idle for this long.
 const IDLE_TIME: Duration = Duration::from_secs(20);
@@ -96,7 +96,7 @@ impl Resolver {
             waiting.push(sender);
             return Ok(());
         }
-        if state.in_flight.len() >= MOST_NAMES {
+        if state.in_flight.len() >= MAX_NAMES {
             return Err(unknown("too many name lookups hang on this host"));
         }
         if state.queue.len() == state.idle_threads {

@@ -24,7 +24,7 @@ use crate::outcome::{CauseKind, Status};
 const HEAD_START: Duration = Duration::from_millis(250);
 
 /// The maximum number of addresses of one name that are tried.
-const MOST_ADDRESSES: usize = 6;
+const MAX_ADDRESSES: usize = 6;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Family {
@@ -176,7 +176,7 @@ fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
         wanted = Some(if address.is_ipv4() { Family::V6 } else { Family::V4 });
         Some(address)
     };
-    std::iter::from_fn(next).take(MOST_ADDRESSES)
+    std::iter::from_fn(next).take(MAX_ADDRESSES)
 }
 
 /// Tries `call` on each address, starting the next when the previous one has failed or has had its

@@ -239,7 +239,7 @@ fn a_failure_waits_at_most_a_minute_for_a_slow_witness() {
         ("c0", _) => unreachable(),
         _ => (Status::Failed("timed out".into()), 300_000),
     });
-    let reported = rig.until(20_000 + 11_501 + LONGEST_HOLD_MS).result("c0");
+    let reported = rig.until(20_000 + 11_501 + MAX_HOLD_MS).result("c0");
     assert_eq!(reported.unwrap().vote(), Some(false));
 }
 

@@ -23,7 +23,7 @@ const STREAMS: [&str; 5] =
     ["audio/", "video/", "application/ogg", "multipart/x-mixed-replace", "text/event-stream"];
 
 /// The maximum number of compression layers that are unpacked.
-const MOST_CODINGS: usize = 3;
+const MAX_CODINGS: usize = 3;
 
 pub(super) async fn evaluate(
     head: Head,
@@ -55,7 +55,7 @@ pub(super) async fn evaluate(
     codings.retain(|it| CODINGS.contains(&&**it) && !body.is_empty());
     for (layer, coding) in codings.iter().rev().enumerate() {
         let is_gzip = coding.ends_with("gzip");
-        if layer == MOST_CODINGS || !(is_gzip || coding == "deflate") {
+        if layer == MAX_CODINGS || !(is_gzip || coding == "deflate") {
             return Err(unknown(format!(
                 "the checker cannot decompress {coding}; set the header Accept-Encoding to gzip"
             )));

@@ -6,7 +6,7 @@ use hyper::header::{HeaderValue, SET_COOKIE};
 use url::Url;
 
 /// Cookies beyond this number are dropped, and so are cookies longer than `MAX_BYTES`.
-const MOST_COOKIES: usize = 50;
+const MAX_COOKIES: usize = 50;
 const MAX_BYTES: usize = 4096;
 
 #[derive(Default)]
@@ -31,7 +31,7 @@ impl Cookies {
             self.0.retain(|it| {
                 (&it.name, &it.domain, &it.path) != (&new.name, &new.domain, &new.path)
             });
-            if !new.is_deleted && self.0.len() < MOST_COOKIES {
+            if !new.is_deleted && self.0.len() < MAX_COOKIES {
                 self.0.push(new);
             }
         }

@@ -44,6 +44,6 @@ async fn no_answer_is_cached() {
 #[tokio::test]
 async fn a_lookup_beyond_the_limit_is_unknown() {
     let resolver = Resolver::new(|_| Ok(Vec::new()));
-    resolver.state().in_flight.extend((0..MOST_NAMES).map(|name| (name.to_string(), Vec::new())));
+    resolver.state().in_flight.extend((0..MAX_NAMES).map(|name| (name.to_string(), Vec::new())));
     assert!(matches!(resolver.look_up("another").await, Err(Status::Unknown(_))));
 }

@@ -20,7 +20,7 @@ const SYSTEM_KEPT: Duration = Duration::from_secs(600);
 
 /// The maximum number of signatures that the path search verifies, since a server could send a
 /// chain that is designed to waste time.
-const MOST_SIGNATURES: u8 = 20;
+const MAX_SIGNATURES: u8 = 20;
 
 /// A set of trusted certificates, each with its subject.
 #[derive(Debug, PartialEq)]
@@ -125,7 +125,7 @@ impl Authority {
         let issuers =
             issuers.chain(sent.iter().filter(|it| it.is_authority()).map(|it| (it, false)));
         let issuers: Vec<_> = issuers.filter(|(it, _)| it.validity.from_ms <= now_ms).collect();
-        let path = longest_lasting(leaf, &issuers, &mut { MOST_SIGNATURES });
+        let path = longest_lasting(leaf, &issuers, &mut { MAX_SIGNATURES });
         let earlier = path.as_ref().map(|it| it.first_to_expire);
         Verified {
             result: result.or_else(|error| reconsider(error, leaf, path, name, now_ms)),
