@@ -25,7 +25,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use self::keys::{Keys, Value};
-use self::kinds::{Authorities, Inherited};
+use self::kinds::{CaFiles, Inherited};
 use self::target::Target;
 use crate::check::Check;
 
@@ -76,14 +76,14 @@ impl Check {
         let name = name.replace(|c| !is_in_name(c), "_").chars().take(MAX_NAME_CHARS).collect();
         let no_keys = DeTable::new();
         let keys = Keys::new(&no_keys, 0, Path::new(""));
-        build(name, target, &keys, &Inherited::default(), &mut Authorities::default())
+        build(name, target, &keys, &Inherited::default(), &mut CaFiles::default())
             .map_err(|error| error.reason)
     }
 }
 
 fn read(text: &str, dir: &Path) -> Result<Vec<Check>, Mistake> {
     let whole = DeTable::parse(text).map_err(with_remedy)?;
-    let (mut inherited, mut authorities) = (Inherited::default(), Authorities::default());
+    let (mut inherited, mut authorities) = (Inherited::default(), CaFiles::default());
     let mut tables = Vec::new();
     for (key, value) in keys::in_order(whole.get_ref()) {
         match (&**key.get_ref(), value.get_ref()) {
@@ -135,7 +135,7 @@ fn build(
     target: Target,
     keys: &Keys<'_>,
     defaults: &Inherited,
-    authorities: &mut Authorities,
+    authorities: &mut CaFiles,
 ) -> Result<Check, Mistake> {
     keys.allow_for(target.scheme)?;
     let settings = defaults.with(keys, authorities)?;

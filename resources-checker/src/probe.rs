@@ -69,7 +69,7 @@ impl Probe {
             Err(_) => trace.timed_out(),
         };
         let called = std::mem::take(&mut trace.called);
-        uplink::excuse(trace.finish(status), &called)
+        uplink::blame_lost_uplink(trace.finish(status), &called)
     }
 
     pub(crate) fn describe(&self) -> String {

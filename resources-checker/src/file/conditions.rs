@@ -16,20 +16,20 @@ const LIST: &str = "a list such as [{ path = \"data.count\", above = 0 }]";
 pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, Mistake> {
     let mut fields = Vec::new();
     match keys.read("json", Ok)? {
-        Some(table) if table.toml().is_table() => of_table("", table, &mut fields)?,
-        _ => fields.extend(keys.read_all("json", of_entry)?.into_iter().flatten().flatten()),
+        Some(table) if table.toml().is_table() => parse_table("", table, &mut fields)?,
+        _ => fields.extend(keys.read_all("json", parse_entry)?.into_iter().flatten().flatten()),
     }
     Ok(fields.into())
 }
 
 /// Parses the table form. TOML turns an unquoted dotted path into nested tables, so they are
 /// flattened again.
-fn of_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), Mistake> {
+fn parse_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(), Mistake> {
     if let Some(entries) = value.entries().filter(|it| !it.is_empty() || path.is_empty()) {
         let dot = if path.is_empty() { "" } else { "." };
         let mut entries = entries.into_iter();
         return entries
-            .try_for_each(|(key, it)| of_table(&format!("{path}{dot}{key}"), it, fields));
+            .try_for_each(|(key, it)| parse_table(&format!("{path}{dot}{key}"), it, fields));
     }
     let field = expected(value)
         .map_err(|reason| format!("{reason}; operators need {LIST}"))
@@ -39,7 +39,7 @@ fn of_table(path: &str, value: Value<'_>, fields: &mut Vec<Field>) -> Result<(),
 }
 
 /// Parses one table of the list form.
-fn of_entry(entry: Value<'_>) -> Result<Vec<Field>, String> {
+fn parse_entry(entry: Value<'_>) -> Result<Vec<Field>, String> {
     let mut entries = entry
         .entries()
         .ok_or_else(|| format!("write a table such as {{ \"data.state\" = \"ok\" }}, or {LIST}"))?;
@@ -64,12 +64,12 @@ fn conditions(entries: Vec<(&str, Value<'_>)>, known: &[&str]) -> Result<Vec<Con
         if !known.contains(&operator) {
             return Err(format!("unknown operator {operator:?}; {}", remedy()));
         }
-        all.extend(of_operator(operator, value).map_err(|it| format!("`{operator}`: {it}"))?);
+        all.extend(parse_operator(operator, value).map_err(|it| format!("`{operator}`: {it}"))?);
     }
     Ok(all)
 }
 
-fn of_operator(operator: &str, value: Value<'_>) -> Result<Vec<Condition>, String> {
+fn parse_operator(operator: &str, value: Value<'_>) -> Result<Vec<Condition>, String> {
     let values = || match value.items().map(expected).collect::<Result<Box<[_]>, _>>()? {
         values if values.is_empty() => Err("the list is empty; write a value".to_owned()),
         values => Ok(values),
@@ -84,18 +84,18 @@ fn of_operator(operator: &str, value: Value<'_>) -> Result<Vec<Condition>, Strin
         "at_most" => Condition::AtMost(number(value)?),
         "exists" => Condition::Exists(value.switch()?),
         "matches" => Condition::Matches(Pattern::new(value.text()?)?),
-        _ => return of_length(value),
+        _ => return parse_length(value),
     }])
 }
 
-fn of_length(value: Value<'_>) -> Result<Vec<Condition>, String> {
+fn parse_length(value: Value<'_>) -> Result<Vec<Condition>, String> {
     let entries = value.entries().unwrap_or_else(|| vec![("equals", value)]);
     let mut values = entries.iter().flat_map(|(_, value)| value.items());
     if values.any(|value| value.word().parse::<u64>().is_err()) {
         return Err("write a whole number, or a table such as { above = 0 }".to_owned());
     }
-    let of_numbers = ["equals", "not", "one_of", "above", "below", "at_least", "at_most"];
-    let conditions = conditions(entries, &of_numbers)?.into_iter();
+    let numeric_operators = ["equals", "not", "one_of", "above", "below", "at_least", "at_most"];
+    let conditions = conditions(entries, &numeric_operators)?.into_iter();
     Ok(conditions.map(|condition| Condition::Length(Box::new(condition))).collect())
 }
 

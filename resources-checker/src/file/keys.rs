@@ -51,13 +51,13 @@ pub(super) fn in_order<'a>(table: &'a DeTable<'a>) -> Vec<Entry<'a>> {
 
 /// The paths of the certificate and secret files that a table names.
 pub(super) fn named_files<'a>(table: &'a DeTable<'a>) -> Vec<&'a str> {
-    let of_secret = |secret| items(secret).iter().filter_map(|part| part.get_ref().get("file"));
+    let secret_files = |secret| items(secret).iter().filter_map(|part| part.get_ref().get("file"));
     let mut paths = Vec::new();
     for (key, value) in table {
         match (catalog::find(key.get_ref()).map(|key| key.holds), value.get_ref().as_table()) {
             (Some(Holds::File), _) => paths.push(value),
-            (Some(Holds::Secret), _) => paths.extend(of_secret(value)),
-            (Some(Holds::Secrets), Some(all)) => paths.extend(all.values().flat_map(of_secret)),
+            (Some(Holds::Secret), _) => paths.extend(secret_files(value)),
+            (Some(Holds::Secrets), Some(all)) => paths.extend(all.values().flat_map(secret_files)),
             _ => {}
         }
     }

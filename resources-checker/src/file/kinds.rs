@@ -22,7 +22,7 @@ use crate::probe::expectation::Pattern;
 use crate::probe::route::{Family, Proxy, Route};
 use crate::probe::starttls::StartTls;
 use crate::probe::stream::Stream;
-use crate::probe::tls::{Authority, Identity, Tls};
+use crate::probe::tls::{CaCertificates, Identity, Tls};
 use crate::probe::{Kind, Probe};
 
 const PINGS: u8 = 3;
@@ -46,11 +46,11 @@ pub(super) struct Inherited {
     family: Option<Option<Family>>,
     source: Option<IpAddr>,
     proxy: Option<Option<Arc<Proxy>>>,
-    authority: Option<Arc<Authority>>,
+    authority: Option<Arc<CaCertificates>>,
 }
 
 impl Inherited {
-    pub(super) fn with(&self, keys: &Keys<'_>, known: &mut Authorities) -> Result<Self, Mistake> {
+    pub(super) fn with(&self, keys: &Keys<'_>, known: &mut CaFiles) -> Result<Self, Mistake> {
         let authority = keys.read("authority", |path| known.read(path.path()?))?;
         let slow = keys.read("slow", |it| it.or_off(|it| it.duration("1ms", "5m")))?;
         let days = keys.read("certificate_days", |it| it.or_off(|it| it.number(1..=3_650)))?;
@@ -72,15 +72,15 @@ impl Inherited {
 /// A cache of the CA files that were read, so that checks that name the same file share its
 /// certificates.
 #[derive(Default)]
-pub(super) struct Authorities(HashMap<PathBuf, Arc<Authority>>);
+pub(super) struct CaFiles(HashMap<PathBuf, Arc<CaCertificates>>);
 
-impl Authorities {
-    fn read(&mut self, path: PathBuf) -> Result<Arc<Authority>, String> {
+impl CaFiles {
+    fn read(&mut self, path: PathBuf) -> Result<Arc<CaCertificates>, String> {
         if let Some(known) = self.0.get(&path) {
             return Ok(Arc::clone(known));
         }
         let remedy = "name a file with certificates in PEM";
-        let authority = Authority::of_pem(&pem(&path)?)
+        let authority = CaCertificates::from_pem(&pem(&path)?)
             .ok_or_else(|| format!("{} has no valid certificate; {remedy}", path.display()))?;
         Ok(Arc::clone(self.0.entry(path).or_insert(Arc::new(authority))))
     }
@@ -192,7 +192,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
     Ok(route)
 }
 
-fn tls(keys: &Keys<'_>, authority: Option<Arc<Authority>>) -> Result<Tls, Mistake> {
+fn tls(keys: &Keys<'_>, authority: Option<Arc<CaCertificates>>) -> Result<Tls, Mistake> {
     let server_name = keys.read("server_name", |value| {
         ServerName::try_from(value.word())
             .map_err(|_| "write a host name without a port, such as \"example.com\"".to_owned())
@@ -208,7 +208,7 @@ fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, Mistake> {
     })?;
     keys.read("client_certificate", |value| {
         let certificates = pem(&value.path()?)?;
-        Ok(Arc::new(Identity::of_pem(&certificates, key.as_ref().unwrap_or(&certificates))?))
+        Ok(Arc::new(Identity::from_pem(&certificates, key.as_ref().unwrap_or(&certificates))?))
     })
 }
 

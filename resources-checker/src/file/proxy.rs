@@ -31,8 +31,8 @@ pub(super) fn parse(text: &str) -> Result<Option<Proxy>, String> {
     if protocol != Protocol::Http && user.len().max(password.len()) > 255 {
         return Err("SOCKS allows 255 bytes for a user and for a password; shorten them".to_owned());
     }
-    let login = (!user.is_empty() || !password.is_empty()).then_some((user, password));
-    Ok(Some(Proxy { protocol, host, port, login }))
+    let credentials = (!user.is_empty() || !password.is_empty()).then_some((user, password));
+    Ok(Some(Proxy { protocol, host, port, credentials }))
 }
 
 /// Replaces the credentials in `text` with `…`. Returns `None` if the URL is invalid.

@@ -39,12 +39,12 @@ pub(super) fn read(
         return Err(keys.error("method", reason));
     }
     let mut headers = headers(keys)?;
-    if let Some(login) = login(&url, keys)? {
+    if let Some(credentials) = credentials(&url, keys)? {
         if headers.iter().any(|(name, _)| name == AUTHORIZATION) {
             let reason = "the check has credentials and the header Authorization; remove one";
             return Err(keys.error("headers", reason));
         }
-        headers.push((AUTHORIZATION, login));
+        headers.push((AUTHORIZATION, credentials));
     }
     let statuses = keys.read_all("status", statuses)?.unwrap_or_else(|| [200..=299].into());
     if statuses.is_empty() {
@@ -117,7 +117,7 @@ fn sensitive(text: &str) -> Option<HeaderValue> {
 }
 
 /// Builds the header for basic authentication, from the URL or from `user` and `password`.
-fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
+fn credentials(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
     let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
         (Some(_), Some(_)) => Err(keys.error(key, format!("the url has a {key}, too; remove one"))),
         (in_url, written) => Ok(in_url.map(|it| percent_decode_str(it).collect()).or(written)),
@@ -131,9 +131,9 @@ fn login(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, Mistake> {
     if user.is_none() && password.is_some() {
         return Err(keys.error("password", "`password` needs a user; add user = \"NAME\""));
     }
-    let login = match (user, either("password", url.password(), password)?) {
+    let credentials = match (user, either("password", url.password(), password)?) {
         (None, None) => return Ok(None),
         (user, password) => [user.unwrap_or_default(), password.unwrap_or_default()].join(&b':'),
     };
-    Ok(sensitive(&format!("Basic {}", BASE64_STANDARD.encode(login))))
+    Ok(sensitive(&format!("Basic {}", BASE64_STANDARD.encode(credentials))))
 }

@@ -134,8 +134,8 @@ impl Target {
     /// Like [`shown`](Self::shown), but with the path, and with `…` for credentials and for a
     /// query.
     pub(super) fn shown_with_path(&self) -> String {
-        let login = if self.url.authority().contains('@') { "://…@" } else { "://" };
-        self.shown().replacen("://", login, 1)
+        let credentials = if self.url.authority().contains('@') { "://…@" } else { "://" };
+        self.shown().replacen("://", credentials, 1)
             + self.url.path()
             + self.url.query().map_or("", |_| "?…")
     }

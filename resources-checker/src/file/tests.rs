@@ -61,7 +61,7 @@ fn defaults_apply_where_they_fit_and_can_be_turned_off() {
     let with_defaults = |keys| one(&format!("{keys}\n{defaults}"));
     let web = with_defaults("url = 'https://h'");
     assert_eq!((web.slow, web.failures), (Some(Duration::from_secs(1)), 2));
-    let login = web.probe.route.proxy.as_ref().unwrap().login.clone().unwrap();
+    let login = web.probe.route.proxy.as_ref().unwrap().credentials.clone().unwrap();
     assert_eq!((&*login.0, &*login.1), (&b"u"[..], &b"p@"[..]));
     assert!(with_defaults("url = 'ping://h'").probe.route.proxy.is_none());
     let off = "url = 'https://[::1]'\nproxy = 'off'\nslow = 'off'\nfailures = 1\ncertificate_days = 'off'";

@@ -6,7 +6,7 @@ use resources_model::quantity::size;
 use resources_model::text::without_mark;
 use serde_json::Value;
 
-use super::expectation::{Miss, Pattern};
+use super::expectation::{Mismatch, Pattern};
 use super::json::Field;
 use super::trace::unknown;
 use crate::outcome::Status;
@@ -47,11 +47,11 @@ impl Content {
         self: &Arc<Self>,
         body: Vec<u8>,
         is_cut: bool,
-    ) -> Result<(Vec<u8>, Option<Miss>), Status> {
+    ) -> Result<(Vec<u8>, Option<Mismatch>), Status> {
         let (content, is_short) = (Arc::clone(self), body.len() <= SHORT_BYTES);
         let examine = move || {
-            let miss = content.miss(&body, is_cut);
-            (body, miss)
+            let mismatch = content.mismatch(&body, is_cut);
+            (body, mismatch)
         };
         if is_short {
             return Ok(examine());
@@ -60,11 +60,12 @@ impl Content {
         examined.map_err(|_| unknown("the search in the body was aborted"))
     }
 
-    pub(super) fn miss(&self, body: &[u8], is_cut: bool) -> Option<Miss> {
+    pub(super) fn mismatch(&self, body: &[u8], is_cut: bool) -> Option<Mismatch> {
         let text = String::from_utf8_lossy(body);
-        let miss = |cause: &str, step, is_final| Some(Miss { cause: cause.into(), step, is_final });
+        let mismatch =
+            |cause: &str, step, is_final| Some(Mismatch { cause: cause.into(), step, is_final });
         if let Some(found) = self.lacks.iter().find(|it| text.contains(&***it)) {
-            return miss(
+            return mismatch(
                 "forbidden text found",
                 format!("the response contains the text {found:?}"),
                 true,
@@ -76,13 +77,17 @@ impl Content {
             Some(format!("the response does not match {:?}", pattern.0.as_str()))
         });
         match (absent, is_cut) {
-            (Some(step), false) => return miss("text missing", step, false),
+            (Some(step), false) => return mismatch("text missing", step, false),
             (Some(step), true) => {
-                return miss(&format!("text missing in the first {}", self.limit()), step, true);
+                return mismatch(
+                    &format!("text missing in the first {}", self.limit()),
+                    step,
+                    true,
+                );
             }
             (None, true) if !self.lacks.is_empty() || !self.fields.is_empty() => {
                 let step = "`lacks` and `json` need the whole body; raise `max_body`".to_owned();
-                return miss(&format!("body larger than {}", self.limit()), step, true);
+                return mismatch(&format!("body larger than {}", self.limit()), step, true);
             }
             (None, _) if self.fields.is_empty() => return None,
             (None, _) => {}
@@ -91,10 +96,10 @@ impl Content {
             Ok(json) => json,
             Err(error) => {
                 let step = format!("the JSON breaks in line {} of the body", error.line());
-                return miss("body is no JSON", step, true);
+                return mismatch("body is no JSON", step, true);
             }
         };
-        self.fields.iter().find_map(|field| field.miss(&json))
+        self.fields.iter().find_map(|field| field.mismatch(&json))
     }
 
     fn limit(&self) -> String {

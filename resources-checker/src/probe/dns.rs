@@ -76,7 +76,7 @@ impl Dns {
         edns.set_max_payload(DATAGRAM_BYTES);
         question.set_edns(edns);
         trace.begin(Phase::Response);
-        trace.awaited = Some(failed("timed out"));
+        trace.timeout_status = Some(failed("timed out"));
         let resend_after = RESEND_AFTER.min(trace.time_left() / 3);
         let ask = |address| over_udp(address, route.source, &question, resend_after);
         let (address, reply) = first_working(&addresses, trace, ask).await?;
@@ -95,7 +95,7 @@ impl Dns {
         if matches!(reply, Reply::Truncated) {
             trace.step("the response is truncated; asking again over TCP");
             trace.begin(Phase::Transfer);
-            trace.awaited = Some(failed("response truncated, and over TCP: timed out"));
+            trace.timeout_status = Some(failed("response truncated, and over TCP: timed out"));
             reply = over_tcp(address, route.source, &question).await.map_err(
                 |status| match status {
                     Status::Failed(cause) => {

@@ -7,14 +7,14 @@ use crate::outcome::Status;
 
 /// An expectation that a body does not meet.
 #[derive(Debug, PartialEq)]
-pub(super) struct Miss {
+pub(super) struct Mismatch {
     pub(super) cause: String,
     pub(super) step: String,
     /// Whether the result is final, so that reading more of the body cannot change it.
     pub(super) is_final: bool,
 }
 
-impl Miss {
+impl Mismatch {
     pub(super) fn report(self, trace: &mut Trace) -> Status {
         trace.step(self.step);
         failed(self.cause)

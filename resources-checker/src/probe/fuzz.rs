@@ -46,8 +46,8 @@ pub fn answer(bytes: &[u8]) {
         fields: Field::new("a[0].b", Condition::OneOf([true.into()].into())).into_iter().collect(),
         max_bytes: 64,
     };
-    assert!(content.miss(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
-    content.miss(bytes, false);
+    assert!(content.mismatch(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
+    content.mismatch(bytes, false);
     for is_gzip in [false, true] {
         assert!(unpack(bytes, is_gzip, false, 64).is_none_or(|(body, _)| body.len() <= 64));
     }
@@ -55,7 +55,7 @@ pub fn answer(bytes: &[u8]) {
         assert!(str::from_utf8(&to_utf8(bytes.to_vec(), content_type, false)).is_ok());
     }
     let name = "a.shop.test".try_into().expect("the name is valid");
-    let is_for_name = Fields::of(bytes).is_some_and(|it| it.is_for(&name));
+    let is_for_name = Fields::parse(bytes).is_some_and(|it| it.is_for(&name));
     assert!(!is_for_name || bytes.to_ascii_lowercase().windows(9).any(|it| it == b"shop.test"));
     survey::choice(&mut { bytes }).now_or_never().expect("a slice never blocks");
     response(bytes).now_or_never().expect("a slice never blocks");
@@ -81,9 +81,9 @@ fn json(bytes: &[u8]) {
     let Ok(json) = serde_json::from_slice(bytes) else { return };
     for path in ["$", "a", "[0]"] {
         let holds = |condition| {
-            let miss = Field::new(path, condition).expect("the path is valid").miss(&json);
-            assert!(miss.as_ref().is_none_or(|it| it.cause.len() <= 40), "{miss:?}");
-            miss.is_none()
+            let mismatch = Field::new(path, condition).expect("the path is valid").mismatch(&json);
+            assert!(mismatch.as_ref().is_none_or(|it| it.cause.len() <= 40), "{mismatch:?}");
+            mismatch.is_none()
         };
         let (one, length) = (|| [1.into()].into(), |it| Condition::Length(Box::new(it)));
         let exists = holds(Condition::Exists(true));

@@ -90,7 +90,7 @@ impl Http {
             let Some((status, next)) = self.call(&mut hop, first, trace).await? else {
                 return Ok(());
             };
-            self.follow(&mut hop, status, next, trace)?;
+            self.follow_redirect(&mut hop, status, next, trace)?;
         }
         trace.step("if these redirects are no loop, raise `redirects`");
         Err(failed("too many redirects"))
@@ -131,9 +131,9 @@ impl Http {
         };
         match &result {
             Err(status @ Status::Failed(cause)) if may_need_http2(cause.kind, has_agreed) => {
-                trace.awaited = Some(status.clone());
+                trace.timeout_status = Some(status.clone());
                 let stream =
-                    Box::pin(tls.connect(&route, None, Some(b"h2"), &mut trace.aside())).await;
+                    Box::pin(tls.connect(&route, None, Some(b"h2"), &mut trace.detached())).await;
                 if stream.is_ok_and(|it| it.get_ref().1.alpn_protocol().is_some()) {
                     return Err(unknown(
                         "the server speaks only HTTP/2, and the checker only HTTP/1.1; enable that on \
@@ -148,11 +148,11 @@ impl Http {
 
     /// Whether `url` has the check's origin. An upgrade from HTTP to HTTPS on the default ports
     /// counts as the same origin.
-    fn is_own_origin(&self, url: &Url) -> bool {
-        let own = &self.url;
+    fn is_same_origin(&self, url: &Url) -> bool {
+        let original = &self.url;
         let is_upgrade = url.scheme() == "https" && url.port().is_none();
-        (url.host(), url.port()) == (own.host(), own.port())
-            && (url.scheme() == own.scheme() || is_upgrade)
+        (url.host(), url.port()) == (original.host(), original.port())
+            && (url.scheme() == original.scheme() || is_upgrade)
     }
 
     fn request(&self, hop: &Hop, proxy: Option<Tunnel<'_>>) -> Option<Vec<u8>> {
@@ -167,9 +167,9 @@ impl Http {
         {
             headers.insert(header::CONTENT_LENGTH, hop.body.len().into());
         }
-        let is_own_origin = self.is_own_origin(&hop.url);
+        let is_same_origin = self.is_same_origin(&hop.url);
         for (name, value) in &self.headers {
-            if is_own_origin || PUBLIC_HEADERS.contains(name) {
+            if is_same_origin || PUBLIC_HEADERS.contains(name) {
                 headers.insert(name, value.clone());
             }
         }
@@ -243,7 +243,7 @@ impl Http {
         body::evaluate(head, &hop.method, from, &self.content, trace).await.map(|()| None)
     }
 
-    fn follow(
+    fn follow_redirect(
         &self,
         hop: &mut Hop,
         status: u16,
@@ -258,15 +258,15 @@ impl Http {
         if becomes_get {
             (hop.method, hop.body) = (Method::GET, Bytes::new());
         }
-        let is_foreign = !self.is_own_origin(&url);
+        let is_foreign = !self.is_same_origin(&url);
         let origin = url.origin().ascii_serialization();
-        let note =
+        let remark =
             if is_foreign && self.headers.iter().any(|(name, _)| !PUBLIC_HEADERS.contains(name)) {
                 ", another origin, which gets no credentials and no custom headers of the check"
             } else {
                 ""
             };
-        trace.step(format!("redirected to {origin}{note}"));
+        trace.step(format!("redirected to {origin}{remark}"));
         if is_foreign && !hop.body.is_empty() {
             return Err(unknown(
                 "a redirect would send the body to another origin; write its target as `url`",

@@ -9,7 +9,7 @@ use hyper::header::{self, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt as _, AsyncReadExt as _};
 
-use super::tls_error::of_connection;
+use super::tls_error::connection_status;
 use super::trace::{failed, failed_as};
 use crate::outcome::{CauseKind, Status};
 
@@ -63,15 +63,15 @@ impl Head {
         if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
             return Err(not_http());
         }
-        let mut room = MAX_HEAD_BYTES;
+        let mut budget = MAX_HEAD_BYTES;
         loop {
-            let first = line(from, &mut room).await?.ok_or_else(no_response)?;
+            let first = line(from, &mut budget).await?.ok_or_else(no_response)?;
             if first.trim_ascii().is_empty() {
                 continue;
             }
             let status = status_of(&first).ok_or_else(not_http)?;
             let mut lines: Vec<Vec<u8>> = Vec::new();
-            while let Some(line) = line(from, &mut room).await?.filter(|it| !it.is_empty()) {
+            while let Some(line) = line(from, &mut budget).await?.filter(|it| !it.is_empty()) {
                 match lines.last_mut() {
                     Some(folded) if matches!(line[0], b' ' | b'\t') => folded.extend(line),
                     _ => lines.push(line),
@@ -133,23 +133,23 @@ fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
     if error.kind() == ErrorKind::UnexpectedEof {
         Ok(T::default())
     } else {
-        Err(of_connection(error))
+        Err(connection_status(error))
     }
 }
 
 /// Reads a line of at most `budget` bytes, and subtracts its length. Returns it without its ending,
 /// or `None` if the connection was closed before it began.
-async fn line(from: &mut impl Input, room: &mut usize) -> Result<Option<Vec<u8>>, Status> {
+async fn line(from: &mut impl Input, budget: &mut usize) -> Result<Option<Vec<u8>>, Status> {
     let mut line = Vec::new();
-    let read = from.take(*room as u64).read_until(b'\n', &mut line).await;
+    let read = from.take(*budget as u64).read_until(b'\n', &mut line).await;
     read.or_else(|error| nothing_at_end(&error))?;
-    *room -= line.len();
+    *budget -= line.len();
     match line.pop() {
         Some(b'\n') => {
             while line.pop_if(|byte| *byte == b'\r').is_some() {}
             Ok(Some(line))
         }
-        _ if *room == 0 => Err(failed("headers too large")),
+        _ if *budget == 0 => Err(failed("headers too large")),
         Some(_) => Err(no_response()),
         None => Ok(None),
     }
@@ -198,9 +198,9 @@ impl Body {
     /// Reads a chunked body, without waiting for the trailers.
     async fn read_chunks(&mut self, from: &mut impl Input) -> Option<()> {
         while self.count <= self.limit {
-            let (mut room, mut size) = (MAX_CHUNK_LINE_BYTES, Vec::new());
+            let (mut budget, mut size) = (MAX_CHUNK_LINE_BYTES, Vec::new());
             while size.is_empty() {
-                size = line(from, &mut room).await.ok()??;
+                size = line(from, &mut budget).await.ok()??;
             }
             let digits = size.split(|byte| *byte == b';').next()?.trim_ascii();
             match u64::from_str_radix(str::from_utf8(digits).ok()?, 16).ok()? {

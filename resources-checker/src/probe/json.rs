@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde_json::{Number, Value};
 
-use super::expectation::{Miss, Pattern};
+use super::expectation::{Mismatch, Pattern};
 
 /// The maximum length of a path. A cause includes it, and must fit into an item's text.
 const MAX_PATH_BYTES: usize = 200;
@@ -53,7 +53,7 @@ impl Field {
         Ok(Self { path: path.into(), steps: steps.into(), condition })
     }
 
-    pub(super) fn miss(&self, json: &Value) -> Option<Miss> {
+    pub(super) fn mismatch(&self, json: &Value) -> Option<Mismatch> {
         let found = self.steps.iter().try_fold(json, |value, step| match value {
             Value::Array(items) => items.get(step.parse::<usize>().ok()?),
             _ => value.get(&**step),
@@ -71,7 +71,7 @@ impl Field {
             }
         };
         let step = format!("the body does not have {self}{remedy}");
-        Some(Miss { cause: format!("JSON field {} {flaw}", self.path), step, is_final: true })
+        Some(Mismatch { cause: format!("JSON field {} {flaw}", self.path), step, is_final: true })
     }
 }
 

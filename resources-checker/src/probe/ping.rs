@@ -17,7 +17,7 @@ const SPACING: Duration = Duration::from_millis(200);
 
 /// Once any reply has arrived, the last ping counts as lost after this time, or after three times
 /// the slowest round trip if that is longer.
-const PATIENCE: Duration = Duration::from_secs(1);
+const LAST_REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 const HEADER_BYTES: usize = 8;
 
@@ -26,7 +26,7 @@ type Token = [u8; 16];
 pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Result<(), Status> {
     let addresses = route.addresses(trace).await?;
     trace.begin(Phase::Response);
-    trace.awaited = Some(failed("no reply"));
+    trace.timeout_status = Some(failed("no reply"));
     // Stop shortly before the deadline, which would otherwise discard the replies so far.
     let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
     let first_reply = |address| async move {
@@ -104,7 +104,7 @@ impl Series {
             let has_more = self.sent.len() < self.count;
             let until = match self.round_trips.iter().max() {
                 _ if has_more => self.next_at,
-                Some(slowest) => self.next_at + PATIENCE.max(*slowest * 3),
+                Some(slowest) => self.next_at + LAST_REPLY_TIMEOUT.max(*slowest * 3),
                 None => self.end,
             };
             match timeout_at(until.min(self.end), self.socket.recv(&mut packet)).await {

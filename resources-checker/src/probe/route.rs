@@ -50,11 +50,11 @@ pub(crate) struct Proxy {
     pub(crate) protocol: Protocol,
     pub(crate) host: Host,
     pub(crate) port: u16,
-    pub(crate) login: Option<Login>,
+    pub(crate) credentials: Option<Credentials>,
 }
 
 /// A user and a password.
-pub(crate) type Login = (Box<[u8]>, Box<[u8]>);
+pub(crate) type Credentials = (Box<[u8]>, Box<[u8]>);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Protocol {
@@ -170,8 +170,8 @@ pub(super) async fn connect(
 fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
     let mut wanted = addresses.first().copied().map(Family::of);
     let next = move || {
-        let of_family = addresses.iter().position(|it| Some(Family::of(*it)) == wanted);
-        let address = *addresses.get(of_family.unwrap_or(0))?;
+        let same_family = addresses.iter().position(|it| Some(Family::of(*it)) == wanted);
+        let address = *addresses.get(same_family.unwrap_or(0))?;
         addresses.retain(|other| *other != address);
         wanted = Some(if address.is_ipv4() { Family::V6 } else { Family::V4 });
         Some(address)

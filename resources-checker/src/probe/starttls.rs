@@ -66,7 +66,8 @@ impl StartTls {
         for (index, (command, expected)) in self.dialogue().iter().enumerate() {
             stream.get_mut().write_all(command.as_bytes()).await.map_err(cause)?;
             let awaited = if index == 0 { "greeting" } else { "reply" };
-            trace.awaited = Some(failed(format!("timed out waiting for the {name} {awaited}")));
+            trace.timeout_status =
+                Some(failed(format!("timed out waiting for the {name} {awaited}")));
             let reply = loop {
                 let mut line = Vec::new();
                 if stream.read_until(b'\n', &mut line).await.map_err(cause)? == 0 {

@@ -15,7 +15,7 @@ use super::http1::no_response;
 use super::route::Route;
 use super::starttls::StartTls;
 use super::tls::{Tls, Watched};
-use super::tls_error::of_connection;
+use super::tls_error::connection_status;
 use super::trace::{Phase, Trace, cause, failed};
 use crate::outcome::Status;
 
@@ -72,7 +72,7 @@ impl Stream {
             let time = REJECTION_TIME + trace.outcome.phases.tls.unwrap_or_default();
             match timeout(time.min(trace.time_left() / 2), connection.read(&mut [0])).await {
                 Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {
-                    return Err(of_connection(&error));
+                    return Err(connection_status(&error));
                 }
                 _ => {}
             }
@@ -93,7 +93,7 @@ impl Stream {
             response.reserve(512);
             let count = match from.read_buf(&mut response).await {
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => 0,
-                read => read.map_err(|error| of_connection(&error))?,
+                read => read.map_err(|error| connection_status(&error))?,
             };
             if is_first {
                 if count == 0 {
@@ -104,16 +104,16 @@ impl Stream {
             }
             let is_cut = response.len() > limit;
             response.truncate(limit);
-            let miss;
-            (response, miss) = self.content.examine(response, is_cut).await?;
-            match miss {
-                Some(miss) if !miss.is_final && count > 0 => {
-                    trace.awaited = Some(failed(miss.cause));
+            let mismatch;
+            (response, mismatch) = self.content.examine(response, is_cut).await?;
+            match mismatch {
+                Some(mismatch) if !mismatch.is_final && count > 0 => {
+                    trace.timeout_status = Some(failed(mismatch.cause));
                 }
-                miss => {
+                mismatch => {
                     trace.end();
                     trace.step(format!("received {} bytes", response.len()));
-                    return miss.map_or(Ok(()), |miss| Err(miss.report(trace)));
+                    return mismatch.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)));
                 }
             }
         }

@@ -25,9 +25,9 @@ use tokio_rustls::client::TlsStream;
 use url::Host;
 
 use self::certificate::Fields;
-pub(crate) use self::chain::Authority;
+pub(crate) use self::chain::CaCertificates;
 pub(super) use self::renegotiation::Watched;
-use self::survey::{OWN_CIPHERS, OWN_GROUPS, TLS_1_2};
+use self::survey::{SUPPORTED_CIPHERS, SUPPORTED_GROUPS, TLS_1_2};
 use self::verifier::{KEY_TYPE, RecordingVerifier};
 use super::route::Route;
 use super::starttls::{self, StartTls};
@@ -47,7 +47,7 @@ static CONFIG: LazyLock<ClientConfig> = LazyLock::new(|| {
 pub(crate) struct Identity(Arc<CertifiedKey>);
 
 impl Identity {
-    pub(crate) fn of_pem(certificates: &str, key: &str) -> Result<Self, &'static str> {
+    pub(crate) fn from_pem(certificates: &str, key: &str) -> Result<Self, &'static str> {
         let chain = CertificateDer::pem_slice_iter(certificates.as_bytes());
         let chain = chain.collect::<Result<Vec<_>, _>>().ok().filter(|it| !it.is_empty());
         let chain = chain.ok_or("the file has no valid certificate; name a file in PEM")?;
@@ -78,7 +78,7 @@ impl PartialEq for Identity {
 pub(crate) struct Tls {
     pub(crate) identity: Option<Arc<Identity>>,
     /// The CAs that are trusted in addition to the system's.
-    pub(crate) authority: Option<Arc<Authority>>,
+    pub(crate) authority: Option<Arc<CaCertificates>>,
     pub(crate) verify: bool,
     /// Replaces the host name, both in SNI and when the certificate is verified.
     pub(crate) server_name: Option<ServerName<'static>>,
@@ -146,12 +146,13 @@ impl Handshake<'_> {
                 }
                 (Err(error), _) => error,
             };
-            let status = cause::of_handshake(&error, &verifier, trace);
+            let status = cause::handshake_status(&error, &verifier, trace);
             if verifier.seen.get().is_some() || !cause::may_be_mismatch(&error) {
                 return Err(status);
             }
-            trace.awaited = Some(status.clone());
-            let Ok(next) = starttls::connect(self.route, self.starttls, &mut trace.aside()).await
+            trace.timeout_status = Some(status.clone());
+            let Ok(next) =
+                starttls::connect(self.route, self.starttls, &mut trace.detached()).await
             else {
                 return Err(status);
             };
@@ -198,19 +199,19 @@ impl Handshake<'_> {
             let _recorder = CertificateRecorder { verifier: &verifier, trace };
             verifier.verify_server_cert(leaf, intermediates, &self.name, &[], UnixTime::now())
         });
-        let leaf = choice.chain.first().and_then(|it| Fields::of(it));
+        let leaf = choice.chain.first().and_then(|it| Fields::parse(it));
         Some(if choice.version < TLS_1_2 {
-            cause::old(&verifier, trace)
+            cause::old_tls_status(&verifier, trace)
         } else if let Some(flaw @ Status::Failed(_)) =
-            verified.and_then(Result::err).map(|it| cause::of_tls(&it, &verifier, trace))
+            verified.and_then(Result::err).map(|it| cause::tls_status(&it, &verifier, trace))
         {
             flaw
-        } else if !OWN_CIPHERS.contains(&choice.cipher) {
+        } else if !SUPPORTED_CIPHERS.contains(&choice.cipher) {
             unsupported(
                 "the server's ciphers (CBC, DHE or RSA key exchange)",
                 "enable ECDHE with AES-GCM on it",
             )
-        } else if choice.group.is_some_and(|it| !OWN_GROUPS.contains(&it)) {
+        } else if choice.group.is_some_and(|it| !SUPPORTED_GROUPS.contains(&it)) {
             unsupported("the server's key exchange groups", "enable X25519, P-256 or P-384 on it")
         } else if leaf.is_some_and(|it| !it.has_supported_key()) {
             unsupported(KEY_TYPE, "give it a key of RSA, P-256 or P-384")

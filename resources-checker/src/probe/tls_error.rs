@@ -7,30 +7,30 @@ use rustls::{AlertDescription as Alert, Error, InvalidMessage, PeerIncompatible,
 use super::trace::{cause, failed, failed_as, unsupported};
 use crate::outcome::{CauseKind, Status};
 
-pub(super) const OLD: &str = "TLS older than 1.2";
+pub(super) const OLD_TLS: &str = "TLS older than 1.2";
 pub(super) const CERTIFICATE_REQUIRED: &str = "client certificate required";
 pub(super) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
 
 /// Finds the cause of an error on a connection, with or without TLS.
-pub(super) fn of_connection(error: &io::Error) -> Status {
-    match (inside(error), error.raw_os_error()) {
-        (Some(error), _) => of_protocol(error),
+pub(super) fn connection_status(error: &io::Error) -> Status {
+    match (rustls_error(error), error.raw_os_error()) {
+        (Some(error), _) => protocol_status(error),
         (None, Some(code)) => cause(io::Error::from_raw_os_error(code)),
         (None, None) => cause(error.kind().into()),
     }
 }
 
-pub(super) fn inside(error: &io::Error) -> Option<&Error> {
+pub(super) fn rustls_error(error: &io::Error) -> Option<&Error> {
     error.get_ref()?.downcast_ref()
 }
 
-pub(super) fn of_protocol(error: &Error) -> Status {
+pub(super) fn protocol_status(error: &Error) -> Status {
     failed(match error {
         Error::AlertReceived(Alert::ProtocolVersion)
         | Error::PeerIncompatible(
             PeerIncompatible::ServerDoesNotSupportTls12Or13
             | PeerIncompatible::ServerTlsVersionIsDisabledByOurConfig,
-        ) => return failed_as(CauseKind::OldTls, OLD),
+        ) => return failed_as(CauseKind::OldTls, OLD_TLS),
         Error::AlertReceived(Alert::CertificateRequired) => CERTIFICATE_REQUIRED,
         Error::AlertReceived(Alert::BadCertificate) => "client certificate required or rejected",
         Error::AlertReceived(

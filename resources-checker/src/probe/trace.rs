@@ -27,7 +27,7 @@ pub(crate) struct Trace {
     pub(super) deadline: Instant,
     pub(super) outcome: Outcome,
     /// The status to report if the current phase times out, instead of the default for the phase.
-    pub(super) awaited: Option<Status>,
+    pub(super) timeout_status: Option<Status>,
     pub(super) certificate_days: Option<u16>,
     /// The addresses that were last tried.
     pub(super) called: Vec<IpAddr>,
@@ -44,7 +44,7 @@ impl Trace {
         Self {
             deadline: now + timeout,
             outcome,
-            awaited: None,
+            timeout_status: None,
             certificate_days: None,
             called: Vec::new(),
             is_stalled: None,
@@ -55,12 +55,12 @@ impl Trace {
 
     /// A separate trace with the same deadline, for an extra connection whose times and steps do
     /// not count.
-    pub(super) fn aside(&self) -> Self {
+    pub(super) fn detached(&self) -> Self {
         Self::new(self.time_left())
     }
 
     pub(super) fn begin(&mut self, phase: Phase) {
-        (self.phase, self.phase_began, self.awaited) = (phase, Instant::now(), None);
+        (self.phase, self.phase_began, self.timeout_status) = (phase, Instant::now(), None);
     }
 
     /// Completes the current phase, and adds its time.
@@ -96,7 +96,7 @@ impl Trace {
     }
 
     pub(super) fn timed_out(&mut self) -> Status {
-        self.awaited.take().unwrap_or_else(|| {
+        self.timeout_status.take().unwrap_or_else(|| {
             failed(match self.phase {
                 Phase::Lookup => "name lookup timed out",
                 Phase::Connect => "timed out",

@@ -25,7 +25,7 @@ static HAD_DEFAULT_ROUTE: AtomicBool = AtomicBool::new(false);
 
 /// Makes a failure unknown if this host has lost its uplink and had no route to the `called`
 /// addresses. If there are none, the lookup has failed.
-pub(super) fn excuse(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
+pub(super) fn blame_lost_uplink(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
     if !HAD_DEFAULT_ROUTE.load(Ordering::Relaxed)
         && ANYWHERE.iter().any(|it| source_for(*it).is_ok())
     {

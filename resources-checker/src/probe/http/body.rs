@@ -41,7 +41,7 @@ pub(super) async fn evaluate(
     let mut body = Body { limit, kept: content.is_examined().then(Vec::new), count: 0 };
     trace.begin(Phase::Transfer);
     if !has_length {
-        trace.awaited =
+        trace.timeout_status =
             Some(failed("timed out reading the body; if it has no end, lower `max_body`"));
     }
     head.read_body(method, from, &mut body).await?;
@@ -50,7 +50,7 @@ pub(super) async fn evaluate(
     let rest = if is_cut { ", and left the rest" } else { "" };
     trace.step(format!("read {} bytes of the body{rest}", body.count.min(limit)));
     let Some(mut body) = body.kept else { return Ok(()) };
-    trace.awaited = Some(unknown("the search in the body took too long; lower `max_body`"));
+    trace.timeout_status = Some(unknown("the search in the body took too long; lower `max_body`"));
     let mut codings = [head.list(CONTENT_ENCODING), head.list(TRANSFER_ENCODING)].concat();
     codings.retain(|it| CODINGS.contains(&&**it) && !body.is_empty());
     for (layer, coding) in codings.iter().rev().enumerate() {
@@ -65,7 +65,7 @@ pub(super) async fn evaluate(
         (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is no valid {coding}")))?;
     }
     let body = charset::to_utf8(body, content_type, is_cut);
-    content.examine(body, is_cut).await?.1.map_or(Ok(()), |miss| Err(miss.report(trace)))
+    content.examine(body, is_cut).await?.1.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)))
 }
 
 fn is_stream(content_type: &[u8]) -> bool {

@@ -42,15 +42,17 @@ impl Cookies {
     pub(in crate::probe) fn header(
         &self,
         url: &Url,
-        own: Option<&HeaderValue>,
+        configured: Option<&HeaderValue>,
     ) -> Option<HeaderValue> {
         let fitting = self.0.iter().filter(|cookie| cookie.fits(url));
         let pairs: Vec<_> = fitting.map(|it| format!("{}={}", it.name, it.value)).collect();
         if pairs.is_empty() {
             return None;
         }
-        let all =
-            own.map(HeaderValue::as_bytes).into_iter().chain(pairs.iter().map(String::as_bytes));
+        let all = configured
+            .map(HeaderValue::as_bytes)
+            .into_iter()
+            .chain(pairs.iter().map(String::as_bytes));
         HeaderValue::from_bytes(&all.collect::<Vec<_>>().join(&b"; "[..])).ok()
     }
 }

@@ -36,7 +36,7 @@ fn each_operator_passes_or_names_its_flaw() {
         let checks = ChecksFile.parse("checks.toml", &text).unwrap();
         let Kind::Http(http) = &checks[0].probe.kind else { panic!("not HTTP") };
         let json = serde_json::from_str(BODY).unwrap();
-        let cause = http.content.fields.iter().find_map(|it| it.miss(&json)).map(|it| it.cause);
+        let cause = http.content.fields.iter().find_map(|it| it.mismatch(&json)).map(|it| it.cause);
         let expected = (!flaw.is_empty()).then(|| format!("JSON field {path} {flaw}"));
         assert_eq!(cause, expected, "{operators}");
     }

@@ -17,7 +17,7 @@ use crate::outcome::Status;
 use crate::probe::http1::{self, Head};
 use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
 
-const LOGIN: &str = "the proxy needs other credentials; correct them in `proxy`";
+const WRONG_CREDENTIALS: &str = "the proxy needs other credentials; correct them in `proxy`";
 const FORBIDDEN: &str = "the proxy does not allow this connection";
 
 /// A route that leads through a proxy.
@@ -42,7 +42,7 @@ fn unreachable(detail: impl std::fmt::Display) -> Status {
 
 fn forbidden(status: u16) -> Status {
     match status {
-        401 | 407 => unknown(LOGIN),
+        401 | 407 => unknown(WRONG_CREDENTIALS),
         _ => unknown(format!("{FORBIDDEN} (status {status}); change its rules")),
     }
 }
@@ -62,10 +62,11 @@ impl Tunnel<'_> {
     }
 
     pub(in crate::probe) fn authorize(self, headers: &mut HeaderMap) {
-        let Some((user, password)) = &self.proxy.login else { return };
-        let login = BASE64_STANDARD.encode([&**user, &**password].join(&b':'));
+        let Some((user, password)) = &self.proxy.credentials else { return };
+        let credentials = BASE64_STANDARD.encode([&**user, &**password].join(&b':'));
         headers.extend(
-            HeaderValue::try_from(format!("Basic {login}")).map(|it| (PROXY_AUTHORIZATION, it)),
+            HeaderValue::try_from(format!("Basic {credentials}"))
+                .map(|it| (PROXY_AUTHORIZATION, it)),
         );
     }
 
@@ -74,7 +75,7 @@ impl Tunnel<'_> {
     async fn dial(self, trace: &Trace) -> Result<TcpStream, Status> {
         let (host, port) = (self.proxy.host.clone(), self.proxy.port);
         let route = Route { host, port, address: None, family: None, proxy: None, ..*self.route };
-        route.connect_directly(&mut trace.aside()).await.map_err(blame_proxy)
+        route.connect_directly(&mut trace.detached()).await.map_err(blame_proxy)
     }
 
     /// Connects to the proxy. It begins the connect phase, which the caller must end.
@@ -83,7 +84,7 @@ impl Tunnel<'_> {
         trace: &mut Trace,
     ) -> Result<TcpStream, Status> {
         trace.begin(Phase::Connect);
-        trace.awaited = Some(blame_proxy(failed("timed out")));
+        trace.timeout_status = Some(blame_proxy(failed("timed out")));
         let stream = self.dial(trace).await?;
         trace.step("connected to the proxy");
         Ok(stream)
@@ -149,13 +150,13 @@ impl Tunnel<'_> {
         from: &mut impl http1::Input,
         trace: &mut Trace,
     ) -> Result<Head, Status> {
-        trace.awaited = Some(blame_proxy(failed("timed out")));
+        trace.timeout_status = Some(blame_proxy(failed("timed out")));
         // A proxy is silent both when it waits for a dead target and when it hangs. Halfway to the
         // deadline, test which is the case.
         let watch = async {
             tokio::time::sleep(trace.time_left() / 2).await;
             if self.responds(trace).await.is_some() {
-                trace.awaited = Some(failed("timed out"));
+                trace.timeout_status = Some(failed("timed out"));
             }
             std::future::pending().await
         };
@@ -164,7 +165,7 @@ impl Tunnel<'_> {
             head = Head::read(from) => head.map_err(blame_proxy)?,
             never = watch => never,
         };
-        let is_own = head.headers.contains_key("x-squid-error")
+        let is_from_proxy = head.headers.contains_key("x-squid-error")
             || head.list(SERVER).iter().any(|it| it.starts_with("tinyproxy"))
             || head
                 .headers
@@ -172,10 +173,10 @@ impl Tunnel<'_> {
                 .is_some_and(|it| it.to_str().is_ok_and(|it| it.contains("error=")));
         match head.status {
             407 => Err(forbidden(407)),
-            status @ (500 | 502..=504) if is_own => {
+            status @ (500 | 502..=504) if is_from_proxy => {
                 Err(unreachable(format_args!("status {status}")))
             }
-            status @ 400.. if is_own => Err(forbidden(status)),
+            status @ 400.. if is_from_proxy => Err(forbidden(status)),
             _ => Ok(head),
         }
     }
@@ -195,16 +196,17 @@ impl Tunnel<'_> {
         trace: &mut Trace,
     ) -> Result<(), Status> {
         let sized = |bytes: &[u8]| [&[bytes.len() as u8], bytes].concat();
-        let methods: &[u8] = if self.proxy.login.is_some() { &[5, 2, 0, 2] } else { &[5, 1, 0] };
-        match (exchange(stream, methods).await.map_err(blame_proxy)?, &self.proxy.login) {
+        let methods: &[u8] =
+            if self.proxy.credentials.is_some() { &[5, 2, 0, 2] } else { &[5, 1, 0] };
+        match (exchange(stream, methods).await.map_err(blame_proxy)?, &self.proxy.credentials) {
             ([5, 0], _) => {}
             ([5, 2], Some((user, password))) => {
-                let login = [vec![1], sized(user), sized(password)].concat();
-                let [_, 0] = exchange(stream, &login).await.map_err(blame_proxy)? else {
-                    return Err(unknown(LOGIN));
+                let credentials = [vec![1], sized(user), sized(password)].concat();
+                let [_, 0] = exchange(stream, &credentials).await.map_err(blame_proxy)? else {
+                    return Err(unknown(WRONG_CREDENTIALS));
                 };
             }
-            ([5, _], _) => return Err(unknown(LOGIN)),
+            ([5, _], _) => return Err(unknown(WRONG_CREDENTIALS)),
             _ => return Err(blame_proxy(failed("the response is not SOCKS5"))),
         }
         let (kind, address) = match host {
@@ -215,7 +217,7 @@ impl Tunnel<'_> {
         };
         let request = [&[5, 1, 0, kind], &address[..], &self.route.port.to_be_bytes()].concat();
         // The proxy has shown that it works. OpenSSH reports a dead target by closing the connection.
-        trace.awaited = Some(failed("timed out"));
+        trace.timeout_status = Some(failed("timed out"));
         let reply =
             exchange(stream, &request).await.map_err(|_| unreachable("connection closed"))?;
         let rest = match reply {

@@ -9,7 +9,8 @@ use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error};
 use super::verifier::{RecordingVerifier, Seen};
 use crate::outcome::{CauseKind, Status};
 use crate::probe::tls_error::{
-    CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD, inside, of_connection, of_protocol,
+    CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD_TLS, connection_status, protocol_status,
+    rustls_error,
 };
 use crate::probe::trace::{Trace, failed, unknown, unsupported};
 
@@ -18,7 +19,7 @@ use crate::probe::trace::{Trace, failed, unknown, unsupported};
 pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
         || matches!(
-            inside(error),
+            rustls_error(error),
             Some(Error::AlertReceived(
                 Alert::HandshakeFailure | Alert::InsufficientSecurity | Alert::IllegalParameter
             ))
@@ -26,24 +27,24 @@ pub(super) fn may_be_mismatch(error: &io::Error) -> bool {
 }
 
 /// Finds the cause of a handshake error. Also adds a remedy to `trace`, for `resources check`.
-pub(super) fn of_handshake(
+pub(super) fn handshake_status(
     error: &io::Error,
     verifier: &RecordingVerifier,
     trace: &mut Trace,
 ) -> Status {
-    match inside(error) {
-        Some(error) => of_tls(error, verifier, trace),
+    match rustls_error(error) {
+        Some(error) => tls_status(error, verifier, trace),
         None if error.kind() == ErrorKind::UnexpectedEof => {
             failed("connection closed in the TLS handshake")
         }
-        None => of_connection(error),
+        None => connection_status(error),
     }
 }
 
-pub(super) fn of_tls(error: &Error, verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
+pub(super) fn tls_status(error: &Error, verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
     match (error, verifier.seen.get()) {
         (Error::InvalidCertificate(flaw), Some(seen)) => {
-            let (status, remedy) = of_certificate(flaw, *seen);
+            let (status, remedy) = certificate_status(flaw, *seen);
             trace.outcome.steps.extend(remedy.map(str::to_owned));
             status
         }
@@ -60,8 +61,8 @@ pub(super) fn of_tls(error: &Error, verifier: &RecordingVerifier, trace: &mut Tr
                 CERTIFICATE_REQUIRED
             })
         }
-        _ => match of_protocol(error) {
-            status if status.kind() == Some(CauseKind::OldTls) => old(verifier, trace),
+        _ => match protocol_status(error) {
+            status if status.kind() == Some(CauseKind::OldTls) => old_tls_status(verifier, trace),
             status => status,
         },
     }
@@ -69,15 +70,15 @@ pub(super) fn of_tls(error: &Error, verifier: &RecordingVerifier, trace: &mut Tr
 
 /// The status for a server with only TLS 1.1 or older. Browsers reject it as insecure, so it is
 /// down, unless the check has `verify = false`.
-pub(super) fn old(verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
+pub(super) fn old_tls_status(verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
     if !verifier.verifies {
-        return unsupported(OLD, "enable TLS 1.2 on the server");
+        return unsupported(OLD_TLS, "enable TLS 1.2 on the server");
     }
     trace.step("enable TLS 1.2 on the server, or check the port with tcp://");
-    failed(OLD)
+    failed(OLD_TLS)
 }
 
-fn of_certificate(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
+fn certificate_status(flaw: &Flaw, seen: Seen) -> (Status, Option<&'static str>) {
     const TRUST: Option<&str> = Some("to trust it, set `authority` to the file of its issuer");
     let now_ms = now_ms();
     let (cause, remedy) = match flaw {

@@ -48,7 +48,7 @@ pub(in crate::probe) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    pub(in crate::probe) fn of(der: &'a [u8]) -> Option<Self> {
+    pub(in crate::probe) fn parse(der: &'a [u8]) -> Option<Self> {
         let inside = |der: &'a [u8]| SliceReader::new(AnyRef::from_der(der).ok()?.value()).ok();
         let next = |from: &mut SliceReader<'a>| AnyRef::decode(from).ok();
         let mut outer = inside(der)?;
@@ -146,7 +146,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    pub(super) fn is_authority(&self) -> bool {
+    pub(super) fn is_ca(&self) -> bool {
         self.extension::<BasicConstraints>().is_some_and(|it| it.ca)
     }
 
@@ -188,7 +188,7 @@ impl<'a> Fields<'a> {
     /// Whether the certificate looks like the result of a short `openssl` recipe, with no
     /// alternative names or with CA:TRUE. webpki rejects those.
     pub(super) fn is_home_made(&self) -> bool {
-        self.alternative_names().is_empty() || self.is_authority()
+        self.alternative_names().is_empty() || self.is_ca()
     }
 
     /// Whether the certificate is valid for `name`. As in curl, the common name counts if there is

@@ -24,7 +24,7 @@ const MAX_SIGNATURES: u8 = 20;
 
 /// A set of trusted certificates, each with its subject.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Authority(Vec<(Box<[u8]>, CertificateDer<'static>)>);
+pub(crate) struct CaCertificates(Vec<(Box<[u8]>, CertificateDer<'static>)>);
 
 /// The verdict on a chain. An [`Error::General`] names a feature that the checker does not support.
 pub(super) struct Verified {
@@ -55,9 +55,9 @@ struct Path {
     has_critical_policy: bool,
 }
 
-impl Authority {
+impl CaCertificates {
     /// Returns `None` unless `pem` has at least one certificate, and all of them can be parsed.
-    pub(crate) fn of_pem(pem: &str) -> Option<Self> {
+    pub(crate) fn from_pem(pem: &str) -> Option<Self> {
         let certificates = CertificateDer::pem_slice_iter(pem.as_bytes());
         let certificates = certificates.collect::<Result<Vec<_>, _>>().ok()?;
         let authority = Self::new(&certificates);
@@ -66,12 +66,12 @@ impl Authority {
 
     fn new(certificates: &[CertificateDer<'static>]) -> Self {
         let entry =
-            |der: &CertificateDer<'static>| Some((Fields::of(der)?.subject.into(), der.clone()));
+            |der: &CertificateDer<'static>| Some((Fields::parse(der)?.subject.into(), der.clone()));
         Self(certificates.iter().filter_map(entry).collect())
     }
 
-    pub(super) fn of_system() -> Arc<Self> {
-        static SYSTEM: Mutex<Option<(Instant, Arc<Authority>)>> = Mutex::new(None);
+    pub(super) fn system() -> Arc<Self> {
+        static SYSTEM: Mutex<Option<(Instant, Arc<CaCertificates>)>> = Mutex::new(None);
         let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
         // Reading can also fail for lack of descriptors, so an empty result is cached only briefly.
         let time = |it: &Self| if it.is_empty() { Duration::from_secs(1) } else { SYSTEM_KEPT };
@@ -92,13 +92,13 @@ impl Authority {
         now: UnixTime,
     ) -> Verified {
         let now_ms = now.as_secs() * 1000;
-        let sent: Vec<_> = intermediates.iter().filter_map(|it| Fields::of(it)).collect();
+        let sent: Vec<_> = intermediates.iter().filter_map(|it| Fields::parse(it)).collect();
         let related = authorities.iter().flat_map(|it| &it.0).filter(|(subject, der)| {
             **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
         });
         // webpki ignores the purpose and the dates of trusted issuers, but curl does not, so filter
         // them.
-        let trusted = related.filter_map(|(_, der)| Fields::of(der));
+        let trusted = related.filter_map(|(_, der)| Fields::parse(der));
         let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || it.may_issue()).collect();
         let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
         let trust = Trust::new(current.map(|it| it.der.to_vec().into()).collect());
@@ -122,8 +122,7 @@ impl Authority {
             return Verified { result, earlier: None };
         }
         let issuers = trusted.iter().map(|it| (it, true));
-        let issuers =
-            issuers.chain(sent.iter().filter(|it| it.is_authority()).map(|it| (it, false)));
+        let issuers = issuers.chain(sent.iter().filter(|it| it.is_ca()).map(|it| (it, false)));
         let issuers: Vec<_> = issuers.filter(|(it, _)| it.validity.from_ms <= now_ms).collect();
         let path = longest_lasting(leaf, &issuers, &mut { MAX_SIGNATURES });
         let earlier = path.as_ref().map(|it| it.first_to_expire);

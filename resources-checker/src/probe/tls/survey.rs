@@ -10,7 +10,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 pub(super) const TLS_1_2: u16 = 0x303;
 
 /// The checker's cipher suites: those of TLS 1.3, and ECDHE with AES-GCM or ChaCha20.
-pub(super) const OWN_CIPHERS: [u16; 9] =
+pub(super) const SUPPORTED_CIPHERS: [u16; 9] =
     [0x1301, 0x1302, 0x1303, 0xc02b, 0xc02c, 0xc02f, 0xc030, 0xcca8, 0xcca9];
 
 /// ECDHE with AES-CBC, DHE and RSA with AES or ChaCha20, and the signal for secure renegotiation.
@@ -20,7 +20,7 @@ const OTHER_CIPHERS: [u16; 22] = [
 ];
 
 /// X25519, P-256 and P-384.
-pub(super) const OWN_GROUPS: [u16; 3] = [29, 23, 24];
+pub(super) const SUPPORTED_GROUPS: [u16; 3] = [29, 23, 24];
 
 /// P-521, X448, the finite fields, and X25519MLKEM768.
 const OTHER_GROUPS: [u16; 8] = [25, 30, 256, 257, 258, 259, 260, 0x11ec];
@@ -51,7 +51,7 @@ pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
         sized(width, &parts.concat().into_iter().flat_map(u16::to_be_bytes).collect::<Vec<_>>())
     };
     let mut extensions = vec![
-        (10, list(2, &[&OWN_GROUPS, &OTHER_GROUPS])),
+        (10, list(2, &[&SUPPORTED_GROUPS, &OTHER_GROUPS])),
         // Uncompressed points, and the extended master secret.
         (11, vec![1, 0]),
         (23, Vec::new()),
@@ -69,7 +69,7 @@ pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
         &TLS_1_2.to_be_bytes()[..],
         &std::array::from_fn::<_, 32, _>(|_| fastrand::u8(..)),
         &sized(1, &[]),
-        &list(2, &[&OWN_CIPHERS, &OTHER_CIPHERS]),
+        &list(2, &[&SUPPORTED_CIPHERS, &OTHER_CIPHERS]),
         &sized(1, &[0]),
         &sized(2, &extensions.flatten().collect::<Vec<_>>()),
     ];
@@ -130,7 +130,7 @@ fn read_flight(mut flight: &[u8]) -> Option<Choice> {
                     std::iter::from_fn(|| Some(field(&mut chain, 3)?.to_vec().into())).collect();
             }
             // ServerKeyExchange, where the curve's type precedes its name.
-            12 if OWN_CIPHERS.contains(&choice.cipher) => {
+            12 if SUPPORTED_CIPHERS.contains(&choice.cipher) => {
                 choice.group = Some(number(message, 3)? as u16);
             }
             // ServerHelloDone

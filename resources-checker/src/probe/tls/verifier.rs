@@ -12,7 +12,7 @@ use rustls::sign::CertifiedKey;
 use rustls::{CertificateError, DigitallySignedStruct, Error, SignatureScheme};
 
 use super::certificate::{ALGORITHMS, Fields};
-use super::chain::{Authority, Link, Verified};
+use super::chain::{CaCertificates, Link, Verified};
 use crate::outcome::Certificate;
 
 pub(super) const KEY_TYPE: &str = "the server's key type, such as P-521, Ed448 or RSA-PSS";
@@ -34,7 +34,7 @@ pub(super) struct Seen {
 
 #[derive(Debug, Default)]
 pub(super) struct RecordingVerifier {
-    pub(super) authority: Option<Arc<Authority>>,
+    pub(super) authority: Option<Arc<CaCertificates>>,
     pub(super) verifies: bool,
     pub(super) identity: Option<Arc<CertifiedKey>>,
     /// Set only for a retry, because a server might prefer a rare scheme to one that we can verify.
@@ -53,7 +53,7 @@ impl RecordingVerifier {
         // With `verify = false` a signature proves nothing, and old devices sign with keys that we
         // reject.
         if self.verifies {
-            let leaf = Fields::of(certificate).ok_or(CertificateError::BadEncoding)?;
+            let leaf = Fields::parse(certificate).ok_or(CertificateError::BadEncoding)?;
             if !leaf.has_supported_key() {
                 return Err(Error::General(KEY_TYPE.to_owned()));
             }
@@ -79,23 +79,27 @@ impl ServerCertVerifier for RecordingVerifier {
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let leaf = match Fields::of(leaf) {
+        let leaf = match Fields::parse(leaf) {
             Some(leaf) => leaf,
             None if self.verifies => return Err(CertificateError::BadEncoding.into()),
             None => return Ok(ServerCertVerified::assertion()),
         };
-        let verify = |all: &[&Authority]| Authority::verify(all, &leaf, intermediates, name, now);
-        let (own, mut lacks_authorities) = (self.authority.as_deref(), false);
+        let verify =
+            |all: &[&CaCertificates]| CaCertificates::verify(all, &leaf, intermediates, name, now);
+        let (configured, mut lacks_authorities) = (self.authority.as_deref(), false);
         let Verified { result, earlier } = if !self.verifies {
             Verified { result: Ok(()), earlier: None }
         } else {
             // The system's CAs take memory, so they are loaded only if the check's own CAs are not
             // enough.
-            own.map(|own| verify(&[own])).filter(|it| it.result.is_ok()).unwrap_or_else(|| {
-                let system = Authority::of_system();
-                lacks_authorities = own.is_none() && system.is_empty();
-                verify(&own.into_iter().chain([&*system]).collect::<Vec<_>>())
-            })
+            configured
+                .map(|configured| verify(&[configured]))
+                .filter(|it| it.result.is_ok())
+                .unwrap_or_else(|| {
+                    let system = CaCertificates::system();
+                    lacks_authorities = configured.is_none() && system.is_empty();
+                    verify(&configured.into_iter().chain([&*system]).collect::<Vec<_>>())
+                })
         };
         self.seen.get_or_init(|| Seen {
             leaf: leaf.validity,
