@@ -279,7 +279,7 @@ fn the_check_after_the_last_that_fits_the_list_is_refused() {
 }
 
 #[tokio::test]
-async fn named_files_begin_at_the_folder_of_the_file_and_a_change_of_one_changes_the_check() {
+async fn named_files_begin_at_the_directory_of_the_file_and_a_change_of_one_changes_the_check() {
     let dir = tempfile::tempdir().unwrap();
     let write = |name, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
     let pem = || rcgen::generate_simple_self_signed([]).unwrap().cert.pem();

@@ -164,7 +164,7 @@ proptest! {
     #![proptest_config(Config { cases: 600, rng_seed: RngSeed::Fixed(1), ..Config::default() })]
 
     #[test]
-    fn a_damaged_answer_breaks_no_parser(
+    fn a_damaged_response_breaks_no_parser(
         mut bytes in prop::sample::select(valid_responses()),
         changes in prop::collection::vec(any::<(prop::sample::Index, u8)>(), 0..4),
         length in prop::option::of(0..200_usize),

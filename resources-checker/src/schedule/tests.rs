@@ -116,7 +116,7 @@ fn one_failure_does_not_count() {
 }
 
 #[test]
-fn a_death_is_shown_after_an_interval_and_half_of_the_retry_at_the_latest() {
+fn an_outage_is_reported_after_an_interval_and_half_of_the_retry_at_the_latest() {
     for (count, death_ms) in
         [1, 2, 5].into_iter().flat_map(|n| (200..300).map(move |t| (n, t * 100)))
     {
@@ -131,7 +131,7 @@ fn a_death_is_shown_after_an_interval_and_half_of_the_retry_at_the_latest() {
 }
 
 #[test]
-fn a_cut_line_fails_all_checks_in_one_step_and_they_recover_in_one() {
+fn a_network_outage_fails_all_checks_in_one_step_and_they_recover_in_one() {
     for (count, failure) in
         [2, 3, 4, 50].into_iter().flat_map(|n| [(n, unreachable()), (n, hangs())])
     {
@@ -155,7 +155,7 @@ fn rare_checks_that_time_out_fail_in_one_step() {
 }
 
 #[test]
-fn a_target_that_died_behind_a_cut_line_stays_failed_alone() {
+fn a_target_that_died_during_a_network_outage_stays_failed_alone() {
     let mut rig = Rig::new(&checks(9), |name: &str, now_ms| match now_ms {
         20_000..50_000 => unreachable(),
         50_000.. if name == "c4" => unreachable(),
@@ -180,7 +180,7 @@ fn one_dead_target_runs_only_two_others_early() {
 }
 
 #[test]
-fn a_check_that_cannot_be_made_is_no_witness() {
+fn a_check_that_cannot_run_is_no_control() {
     let mut rig = Rig::new(&checks(5), |name: &str, now_ms| match (name, now_ms) {
         (_, ..20_000) => passes(),
         ("c0", _) => unreachable(),
@@ -220,7 +220,7 @@ fn a_new_display_name_or_group_keeps_the_result() {
 }
 
 #[test]
-fn a_target_that_answers_waits_for_no_hanging_check() {
+fn a_target_that_responds_waits_for_no_hanging_check() {
     let mut all = checks(2);
     all[0].every = Duration::from_secs(1);
     let mut rig = Rig::new(&all, |name: &str, now_ms| match (name, now_ms) {
@@ -233,7 +233,7 @@ fn a_target_that_answers_waits_for_no_hanging_check() {
 }
 
 #[test]
-fn a_failure_waits_at_most_a_minute_for_a_slow_witness() {
+fn a_failure_waits_at_most_a_minute_for_a_slow_control() {
     let mut rig = Rig::new(&checks(2), |name: &str, now_ms| match (name, now_ms) {
         (_, ..20_000) => passes(),
         ("c0", _) => unreachable(),

@@ -49,7 +49,7 @@ fn targets(checks: &[Check]) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn a_check_of_the_page_has_the_defaults_of_the_operator_and_can_be_paused() {
+async fn a_dashboard_check_has_the_operators_defaults_and_can_be_paused() {
     let files = Files::new();
     files.set("check.db", json!({"url": "tcp://db.test:5432"})).await.unwrap();
     assert_eq!(targets(&files.checks.borrow()), ["tcp://db.test:5432", "https://own.test"]);
@@ -59,7 +59,7 @@ async fn a_check_of_the_page_has_the_defaults_of_the_operator_and_can_be_paused(
 }
 
 #[tokio::test]
-async fn the_page_names_no_file_and_changes_nothing_of_the_operator() {
+async fn the_dashboard_names_no_file_and_changes_none_of_the_operators_checks() {
     let files = Files::new();
     let url = "https://a.test";
     for (path, value, field) in [
@@ -126,7 +126,7 @@ async fn a_name_that_the_operator_takes_later_stops_no_other_check() {
 }
 
 #[test]
-fn a_path_is_shown_only_where_it_is_marked_as_no_secret() {
+fn a_path_is_shown_only_if_it_is_marked_as_not_secret() {
     use resources_service::editing::Editable as _;
 
     for (url, check, expected) in [

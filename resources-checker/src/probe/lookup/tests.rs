@@ -33,7 +33,7 @@ async fn names_that_hang_hold_one_thread_each_and_delay_no_other() {
 }
 
 #[tokio::test]
-async fn no_answer_is_cached() {
+async fn no_lookup_is_cached() {
     let calls = AtomicUsize::new(0);
     let resolver = Resolver::new(move |_| Err(failed(calls.fetch_add(1, SeqCst).to_string())));
     for call in ["0", "1"] {

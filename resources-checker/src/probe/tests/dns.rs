@@ -102,7 +102,7 @@ async fn the_errors_of_a_server_and_its_silence_are_told_apart() {
 }
 
 #[tokio::test]
-async fn a_truncated_answer_is_asked_for_again_over_tcp() {
+async fn a_truncated_response_is_queried_again_over_tcp() {
     let url = serve(|question| vec![records(question).truncate()]).await;
     assert_eq!(attempt(&url, "answers = ['10.0.0.1', '10.0.0.2']").await.status, Status::Passed);
 }

@@ -19,7 +19,7 @@ async fn assert_cause(response: impl Into<Vec<u8>>, keys: &str, cause: &str) {
 }
 
 #[tokio::test]
-async fn a_request_has_the_method_headers_login_and_body_and_each_phase_is_timed() {
+async fn a_request_has_the_method_headers_credentials_and_body_and_each_phase_is_timed() {
     let server = Server::saying(ok("fine")).await;
     let port = server.address.port();
     let keys = "address = '127.0.0.1'\nmethod = 'PUT'\nheaders = { x-key = 'k' }\nbody = \"b\\n\"";
@@ -39,7 +39,7 @@ async fn a_request_has_the_method_headers_login_and_body_and_each_phase_is_timed
 }
 
 #[tokio::test]
-async fn a_broken_answer_has_its_own_cause() {
+async fn a_broken_response_has_its_own_cause() {
     let unavailable = "HTTP/1.1 503 Hidden\r\n\r\n";
     let huge = format!("HTTP/1.1 200 OK\r\nA: {}…", "a".repeat(400_000));
     for (response, keys, cause) in [
@@ -132,7 +132,7 @@ async fn one_deadline_ends_each_phase() {
 }
 
 #[tokio::test]
-async fn texts_and_fields_of_the_body_are_judged() {
+async fn texts_and_fields_of_the_body_are_evaluated() {
     let json =
         ok(r#"{"a": {"items": [{"n": 1.0}], "b.c": null}, "up": true, "id": 9007199254740993}"#);
     for (keys, cause) in [
@@ -279,7 +279,7 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
 }
 
 #[tokio::test]
-async fn the_own_origin_gets_the_request_again_at_the_fixed_address() {
+async fn the_same_origin_gets_the_request_again_at_the_fixed_address() {
     let response =
         |request: &str| if request.contains("/new") { ok("") } else { redirect(308, "new") };
     let server = Server::start(None, response).await;

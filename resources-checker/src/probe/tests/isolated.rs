@@ -63,7 +63,7 @@ fn assert_unknown(outcome: &Outcome, words: &str) {
 }
 
 #[tokio::test]
-async fn ping_is_unknown_without_the_right_and_keeps_loss_apart_from_latency() {
+async fn ping_is_unknown_without_permission_and_keeps_loss_apart_from_latency() {
     if !is_isolated(&[]) {
         return;
     }
@@ -140,7 +140,7 @@ async fn a_target_is_down_although_the_proxy_refuses_its_other_family() {
 }
 
 #[tokio::test]
-async fn a_machine_without_free_descriptors_knows_nothing() {
+async fn a_host_without_free_descriptors_makes_its_checks_unknown() {
     if !is_isolated(&[]) {
         return;
     }
@@ -151,7 +151,7 @@ async fn a_machine_without_free_descriptors_knows_nothing() {
 }
 
 #[tokio::test]
-async fn the_authorities_of_the_system_count_beside_an_own_one_and_their_lack_is_unknown() {
+async fn the_systems_cas_count_beside_a_configured_one_and_their_lack_is_unknown() {
     if !is_isolated(&[("SSL_CERT_FILE", "/dev/shm/system.pem"), ("SSL_CERT_DIR", "/dev/shm/none")])
     {
         return;
