@@ -13,8 +13,8 @@ pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
 
 /// Runs HTTP, TLS, TCP, ping and DNS checks.
 ///
-/// It writes the results to a directory, from which this host's tracker sends them. It does not connect
-/// to a broker, and its targets come only from files on this host.
+/// It writes the results to a directory, from which this host's tracker sends them. It does not
+/// connect to a broker, and its targets come only from files on this host.
 #[derive(Debug, Parser)]
 #[command(version, after_help = resources_service::EXIT_CODES)]
 #[doc(hidden)]

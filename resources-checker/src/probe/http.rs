@@ -287,8 +287,8 @@ fn may_need_http2(cause: CauseKind, has_agreed: bool) -> bool {
     use CauseKind::{ConnectionReset, HttpStatus, NoProtocol, NoResponse, NotHttp};
     match cause {
         NoProtocol | NotHttp | HttpStatus(464 | 505) => true,
-        // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any HTTP
-        // version.
+        // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any
+        // HTTP version.
         NoResponse | ConnectionReset | HttpStatus(403 | 426) => !has_agreed,
         _ => false,
     }

@@ -216,7 +216,8 @@ impl Tunnel<'_> {
             Host::Ipv6(address) => (4, address.octets().into()),
         };
         let request = [&[5, 1, 0, kind], &address[..], &self.route.port.to_be_bytes()].concat();
-        // The proxy has shown that it works. OpenSSH reports a dead target by closing the connection.
+        // The proxy has shown that it works. OpenSSH reports a dead target by closing the
+        // connection.
         trace.timeout_status = Some(failed("timed out"));
         let reply =
             exchange(stream, &request).await.map_err(|_| unreachable("connection closed"))?;

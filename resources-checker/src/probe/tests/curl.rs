@@ -116,7 +116,8 @@ async fn odd_responses_pass_and_those_that_fail_also_fail_in_curl() {
     assert!(accepted >= 20, "curl accepts only {accepted}, so the comparison proves little");
 }
 
-/// `make NAME ISSUER KEY EXTENSIONS OPTIONS` writes NAME.pem, with the issuer's chain, and NAME.key.
+/// `make NAME ISSUER KEY EXTENSIONS OPTIONS` writes NAME.pem, with the issuer's chain, and
+/// NAME.key.
 const CERTIFICATES: &str = r#"set -e
     make() {
         openssl req -config /dev/null -new -nodes -newkey $3 -subj /CN=${CN:-$1} -keyout $1.key -out csr
