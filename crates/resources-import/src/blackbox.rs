@@ -1,4 +1,4 @@
-//! The modules of blackbox_exporter. Each target becomes a check.
+//! Converts the modules of blackbox_exporter. Each target becomes one check.
 
 mod module;
 mod scrape;
@@ -56,7 +56,7 @@ pub(crate) fn convert(file: &Value, given: &Targets) -> Result<Report, String> {
     Ok(report)
 }
 
-/// Reads `text` as a file of targets.
+/// Parses arbitrary text as a targets file, for the fuzzer.
 pub(crate) fn fuzz_targets(text: &str) {
     for target in targets::parse(text, None, &mut Report::default()).unwrap_or_default() {
         drop(target.host());

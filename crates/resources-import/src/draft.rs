@@ -1,4 +1,5 @@
-//! One check or job while it is converted, with the steps that all converters share.
+//! Defines the [`Draft`] of one check or job during its conversion, with the steps that all
+//! converters share.
 
 use std::collections::BTreeSet;
 use std::net::Ipv6Addr;
@@ -14,16 +15,16 @@ use crate::entry::{Entry, Kind};
 use crate::fields::Fields;
 use crate::value::{self, Purpose, Value};
 
-/// All codes of HTTP.
+/// All HTTP status codes.
 pub(crate) const STATUS: RangeInclusive<u64> = 100..=599;
 
-/// The checker's default, which needs no line.
+/// The checker's default timeout, which need not be written.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The other tools' default, which gives way to the checker's.
+/// The other tools' default number of redirects. It is replaced by the checker's default.
 const REDIRECTS: u64 = 10;
 
-/// The checker's limits.
+/// The ranges and limits that the checker accepts.
 pub(crate) const EVERY_RANGE: RangeInclusive<Duration> =
     Duration::from_secs(1)..=Duration::from_secs(86_400);
 pub(crate) const TIMEOUT_RANGE: RangeInclusive<Duration> =
@@ -37,23 +38,24 @@ const LONGEST_PATH: usize = 200;
 #[derive(Debug, Default)]
 pub(crate) struct Draft {
     pub(crate) kind: Kind,
-    /// What the source calls it, from which its name is made.
+    /// The entry's name in the source, from which `name` is derived.
     pub(crate) title: String,
     pub(crate) name: String,
-    /// What it lost. Has no secret.
+    /// Notes on what was lost in the conversion. They contain no secrets.
     pub(crate) notes: Vec<String>,
-    /// What was kept with another meaning, as `SUBJECT: TEXT`. Entries with the same one share a note.
+    /// The settings that were kept with a different meaning, as `SUBJECT: TEXT`. Entries with the
+    /// same difference share one note.
     pub(crate) differences: BTreeSet<&'static str>,
-    /// The environment variables that its source uses.
+    /// The environment variables that the entry uses in the source.
     pub(crate) variables: Vec<String>,
-    /// Those of them that its keys name.
+    /// The environment variables that the converted keys still need.
     pub(crate) needed_variables: Vec<String>,
-    /// Lines that only the file gets, as they may have secrets.
+    /// Comments that go only into the output file, as they may contain secrets.
     pub(crate) comments: Vec<String>,
-    /// Paused in the source, or turned off by the import.
+    /// Whether the entry is paused in the source, or was disabled by the import.
     pub(crate) is_disabled: bool,
     keys: Vec<(&'static str, Value)>,
-    /// The paths in JSON, each with an operator and its value.
+    /// The JSON conditions, each as a path, an operator and a value.
     fields: Vec<(String, &'static str, Value)>,
 }
 
@@ -77,7 +79,7 @@ impl Draft {
         }
     }
 
-    /// Keeps the source's `name` as the display name, and its `group`. Both are cut to fit.
+    /// Keeps the source's `name` as the display name, and its `group`. Both are truncated to fit.
     pub(crate) fn display_as(&mut self, name: &str, group: Option<&str>) {
         for (key, text) in [("display_name", Some(name)), ("group", group)] {
             let line = plain_line(text.unwrap_or_default());
@@ -115,13 +117,14 @@ impl Draft {
         self.differences.insert(difference);
     }
 
-    /// For a check that would fail, or call its target in another way, without the setting `lacking`.
+    /// Disables a check that would fail or behave differently because the checker lacks the feature
+    /// `lacking`.
     pub(crate) fn disable(&mut self, lacking: &str) {
         self.is_disabled = true;
         self.note(format!("written with enabled = false, as the checker has no {lacking}"));
     }
 
-    /// Notes the keys that no converter has taken.
+    /// Adds a note that lists the source's keys that were not converted.
     pub(crate) fn note_rest(&mut self, keys: &[String]) {
         if !keys.is_empty() {
             self.note(format!(
@@ -131,7 +134,7 @@ impl Draft {
         }
     }
 
-    /// Turns the check off for each of these keys that `fields` has.
+    /// Disables the check if `fields` has any of `keys`, each given with the feature that it needs.
     pub(crate) fn disable_for(&mut self, fields: &mut Fields, keys: &[(&str, &str)]) {
         for (key, lacking) in keys {
             if fields.remove(key) {
@@ -169,7 +172,7 @@ impl Draft {
         }
     }
 
-    /// The first header of a name counts.
+    /// Adds a header. Returns `false` if there already is one with this name, which is then kept.
     pub(crate) fn header(&mut self, name: &str, value: impl Into<Value>) -> bool {
         let value = value.into();
         if value == "".into() {
@@ -202,7 +205,7 @@ impl Draft {
         self.note(format!("the checker must be able to read {path}{advice}"));
     }
 
-    /// The number of failures in a row that raise the alert.
+    /// Sets the number of consecutive failures that raise the alert.
     pub(crate) fn failures(&mut self, count: u64) {
         if count > MOST_FAILURES {
             self.note(format!(
@@ -214,7 +217,8 @@ impl Draft {
         }
     }
 
-    /// The other tools search a whole response, however long it is.
+    /// Raises `max_body` if the body is searched, because the other tools search a response of any
+    /// length.
     pub(crate) fn read_whole_body(&mut self) {
         let is_http = matches!(self.get("url"), Some(Value::Text(url)) if url.starts_with("http"));
         let is_examined =
@@ -230,7 +234,7 @@ impl Draft {
         }
     }
 
-    /// Asks for a WebSocket, and expects the server to agree.
+    /// Makes the check request a WebSocket upgrade, and expect the server to accept it.
     pub(crate) fn websocket(&mut self) {
         self.header("Connection", "Upgrade");
         self.header("Upgrade", "websocket");
@@ -249,8 +253,10 @@ impl Draft {
         }
     }
 
+    /// Sets the accepted status codes.
+    ///
     /// # Errors
-    /// When no answer could pass.
+    /// When no response could pass.
     pub(crate) fn status(&mut self, accepted: &BTreeSet<u64>) -> Result<(), String> {
         let mut ranges: Vec<(u64, u64)> = Vec::new();
         for &code in accepted.range(STATUS) {
@@ -259,7 +265,8 @@ impl Draft {
                 _ => ranges.push((code, code)),
             }
         }
-        // By default, a check that expects only redirects follows none. The other tools follow them.
+        // By default, a check that expects only redirects does not follow them, but the other tools
+        // do.
         if ranges.iter().all(|(first, last)| *first >= 300 && *last < 400)
             && self.get("redirects").is_none()
         {
@@ -276,18 +283,20 @@ impl Draft {
         Ok(())
     }
 
+    /// Adds a regular expression that the response must match.
+    ///
     /// # Errors
-    /// When the checker's regular expressions lack a part of `pattern`.
+    /// When the checker's regular expressions do not support `pattern`.
     pub(crate) fn matches(&mut self, pattern: String) -> Result<(), &'static str> {
         Regex::new(&pattern).map_err(|_| "the checker cannot read its regular expression")?;
         self.push("matches", pattern);
         Ok(())
     }
 
-    /// Expects that the field `path` of JSON, such as `data.items[0].state`, meets `operator`.
+    /// Adds the condition `operator` on the JSON field at `path`, such as `data.items[0].state`.
     ///
     /// # Errors
-    /// When the path is more than names and positions.
+    /// When the path has more than names and indexes.
     pub(crate) fn json(
         &mut self,
         path: &str,
@@ -324,7 +333,8 @@ impl Draft {
                 text += &format!("{key} = {}\n", value.toml(purpose));
             }
         }
-        // A trial also covers a check that somebody will turn on later.
+        // A trial leaves this out, so that it also validates a check that somebody may enable
+        // later.
         if self.is_disabled && purpose == Purpose::Output {
             text += "enabled = false\n";
         }
@@ -354,7 +364,7 @@ fn is_plain_path(path: &str) -> bool {
         && PATH.as_ref().is_ok_and(|pattern| pattern.is_match(path))
 }
 
-/// `host` as a URL has it: an address of IPv6 stands in brackets.
+/// Formats `host` for a URL, where an IPv6 address needs brackets.
 pub(crate) fn in_url(host: &str) -> String {
     if host.parse::<Ipv6Addr>().is_ok() { format!("[{host}]") } else { host.to_owned() }
 }

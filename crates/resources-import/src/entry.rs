@@ -1,17 +1,17 @@
-//! One converted check or job.
+//! Defines [`Entry`], the public form of one converted check or job.
 
-/// What an entry of the source becomes.
+/// What an entry of the source is converted to.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Kind {
-    /// A table of the checks file.
+    /// A check, which is a table in the checks file.
     #[default]
     Check,
-    /// A table of the rules file.
+    /// A job, which is a table in the rules file.
     Job,
 }
 
 impl Kind {
-    /// The key of its tables.
+    /// The TOML key of such tables, as in `[check.NAME]`.
     #[must_use]
     pub const fn key(self) -> &'static str {
         match self {
@@ -21,19 +21,20 @@ impl Kind {
     }
 }
 
-/// One check or job.
+/// One converted check or job.
 #[derive(Debug)]
 pub struct Entry {
-    /// Which of the two it is.
+    /// Whether this is a check or a job.
     pub kind: Kind,
-    /// No other entry has it.
+    /// The name, which is unique among all entries.
     pub name: String,
-    /// Its name in the source.
+    /// The name in the source.
     pub title: String,
-    /// Its keys, with their secrets; `None` if one names a file or an environment variable.
+    /// The entry's keys, including secrets; `None` if one of them names a file or an environment
+    /// variable.
     pub table: Option<serde_json::Value>,
-    /// Whether it has `enabled = false`.
+    /// Whether the entry has `enabled = false`.
     pub is_disabled: bool,
-    /// What it lost.
+    /// Notes on what was lost in the conversion.
     pub notes: Vec<String>,
 }

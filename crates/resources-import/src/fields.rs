@@ -1,17 +1,18 @@
-//! The keys of a table of the source that no converter has taken yet.
+//! Tracks which keys of a source table a converter has not consumed yet, so that none is dropped
+//! silently.
 
 use std::time::Duration;
 
 use resources_model::text::{parse_duration, parse_switch};
 use serde_json::{Map, Value};
 
-/// A key whose value cannot be read stays, and is listed with the unknown ones. Nested keys are written
-/// as `client.timeout`.
+/// The remaining keys of one table. Reading a key removes it, unless its value is invalid, in which
+/// case it is reported with the unknown keys. Nested keys are written as `client.timeout`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Fields(Map<String, Value>);
 
 impl Fields {
-    /// `None` if `value` is no table.
+    /// Returns `None` if `value` is not a table.
     pub(crate) fn of(value: Value) -> Option<Self> {
         match value {
             Value::Object(table) => Some(Self(table)),
@@ -59,7 +60,8 @@ impl Fields {
         self.switch(key) == Some(true)
     }
 
-    /// A duration of zero means the default in all these tools.
+    /// Takes a duration. Zero counts as absent, because it means the default in all supported
+    /// tools.
     pub(crate) fn duration(&mut self, key: &str) -> Option<Duration> {
         self.parse(key, |text| parse_duration(text).ok()).filter(|time| !time.is_zero())
     }
@@ -73,17 +75,17 @@ impl Fields {
         self.take(key, texts).unwrap_or_default()
     }
 
-    /// A table of texts, such as headers.
+    /// Takes a table of strings, such as headers.
     pub(crate) fn pairs(&mut self, key: &str) -> Vec<(String, String)> {
         self.take(key, pairs).unwrap_or_default()
     }
 
-    /// Whether the top table has `key`, also with an empty value.
+    /// Whether the top-level table has `key`, even with an empty value.
     pub(crate) fn has_key(&self, key: &str) -> bool {
         self.0.contains_key(key)
     }
 
-    /// Takes `key` with any value. Returns whether it had one.
+    /// Takes `key` with any value, and returns whether it had one.
     pub(crate) fn remove(&mut self, key: &str) -> bool {
         self.take(key, |_| Some(())).is_some()
     }
@@ -93,18 +95,18 @@ impl Fields {
         self.parse(key, |text| harmless.iter().find(|it| it.eq_ignore_ascii_case(text)));
     }
 
-    /// All that is left as JSON, with its secrets.
+    /// All remaining keys as JSON, including secrets.
     pub(crate) fn json(&self) -> String {
         serde_json::to_string(&self.0).unwrap_or_default()
     }
 
-    /// The keys with a value that are left, down to this `depth`.
+    /// The names of the remaining non-empty keys, down to `depth` levels.
     pub(crate) fn rest(&self, depth: usize) -> Vec<String> {
         keys(&self.0, depth)
     }
 }
 
-/// A scalar as a text.
+/// Converts a scalar to a string.
 pub(crate) fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),

@@ -1,4 +1,4 @@
-//! The configuration of Gatus.
+//! Converts a Gatus configuration. Endpoints become checks, and external endpoints become jobs.
 
 mod alerts;
 mod condition;
@@ -17,11 +17,11 @@ use crate::draft::{Draft, TIMEOUT_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::Report;
 
-/// The defaults of Gatus.
+/// The default interval and timeout of Gatus.
 const INTERVAL: Duration = Duration::from_secs(60);
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Of a job.
+/// The longest period that a job can have.
 const LONGEST_PERIOD: Duration = Duration::from_secs(366 * 86_400);
 
 const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
@@ -30,13 +30,13 @@ const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("client.identity-aware-proxy", "proxy authentication"),
 ];
 
-/// Where the other parts of Gatus are in Resources.
+/// The notes that point to the counterparts of Gatus's other sections.
 const ALERTS: &str =
     "not imported; set up notification channels in the dashboard (docs/notifications.md)";
 const MAINTENANCE: &str = "not imported; create a repeating silence in the dashboard \
                            (docs/silences.md)";
 
-/// `file` has marked variables.
+/// Converts `file`, whose environment variables must have been marked by [`variables::mark`].
 pub(crate) fn convert(file: Value) -> Report {
     let mut report = Report::new("Gatus");
     let providers = file["alerting"].clone();
@@ -113,7 +113,7 @@ fn job(
     Ok(())
 }
 
-/// `names` are its name and its group.
+/// Converts one endpoint. `names` has its name and its group.
 fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(), String> {
     let written = endpoint.text("url").ok_or("it has no url")?;
     let conditions = endpoint.texts("conditions");
@@ -123,7 +123,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let timeout = endpoint.duration("client.timeout").unwrap_or(TIMEOUT);
     let slowest = expectations::add(draft, kind, &conditions)?;
     draft.schedule(every, timeout);
-    // Otherwise the timeout comes first.
+    // A threshold at or above the timeout could never be reached.
     if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
         draft.set("slow", slow.max(Duration::from_millis(1)));
         draft.differs(
@@ -136,11 +136,12 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let body = endpoint.text("body").map(|body| {
         let placeholders = ["[ENDPOINT_NAME]", "[ENDPOINT_GROUP]", "[ENDPOINT_URL]"];
         let values = placeholders.into_iter().zip([names[0], names[1], &written]);
-        // Long values would multiply the size of the body.
+        // Limit the replacements, as long or repeated values would multiply the size of the body.
         let values = values.filter(|(_, value)| value.len() <= 200);
         values.fold(body, |body, (placeholder, value)| body.replacen(placeholder, value, 100))
     });
-    // Gatus ignores the settings that do not fit the kind of an endpoint.
+    // Take these keys for every type, since Gatus also ignores settings that do not fit an
+    // endpoint's type.
     let (is_insecure, stays) =
         (endpoint.is_on("client.insecure"), endpoint.is_on("client.ignore-redirect"));
     let files = ["certificate-file", "private-key-file"]
@@ -156,7 +157,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         }
     }
     if let Some(proxy) = endpoint.text("client.proxy-url").filter(|_| kind == Kind::Http) {
-        // Go lets a SOCKS proxy look up the name.
+        // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
         let proxy = proxy.replacen("socks5://", "socks5h://", 1);
         let proxy = variables::secret(draft, &proxy, "http://localhost:1");
         draft.set("proxy", proxy);
@@ -205,7 +206,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     Ok(())
 }
 
-/// The kind of the check, and its URL.
+/// Derives the type of the check and its URL.
 fn target(
     draft: &mut Draft,
     endpoint: &mut Fields,
@@ -284,7 +285,7 @@ fn request(
     Ok(())
 }
 
-/// The value for a text that the check sends.
+/// Converts a text that the check sends, and notes any placeholders in it.
 fn sent(draft: &mut Draft, text: &str) -> crate::value::Value {
     for begin in ["[ENDPOINT_", "[RANDOM_STRING_", "[CONTEXT"] {
         if text.contains(begin) {

@@ -1,4 +1,5 @@
-//! The response of healthchecks to `GET /api/v3/checks/`. Each of its checks becomes a job.
+//! Converts the response of healthchecks to `GET /api/v3/checks/`. Each of its checks becomes a
+//! job.
 
 use std::time::Duration;
 
@@ -7,14 +8,14 @@ use serde_json::Value;
 use crate::draft::Draft;
 use crate::report::Report;
 
-/// `None` if `text` is something else.
+/// Returns `None` if `text` is not such a response.
 pub(crate) fn convert(text: &str) -> Option<Report> {
     let response: Value = serde_json::from_str(text).ok()?;
     let checks = response["checks"].as_array()?;
     let mut report = Report::new("healthchecks");
     for check in checks {
         let name = text_of(check, "name").or(text_of(check, "slug")).unwrap_or("job");
-        // URLs with a ping key find a job by its slug.
+        // Name the job after the slug, since a URL with a ping key finds it by that.
         report.add(text_of(check, "slug").unwrap_or(name), |draft| {
             let tag = text_of(check, "tags").and_then(|tags| tags.split_whitespace().next());
             fill(draft, check).map(|()| draft.display_as(name, tag))

@@ -7,7 +7,7 @@ use crate::entry::Kind;
 use crate::value::Value;
 
 impl Draft {
-    /// Makes this a job. Without a `token` that the hub accepts, it gets a new one.
+    /// Turns the draft into a job. It gets a new token unless `token` is one that the hub accepts.
     pub(crate) fn job(&mut self, token: Option<Value>) -> Result<(), String> {
         self.kind = Kind::Job;
         let is_valid = |token: &Value| match token {

@@ -1,4 +1,4 @@
-//! The monitors of Uptime Kuma 1 and 2.
+//! Converts the monitors of Uptime Kuma 1 and 2. Push monitors become jobs, and the others checks.
 
 mod database;
 mod request;
@@ -14,22 +14,22 @@ use crate::draft::{Draft, EVERY_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::{MAX_ENTRIES, Report};
 
-/// The timeout of the monitors that do not use their column `timeout`.
+/// The timeout of the monitor types that ignore the column `timeout`.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 const MOST_PINGS: u64 = 20;
 
-/// The first of the days on which Kuma warns of an expiring certificate, unless that is set.
+/// How many days before a certificate expires Kuma first warns, by default.
 const CERTIFICATE_DAYS: u64 = 21;
 
-/// How many groups above a monitor are looked at. They may form a circle.
+/// The maximum number of parent groups that are followed, as they may form a cycle.
 const MOST_PARENTS: usize = 32;
 
-/// Of a name or a proxy. Kuma's own limits are far lower.
+/// The size limit of a name or a proxy. Kuma's own limits are far lower.
 const MAX_SHARED_BYTES: usize = 4_096;
 const LONGEST_ID: usize = 20;
 
-/// The other tables that people fill, and what to do about them.
+/// The other tables with user data: their names, what they hold, and what to do instead.
 const OTHER_TABLES: [(&str, &str, &str); 5] = [
     (
         "notification",
@@ -43,8 +43,8 @@ const OTHER_TABLES: [(&str, &str, &str); 5] = [
     ("heartbeat", "past results", "uptime begins with the first check"),
 ];
 
-/// The beginnings of the columns that change no verdict of a check. Kuma fills the columns of all types
-/// of monitors, and keeps them when the type changes.
+/// The prefixes of the columns that need no note if they are left over. Kuma fills the columns of
+/// all monitor types, and keeps them when the type changes.
 const OF_NO_EFFECT: &str = "user_id created_date weight parent push_token dns_ docker_ mqtt_ database_ \
     radius_ grpc_ game kafka_ snmp_ rabbitmq_ oauth_ auth_ basic_auth_ bearer_token tls_c tls_key \
     remote_browser screenshot_ manual_status system_service_ ntp_ ws_ save_ response_max_length ping_ \
@@ -52,7 +52,7 @@ const OF_NO_EFFECT: &str = "user_id created_date weight parent push_token dns_ d
     http_body_encoding accepted_statuscodes_json maxredirects ignore_tls timeout retry_interval \
     expiry_notification packet_size location protocol subtype smtp_security proxy_id";
 
-/// What monitors take from other tables.
+/// The settings that monitors take from other tables.
 struct Shared {
     proxies: Vec<Row>,
     certificate_days: u64,
@@ -138,7 +138,8 @@ fn push_token(monitor: &Row) -> Option<&str> {
     (monitor["type"] == "push" && !token.is_empty()).then_some(token)
 }
 
-/// Any number of monitors can refer to one group or proxy, which multiplies its size.
+/// Whether all shared values are short. Any number of monitors can refer to one group or proxy,
+/// which multiplies its size.
 fn has_short_shared_values(monitors: &[Row], proxies: &[Row]) -> bool {
     let bytes = |value: Option<&Value>| value.and_then(Value::as_str).map_or(0, str::len);
     let all_bytes =
@@ -148,7 +149,7 @@ fn has_short_shared_values(monitors: &[Row], proxies: &[Row]) -> bool {
         && proxies.iter().all(|row| all_bytes(row) <= MAX_SHARED_BYTES)
 }
 
-/// People also name a monitor by its URL.
+/// Reduces a name that is a URL to its host, since the rest may be secret.
 fn without_secrets(name: &str) -> String {
     let url = url::Url::parse(name).ok().filter(|_| name.contains("://"));
     url.as_ref().and_then(url::Url::host_str).unwrap_or(name).to_owned()
@@ -219,16 +220,17 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
     Ok(())
 }
 
-/// Has a check bear a failure of the length `patience`, as Kuma's retries did.
+/// Makes the check tolerate a failure that lasts for `tolerance`, as Kuma's retries did.
 fn add_retries(draft: &mut Draft, every: Duration, patience: Duration) {
     if patience.is_zero() {
         return draft.set("retry", "off");
     }
-    // The checker confirms a first failure in the middle of this time.
+    // The checker retries a first failure halfway through the time `retry`.
     if patience.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
         return draft.set("retry", patience.saturating_mul(2));
     }
-    // It then repeats at the interval, so the same time takes another number of attempts.
+    // For a longer time, use `failures`. The checker repeats at the interval, so the count differs
+    // from Kuma's.
     let (patience_ms, every_ms) = (patience.as_millis(), every.as_millis().max(1));
     draft.failures(u64::try_from(patience_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
     if !patience_ms.is_multiple_of(every_ms) {
@@ -240,7 +242,7 @@ fn add_retries(draft: &mut Draft, every: Duration, patience: Duration) {
     }
 }
 
-/// Kuma's retries let a push be late by `patience`.
+/// Converts a push monitor. Kuma's retries allowed a push to be late by `tolerance`.
 fn job(
     draft: &mut Draft,
     monitor: &mut Fields,
@@ -267,7 +269,8 @@ fn job(
     Ok(())
 }
 
-/// A port monitor uses TLS only if it watches the certificate for some `days`.
+/// Converts a port or SMTP monitor. A port monitor uses TLS only if it watches the certificate, so
+/// `days` is above 0.
 fn port(draft: &mut Draft, monitor: &mut Fields, is_smtp: bool, days: u64) -> Result<(), String> {
     let port = monitor.number("port").or(is_smtp.then_some(25)).ok_or("it has no port")?;
     let security = monitor.text("smtp_security").filter(|_| is_smtp || days > 0);

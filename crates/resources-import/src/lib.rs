@@ -1,11 +1,13 @@
-//! Converts the settings of Uptime Kuma, Gatus, healthchecks and blackbox_exporter into checks and jobs.
+//! Converts the settings of Uptime Kuma, Gatus, healthchecks and blackbox_exporter into checks and
+//! jobs.
 //!
-//! A converter takes the keys that it understands out of the source, and each key that is left gets a
-//! note. So a key of a newer version is never dropped silently. Notes name keys, and no value that may be
-//! a secret.
+//! Each converter takes the keys that it understands out of the source, and every remaining key
+//! gets a note. So a key from a newer version is never dropped silently. Notes name keys, but never
+//! a value that may be a secret.
 //!
-//! A crate of its own, so that the checker needs neither YAML nor SQLite. It depends on no service, as
-//! the web server links it: a caller that has the services passes their [`Parser`].
+//! This is a separate crate so that the checker needs neither YAML nor SQLite. It depends on no
+//! service, because the web server links it. A caller that has the services passes their
+//! [`Parser`].
 
 mod blackbox;
 mod draft;
@@ -31,27 +33,27 @@ use self::report::Report;
 pub use self::report::{Converted, Parser};
 pub use self::upload::Upload;
 
-/// The targets of a blackbox_exporter, whose own file has none.
+/// The targets for a blackbox_exporter, whose own configuration has none.
 #[derive(Debug, Clone, Default)]
 pub struct Targets {
-    /// The module of targets that name none. Targets of other modules are left out.
+    /// The module for targets that do not name one. Targets of other modules are left out.
     pub module: Option<String>,
-    /// A plain list, a file of `file_sd_configs`, or the configuration of Prometheus.
+    /// A file with a plain list, `file_sd_configs` groups, or a Prometheus configuration.
     pub file: Option<PathBuf>,
-    /// Targets of the command line.
+    /// The targets that were named on the command line.
     pub named: Vec<String>,
 }
 
-/// Recognises the format of `path`, and converts it. A directory is a configuration of Gatus.
+/// Detects the format of `path`, and converts it. A directory is read as a Gatus configuration.
 ///
 /// # Errors
-/// When a file cannot be read or has no known format, or when `targets` do not fit it.
+/// When a file cannot be read or has no known format, or when `targets` do not apply to it.
 pub fn convert(path: &Path, targets: &Targets, parser: Parser<'_>) -> Result<Converted, Failure> {
     let converted = read(path, Some(targets)).and_then(|report| report.finish(parser));
     converted.map_err(|reason| Failure::settings(format_args!("{}: {reason}", path.display())))
 }
 
-/// An upload has no `targets`.
+/// Converts the file at `path`. `targets` is `None` for an upload, which cannot have any.
 fn read(path: &Path, targets: Option<&Targets>) -> Result<Report, String> {
     let report = if is_database(path) {
         kuma::convert(path)?
@@ -99,7 +101,7 @@ fn without_targets(report: Report, targets: Option<&Targets>) -> Result<Report, 
     Ok(report)
 }
 
-/// A directory for copies of other tools' files, which have secrets.
+/// Creates a private directory for copies of other tools' files, which contain secrets.
 fn private_directory() -> std::io::Result<tempfile::TempDir> {
     let mut builder = tempfile::Builder::new();
     #[cfg(unix)]
@@ -109,13 +111,14 @@ fn private_directory() -> std::io::Result<tempfile::TempDir> {
 
 fn is_database(file: &Path) -> bool {
     let mut head = [0; 16];
-    // A pipe can be read only once.
+    // Do not peek into a pipe, which can be read only once.
     file.is_file()
         && File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok()
         && head == *b"SQLite format 3\0"
 }
 
-/// Reads `text` as each kind of text of the other tools. For fuzzing only; may change at any time.
+/// Parses arbitrary text in each of the supported formats. For fuzzing only; may change at any
+/// time.
 #[doc(hidden)]
 pub fn fuzz(text: &str, parser: Parser<'_>) {
     let conditions = serde_json::json!(text.lines().collect::<Vec<_>>());

@@ -1,4 +1,4 @@
-//! Collects the checks, jobs and notes of one import, and writes the files.
+//! Collects the checks, jobs and notes of one import, and renders the output files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,40 +10,42 @@ use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
 use crate::value::Purpose;
 
-/// How the error begins when a service refuses a file whose entries it accepted one by one.
+/// The start of the error when a service rejects a file whose entries it accepted one by one.
 pub(crate) const REFUSED: &str = "the converted file is refused";
 
-/// A source with more entries is refused.
+/// A source with more entries is rejected.
 pub(crate) const MAX_ENTRIES: usize = 5_000;
 
-/// The checker's limits.
+/// The checker's limits on the number of checks and on the length of a name.
 const MAX_CHECKS: usize = List::MOST_CHECKS;
 const MAX_NAME: usize = 64;
 
-/// The path that a trial's errors begin with.
+/// The file name for a trial, which is a test parse of converted entries. Its errors begin with it.
 const TRIAL: &str = "trial";
 
-/// Gets a path and a text, and parses the text as the service of that kind does. Its errors have no secret.
+/// Parses a text, given with its path, as the service for that kind of entry does. Its errors
+/// contain no secrets.
 pub type Parser<'a> = &'a dyn Fn(Kind, &str, &str) -> Result<(), Failure>;
 
-/// The result of an import. Its notes have no secret.
+/// The result of an import. Its notes contain no secrets.
 #[derive(Debug)]
 pub struct Converted {
-    /// The name of the other tool.
+    /// The name of the source tool.
     pub tool: &'static str,
-    /// The checks file, with the notes as comments. It may have secrets.
+    /// The checks file, with the notes as comments. It may contain secrets.
     pub toml: String,
-    /// The jobs, as a part of the rules file. It has their tokens.
+    /// The jobs, as a fragment of the rules file. It contains their tokens.
     pub jobs_toml: String,
     /// The checks and jobs of both files.
     pub entries: Vec<Entry>,
-    /// What was left out, and what applies to several entries, each as `SUBJECT: TEXT`.
+    /// The notes on entries that were left out, and those that apply to several entries, each as
+    /// `SUBJECT: TEXT`.
     pub general_notes: Vec<String>,
-    /// Those, and the notes of all entries and variables.
+    /// The general notes, followed by the notes on environment variables and on each entry.
     pub notes: Vec<String>,
-    /// The environment variables that the sources of the entries use.
+    /// The environment variables that the entries use in the source.
     pub variables: BTreeSet<String>,
-    /// The number of entries of the source that were not converted.
+    /// The number of the source's entries that were not converted.
     pub left_out: usize,
 }
 
@@ -72,9 +74,9 @@ impl Report {
         self.left_out.push(plain_line(&format!("{title}: left out: {reason}")));
     }
 
-    /// Adds what `fill` makes of the source's entry `title`, or lists why that is left out.
+    /// Converts the source's entry `title` with `fill`, or records why it is left out.
     pub(crate) fn add(&mut self, title: &str, fill: impl FnOnce(&mut Draft) -> Result<(), String>) {
-        // `finish` refuses the source then.
+        // Stop early, as `finish` rejects such a source anyway.
         if self.is_overfull() {
             return;
         }
@@ -89,7 +91,7 @@ impl Report {
         self.drafts.len() + self.left_out.len() > MAX_ENTRIES
     }
 
-    /// The drafts that `parser` accepts, with their names.
+    /// Names and returns the drafts that `parser` accepts. The others are left out.
     fn accepted(&mut self, parser: Parser<'_>) -> Vec<Draft> {
         let (mut drafts, mut names, mut enabled) = (Vec::new(), Names::default(), 0);
         for mut draft in std::mem::take(&mut self.drafts) {
@@ -109,7 +111,7 @@ impl Report {
         drafts
     }
 
-    /// One note for each difference, with the entries that have it.
+    /// Adds one note for each difference, with the entries to which it applies.
     fn note_differences(&mut self, drafts: &[Draft]) {
         let mut names = BTreeMap::<_, Vec<&str>>::new();
         for draft in drafts {
@@ -129,8 +131,10 @@ impl Report {
         }
     }
 
+    /// Validates the drafts with `parser`, and renders the files.
+    ///
     /// # Errors
-    /// When the source is too large, or `parser` refuses the result.
+    /// When the source is too large, or `parser` rejects the result.
     pub(crate) fn finish(mut self, parser: Parser<'_>) -> Result<Converted, String> {
         if self.is_overfull() {
             return Err(format!("it has more than {MAX_ENTRIES} entries; divide it"));
@@ -172,17 +176,18 @@ impl Report {
     }
 }
 
-/// Gives out names. Checks and jobs share them, so that a note names only one entry.
+/// Assigns unique names. Checks and jobs share one namespace, so that a note refers to only one
+/// entry.
 #[derive(Default)]
 struct Names {
     taken: BTreeSet<String>,
-    /// The last number of each stem.
+    /// The last number that was appended to each stem.
     numbers: BTreeMap<String, usize>,
 }
 
 impl Names {
     fn next(&mut self, draft: &Draft) -> String {
-        // An emoji would be spelled out.
+        // Remove symbols first, as transliteration would spell out an emoji.
         let letters = draft.title.replace(|it: char| !it.is_ascii() && !it.is_alphanumeric(), " ");
         let title = deunicode::deunicode_with_tofu(&letters, " ").to_ascii_lowercase();
         let words = title.split(|it: char| !it.is_ascii_alphanumeric() && !"_.".contains(it));
@@ -204,7 +209,7 @@ impl Names {
 
 fn try_out(parser: Parser<'_>, kind: Kind, text: &str) -> Result<(), String> {
     parser(kind, TRIAL, text).map_err(|failure| {
-        // The line is that of a text which nobody sees.
+        // Drop the file name and line, which refer to a text that nobody sees.
         let failure = failure.to_string();
         let cause = failure.strip_prefix(TRIAL).and_then(|rest| rest.split_once(": "));
         cause.map_or(&*failure, |(_, cause)| cause).to_owned()

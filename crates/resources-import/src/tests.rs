@@ -6,7 +6,7 @@ use resources_service::reload::Format as _;
 
 use super::*;
 
-/// The tests of the command cover the parser of jobs.
+/// Parses checks. The parser of jobs is covered by the tests of `resources check import`.
 pub(crate) fn parser(kind: Kind, path: &str, text: &str) -> Result<(), Failure> {
     if kind == Kind::Check { ChecksFile.parse(path, text).map(drop) } else { Ok(()) }
 }
@@ -21,7 +21,7 @@ impl Converted {
         rest.split("\n\n").next().unwrap().trim_end()
     }
 
-    /// Checks that a note about `subject` has `part`, on standard error and in the file.
+    /// Asserts that a note about `subject` contains `part`, both in the notes and in the file.
     #[track_caller]
     pub(crate) fn notes(&self, subject: &str, part: &str) {
         let is_about = |note: &str| {
@@ -34,13 +34,13 @@ impl Converted {
         assert!(lines.any(|line| line.starts_with('#') && line.contains(part)));
     }
 
-    /// How many entries it has, how many of them are disabled, and how many were left out.
+    /// The number of entries, of disabled entries, and of entries that were left out.
     pub(crate) fn counts(&self) -> (usize, usize, usize) {
         let disabled = self.entries.iter().filter(|entry| entry.is_disabled).count();
         (self.entries.len(), disabled, self.left_out)
     }
 
-    /// Each secret of a test has this word.
+    /// Asserts that no note has the word `hunter`, which every secret in these tests contains.
     #[track_caller]
     pub(crate) fn keeps_secrets(&self) {
         assert!(!self.notes.concat().to_lowercase().contains("hunter"), "{:#?}", self.notes);

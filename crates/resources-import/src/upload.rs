@@ -1,4 +1,4 @@
-//! A file that arrives in pieces from the dashboard.
+//! Receives a file that the dashboard uploads in pieces, and converts it.
 
 use std::fs::File;
 use std::io::{self, Write as _};
@@ -9,11 +9,11 @@ use crate::Converted;
 
 const NAME: &str = "upload";
 
-/// A text is parsed in memory.
+/// The size limit of a text file, which is parsed in memory.
 const MAX_TEXT_BYTES: usize = 2 << 20;
 
-/// It is kept on disk, because most of a database of Uptime Kuma is past results, which are never read.
-/// The copy is deleted when this is dropped.
+/// An uploaded file. It is kept on disk, because most of an Uptime Kuma database is past results,
+/// which are never read. The file is deleted when this is dropped.
 #[derive(Debug)]
 pub struct Upload {
     file: File,
@@ -22,9 +22,11 @@ pub struct Upload {
 }
 
 impl Upload {
-    /// The caller accepts no larger file.
+    /// The size limit, which the caller must enforce.
     pub const MAX_BYTES: usize = 256 << 20;
 
+    /// Starts an empty upload.
+    ///
     /// # Errors
     /// When the temporary directory cannot be written.
     pub fn new() -> io::Result<Self> {
@@ -32,6 +34,8 @@ impl Upload {
         Ok(Self { file: File::create_new(directory.path().join(NAME))?, directory, bytes: 0 })
     }
 
+    /// Appends `piece` to the file.
+    ///
     /// # Errors
     /// When the temporary directory is full.
     pub fn append(mut self, piece: &[u8]) -> io::Result<Self> {
@@ -39,7 +43,8 @@ impl Upload {
         self.file.write_all(piece).map(|()| self)
     }
 
-    /// Reads no other file and no environment variable. The services parse the entries when they are saved.
+    /// Converts the file, without reading any other file or environment variable. The entries are
+    /// not validated here, as the services parse them when they are saved.
     ///
     /// # Errors
     /// When the file has no known format.

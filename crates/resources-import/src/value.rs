@@ -1,4 +1,4 @@
-//! The values of a file of checks, and how they are written in TOML.
+//! Defines the values in a converted file, and writes them as TOML.
 
 use std::time::Duration;
 
@@ -7,23 +7,25 @@ use resources_model::text::is_direction_mark;
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Value {
     Text(String),
-    /// A number or a switch, as it is written.
+    /// A number or a boolean, as it is written.
     Bare(String),
     List(Vec<Value>),
     Table(Vec<(String, Value)>),
-    /// Names files or environment variables, which only the service's host may have.
+    /// A value that names files or environment variables, which may exist only on the service's
+    /// host.
     Elsewhere {
         written: Box<Value>,
-        /// A text of the same kind, with which the entry is tried. Without one, it is tried without the key.
+        /// A similar plain text that replaces the value in a trial. Without one, the trial omits
+        /// the key.
         stand_in: Option<String>,
     },
 }
 
-/// What a text of TOML is written for.
+/// The purpose for which TOML is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Output,
-    /// It needs no variable and no other file.
+    /// A test parse, which must not need any environment variable or other file.
     Trial,
 }
 
@@ -32,20 +34,20 @@ impl Value {
         Self::Table(entries.map(|(key, value)| (key.to_owned(), value)).into())
     }
 
-    /// A secret whose `parts` are texts, and tables with `env` or `file`.
+    /// A secret whose `parts` are strings, and tables with `env` or `file`.
     pub(crate) fn secret(mut parts: Vec<Self>, stand_in: &str) -> Self {
         let written = if parts.len() == 1 { parts.remove(0) } else { Self::List(parts) };
         Self::Elsewhere { written: written.into(), stand_in: Some(stand_in.into()) }
     }
 
-    /// `None` if `text` is no number.
+    /// Returns `None` if `text` is not a number.
     pub(crate) fn number(text: &str) -> Option<Self> {
         let fraction =
             || text.parse::<f64>().ok().filter(|it| it.is_finite()).map(|it| format!("{it:?}"));
         text.parse::<i64>().ok().map(|whole| whole.to_string()).or_else(fraction).map(Self::Bare)
     }
 
-    /// `None` if it names a file or an environment variable.
+    /// Converts the value to JSON; `None` if it names a file or an environment variable.
     pub(crate) fn json(&self) -> Option<serde_json::Value> {
         match self {
             Self::Text(text) => Some(text.as_str().into()),
@@ -108,7 +110,7 @@ impl From<Duration> for Value {
     }
 }
 
-/// In the largest unit that divides it.
+/// Formats `time` in the largest unit that divides it evenly.
 pub(crate) fn duration(time: Duration) -> String {
     let ms = time.as_millis();
     let units = [(3_600_000, "h"), (60_000, "m"), (1_000, "s")];
@@ -122,7 +124,7 @@ pub(crate) fn key(name: &str) -> String {
     if !name.is_empty() && name.bytes().all(is_bare) { name.to_owned() } else { quoted(name) }
 }
 
-/// `text` as a string of TOML on one line, which cannot control a terminal.
+/// Quotes `text` as a one-line TOML string that cannot control a terminal.
 fn quoted(text: &str) -> String {
     let is_escaped = |character: char| character.is_control() || is_direction_mark(character);
     if text.contains(['"', '\\']) && !text.contains('\'') && !text.contains(is_escaped) {

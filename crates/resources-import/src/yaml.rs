@@ -1,7 +1,8 @@
-//! YAML as a tree whose scalars are texts.
+//! Parses YAML into a tree in which every scalar is a string.
 //!
-//! The other tools know the type of each key, so the password `1.10` is no number to them. The first pass
-//! finds the shape of the file, and the second reads each scalar as it is written.
+//! The other tools know the type of each key, so they do not read the password `1.10` as a number.
+//! To do the same, a first pass finds the file's structure, and a second reads each scalar as it is
+//! written.
 
 use std::fmt;
 
@@ -11,24 +12,24 @@ use serde::de::{
 use serde_json::{Map, Value};
 use serde_saphyr::{Error, NonFiniteFloatPolicy, Options};
 
-/// How much text a file may have once its anchors are resolved.
+/// The size limit of a file's text once its anchors are resolved.
 pub(crate) const MAX_BYTES: usize = 8 << 20;
 
 pub(crate) const TOO_LARGE: &str = "the YAML is too large or too deep; divide the file";
 
-/// Resolves anchors and merge keys.
+/// Parses one document, and resolves anchors and merge keys.
 ///
 /// # Errors
-/// Names only the line: the parser's own words may quote a secret.
+/// Names only the line, because the parser's own message may quote a secret.
 pub(crate) fn parse(text: &str) -> Result<Value, String> {
     parse_after(0, text)
 }
 
-/// Reads each document of `text`, one at a time.
+/// Parses the documents in `text` one at a time.
 pub(crate) fn documents(text: &str) -> impl Iterator<Item = Result<Value, String>> {
     let (mut starts, mut offset, mut has_content) = (vec![(0, 0)], 0, false);
     for (index, line) in text.split_inclusive('\n').enumerate() {
-        // Not even a block of text may have such a line.
+        // A line with `---` always starts a document, even inside a block scalar.
         if has_content && line.starts_with("---") && line.split_whitespace().next() == Some("---") {
             starts.push((index, offset));
         }
@@ -39,7 +40,7 @@ pub(crate) fn documents(text: &str) -> impl Iterator<Item = Result<Value, String
     starts.into_iter().zip(ends).map(|((lines, start), end)| parse_after(lines, &text[start..end]))
 }
 
-/// `text` stands after so many `lines` of its file.
+/// Parses `text`, which is preceded by `lines` lines in its file.
 fn parse_after(lines: usize, text: &str) -> Result<Value, String> {
     let explain = |error| explain(&error, lines as u64);
     let shape: Value = serde_saphyr::from_str_with_options(text, options()).map_err(explain)?;
@@ -70,7 +71,7 @@ fn explain(error: &Error, lines: u64) -> String {
     format!("{place}this is no valid YAML; check indentation, quotes, anchors and repeated keys")
 }
 
-/// Reads a node that has this shape.
+/// Deserializes a node with the given structure, reading its scalars as strings.
 struct Texts<'a>(&'a Value);
 
 impl<'de> DeserializeSeed<'de> for Texts<'_> {

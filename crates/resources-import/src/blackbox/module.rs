@@ -1,4 +1,4 @@
-//! One module of blackbox_exporter, applied to one target.
+//! Converts one blackbox_exporter module and one target into a check.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::draft::{Draft, in_url};
 use crate::fields::Fields;
 use crate::value::Value;
 
-/// The exporter ends a probe so long before Prometheus would give up.
+/// The exporter ends a probe this long before Prometheus's scrape timeout.
 const TIMEOUT_OFFSET: Duration = Duration::from_millis(500);
 
 const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
@@ -62,7 +62,7 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     draft.method(probe.text("method"));
     login(draft, probe);
     if let Some(proxy) = probe.text("proxy_url") {
-        // Go lets a SOCKS proxy look up the name.
+        // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
         draft.set("proxy", proxy.replacen("socks5://", "socks5h://", 1));
     }
     let mut headers = probe.pairs("headers");
@@ -70,7 +70,7 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     if !is_https && probe.remove("tls_config.server_name") {
         draft.note("tls_config.server_name is not imported, as the target has no https://");
     }
-    // The exporter also asks for the certificate of this name.
+    // The exporter also uses the `Host` header as the TLS server name.
     let host = headers.iter().find(|(name, _)| name.eq_ignore_ascii_case("Host"));
     tls(draft, probe, host.map(|(_, host)| &**host).filter(|_| is_https));
     for (name, value) in headers {
@@ -131,7 +131,7 @@ fn expect_body(draft: &mut Draft, probe: &mut Fields) {
     }
 }
 
-/// The text that `pattern` finds, if it can find only one.
+/// The literal text that `pattern` matches, if it has no special characters.
 fn plain_text(pattern: &str) -> Option<String> {
     const SPECIAL: &str = r"\.+*?()|[]{}^$";
     let (mut text, mut characters) = (String::new(), pattern.chars());
@@ -193,7 +193,7 @@ fn tls(draft: &mut Draft, probe: &mut Fields, host: Option<&str>) {
     }
 }
 
-/// The protocol of a dialogue that switches to TLS, by the command that asks for it.
+/// Recognises the protocol of a STARTTLS dialogue by the command that requests TLS.
 fn starttls(steps: &[Node]) -> Option<&'static str> {
     let switch = steps.iter().position(|step| step["starttls"] == "true")?;
     let command = steps[..=switch].iter().rev().find_map(|step| step["send"].as_str())?;
@@ -221,7 +221,8 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
             "`query_response` with STARTTLS: the checker uses its own dialogue, which ends with the handshake",
         );
     }
-    // The checker sends once and then reads, so it can follow a dialogue up to its first `expect`.
+    // The checker sends once and then reads, so it can reproduce a dialogue only up to its first
+    // `expect`.
     let (mut sent, mut first_lost) = (String::new(), None);
     for (index, step) in steps.iter().enumerate() {
         let mut step = Fields::of(step.clone()).unwrap_or_default();
@@ -229,7 +230,7 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
         step.allow("starttls", &["false"]);
         let is_plain = step.rest(1).is_empty();
         if let Some(pattern) = expect {
-            // The exporter looks at each line, without its end.
+            // The exporter matches each line separately, without its line ending.
             let is_whole =
                 draft.matches(format!("(?mR){pattern}")).is_ok() && send.is_none() && is_plain;
             first_lost = Some(index + usize::from(is_whole));

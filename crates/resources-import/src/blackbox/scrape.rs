@@ -1,7 +1,7 @@
-//! Finds the targets that a job of Prometheus gives to blackbox_exporter.
+//! Finds the targets that a Prometheus scrape job passes to blackbox_exporter.
 //!
-//! A job says by its relabelling which label is the target and which the module. Rules that copy labels are
-//! applied; a job with other rules for these labels is left out.
+//! A job's relabelling rules decide which label is the target and which is the module. Rules that
+//! only copy labels are applied. A job with any other rule for these labels is left out.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ const ADDRESS: &str = "__address__";
 const TARGET: &str = "__param_target";
 const MODULE: &str = "__param_module";
 
-/// The defaults of Prometheus.
+/// The default scrape interval and timeout of Prometheus.
 pub(super) const INTERVAL: Duration = Duration::from_secs(60);
 pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -34,7 +34,7 @@ pub(super) struct Target {
     pub(super) module: Option<String>,
     pub(super) every: Option<Duration>,
     pub(super) timeout: Option<Duration>,
-    /// The name for the header `Host` and for TLS.
+    /// The name for the `Host` header and for TLS.
     pub(super) hostname: Option<String>,
 }
 
@@ -54,7 +54,7 @@ impl Target {
         }
     }
 
-    /// Host and port. The rest of a URL may be a secret.
+    /// The target's host and port. The rest of a URL may be secret.
     pub(super) fn host(&self) -> String {
         let rest = self.address.split_once("://").map_or(&*self.address, |(_, rest)| rest);
         let url = Url::parse(&format!("any://{}", in_url(rest))).ok();
@@ -65,7 +65,8 @@ impl Target {
     }
 }
 
-/// The targets of a group without its job. Jobs usually take the module from the label `module`.
+/// The targets of a group whose job is unknown. Jobs usually take the module from the label
+/// `module`.
 pub(super) fn targets_of_group(group: Value, report: &mut Report) -> Option<Vec<Target>> {
     let (addresses, mut labels) = read_group(group, report)?;
     if let Some(module) = labels.remove("module") {
@@ -84,14 +85,14 @@ fn read_group(group: Value, report: &mut Report) -> Option<(Vec<String>, Labels)
     group.rest(1).is_empty().then_some((addresses, labels))
 }
 
-/// The times of a job.
+/// The scrape interval and timeout that a job uses unless it sets its own.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Job {
     every: Duration,
     timeout: Duration,
 }
 
-/// A rule that sets `label` to the joined `sources`, in a text where they stand for `$1`.
+/// A relabelling rule that sets `label` to `replacement`, in which `$1` is the joined `sources`.
 struct Rule {
     sources: Vec<String>,
     separator: String,
@@ -169,7 +170,8 @@ impl Job {
     }
 }
 
-/// The longest value of a label. Rules that join a label with itself would fill the memory.
+/// The size limit of a label's value. Rules that join a label with itself could otherwise exhaust
+/// memory.
 const MAX_LABEL_BYTES: usize = 8_192;
 
 impl Rule {
@@ -188,14 +190,15 @@ impl Rule {
     }
 }
 
-/// The rules that copy labels.
+/// Extracts the rules that copy labels.
 ///
 /// # Errors
-/// When another rule may decide which targets are probed, or how.
+/// When any other rule may affect which targets are probed, or how.
 fn rules(rules: Vec<Value>) -> Result<Vec<Rule>, String> {
     let mut needed = Vec::new();
     let mut copies = Vec::new();
-    // From the last rule on, as a rule matters only if a later one reads its label.
+    // Work backwards, since a rule for an ordinary label matters only if a later rule reads that
+    // label.
     for (index, rule) in rules.into_iter().enumerate().rev() {
         let mut rule = Fields::of(rule).unwrap_or_default();
         let label = rule.text("target_label");
@@ -221,7 +224,7 @@ fn rules(rules: Vec<Value>) -> Result<Vec<Rule>, String> {
     Ok(copies)
 }
 
-/// The groups in the files of `pattern`, whose last part may have `*`.
+/// Reads the target groups in the files that match `pattern`, whose file name may contain `*`.
 fn groups_in(pattern: &Path) -> Result<Vec<Value>, String> {
     let name = pattern.file_name().unwrap_or_default().to_string_lossy();
     let name = Glob::new(&name).map_err(|error| error.to_string())?;

@@ -1,4 +1,5 @@
-//! Reads a file of targets: a plain list, groups as in `file_sd_configs`, or jobs of Prometheus.
+//! Reads a targets file, which is a plain list, groups as in `file_sd_configs`, or Prometheus
+//! scrape jobs.
 
 use std::path::Path;
 
@@ -17,7 +18,8 @@ pub(super) fn read(path: &Path, report: &mut Report) -> Result<Vec<Target>, Stri
     targets.map_err(|reason| format!("the targets in {}: {reason}", path.display()))
 }
 
-/// The files that a job names are in `folder`; without one they are not read.
+/// Parses a targets file. Files that a job names are looked up in `dir`, and are not read if it is
+/// `None`.
 pub(super) fn parse(
     text: &str,
     folder: Option<&Path>,
@@ -25,7 +27,7 @@ pub(super) fn parse(
 ) -> Result<Vec<Target>, String> {
     let lines = text.lines().map(|line| line.split(" #").next().unwrap_or_default().trim());
     let lines: Vec<_> = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
-    // `[::1]:22` is a target, and `[{` begins JSON.
+    // Tell a plain list from YAML and JSON. `[::1]:22` is a target, but `[{` begins JSON.
     let is_target = |line: &&str| {
         !line.contains(char::is_whitespace)
             && !line.contains(['{', '"'])

@@ -41,7 +41,7 @@ fn of(module: &str, target: &str) -> Converted {
     converted
 }
 
-/// The first of `files` has the targets.
+/// Converts with the given files, of which the first has the targets.
 fn with_files(module: Option<&str>, files: &[(&str, &str)]) -> Result<Converted, String> {
     let folder = tempfile::tempdir().unwrap();
     for (name, text) in files {

@@ -1,4 +1,4 @@
-//! The thresholds of an endpoint's alerts.
+//! Converts the thresholds in the alerts of a Gatus endpoint.
 
 use std::time::Duration;
 
@@ -8,14 +8,15 @@ use crate::draft::Draft;
 use crate::entry::Kind;
 use crate::fields::Fields;
 
-/// The defaults of Gatus.
+/// The default failure and success thresholds of Gatus.
 const FAILURES: u64 = 3;
 const SUCCESSES: u64 = 2;
 
-/// Of a number, a switch or a duration.
+/// The maximum length of a number, boolean or duration.
 const LONGEST_VALUE: usize = 100;
 
-/// Copies only short values, because every alert of a provider reads the same `default-alert`.
+/// Copies an alert's threshold settings. Long values are not copied, because all alerts of a
+/// provider read the same `default-alert`, which would multiply them.
 fn thresholds(alert: &Value) -> Fields {
     let keys = ["enabled", "failure-threshold", "success-threshold", "minimum-reminder-interval"];
     let value = |key: &str| match &alert[key] {
@@ -26,7 +27,8 @@ fn thresholds(alert: &Value) -> Fields {
     Fields::of(keys.into_iter().map(|key| (key, value(key))).collect()).unwrap_or_default()
 }
 
-/// `providers` is the table `alerting`, whose `default-alert` fills in what an alert leaves out.
+/// Applies `alerts` to `draft`. `providers` is the table `alerting`, whose `default-alert` supplies
+/// what an alert leaves out.
 pub(super) fn add(
     draft: &mut Draft,
     alerts: &[Value],
@@ -67,7 +69,7 @@ pub(super) fn add(
             draft.note(format!(
                 "a reported failure alerts immediately, where Gatus waited for {first}"
             ));
-            // Each further interval without a report was one more failure.
+            // In Gatus, each further interval without a report counted as one more failure.
             if let Some(every) = heartbeat {
                 draft
                     .set("grace", every.saturating_mul((first - 1).try_into().unwrap_or(u32::MAX)));

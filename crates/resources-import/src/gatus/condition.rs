@@ -1,4 +1,4 @@
-//! Reads one condition of Gatus, such as `[STATUS] == any(200, 429)`.
+//! Parses one Gatus condition, such as `[STATUS] == any(200, 429)`.
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ pub(super) enum Operator {
     Below,
 }
 
-/// In the order in which Gatus looks for them.
+/// The operators, in the order in which Gatus looks for them.
 pub(super) const OPERATORS: [(&str, Operator); 6] = [
     (" == ", Operator::Equal),
     (" != ", Operator::Unequal),
@@ -35,7 +35,7 @@ const PLACEHOLDERS: [&str; 8] = [
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Operand<'a> {
-    /// A plain value, or those of `any(…)`.
+    /// A plain value, or the values of `any(…)`.
     OneOf(Vec<&'a str>),
     /// The text in `pat(…)`.
     Pattern(&'a str),
@@ -49,22 +49,24 @@ pub(super) enum Function {
 
 const FUNCTIONS: [(&str, Function); 2] = [("len", Function::Len), ("has", Function::Has)];
 
-/// A condition with its placeholder on the left.
+/// A condition, normalised so that its placeholder is on the left.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Condition<'a> {
-    /// Around the placeholder.
+    /// The function that is applied to the placeholder.
     pub(super) function: Option<Function>,
-    /// In capitals, such as `[BODY]`.
+    /// The placeholder in upper case, such as `[BODY]`.
     pub(super) placeholder: &'static str,
-    /// What follows `[BODY]`, without its first dot.
+    /// The JSON path that follows `[BODY]`, without its leading dot.
     pub(super) path: &'a str,
     pub(super) operator: Operator,
     pub(super) operand: Operand<'a>,
 }
 
 impl<'a> Condition<'a> {
+    /// Parses a condition.
+    ///
     /// # Errors
-    /// Says why the checker can have no such condition, and quotes nothing.
+    /// Says why the checker cannot express it, without quoting it.
     pub(super) fn parse(text: &'a str) -> Result<Self, &'static str> {
         let (sign, operator) = OPERATORS
             .into_iter()
@@ -88,7 +90,7 @@ impl<'a> Condition<'a> {
         Ok(Self { function, placeholder, path, operator, operand })
     }
 
-    /// The value, unless there are several or a pattern.
+    /// The operand, if it is a single plain value.
     pub(super) fn value(&self) -> Option<&'a str> {
         match &self.operand {
             Operand::OneOf(values) if values.len() == 1 => values.first().copied(),
@@ -96,7 +98,7 @@ impl<'a> Condition<'a> {
         }
     }
 
-    /// Whether it expects its subject to be true or false.
+    /// The boolean that the condition expects, if it compares with `true` or `false`.
     pub(super) fn truth(&self) -> Option<bool> {
         let value = self.value()?.parse::<bool>().ok()?;
         match self.operator {
@@ -106,7 +108,7 @@ impl<'a> Condition<'a> {
         }
     }
 
-    /// Whether it says only that its subject is not empty.
+    /// Whether the condition only requires that its subject is not empty.
     pub(super) fn wants_any(&self) -> bool {
         use Operator::{Above, AtLeast, Unequal};
         match (self.function, self.operator, self.value()) {
@@ -119,7 +121,7 @@ impl<'a> Condition<'a> {
     }
 }
 
-/// Without the value, which may be a secret.
+/// Writes the condition without its value, which may be a secret.
 impl fmt::Display for Condition<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = OPERATORS.iter().find(|it| it.1 == self.operator).map_or("", |it| it.0);
@@ -133,7 +135,7 @@ impl fmt::Display for Condition<'_> {
 }
 
 impl Operator {
-    /// The operator after the sides were swapped.
+    /// The equivalent operator if the two sides are swapped.
     const fn mirrored(self) -> Self {
         match self {
             Self::Equal | Self::Unequal => self,
@@ -145,7 +147,7 @@ impl Operator {
     }
 }
 
-/// The function, the placeholder and the path of one side.
+/// Parses one side of a condition into its function, placeholder and path.
 fn subject(side: &str) -> Option<(Option<Function>, &'static str, &str)> {
     let wrapped =
         FUNCTIONS.into_iter().find_map(|(name, it)| Some((Some(it), inside(side, name)?)));

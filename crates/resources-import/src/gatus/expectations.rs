@@ -1,4 +1,4 @@
-//! Turns the conditions of an endpoint into the keys of a check.
+//! Converts the conditions of a Gatus endpoint into the keys of a check.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -27,18 +27,19 @@ const NO_SUCH: &str = "the checker has no such comparison";
 
 const NO_REGISTRATIONS: &str = "the checker does not look up when a domain expires";
 
-/// A regular expression counts a body's length, and gets slow beyond this.
+/// The largest body length that can be tested. A regular expression does the counting, and gets
+/// slow beyond this.
 const LONGEST_COUNTED: u32 = 20_000;
 
 const DAY_S: u64 = 86_400;
 
-/// More conditions of one endpoint are refused.
+/// An endpoint with more conditions is left out.
 const MOST_CONDITIONS: usize = 100;
 
-/// What the conditions say together.
+/// The combined result of an endpoint's conditions.
 #[derive(Default)]
 struct Expected {
-    /// Gatus accepts every status unless a condition says otherwise.
+    /// The accepted status codes. Gatus accepts all of them unless a condition says otherwise.
     status: BTreeSet<u64>,
     slowest: Option<Duration>,
     certificate: Duration,
@@ -46,7 +47,7 @@ struct Expected {
     needs_record: bool,
 }
 
-/// Returns the longest time that an answer may take, if a condition limits it.
+/// Applies `conditions` to `draft`. Returns the maximum response time, if a condition sets one.
 ///
 /// # Errors
 /// When the check would mean the opposite, or could never pass.
@@ -58,14 +59,14 @@ pub(super) fn add(
     if conditions.len() > MOST_CONDITIONS {
         return Err(format!("it has more than {MOST_CONDITIONS} conditions"));
     }
-    // Such a check would be up, and seem to watch the registration.
+    // Such a check would always be up, while seeming to watch the domain's registration.
     if !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]")) {
         return Err(NO_REGISTRATIONS.into());
     }
     let mut expected = Expected { status: STATUS.collect(), ..Expected::default() };
     let mut lacks_status = false;
     for (number, text) in (1..).zip(conditions) {
-        // Gatus has no such operator, but files do.
+        // Gatus has no operator `contains`, but real configurations use it.
         let pattern = text
             .strip_prefix("[BODY] contains ")
             .map(|it| format!("[BODY] == pat(*{}*)", it.trim_matches(['"', '\'', ' '])));
@@ -123,7 +124,7 @@ impl Expected {
             }
             _ if function.is_some() => return Err(NO_SUCH),
             ("[CONNECTED]", ..) if condition.truth() == Some(true) => {}
-            // Without credentials, 0 means that the server greeted.
+            // Without credentials, status 0 means that the server sent its greeting.
             ("[STATUS]", Kind::Ssh, Equal, Some("0")) => {}
             ("[STATUS]", Kind::Http, ..) => self.status = &self.status & &accepted(condition)?,
             ("[RESPONSE_TIME]", _, Below | AtMost, Some(value)) => {
@@ -165,7 +166,7 @@ impl Expected {
     }
 }
 
-/// A plain number is in milliseconds.
+/// Parses a duration. A plain number is in milliseconds.
 fn time(value: &str) -> Result<Duration, &'static str> {
     let time = value.parse().map(Duration::from_millis).or_else(|_| parse_duration(value));
     time.map_err(|_| "its value is no time")
@@ -173,7 +174,7 @@ fn time(value: &str) -> Result<Duration, &'static str> {
 
 fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
     let (operator, value) = match (condition.function, &condition.operand) {
-        // To Gatus, a field with null does not exist.
+        // Gatus treats a field with the value null as missing.
         (Some(Function::Has), _) if condition.wants_any() => ("not", "null".into()),
         (Some(Function::Has), _) if condition.truth().is_some() => {
             draft.differs(
@@ -212,7 +213,7 @@ fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static st
     draft.json(condition.path, operator, value)
 }
 
-/// The checker's operator, and its value.
+/// Converts the comparison into the checker's operator and its value.
 fn comparison(
     condition: &Condition<'_>,
     mut values: Vec<Value>,
@@ -230,7 +231,7 @@ fn comparison(
     })
 }
 
-/// The codes of HTTP that meet `condition`.
+/// The HTTP status codes that satisfy `condition`.
 fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
     let number = |value: &str| value.parse::<u64>().map_err(|_| "its value is no whole number");
     let equal: BTreeSet<u64> = match &condition.operand {
@@ -253,7 +254,7 @@ fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
 
 fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
     match (&condition.operand, condition.operator) {
-        // The length of a list is that of its items.
+        // For a JSON array, Gatus counts the items, so `[]` is empty too.
         _ if condition.wants_any() && condition.function == Some(Function::Len) => {
             draft.matches(r"^\s*(?:[^\s\[]|\[\s*[^\s\]])".into())
         }
@@ -291,7 +292,8 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
     }
 }
 
-/// A pattern as a regular expression. Gatus trims a body before it compares.
+/// Converts a Gatus pattern to a regular expression. It allows surrounding whitespace, because
+/// Gatus trims a body before comparing.
 fn regex(pattern: &str) -> Result<Regex, &'static str> {
     let (mut regex, mut characters, mut is_in_class) = (String::new(), pattern.chars(), false);
     while let Some(character) = characters.next() {

@@ -1,4 +1,5 @@
-//! Finds the configuration of Gatus in files, Helm values and manifests, and merges its parts as Gatus does.
+//! Finds a Gatus configuration in plain files, Helm values and Kubernetes manifests, and merges its
+//! parts as Gatus does.
 
 use std::fs;
 use std::path::Path;
@@ -9,24 +10,24 @@ use serde_json::Value;
 use super::variables;
 use crate::yaml;
 
-/// `services` is the former name of `endpoints`.
+/// The keys that list endpoints. `services` is the former name of `endpoints`.
 const LISTS: [&str; 4] = ["endpoints", "services", "external-endpoints", "suites"];
 
 #[derive(Default)]
 pub(crate) struct Source {
     merged: Value,
-    /// Of all documents, with their anchors resolved.
+    /// The size of all documents so far, with their anchors resolved.
     bytes: usize,
 }
 
 impl Source {
-    /// Returns the documents of `text`, which may be those of another tool.
+    /// Adds the YAML documents in `text`, and returns them, as they may belong to another tool.
     pub(crate) fn add(&mut self, text: &str) -> Result<Vec<Value>, String> {
-        // Variables need not be valid YAML.
+        // Mark the environment variables first, as the text need not be valid YAML with them.
         self.add_marked(&variables::mark(text), true)
     }
 
-    /// `None` without any endpoints.
+    /// Returns the merged configuration; `None` if it has no endpoints.
     pub(crate) fn finish(self) -> Option<Value> {
         LISTS.iter().any(|key| self.merged[key].is_array()).then_some(self.merged)
     }
@@ -49,7 +50,8 @@ impl Source {
         yaml::documents(text).map(add).collect()
     }
 
-    /// With `opens_texts` also in the files of a `ConfigMap`.
+    /// Searches `node` for configurations. With `opens_texts`, also searches embedded files, as in
+    /// a `ConfigMap`.
     fn search(&mut self, node: &Value, opens_texts: bool) -> Result<(), String> {
         let has_one = |text: &str| {
             ["endpoints:", "external-endpoints:", "suites:", "alerting:"]
@@ -72,7 +74,8 @@ impl Source {
     }
 }
 
-/// Other parts of Kubernetes have `endpoints` too.
+/// Whether `node` is part of a Gatus configuration. The key `endpoints` is not enough, as other
+/// Kubernetes objects have it too.
 fn is_configuration(node: &Value) -> bool {
     let entries = |key: &str| node[key].as_array().into_iter().flatten();
     let mut providers = node["alerting"].as_object().into_iter().flat_map(|all| all.values());
@@ -106,7 +109,8 @@ pub(crate) fn read_directory(directory: &Path) -> Result<Value, String> {
             let entries =
                 fs::read_dir(&path).and_then(|all| all.map(|it| Ok(it?.path())).collect());
             let mut entries: Vec<_> = entries.map_err(|error| failed(&error))?;
-            // A mounted ConfigMap has each file again in a hidden directory.
+            // Skip hidden entries, as a mounted ConfigMap has each file again in a hidden
+            // directory.
             entries.retain(|it| {
                 it.file_name().is_some_and(|it| !it.as_encoded_bytes().starts_with(b"."))
             });

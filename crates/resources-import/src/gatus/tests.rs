@@ -11,7 +11,7 @@ fn of(text: &str) -> Converted {
     converted
 }
 
-/// The check `a`, with this URL and these conditions.
+/// Converts one endpoint `a` with this URL and these conditions.
 fn with(url: &str, conditions: &[&str]) -> Converted {
     of(&format!("endpoints: [{{name: a, url: '{url}', conditions: {}}}]", json!(conditions)))
 }

@@ -1,12 +1,12 @@
-//! The variables of the environment in a file of Gatus.
+//! Carries the environment variables in a Gatus configuration over to the checks file.
 //!
-//! Gatus replaces them before it reads the YAML. The import never reads their values: it marks them at the
-//! same step, and the checker reads them when it runs.
+//! Gatus substitutes them before it parses the YAML. The import never reads their values. It marks
+//! them at the same step, and the checker reads them when it runs.
 
 use crate::draft::Draft;
 use crate::value::Value;
 
-/// Characters for private use, which stand around the name of a variable.
+/// The private-use characters that enclose the name of a marked environment variable.
 const BEGIN: char = '\u{e000}';
 const END: char = '\u{e001}';
 
@@ -44,7 +44,7 @@ pub(super) fn begins_with_variable(text: &str) -> bool {
     text.starts_with(BEGIN)
 }
 
-/// `text` as Gatus has it.
+/// Turns the marks in `text` back into `${NAME}`.
 pub(super) fn shown(text: &str) -> String {
     text.replace(BEGIN, "${").replace(END, "}")
 }
@@ -61,12 +61,12 @@ pub(super) fn set_url(draft: &mut Draft, url: &str) {
     draft.set("url", url);
 }
 
-/// The names of the variables in `text`.
+/// The names of the environment variables in `text`.
 pub(super) fn names(text: &str) -> Vec<String> {
     text.split([BEGIN, END]).skip(1).step_by(2).map(Into::into).collect()
 }
 
-/// The value for `text`, whose variables the service reads when it runs.
+/// Converts `text` to a value whose environment variables the service reads when it runs.
 pub(super) fn secret(draft: &mut Draft, text: &str, stand_in: &str) -> Value {
     if text.contains("${") || text.contains("{{") && text.contains(".Values") {
         draft.note("a text looks like a template, and is sent as it is written");

@@ -1,7 +1,7 @@
-//! Reads the database of Uptime Kuma, and leaves its directory as it is.
+//! Reads an Uptime Kuma database without changing its directory.
 //!
-//! The file may be anybody's upload. So only stored columns of plain tables are read: a view, a virtual
-//! table or a generated column would run the file's own SQL.
+//! The file may be an untrusted upload. So only stored columns of plain tables are read, because a
+//! view, a virtual table or a generated column would run the file's own SQL.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,10 +16,10 @@ use url::Url;
 
 use crate::report::MAX_ENTRIES;
 
-/// How much text one table may have.
+/// The size limit of one table's text.
 const MAX_BYTES: usize = 32 << 20;
 
-/// A row with its values as texts. The columns differ between versions.
+/// A row with all values as strings. The columns differ between versions of Kuma.
 pub(super) type Row = Map<String, Value>;
 
 pub(super) struct Database {
@@ -31,7 +31,8 @@ impl Database {
     pub(super) fn open(file: &Path) -> Result<Self, String> {
         let mut file = file.canonicalize().map_err(|error| error.to_string())?;
         let (has_log, has_index) = (beside(&file, "-wal").exists(), beside(&file, "-shm").exists());
-        // SQLite would create the missing files of a log, which a Kuma of another user could not open.
+        // Work on a copy if the write-ahead log has no index file. SQLite would create that file,
+        // and a Kuma that runs as another user could not open it.
         let mut copy = None;
         if has_log && !has_index {
             let folder =
@@ -54,7 +55,7 @@ impl Database {
         Ok(Self { connection, _copy: copy })
     }
 
-    /// Each column of `table` with its value in a new row; none if this version lacks the table.
+    /// Each column of `table` with its default value; empty if this version lacks the table.
     pub(super) fn defaults(&self, table: &'static str) -> Result<Row, String> {
         let query = "SELECT name, trim(dflt_value, '''\"') FROM pragma_table_info(?1) \
                      WHERE (SELECT type FROM pragma_table_list(?1)) = 'table'";
@@ -63,7 +64,7 @@ impl Database {
         rows.and_then(Iterator::collect).map_err(unreadable)
     }
 
-    /// The rows of `table`, and one more than an import accepts if it has too many.
+    /// The rows of `table`, up to one more than an import accepts, so that too many are noticed.
     pub(super) fn rows(&self, table: &'static str) -> Result<Vec<Row>, String> {
         self.first_rows(table, MAX_ENTRIES + 1)
     }

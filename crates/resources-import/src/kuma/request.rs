@@ -1,4 +1,4 @@
-//! The monitors of Uptime Kuma that make a request of HTTP.
+//! Converts the Uptime Kuma monitors that make an HTTP request.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,8 @@ use crate::draft::{Draft, STATUS, in_url};
 use crate::fields::{self, Fields};
 use crate::value::Value;
 
-/// Kuma's preferences. Some applications respond to other requests with an error, or with another body.
+/// The `Accept` header that Kuma sends. Without it, some applications respond with an error or a
+/// different body.
 const ACCEPT: &str = "text/html,application/xml;q=0.9,*/*;q=0.8";
 
 pub(super) fn fill(
@@ -24,7 +25,7 @@ pub(super) fn fill(
     if kind == "websocket-upgrade" {
         url = url.strip_prefix("ws").map_or(url.clone(), |rest| format!("http{rest}"));
         draft.websocket();
-        // These are the codes with which a WebSocket closes.
+        // For this type the column has WebSocket close codes, not HTTP status codes.
         monitor.remove("accepted_statuscodes_json");
         if let Some(protocols) = monitor.text("ws_subprotocol") {
             draft.header("Sec-WebSocket-Protocol", protocols);
@@ -41,13 +42,13 @@ pub(super) fn fill(
     if let Some(codes) = monitor.text("accepted_statuscodes_json") {
         draft.status(&accepted(&codes).ok_or("its accepted status codes cannot be read")?)?;
     }
-    // First, as these headers replace those of the login and the body.
+    // Add the custom headers first, as they override the headers for authentication and the body.
     let mut has_authorization = false;
     if let Some(headers) = monitor.text("headers").filter(|text| !text.trim().is_empty()) {
         let headers = serde_json::from_str(&headers).ok().and_then(|it| fields::pairs(&it));
         for (name, value) in headers.ok_or("its headers are no object of JSON")? {
             has_authorization |= name.eq_ignore_ascii_case("Authorization");
-            // Node.js also asks for the certificate of this name.
+            // Node.js also uses the `Host` header as the TLS server name.
             let host = value.split(':').next().filter(|_| name.eq_ignore_ascii_case("Host"));
             if let Some(host) = host.filter(|it| url.starts_with("https:") && !it.starts_with('['))
             {
@@ -101,7 +102,7 @@ fn proxy(draft: &mut Draft, mut proxy: Fields) {
         let (host, port) = (in_url(&proxy.text("host")?), proxy.number("port")?);
         let mut url = Url::parse(&format!("{scheme}://{host}:{port}")).ok()?;
         if proxy.is_on("auth") {
-            // The setters leave a percent sign as it is.
+            // The setters do not escape a percent sign.
             let mut part = |key| proxy.text(key).unwrap_or_default().replace('%', "%25");
             url.set_username(&part("username")).ok()?;
             url.set_password(Some(&part("password"))).ok()?;
@@ -114,7 +115,7 @@ fn proxy(draft: &mut Draft, mut proxy: Fields) {
     }
 }
 
-/// The codes of a list such as `["200-299", "404"]`.
+/// Expands a list such as `["200-299", "404"]` into status codes.
 fn accepted(list: &str) -> Option<BTreeSet<u64>> {
     let mut codes = BTreeSet::new();
     for entry in serde_json::from_str::<Vec<Json>>(list).ok()? {
@@ -127,7 +128,7 @@ fn accepted(list: &str) -> Option<BTreeSet<u64>> {
 }
 
 fn login(draft: &mut Draft, monitor: &mut Fields, has_authorization: bool) {
-    // Older versions have no column for the method, and know only this one.
+    // Older versions have no column `auth_method`, and support only basic authentication.
     let method = if monitor.has_key("auth_method") {
         monitor.text("auth_method")
     } else {

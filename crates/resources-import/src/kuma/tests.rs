@@ -26,7 +26,7 @@ ALTER TABLE monitor ADD conditions DEFAULT '[]'; ALTER TABLE monitor ADD ip_fami
 ALTER TABLE monitor ADD bearer_token; ALTER TABLE monitor ADD newer_column DEFAULT 'usual';
 ALTER TABLE monitor ADD smtp_security; ALTER TABLE monitor ADD domain_expiry_notification;";
 
-/// A Kuma that runs, with its monitors still in the log.
+/// The database of a running Kuma, whose monitors are still in the write-ahead log.
 fn running(statements: &[&str]) -> (TempDir, Connection) {
     let folder = tempfile::Builder::new().prefix("a b?#%").tempdir().unwrap();
     let connection = Connection::open(folder.path().join("kuma.db")).unwrap();
