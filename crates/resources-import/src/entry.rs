@@ -12,7 +12,6 @@ pub enum Kind {
 
 impl Kind {
     /// The TOML key of such tables, as in `[check.NAME]`.
-    #[must_use]
     pub const fn key(self) -> &'static str {
         match self {
             Self::Check => "check",

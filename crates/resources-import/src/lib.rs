@@ -15,7 +15,6 @@ mod entry;
 mod fields;
 mod gatus;
 mod healthchecks;
-mod job;
 mod kuma;
 mod report;
 mod upload;

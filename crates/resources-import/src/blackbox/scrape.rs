@@ -92,14 +92,6 @@ pub(super) struct Job {
     timeout: Duration,
 }
 
-/// A relabelling rule that sets `label` to `replacement`, in which `$1` is the joined `sources`.
-struct Rule {
-    sources: Vec<String>,
-    separator: String,
-    label: String,
-    replacement: String,
-}
-
 impl Job {
     pub(super) fn defaults(file: &mut Fields) -> Self {
         let every = file.duration("global.scrape_interval").unwrap_or(INTERVAL);
@@ -173,6 +165,14 @@ impl Job {
 /// The size limit of a label's value. Rules that join a label with itself could otherwise exhaust
 /// memory.
 const MAX_LABEL_BYTES: usize = 8_192;
+
+/// A relabelling rule that sets `label` to `replacement`, in which `$1` is the joined `sources`.
+struct Rule {
+    sources: Vec<String>,
+    separator: String,
+    label: String,
+    replacement: String,
+}
 
 impl Rule {
     fn apply(&self, labels: &mut Labels) -> Result<(), &'static str> {

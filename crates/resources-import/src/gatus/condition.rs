@@ -12,6 +12,19 @@ pub(super) enum Operator {
     Below,
 }
 
+impl Operator {
+    /// The equivalent operator if the two sides are swapped.
+    const fn mirrored(self) -> Self {
+        match self {
+            Self::Equal | Self::Unequal => self,
+            Self::AtMost => Self::AtLeast,
+            Self::AtLeast => Self::AtMost,
+            Self::Above => Self::Below,
+            Self::Below => Self::Above,
+        }
+    }
+}
+
 /// The operators, in the order in which Gatus looks for them.
 pub(super) const OPERATORS: [(&str, Operator); 6] = [
     (" == ", Operator::Equal),
@@ -130,19 +143,6 @@ impl fmt::Display for Condition<'_> {
         match FUNCTIONS.iter().find(|it| Some(it.1) == self.function) {
             Some((function, _)) => write!(f, "{function}({subject}){sign}…"),
             None => write!(f, "{subject}{sign}…"),
-        }
-    }
-}
-
-impl Operator {
-    /// The equivalent operator if the two sides are swapped.
-    const fn mirrored(self) -> Self {
-        match self {
-            Self::Equal | Self::Unequal => self,
-            Self::AtMost => Self::AtLeast,
-            Self::AtLeast => Self::AtMost,
-            Self::Above => Self::Below,
-            Self::Below => Self::Above,
         }
     }
 }
