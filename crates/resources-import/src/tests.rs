@@ -75,8 +75,8 @@ fn another_file_is_refused_with_what_to_name_instead() {
 #[test]
 fn a_file_is_read_alike_or_refused_with_its_encoding() {
     let text = "endpoints:\n  - name: a\n    url: http://localhost\n    body: |\n      x\n";
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("config.yaml");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("config.yaml");
     std::fs::write(&file, format!("\u{feff}{}", text.replace('\n', "\r\n"))).unwrap();
     assert_eq!(convert(&file, &Targets::default(), &parser).unwrap().toml, of(text).unwrap().toml);
     let wide: Vec<_> =

@@ -101,7 +101,7 @@ impl Job {
     pub(super) fn targets_of_job(
         self,
         job: Value,
-        folder: Option<&Path>,
+        dir: Option<&Path>,
         report: &mut Report,
     ) -> Vec<Target> {
         let mut job = Fields::of(job).unwrap_or_default();
@@ -110,7 +110,7 @@ impl Job {
             report.note(&title, "skipped, as its metrics_path is not /probe");
             return Vec::new();
         }
-        self.targets(&mut job, &title, folder, report).unwrap_or_else(|reason| {
+        self.targets(&mut job, &title, dir, report).unwrap_or_else(|reason| {
             report.leave_out(&title, &reason);
             Vec::new()
         })
@@ -120,7 +120,7 @@ impl Job {
         self,
         job: &mut Fields,
         title: &str,
-        folder: Option<&Path>,
+        dir: Option<&Path>,
         report: &mut Report,
     ) -> Result<Vec<Target>, String> {
         let every = job.duration("scrape_interval").unwrap_or(self.every);
@@ -134,7 +134,7 @@ impl Job {
         let mut groups = job.list("static_configs");
         for files in job.list("file_sd_configs") {
             for pattern in Fields::of(files).unwrap_or_default().texts("files") {
-                match folder.map_or(Ok(Vec::new()), |folder| groups_in(&folder.join(&pattern))) {
+                match dir.map_or(Ok(Vec::new()), |dir| groups_in(&dir.join(&pattern))) {
                     Ok(more) => groups.extend(more),
                     Err(reason) => report.leave_out(&format!("{title}, {pattern}"), &reason),
                 }
@@ -228,8 +228,8 @@ fn rules(rules: Vec<Value>) -> Result<Vec<Rule>, String> {
 fn groups_in(pattern: &Path) -> Result<Vec<Value>, String> {
     let name = pattern.file_name().unwrap_or_default().to_string_lossy();
     let name = Glob::new(&name).map_err(|error| error.to_string())?;
-    let folder = pattern.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let entries = folder.read_dir().map_err(|error| error.to_string())?.flatten();
+    let dir = pattern.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let entries = dir.read_dir().map_err(|error| error.to_string())?.flatten();
     let entries = entries.filter(|entry| name.matches(&entry.file_name().to_string_lossy()));
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
     files.sort();

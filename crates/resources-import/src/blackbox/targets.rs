@@ -22,7 +22,7 @@ pub(super) fn read(path: &Path, report: &mut Report) -> Result<Vec<Target>, Stri
 /// `None`.
 pub(super) fn parse(
     text: &str,
-    folder: Option<&Path>,
+    dir: Option<&Path>,
     report: &mut Report,
 ) -> Result<Vec<Target>, String> {
     let lines = text.lines().map(|line| line.split(" #").next().unwrap_or_default().trim());
@@ -68,7 +68,7 @@ pub(super) fn parse(
     let mut targets = Vec::new();
     for (number, entry) in (1..).zip(entries) {
         if entry.get("job_name").is_some() {
-            targets.extend(defaults.targets_of_job(entry, folder, report));
+            targets.extend(defaults.targets_of_job(entry, dir, report));
         } else if let Some(address) = entry.as_str() {
             targets.push(Target::at(address));
         } else {

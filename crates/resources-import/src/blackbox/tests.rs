@@ -43,11 +43,11 @@ fn of(module: &str, target: &str) -> Converted {
 
 /// Converts with the given files, of which the first has the targets.
 fn with_files(module: Option<&str>, files: &[(&str, &str)]) -> Result<Converted, String> {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     for (name, text) in files {
-        fs::write(folder.path().join(name), text).unwrap();
+        fs::write(dir.path().join(name), text).unwrap();
     }
-    let file = Some(folder.path().join(files[0].0));
+    let file = Some(dir.path().join(files[0].0));
     let targets = Targets { module: module.map(Into::into), file, named: Vec::new() };
     convert_text(MODULES, Some(&targets))?.finish(&parser)
 }

@@ -35,9 +35,9 @@ impl Database {
         // and a Kuma that runs as another user could not open it.
         let mut copy = None;
         if has_log && !has_index {
-            let folder =
+            let dir =
                 copy.insert(copied(&file).map_err(|error| format!("cannot copy it: {error}"))?);
-            file = folder.path().join("kuma.db");
+            file = dir.path().join("kuma.db");
         }
         let mut url = Url::from_file_path(&file).map_err(|()| "its path is not absolute")?;
         url.set_query(Some(if has_log { "mode=ro" } else { "immutable=1" }));
@@ -107,11 +107,11 @@ fn beside(file: &Path, end: &str) -> PathBuf {
 }
 
 fn copied(file: &Path) -> std::io::Result<TempDir> {
-    let folder = crate::private_directory()?;
+    let dir = crate::private_directory()?;
     for end in ["", "-wal"] {
-        fs::copy(beside(file, end), folder.path().join(format!("kuma.db{end}")))?;
+        fs::copy(beside(file, end), dir.path().join(format!("kuma.db{end}")))?;
     }
-    Ok(folder)
+    Ok(dir)
 }
 
 fn text(value: ValueRef<'_>) -> Value {

@@ -28,22 +28,22 @@ ALTER TABLE monitor ADD smtp_security; ALTER TABLE monitor ADD domain_expiry_not
 
 /// The database of a running Kuma, whose monitors are still in the write-ahead log.
 fn running(statements: &[&str]) -> (TempDir, Connection) {
-    let folder = tempfile::Builder::new().prefix("a b?#%").tempdir().unwrap();
-    let connection = Connection::open(folder.path().join("kuma.db")).unwrap();
+    let dir = tempfile::Builder::new().prefix("a b?#%").tempdir().unwrap();
+    let connection = Connection::open(dir.path().join("kuma.db")).unwrap();
     statements.iter().for_each(|statement| connection.execute_batch(statement).unwrap());
-    (folder, connection)
+    (dir, connection)
 }
 
-fn of(folder: &TempDir) -> Converted {
+fn of(dir: &TempDir) -> Converted {
     let converted =
-        crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser).unwrap();
+        crate::convert(&dir.path().join("kuma.db"), &Targets::default(), &parser).unwrap();
     converted.keeps_secrets();
     converted
 }
 
 #[test]
 fn the_monitors_of_version_1_are_converted_or_listed() {
-    let (folder, _kuma) = running(&[
+    let (dir, _kuma) = running(&[
         VERSION_1,
         r#"
 INSERT INTO monitor (name, type, url, keyword, invert_keyword, method, body, headers, auth_method, basic_auth_user,
@@ -61,7 +61,7 @@ INSERT INTO monitor (name, type, url, upside_down, push_token, auth_method, prox
   ('https://windows/hunter', 'http', 'http://a', 0, NULL, 'ntlm', 1, NULL), ('broken', 'http', 'http://a', 0, NULL, NULL, NULL, 'hunter');
 "#,
     ]);
-    let converted = of(&folder);
+    let converted = of(&dir);
     assert_eq!(
         converted.table("shop"),
         r#"url = "https://shop"
@@ -126,7 +126,7 @@ fn no_check_alerts_before_the_retries_of_its_monitor_are_over() {
 
 #[test]
 fn the_columns_of_version_2_are_converted_or_listed() {
-    let (folder, _kuma) = running(&[
+    let (dir, _kuma) = running(&[
         VERSION_1,
         VERSION_2,
         r#"
@@ -145,7 +145,7 @@ INSERT INTO monitor (name, type, hostname, port, dns_resolve_server, conditions)
 VALUES ('dns', 'dns', 'example.org', 5353, 'a, b', '[{"value": "x"}]');
 "#,
     ]);
-    let converted = of(&folder);
+    let converted = of(&dir);
     for (name, parts) in [
         (
             "api",
@@ -179,21 +179,21 @@ VALUES ('dns', 'dns', 'example.org', 5353, 'a, b', '[{"value": "x"}]');
 #[test]
 fn a_copy_with_its_log_and_a_closed_database_are_read_without_a_change() {
     let monitor = "INSERT INTO monitor (name, type, url) VALUES ('a', 'http', 'http://a')";
-    let (folder, kuma) = running(&[VERSION_1, monitor]);
+    let (dir, kuma) = running(&[VERSION_1, monitor]);
     let copy = TempDir::new().unwrap();
     for name in ["kuma.db", "kuma.db-wal"] {
-        fs::copy(folder.path().join(name), copy.path().join(name)).unwrap();
+        fs::copy(dir.path().join(name), copy.path().join(name)).unwrap();
     }
     drop(kuma);
-    for folder in [&copy, &folder] {
+    for dir in [&copy, &dir] {
         let files = || {
-            let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+            let paths = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
             paths
                 .map(|path| (fs::read(&path).unwrap(), path))
                 .collect::<std::collections::BTreeSet<_>>()
         };
         let before = files();
-        assert_eq!(of(folder).entries.len(), 1);
+        assert_eq!(of(dir).entries.len(), 1);
         assert!(files() == before);
     }
 }
@@ -207,9 +207,8 @@ fn another_database_is_refused_and_none_of_its_sql_runs() {
         &format!("CREATE VIEW monitor AS {endless}"),
         "CREATE TABLE monitor (id, interval, type AS (zeroblob(999999999)))",
     ] {
-        let (folder, _other) = running(&[schema]);
-        let converted =
-            crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser);
+        let (dir, _other) = running(&[schema]);
+        let converted = crate::convert(&dir.path().join("kuma.db"), &Targets::default(), &parser);
         let error = converted.unwrap_err().to_string();
         assert!(error.contains("no monitors of Uptime Kuma"), "{error}");
     }
@@ -221,8 +220,8 @@ fn a_view_beside_the_monitors_is_not_expanded() {
     let levels: String = (1..=22).map(level).collect();
     let view = format!("CREATE VIEW wide AS WITH t0 AS (SELECT 1){levels} SELECT * FROM t22");
     let monitor = "INSERT INTO monitor (name, type, url) VALUES ('a', 'http', 'http://a')";
-    let (folder, _kuma) = running(&[VERSION_1, monitor, &view]);
-    assert_eq!(of(&folder).entries.len(), 1);
+    let (dir, _kuma) = running(&[VERSION_1, monitor, &view]);
+    assert_eq!(of(&dir).entries.len(), 1);
 }
 
 #[test]
@@ -231,9 +230,8 @@ fn a_huge_value_that_monitors_can_share_is_refused() {
         "UPDATE proxy SET password = hex(zeroblob(5000))",
         "INSERT INTO monitor (name, type) VALUES (hex(zeroblob(5000)), 'group')",
     ] {
-        let (folder, _kuma) = running(&[VERSION_1, statement]);
-        let converted =
-            crate::convert(&folder.path().join("kuma.db"), &Targets::default(), &parser);
+        let (dir, _kuma) = running(&[VERSION_1, statement]);
+        let converted = crate::convert(&dir.path().join("kuma.db"), &Targets::default(), &parser);
         assert!(converted.unwrap_err().to_string().contains("too long"));
     }
 }
@@ -242,8 +240,8 @@ fn a_huge_value_that_monitors_can_share_is_refused() {
 fn push_monitors_that_share_a_token_get_a_note() {
     let monitors = "INSERT INTO monitor (name, type, push_token) VALUES ('a', 'push', 'hunter6789'), \
                     ('b', 'push', 'hunter6789'), ('c', 'push', 'hunter0000'), ('d', 'manual', 'hunter0000')";
-    let (folder, _kuma) = running(&[VERSION_1, monitors]);
-    let converted = of(&folder);
+    let (dir, _kuma) = running(&[VERSION_1, monitors]);
+    let converted = of(&dir);
     converted.notes("a", "same token");
     converted.notes("b", "same token");
     converted.notes("d", "by hand");
