@@ -30,11 +30,11 @@ pub(crate) const EVERY_RANGE: RangeInclusive<Duration> =
     Duration::from_secs(1)..=Duration::from_secs(86_400);
 pub(crate) const TIMEOUT_RANGE: RangeInclusive<Duration> =
     Duration::from_millis(10)..=Duration::from_secs(300);
-const LARGEST_BODY: &str = "64MiB";
-const MOST_REDIRECTS: u64 = 30;
-const MOST_FAILURES: u64 = 100;
-const MOST_DAYS: u64 = 3_650;
-const LONGEST_PATH: usize = 200;
+const MAX_BODY: &str = "64MiB";
+const MAX_REDIRECTS: u64 = 30;
+const MAX_FAILURES: u64 = 100;
+const MAX_CERTIFICATE_DAYS: u64 = 3_650;
+const MAX_PATH_BYTES: usize = 200;
 
 #[derive(Debug, Default)]
 pub(crate) struct Draft {
@@ -208,13 +208,13 @@ impl Draft {
 
     /// Sets the number of consecutive failures that raise the alert.
     pub(crate) fn failures(&mut self, count: u64) {
-        if count > MOST_FAILURES {
+        if count > MAX_FAILURES {
             self.note(format!(
-                "it alerts after {MOST_FAILURES} failures, not {count}; the rule `hold` can wait longer"
+                "it alerts after {MAX_FAILURES} failures, not {count}; the rule `hold` can wait longer"
             ));
         }
         if count > 1 {
-            self.set("failures", count.min(MOST_FAILURES));
+            self.set("failures", count.min(MAX_FAILURES));
         }
     }
 
@@ -225,13 +225,13 @@ impl Draft {
         let is_examined =
             ["contains", "lacks", "matches", "json"].iter().any(|key| self.get(key).is_some());
         if is_http && is_examined {
-            self.set("max_body", LARGEST_BODY);
+            self.set("max_body", MAX_BODY);
         }
     }
 
     pub(crate) fn certificate_days(&mut self, days: u64) {
         if days > 0 {
-            self.set("certificate_days", days.min(MOST_DAYS));
+            self.set("certificate_days", days.min(MAX_CERTIFICATE_DAYS));
         }
     }
 
@@ -245,12 +245,12 @@ impl Draft {
         self.set("status", 101);
     }
 
-    pub(crate) fn redirects(&mut self, most: u64) {
-        if most > MOST_REDIRECTS {
-            self.note(format!("it follows at most {MOST_REDIRECTS} redirects, not {most}"));
+    pub(crate) fn redirects(&mut self, count: u64) {
+        if count > MAX_REDIRECTS {
+            self.note(format!("it follows at most {MAX_REDIRECTS} redirects, not {count}"));
         }
-        if most != REDIRECTS {
-            self.set("redirects", most.min(MOST_REDIRECTS));
+        if count != REDIRECTS {
+            self.set("redirects", count.min(MAX_REDIRECTS));
         }
     }
 
@@ -386,7 +386,7 @@ fn is_plain_path(path: &str) -> bool {
         let (name, position) = (r"[^.\[\]*?$]+", r#"\[(?:\d{1,9}|"[^"]+"|'[^']+')\]"#);
         Regex::new(&format!(r"^(?:\$|(?:{name}|{position})(?:\.{name}|{position})*)$"))
     });
-    path.len() <= LONGEST_PATH
+    path.len() <= MAX_PATH_BYTES
         && !path.contains(char::is_control)
         && PATH.as_ref().is_ok_and(|pattern| pattern.is_match(path))
 }

@@ -22,7 +22,7 @@ const INTERVAL: Duration = Duration::from_secs(60);
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The longest period that a job can have.
-const LONGEST_PERIOD: Duration = Duration::from_secs(366 * 86_400);
+const MAX_JOB_PERIOD: Duration = Duration::from_secs(366 * 86_400);
 
 const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("client.tunnel", "SSH tunnel"),
@@ -100,7 +100,7 @@ fn job(
 ) -> Result<(), String> {
     let token = endpoint.text("token").map(|token| variables::secret(draft, &token, "a-stand-in"));
     draft.job(token)?;
-    draft.set("every", heartbeat.unwrap_or(LONGEST_PERIOD));
+    draft.set("every", heartbeat.unwrap_or(MAX_JOB_PERIOD));
     if heartbeat.is_none() {
         draft.differs(
             "no `heartbeat`: a job needs a schedule, so these are late after a year; set `every`",

@@ -17,17 +17,17 @@ use crate::report::{MAX_ENTRIES, Report};
 /// The timeout of the monitor types that ignore the column `timeout`.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-const MOST_PINGS: u64 = 20;
+const MAX_PINGS: u64 = 20;
 
 /// How many days before a certificate expires Kuma first warns, by default.
 const CERTIFICATE_DAYS: u64 = 21;
 
 /// The maximum number of parent groups that are followed, as they may form a cycle.
-const MOST_PARENTS: usize = 32;
+const MAX_PARENTS: usize = 32;
 
 /// The size limit of a name or a proxy. Kuma's own limits are far lower.
 const MAX_SHARED_BYTES: usize = 4_096;
-const LONGEST_ID: usize = 20;
+const MAX_ID_BYTES: usize = 20;
 
 /// The other tables with user data: their names, what they hold, and what to do instead.
 const OTHER_TABLES: [(&str, &str, &str); 5] = [
@@ -112,7 +112,7 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             let group = group.and_then(|group| group.get("name")?.as_str()).map(without_secrets);
             draft.display_as(&title, group.as_deref());
             // A paused group pauses its monitors.
-            let mut line = std::iter::successors(Some(row), |row| parent(row)).take(MOST_PARENTS);
+            let mut line = std::iter::successors(Some(row), |row| parent(row)).take(MAX_PARENTS);
             draft.is_disabled |= line.any(|row| row.get("active").is_some_and(|it| it == "0"));
             let is_set = |column: &String| {
                 let is_neutral =
@@ -144,7 +144,7 @@ fn has_short_shared_values(monitors: &[Row], proxies: &[Row]) -> bool {
     let bytes = |value: Option<&Value>| value.and_then(Value::as_str).map_or(0, str::len);
     let all_bytes =
         |row: &Row| row.iter().map(|(key, value)| key.len() + bytes(Some(value))).sum::<usize>();
-    monitors.iter().chain(proxies).all(|row| bytes(row.get("id")) <= LONGEST_ID)
+    monitors.iter().chain(proxies).all(|row| bytes(row.get("id")) <= MAX_ID_BYTES)
         && monitors.iter().all(|row| bytes(row.get("name")) <= MAX_SHARED_BYTES)
         && proxies.iter().all(|row| all_bytes(row) <= MAX_SHARED_BYTES)
 }
@@ -187,10 +187,10 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
             draft.set("url", format!("ping://{}", in_url(&host(monitor)?)));
             let count = monitor.number("ping_count");
             timeout = count.and_then(|_| seconds(monitor, "timeout")).unwrap_or(timeout);
-            if count.is_some_and(|count| count > MOST_PINGS) {
-                draft.note(format!("it sends {MOST_PINGS} pings, the checker's limit"));
+            if count.is_some_and(|count| count > MAX_PINGS) {
+                draft.note(format!("it sends {MAX_PINGS} pings, the checker's limit"));
             }
-            draft.set("count", count.unwrap_or(1).clamp(1, MOST_PINGS));
+            draft.set("count", count.unwrap_or(1).clamp(1, MAX_PINGS));
             if monitor.number("packet_size").is_some_and(|bytes| bytes != 56) {
                 draft.note("packet_size is not imported: the checker's pings have a fixed size");
             }

@@ -24,9 +24,13 @@ const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
 pub(super) fn fill(draft: &mut Draft, mut module: Fields, target: &Target) -> Result<(), String> {
     let prober = module.text("prober").ok_or("its module has no prober")?;
     let every = target.every.unwrap_or(INTERVAL);
-    let longest = target.timeout.unwrap_or(TIMEOUT).min(every);
-    let longest = if longest > TIMEOUT_OFFSET { longest - TIMEOUT_OFFSET } else { longest };
-    draft.schedule(every, module.duration("timeout").map_or(longest, |own| own.min(longest)));
+    let max_timeout = target.timeout.unwrap_or(TIMEOUT).min(every);
+    let max_timeout =
+        if max_timeout > TIMEOUT_OFFSET { max_timeout - TIMEOUT_OFFSET } else { max_timeout };
+    draft.schedule(
+        every,
+        module.duration("timeout").map_or(max_timeout, |own| own.min(max_timeout)),
+    );
     let mut probe = module.take(&prober, |probe| Fields::of(probe.clone())).unwrap_or_default();
     match &*prober {
         "http" => http(draft, &mut probe, target)?,

@@ -13,7 +13,7 @@ const FAILURES: u64 = 3;
 const SUCCESSES: u64 = 2;
 
 /// The maximum length of a number, boolean or duration.
-const LONGEST_VALUE: usize = 100;
+const MAX_VALUE_BYTES: usize = 100;
 
 /// Copies an alert's threshold settings. Long values are not copied, because all alerts of a
 /// provider read the same `default-alert`, which would multiply them.
@@ -21,7 +21,7 @@ fn thresholds(alert: &Value) -> Fields {
     let keys = ["enabled", "failure-threshold", "success-threshold", "minimum-reminder-interval"];
     let value = |key: &str| match &alert[key] {
         Value::Null => Value::Null,
-        Value::String(text) if text.len() <= LONGEST_VALUE => text.as_str().into(),
+        Value::String(text) if text.len() <= MAX_VALUE_BYTES => text.as_str().into(),
         _ => "unreadable".into(),
     };
     Fields::of(keys.into_iter().map(|key| (key, value(key))).collect()).unwrap_or_default()

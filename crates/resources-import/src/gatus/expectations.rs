@@ -29,12 +29,12 @@ const NO_REGISTRATIONS: &str = "the checker does not look up when a domain expir
 
 /// The largest body length that can be tested. A regular expression does the counting, and gets
 /// slow beyond this.
-const LONGEST_COUNTED: u32 = 20_000;
+const MAX_COUNTED_LENGTH: u32 = 20_000;
 
 const DAY_S: u64 = 86_400;
 
 /// An endpoint with more conditions is left out.
-const MOST_CONDITIONS: usize = 100;
+const MAX_CONDITIONS: usize = 100;
 
 /// The combined result of an endpoint's conditions.
 #[derive(Default)]
@@ -56,8 +56,8 @@ pub(super) fn add(
     kind: Kind,
     conditions: &[String],
 ) -> Result<Option<Duration>, String> {
-    if conditions.len() > MOST_CONDITIONS {
-        return Err(format!("it has more than {MOST_CONDITIONS} conditions"));
+    if conditions.len() > MAX_CONDITIONS {
+        return Err(format!("it has more than {MAX_CONDITIONS} conditions"));
     }
     // Such a check would always be up, while seeming to watch the domain's registration.
     if !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]")) {
@@ -261,7 +261,7 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
         _ if condition.wants_any() => draft.matches(r"\S".into()),
         (_, operator @ (Above | AtLeast)) if condition.function == Some(Function::Len) => {
             let length = condition.value().and_then(|it| it.parse::<u32>().ok());
-            let length = length.filter(|it| *it <= LONGEST_COUNTED).ok_or(NO_SUCH)?;
+            let length = length.filter(|it| *it <= MAX_COUNTED_LENGTH).ok_or(NO_SUCH)?;
             draft.differs(
                 "`len([BODY])`: `matches` counts characters, where Gatus counted bytes or the items \
                  of a list; for a list, use `length` in `json`",

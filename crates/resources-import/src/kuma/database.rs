@@ -73,14 +73,15 @@ impl Database {
         self.first_rows(table, 1).is_ok_and(|rows| !rows.is_empty())
     }
 
-    fn first_rows(&self, table: &'static str, most: usize) -> Result<Vec<Row>, String> {
+    fn first_rows(&self, table: &'static str, max_rows: usize) -> Result<Vec<Row>, String> {
         let names: Vec<String> = self.defaults(table)?.into_iter().map(|(name, _)| name).collect();
         if names.is_empty() {
             return Ok(Vec::new());
         }
         let columns: Vec<_> =
             names.iter().map(|it| format!("\"{}\"", it.replace('"', "\"\""))).collect();
-        let query = format!("SELECT {} FROM {table} NOT INDEXED LIMIT {most}", columns.join(", "));
+        let query =
+            format!("SELECT {} FROM {table} NOT INDEXED LIMIT {max_rows}", columns.join(", "));
         let mut query = self.connection.prepare(&query).map_err(unreadable)?;
         let (mut found, mut rows, mut bytes) =
             (query.query([]).map_err(unreadable)?, Vec::new(), 0);

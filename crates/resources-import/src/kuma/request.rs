@@ -36,8 +36,8 @@ pub(super) fn fill(
     if monitor.is_on("ignore_tls") {
         draft.set("verify", false);
     }
-    if let Some(most) = monitor.number("maxredirects") {
-        draft.redirects(most);
+    if let Some(count) = monitor.number("maxredirects") {
+        draft.redirects(count);
     }
     if let Some(codes) = monitor.text("accepted_statuscodes_json") {
         draft.status(&accepted(&codes).ok_or("its accepted status codes cannot be read")?)?;
