@@ -36,7 +36,7 @@ pub(crate) fn convert(file: &Value, given: &Targets) -> Result<Report, String> {
     let has_several = given.module.is_none() && wanted.iter().any(|name| *name != wanted[0]);
     for (target, name) in targets.iter().zip(&wanted) {
         let title = if has_several { format!("{} {name}", target.host()) } else { target.host() };
-        match modules.get(name).cloned().and_then(Fields::of) {
+        match modules.get(name).cloned().and_then(Fields::new) {
             _ if given.module.as_ref().is_some_and(|chosen| chosen != name) => {
                 report
                     .leave_out(&title, &format!("it has the module {name}, not that of --module"));

@@ -180,7 +180,9 @@ impl Draft {
             self.note(format!("the header {name} is not sent, as it is empty"));
             return true;
         }
-        if ["Content-Length", "Transfer-Encoding"].iter().any(|own| own.eq_ignore_ascii_case(name))
+        if ["Content-Length", "Transfer-Encoding"]
+            .iter()
+            .any(|derived| derived.eq_ignore_ascii_case(name))
         {
             self.note(format!("the header {name} is not imported, as it follows from the body"));
             return true;
@@ -198,7 +200,7 @@ impl Draft {
     /// Sets a key whose value is the path of a file.
     pub(crate) fn file(&mut self, key: &'static str, path: String) {
         self.note_file(&path);
-        self.set(key, Value::Elsewhere { written: Box::new(path.into()), stand_in: None });
+        self.set(key, Value::External { written: Box::new(path.into()), stand_in: None });
     }
 
     pub(crate) fn note_file(&mut self, path: &str) {
@@ -355,7 +357,7 @@ impl Draft {
         let (url, others): (Vec<_>, Vec<_>) = self.keys.iter().partition(|(key, _)| *key == "url");
         for (key, value) in url.into_iter().chain(others) {
             if purpose == Purpose::Output
-                || !matches!(value, Value::Elsewhere { stand_in: None, .. })
+                || !matches!(value, Value::External { stand_in: None, .. })
             {
                 text += &format!("{key} = {}\n", value.toml(purpose));
             }

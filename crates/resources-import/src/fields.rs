@@ -13,7 +13,7 @@ pub(crate) struct Fields(Map<String, Value>);
 
 impl Fields {
     /// Returns `None` if `value` is not a table.
-    pub(crate) fn of(value: Value) -> Option<Self> {
+    pub(crate) fn new(value: Value) -> Option<Self> {
         match value {
             Value::Object(table) => Some(Self(table)),
             _ => None,

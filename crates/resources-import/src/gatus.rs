@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use self::expectations::Kind;
+use self::expectations::EndpointType;
 pub(crate) use self::source::{Source, read_directory};
 use self::variables::{has_variable, shown};
 use crate::draft::{Draft, TIMEOUT_RANGE, in_url};
@@ -40,10 +40,10 @@ const MAINTENANCE: &str = "not imported; create a repeating silence in the dashb
 pub(crate) fn convert(file: Value) -> Report {
     let mut report = Report::new("Gatus");
     let providers = file["alerting"].clone();
-    let mut file = Fields::of(file).unwrap_or_default();
+    let mut file = Fields::new(file).unwrap_or_default();
     for key in ["endpoints", "services", "external-endpoints", "suites"] {
         for (index, entry) in file.list(key).into_iter().enumerate() {
-            let mut entry = Fields::of(entry).unwrap_or_default();
+            let mut entry = Fields::new(entry).unwrap_or_default();
             let used_alerts = entry.list("alerts");
             for (key, note) in
                 [("ui", "see docs/status-page.md"), ("extra-labels", "checks have no labels")]
@@ -147,7 +147,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let files = ["certificate-file", "private-key-file"]
         .map(|it| endpoint.text(&format!("client.tls.{it}")));
     endpoint.remove("client.tls.renegotiation");
-    if matches!(kind, Kind::Http | Kind::WebSocket | Kind::Tls) {
+    if matches!(kind, EndpointType::Http | EndpointType::WebSocket | EndpointType::Tls) {
         if is_insecure {
             draft.set("verify", false);
         }
@@ -156,36 +156,36 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
             draft.file("client_key", shown(&key));
         }
     }
-    if let Some(proxy) = endpoint.text("client.proxy-url").filter(|_| kind == Kind::Http) {
+    if let Some(proxy) = endpoint.text("client.proxy-url").filter(|_| kind == EndpointType::Http) {
         // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
         let proxy = proxy.replacen("socks5://", "socks5h://", 1);
         let proxy = variables::secret(draft, &proxy, "http://localhost:1");
         draft.set("proxy", proxy);
     }
     match kind {
-        Kind::Http => request(draft, endpoint, body, stays)?,
-        Kind::WebSocket => {
+        EndpointType::Http => request(draft, endpoint, body, stays)?,
+        EndpointType::WebSocket => {
             if body.is_some() {
                 draft.note("its body is not sent: the checker only opens the WebSocket");
             }
             draft.websocket();
             request(draft, endpoint, None, stays)?;
         }
-        Kind::Ssh => {
+        EndpointType::Ssh => {
             draft.push("contains", "SSH-");
             if endpoint.remove("ssh") {
                 draft
                     .note("only the server's greeting is checked, without signing in or a command");
             }
         }
-        Kind::Tcp | Kind::Tls => {
+        EndpointType::Tcp | EndpointType::Tls => {
             if let Some(text) = body {
                 let text = sent(draft, &text);
                 draft.set("send", text);
             }
         }
-        Kind::Ping => draft.set("count", 1),
-        Kind::Dns => {}
+        EndpointType::Ping => draft.set("count", 1),
+        EndpointType::Dns => {}
     }
     if endpoint.remove("insecure") | endpoint.remove("timeout") {
         draft.differs(
@@ -212,31 +212,35 @@ fn target(
     endpoint: &mut Fields,
     url: &str,
     conditions: &[String],
-) -> Result<(Kind, String), String> {
+) -> Result<(EndpointType, String), String> {
     if let Some(name) = endpoint.text("dns.query-name") {
         draft.set(
             "type",
             shown(&endpoint.text("dns.query-type").ok_or("it has no dns.query-type")?),
         );
-        return Ok((Kind::Dns, format!("dns://{}/{name}", in_url(url))));
+        return Ok((EndpointType::Dns, format!("dns://{}/{name}", in_url(url))));
     }
     let kind = match url.split_once("://") {
-        Some(("icmp", host)) => return Ok((Kind::Ping, format!("ping://{}", in_url(host)))),
-        Some(("http" | "https", _)) => Kind::Http,
-        Some(("tcp", _)) => Kind::Tcp,
-        Some(("tls", _)) => Kind::Tls,
+        Some(("icmp", host)) => {
+            return Ok((EndpointType::Ping, format!("ping://{}", in_url(host))));
+        }
+        Some(("http" | "https", _)) => EndpointType::Http,
+        Some(("tcp", _)) => EndpointType::Tcp,
+        Some(("tls", _)) => EndpointType::Tls,
         Some(("starttls", server)) => {
             draft.set("starttls", "smtp");
-            return Ok((Kind::Tls, format!("tls://{server}")));
+            return Ok((EndpointType::Tls, format!("tls://{server}")));
         }
-        Some(("ws" | "wss", _)) => return Ok((Kind::WebSocket, url.replacen("ws", "http", 1))),
+        Some(("ws" | "wss", _)) => {
+            return Ok((EndpointType::WebSocket, url.replacen("ws", "http", 1)));
+        }
         Some(("ssh", server)) => {
             let port = if server.rsplit(']').next().is_some_and(|it| it.contains(':')) {
                 ""
             } else {
                 ":22"
             };
-            return Ok((Kind::Ssh, format!("tcp://{server}{port}")));
+            return Ok((EndpointType::Ssh, format!("tcp://{server}{port}")));
         }
         Some((scheme @ ("udp" | "sctp" | "grpc" | "grpcs"), _)) => {
             return Err(format!(
@@ -247,7 +251,7 @@ fn target(
             if !conditions.iter().any(|it| it.contains("[STATUS]")) {
                 draft.note("the scheme of its url is in an environment variable, and is assumed to be http or https");
             }
-            Kind::Http
+            EndpointType::Http
         }
         _ => return Err("its url has no known scheme".into()),
     };

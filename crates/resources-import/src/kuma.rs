@@ -45,7 +45,7 @@ const OTHER_TABLES: [(&str, &str, &str); 5] = [
 
 /// The prefixes of the columns that need no note if they are left over. Kuma fills the columns of
 /// all monitor types, and keeps them when the type changes.
-const OF_NO_EFFECT: &str = "user_id created_date weight parent push_token dns_ docker_ mqtt_ database_ \
+const IGNORED_COLUMN_PREFIXES: &str = "user_id created_date weight parent push_token dns_ docker_ mqtt_ database_ \
     radius_ grpc_ game kafka_ snmp_ rabbitmq_ oauth_ auth_ basic_auth_ bearer_token tls_c tls_key \
     remote_browser screenshot_ manual_status system_service_ ntp_ ws_ save_ response_max_length ping_ \
     url hostname port method body headers keyword invert_keyword json_path expected_value \
@@ -83,7 +83,7 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
     }
     let mut report = Report::new("Uptime Kuma");
     for row in &monitors {
-        let mut monitor = Fields::of(row.clone().into()).unwrap_or_default();
+        let mut monitor = Fields::new(row.clone().into()).unwrap_or_default();
         let id = monitor.text("id").unwrap_or_default();
         let title =
             monitor.text("name").map_or(format!("monitor {id}"), |name| without_secrets(&name));
@@ -119,7 +119,7 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
                     ["0", "[]", "none", "null"].iter().any(|value| row[column] == *value);
                 !is_neutral
                     && defaults.get(column) != Some(&row[column])
-                    && !OF_NO_EFFECT.split(' ').any(|begin| column.starts_with(begin))
+                    && !IGNORED_COLUMN_PREFIXES.split(' ').any(|begin| column.starts_with(begin))
             };
             draft.note_rest(&monitor.rest(1).into_iter().filter(is_set).collect::<Vec<_>>());
             Ok(())
@@ -169,7 +169,7 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
     monitor.remove("active");
     let every = seconds(monitor, "interval").ok_or("it has no interval")?;
     let retries = monitor.number("maxretries").unwrap_or(0).try_into().unwrap_or(u32::MAX);
-    let patience = seconds(monitor, "retry_interval").unwrap_or(every).saturating_mul(retries);
+    let tolerance = seconds(monitor, "retry_interval").unwrap_or(every).saturating_mul(retries);
     if monitor.number("resend_interval").is_some_and(|count| count > 0) {
         draft.differs("resent notifications: set the rule `repeat` for reminders");
     }
@@ -196,7 +196,7 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
             }
         }
         "dns" => dns(draft, monitor)?,
-        "push" => return job(draft, monitor, every, patience),
+        "push" => return job(draft, monitor, every, tolerance),
         "manual" => return Err("its status is set by hand, so there is nothing to check".into()),
         "docker" => {
             return Err("the tracker of its host reports containers (docs/containers.md)".into());
@@ -211,7 +211,7 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
         draft.differs("port, SMTP and DNS monitors: the timeout is at most 10s");
     }
     draft.schedule(every, timeout);
-    add_retries(draft, every, patience);
+    add_retries(draft, every, tolerance);
     if let Some(family) =
         monitor.parse("ip_family", |it| ["ipv4", "ipv6"].into_iter().find(|one| *one == it))
     {
@@ -221,23 +221,23 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
 }
 
 /// Makes the check tolerate a failure that lasts for `tolerance`, as Kuma's retries did.
-fn add_retries(draft: &mut Draft, every: Duration, patience: Duration) {
-    if patience.is_zero() {
+fn add_retries(draft: &mut Draft, every: Duration, tolerance: Duration) {
+    if tolerance.is_zero() {
         return draft.set("retry", "off");
     }
     // The checker retries a first failure halfway through the time `retry`.
-    if patience.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
-        return draft.set("retry", patience.saturating_mul(2));
+    if tolerance.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
+        return draft.set("retry", tolerance.saturating_mul(2));
     }
     // For a longer time, use `failures`. The checker repeats at the interval, so the count differs
     // from Kuma's.
-    let (patience_ms, every_ms) = (patience.as_millis(), every.as_millis().max(1));
+    let (patience_ms, every_ms) = (tolerance.as_millis(), every.as_millis().max(1));
     draft.failures(u64::try_from(patience_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
     if !patience_ms.is_multiple_of(every_ms) {
         draft.note(format!(
             "Kuma's retries took {}, which `failures` rounds up to whole intervals; the rule `hold` \
              takes any time",
-            crate::value::duration(patience)
+            crate::value::duration(tolerance)
         ));
     }
 }
@@ -247,12 +247,12 @@ fn job(
     draft: &mut Draft,
     monitor: &mut Fields,
     every: Duration,
-    patience: Duration,
+    tolerance: Duration,
 ) -> Result<(), String> {
     draft.job(monitor.text("push_token").map(Into::into))?;
     draft.set("every", every);
-    if !patience.is_zero() {
-        draft.set("grace", patience);
+    if !tolerance.is_zero() {
+        draft.set("grace", tolerance);
         draft.differs(
             "retries of push monitors: became `grace`; a pushed failure alerts immediately",
         );

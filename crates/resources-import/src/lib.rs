@@ -127,7 +127,7 @@ pub fn fuzz(text: &str, parser: Parser<'_>) {
         serde_json::json!({"checks": [{"name": text, "schedule": text, "grace": 1}]}).to_string();
     for (text, targets) in [(text, None), (text, Some(&named)), (&endpoint, None), (&job, None)] {
         if let Err(error) = convert_text(text, targets).and_then(|report| report.finish(parser)) {
-            assert!(!error.starts_with(report::REFUSED), "{error}");
+            assert!(!error.starts_with(report::REJECTED), "{error}");
         }
     }
     blackbox::fuzz_targets(text);

@@ -11,7 +11,7 @@ use crate::entry::{Entry, Kind};
 use crate::value::Purpose;
 
 /// The start of the error when a service rejects a file whose entries it accepted one by one.
-pub(crate) const REFUSED: &str = "the converted file is refused";
+pub(crate) const REJECTED: &str = "the converted file is refused";
 
 /// A source with more entries is rejected.
 pub(crate) const MAX_ENTRIES: usize = 5_000;
@@ -97,7 +97,7 @@ impl Report {
         for mut draft in std::mem::take(&mut self.drafts) {
             draft.read_whole_body();
             draft.name = TRIAL.into();
-            if let Err(reason) = try_out(parser, draft.kind, &draft.toml(Purpose::Trial)) {
+            if let Err(reason) = validate(parser, draft.kind, &draft.toml(Purpose::Trial)) {
                 self.leave_out(&draft.title, &reason);
                 continue;
             }
@@ -155,7 +155,7 @@ impl Report {
             let drafts = || drafts.iter().filter(|draft| draft.kind == kind);
             let enabled = drafts().filter(|draft| !draft.is_disabled);
             let trial: String = enabled.map(|draft| draft.toml(Purpose::Trial)).collect();
-            try_out(parser, kind, &trial).map_err(|reason| format!("{REFUSED}: {reason}"))?;
+            validate(parser, kind, &trial).map_err(|reason| format!("{REJECTED}: {reason}"))?;
             let comment = |line: &String| format!("# {}\n", plain_line(line));
             let mut toml = format!("# Imported from {tool}.\n");
             toml.extend(notes.iter().map(comment));
@@ -168,8 +168,8 @@ impl Report {
         };
         let (toml, jobs_toml) = (file(Kind::Check)?, file(Kind::Job)?);
         let entries: Vec<_> = drafts.iter().map(Draft::entry).collect();
-        for Entry { name, notes: own, .. } in &entries {
-            notes.extend(own.iter().map(|note| format!("{name}: {note}")));
+        for Entry { name, notes: entry_notes, .. } in &entries {
+            notes.extend(entry_notes.iter().map(|note| format!("{name}: {note}")));
         }
         let left_out = left_out.len();
         Ok(Converted { tool, toml, jobs_toml, entries, general_notes, notes, variables, left_out })
@@ -207,7 +207,7 @@ impl Names {
     }
 }
 
-fn try_out(parser: Parser<'_>, kind: Kind, text: &str) -> Result<(), String> {
+fn validate(parser: Parser<'_>, kind: Kind, text: &str) -> Result<(), String> {
     parser(kind, TRIAL, text).map_err(|failure| {
         // Drop the file name and line, which refer to a text that nobody sees.
         let failure = failure.to_string();

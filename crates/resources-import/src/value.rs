@@ -13,7 +13,7 @@ pub(crate) enum Value {
     Table(Vec<(String, Value)>),
     /// A value that names files or environment variables, which may exist only on the service's
     /// host.
-    Elsewhere {
+    External {
         written: Box<Value>,
         /// A similar plain text that replaces the value in a trial. Without one, the trial omits
         /// the key.
@@ -37,7 +37,7 @@ impl Value {
     /// A secret whose `parts` are strings, and tables with `env` or `file`.
     pub(crate) fn secret(mut parts: Vec<Self>, stand_in: &str) -> Self {
         let written = if parts.len() == 1 { parts.remove(0) } else { Self::List(parts) };
-        Self::Elsewhere { written: written.into(), stand_in: Some(stand_in.into()) }
+        Self::External { written: written.into(), stand_in: Some(stand_in.into()) }
     }
 
     /// Returns `None` if `text` is not a number.
@@ -54,7 +54,7 @@ impl Value {
             Self::Bare(text) => text.parse().ok(),
             Self::List(items) => items.iter().map(Self::json).collect(),
             Self::Table(all) => all.iter().map(|(key, value)| Some((key, value.json()?))).collect(),
-            Self::Elsewhere { .. } => None,
+            Self::External { .. } => None,
         }
     }
 
@@ -72,10 +72,10 @@ impl Value {
                 };
                 format!("{{ {} }}", entries.iter().map(entry).collect::<Vec<_>>().join(", "))
             }
-            Self::Elsewhere { stand_in: Some(text), .. } if purpose == Purpose::Trial => {
+            Self::External { stand_in: Some(text), .. } if purpose == Purpose::Trial => {
                 quoted(text)
             }
-            Self::Elsewhere { written, .. } => written.toml(purpose),
+            Self::External { written, .. } => written.toml(purpose),
         }
     }
 }

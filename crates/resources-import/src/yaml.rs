@@ -63,12 +63,12 @@ fn options() -> Options {
 }
 
 fn explain(error: &Error, lines: u64) -> String {
-    let place =
+    let position =
         error.location().map(|at| format!("line {}: ", lines + at.line())).unwrap_or_default();
     if error.budget_breach().is_some() {
-        return format!("{place}{TOO_LARGE}");
+        return format!("{position}{TOO_LARGE}");
     }
-    format!("{place}this is no valid YAML; check indentation, quotes, anchors and repeated keys")
+    format!("{position}this is no valid YAML; check indentation, quotes, anchors and repeated keys")
 }
 
 /// Deserializes a node with the given structure, reading its scalars as strings.

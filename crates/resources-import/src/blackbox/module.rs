@@ -29,9 +29,9 @@ pub(super) fn fill(draft: &mut Draft, mut module: Fields, target: &Target) -> Re
         if max_timeout > TIMEOUT_OFFSET { max_timeout - TIMEOUT_OFFSET } else { max_timeout };
     draft.schedule(
         every,
-        module.duration("timeout").map_or(max_timeout, |own| own.min(max_timeout)),
+        module.duration("timeout").map_or(max_timeout, |configured| configured.min(max_timeout)),
     );
-    let mut probe = module.take(&prober, |probe| Fields::of(probe.clone())).unwrap_or_default();
+    let mut probe = module.take(&prober, |probe| Fields::new(probe.clone())).unwrap_or_default();
     match &*prober {
         "http" => http(draft, &mut probe, target)?,
         "tcp" => tcp(draft, &mut probe, target),
@@ -64,7 +64,7 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
     let is_https = url.starts_with("https://");
     draft.set("url", url);
     draft.method(probe.text("method"));
-    login(draft, probe);
+    authentication(draft, probe);
     if let Some(proxy) = probe.text("proxy_url") {
         // Go lets a SOCKS proxy resolve the name, which we write as `socks5h`.
         draft.set("proxy", proxy.replacen("socks5://", "socks5h://", 1));
@@ -149,7 +149,7 @@ fn plain_text(pattern: &str) -> Option<String> {
     Some(text).filter(|text| !text.is_empty())
 }
 
-fn login(draft: &mut Draft, probe: &mut Fields) {
+fn authentication(draft: &mut Draft, probe: &mut Fields) {
     if let Some(user) = probe.text("basic_auth.username") {
         draft.set("user", user);
         let in_file =
@@ -229,7 +229,7 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
     // `expect`.
     let (mut sent, mut first_lost) = (String::new(), None);
     for (index, step) in steps.iter().enumerate() {
-        let mut step = Fields::of(step.clone()).unwrap_or_default();
+        let mut step = Fields::new(step.clone()).unwrap_or_default();
         let (expect, send) = (step.text("expect"), step.text("send"));
         step.allow("starttls", &["false"]);
         let is_plain = step.rest(1).is_empty();

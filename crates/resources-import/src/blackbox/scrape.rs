@@ -43,7 +43,7 @@ impl Target {
         Self { address: address.to_owned(), ..Self::default() }
     }
 
-    fn of(address: &str, labels: &Labels) -> Self {
+    fn from_labels(address: &str, labels: &Labels) -> Self {
         let time = |label| parse_duration(labels.get(label)?).ok();
         Self {
             address: address.to_owned(),
@@ -72,12 +72,12 @@ pub(super) fn targets_of_group(group: Value, report: &mut Report) -> Option<Vec<
     if let Some(module) = labels.remove("module") {
         labels.entry(MODULE.into()).or_insert(module);
     }
-    Some(addresses.iter().map(|address| Target::of(address, &labels)).collect())
+    Some(addresses.iter().map(|address| Target::from_labels(address, &labels)).collect())
 }
 
 fn read_group(group: Value, report: &mut Report) -> Option<(Vec<String>, Labels)> {
     group.get("targets")?;
-    let mut group = Fields::of(group)?;
+    let mut group = Fields::new(group)?;
     let (addresses, labels) = (group.texts("targets"), Labels::from_iter(group.pairs("labels")));
     if labels.keys().any(|label| !label.starts_with("__") && label != "module") {
         report.note("the labels of targets", "not imported; rules select checks by name");
@@ -104,7 +104,7 @@ impl Job {
         dir: Option<&Path>,
         report: &mut Report,
     ) -> Vec<Target> {
-        let mut job = Fields::of(job).unwrap_or_default();
+        let mut job = Fields::new(job).unwrap_or_default();
         let title = format!("job {}", job.text("job_name").unwrap_or_default());
         if !job.text("metrics_path").is_some_and(|path| path.ends_with("/probe")) {
             report.note(&title, "skipped, as its metrics_path is not /probe");
@@ -125,15 +125,15 @@ impl Job {
     ) -> Result<Vec<Target>, String> {
         let every = job.duration("scrape_interval").unwrap_or(self.every);
         let timeout = job.duration("scrape_timeout").unwrap_or(self.timeout);
-        let mut of_job = Labels::from([(MODULE.into(), "http_2xx".into())]);
+        let mut job_labels = Labels::from([(MODULE.into(), "http_2xx".into())]);
         for name in ["module", "target", "hostname"] {
             let value = job.texts(&format!("params.{name}")).into_iter().next();
-            of_job.extend(value.map(|value| (format!("__param_{name}"), value)));
+            job_labels.extend(value.map(|value| (format!("__param_{name}"), value)));
         }
         let rules = rules(job.list("relabel_configs"))?;
         let mut groups = job.list("static_configs");
         for files in job.list("file_sd_configs") {
-            for pattern in Fields::of(files).unwrap_or_default().texts("files") {
+            for pattern in Fields::new(files).unwrap_or_default().texts("files") {
                 match dir.map_or(Ok(Vec::new()), |dir| groups_in(&dir.join(&pattern))) {
                     Ok(more) => groups.extend(more),
                     Err(reason) => report.leave_out(&format!("{title}, {pattern}"), &reason),
@@ -145,14 +145,14 @@ impl Job {
         }
         let mut targets = Vec::new();
         for group in groups {
-            let (addresses, of_group) =
+            let (addresses, group_labels) =
                 read_group(group, report).ok_or("a group has no list `targets`")?;
             for address in addresses {
-                let mut labels = of_job.clone();
-                labels.extend(of_group.clone().into_iter().chain([(ADDRESS.into(), address)]));
+                let mut labels = job_labels.clone();
+                labels.extend(group_labels.clone().into_iter().chain([(ADDRESS.into(), address)]));
                 rules.iter().try_for_each(|rule| rule.apply(&mut labels))?;
                 let address = labels.get(TARGET).ok_or("no rule of it sets __param_target")?;
-                let mut target = Target::of(address, &labels);
+                let mut target = Target::from_labels(address, &labels);
                 target.every.get_or_insert(every);
                 target.timeout.get_or_insert(timeout);
                 targets.push(target);
@@ -200,7 +200,7 @@ fn rules(rules: Vec<Value>) -> Result<Vec<Rule>, String> {
     // Work backwards, since a rule for an ordinary label matters only if a later rule reads that
     // label.
     for (index, rule) in rules.into_iter().enumerate().rev() {
-        let mut rule = Fields::of(rule).unwrap_or_default();
+        let mut rule = Fields::new(rule).unwrap_or_default();
         let label = rule.text("target_label");
         let is_special =
             |label: &String| label.starts_with("__param_") || label.starts_with("__scrape_");

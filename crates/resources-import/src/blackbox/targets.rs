@@ -42,7 +42,7 @@ pub(super) fn parse(
         Value::Array(entries) => (Fields::default(), entries.clone()),
         _ if file.get("job_name").is_some() => (Fields::default(), vec![file]),
         _ if file.get("scrape_configs").is_some() => {
-            let mut file = Fields::of(file).unwrap_or_default();
+            let mut file = Fields::new(file).unwrap_or_default();
             if file.remove("scrape_config_files") {
                 report.note(
                     "scrape_config_files",

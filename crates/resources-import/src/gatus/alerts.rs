@@ -24,7 +24,7 @@ fn thresholds(alert: &Value) -> Fields {
         Value::String(text) if text.len() <= MAX_VALUE_BYTES => text.as_str().into(),
         _ => "unreadable".into(),
     };
-    Fields::of(keys.into_iter().map(|key| (key, value(key))).collect()).unwrap_or_default()
+    Fields::new(keys.into_iter().map(|key| (key, value(key))).collect()).unwrap_or_default()
 }
 
 /// Applies `alerts` to `draft`. `providers` is the table `alerting`, whose `default-alert` supplies

@@ -13,7 +13,7 @@ use crate::draft::{Draft, STATUS};
 use crate::value::Value;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum EndpointType {
     Http,
     WebSocket,
     Ssh,
@@ -23,7 +23,7 @@ pub(super) enum Kind {
     Dns,
 }
 
-const NO_SUCH: &str = "the checker has no such comparison";
+const UNSUPPORTED_COMPARISON: &str = "the checker has no such comparison";
 
 const NO_REGISTRATIONS: &str = "the checker does not look up when a domain expires";
 
@@ -53,7 +53,7 @@ struct Expected {
 /// When the check would mean the opposite, or could never pass.
 pub(super) fn add(
     draft: &mut Draft,
-    kind: Kind,
+    kind: EndpointType,
     conditions: &[String],
 ) -> Result<Option<Duration>, String> {
     if conditions.len() > MAX_CONDITIONS {
@@ -90,11 +90,11 @@ pub(super) fn add(
             draft.note(format!("condition {number}, {condition}, is not checked: {reason}"));
         }
     }
-    if kind == Kind::Http && expected.status.len() == STATUS.count() && lacks_status {
+    if kind == EndpointType::Http && expected.status.len() == STATUS.count() && lacks_status {
         draft.note("it accepts the status 200-299 instead");
-    } else if kind == Kind::Http {
+    } else if kind == EndpointType::Http {
         draft.status(&expected.status)?;
-    } else if kind == Kind::Dns && !expected.has_rcode && !expected.needs_record {
+    } else if kind == EndpointType::Dns && !expected.has_rcode && !expected.needs_record {
         draft.differs(
             "DNS without `[DNS_RCODE]`: the check needs NOERROR, where Gatus accepted any code",
         );
@@ -107,33 +107,37 @@ impl Expected {
     fn take(
         &mut self,
         draft: &mut Draft,
-        kind: Kind,
+        kind: EndpointType,
         condition: &Condition<'_>,
     ) -> Result<(), &'static str> {
         let Condition { function, placeholder, path, operator, .. } = *condition;
         match (placeholder, kind, operator, condition.value()) {
-            ("[BODY]", Kind::Dns, ..) if path.is_empty() && condition.wants_any() => {
+            ("[BODY]", EndpointType::Dns, ..) if path.is_empty() && condition.wants_any() => {
                 self.needs_record = true;
             }
-            ("[BODY]", Kind::Http | Kind::Tcp | Kind::Tls, ..) if path.is_empty() => {
+            ("[BODY]", EndpointType::Http | EndpointType::Tcp | EndpointType::Tls, ..)
+                if path.is_empty() =>
+            {
                 body(draft, condition)?;
             }
-            ("[BODY]", Kind::Http, ..) => field(draft, condition)?,
-            ("[BODY]", Kind::WebSocket, ..) => {
+            ("[BODY]", EndpointType::Http, ..) => field(draft, condition)?,
+            ("[BODY]", EndpointType::WebSocket, ..) => {
                 return Err("the checker reads no WebSocket messages");
             }
-            _ if function.is_some() => return Err(NO_SUCH),
+            _ if function.is_some() => return Err(UNSUPPORTED_COMPARISON),
             ("[CONNECTED]", ..) if condition.truth() == Some(true) => {}
             // Without credentials, status 0 means that the server sent its greeting.
-            ("[STATUS]", Kind::Ssh, Equal, Some("0")) => {}
-            ("[STATUS]", Kind::Http, ..) => self.status = &self.status & &accepted(condition)?,
+            ("[STATUS]", EndpointType::Ssh, Equal, Some("0")) => {}
+            ("[STATUS]", EndpointType::Http, ..) => {
+                self.status = &self.status & &accepted(condition)?
+            }
             ("[RESPONSE_TIME]", _, Below | AtMost, Some(value)) => {
                 let time = time(value)?;
                 self.slowest = Some(self.slowest.map_or(time, |known| known.min(time)));
             }
             (
                 "[CERTIFICATE_EXPIRATION]",
-                Kind::Http | Kind::WebSocket | Kind::Tls,
+                EndpointType::Http | EndpointType::WebSocket | EndpointType::Tls,
                 Above | AtLeast,
                 Some(value),
             ) => {
@@ -143,11 +147,11 @@ impl Expected {
                      certificate raises its own alert, and the check stays up",
                 );
             }
-            ("[DNS_RCODE]", Kind::Dns, Equal, Some(code)) if !self.has_rcode => {
+            ("[DNS_RCODE]", EndpointType::Dns, Equal, Some(code)) if !self.has_rcode => {
                 self.has_rcode = true;
                 draft.set("rcode", code);
             }
-            ("[BODY]", Kind::Dns, Equal, Some(answer)) if path.is_empty() => {
+            ("[BODY]", EndpointType::Dns, Equal, Some(answer)) if path.is_empty() => {
                 if draft.has("type", "MX") || draft.has("type", "SRV") {
                     return Err("`answers` needs whole records, with their priority");
                 }
@@ -160,7 +164,7 @@ impl Expected {
             ("[DOMAIN_EXPIRATION]", ..) => {
                 return Err(NO_REGISTRATIONS);
             }
-            _ => return Err(NO_SUCH),
+            _ => return Err(UNSUPPORTED_COMPARISON),
         }
         Ok(())
     }
@@ -185,11 +189,13 @@ fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static st
         (Some(Function::Len), Operand::OneOf(values)) => {
             let numbers =
                 values.iter().map(|it| it.parse::<u32>().ok().map(|it| u64::from(it).into()));
-            let length =
-                match comparison(condition, numbers.collect::<Option<_>>().ok_or(NO_SUCH)?)? {
-                    ("equals", number) => number,
-                    entry => Value::table([entry]),
-                };
+            let length = match comparison(
+                condition,
+                numbers.collect::<Option<_>>().ok_or(UNSUPPORTED_COMPARISON)?,
+            )? {
+                ("equals", number) => number,
+                entry => Value::table([entry]),
+            };
             draft.differs(
                 "`len()`: `length` counts the keys of an object and the characters of a string, \
                  where Gatus counted bytes, and a missing field fails the check",
@@ -208,7 +214,7 @@ fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static st
             }
             comparison(condition, values.iter().map(|it| (*it).into()).collect())?
         }
-        _ => return Err(NO_SUCH),
+        _ => return Err(UNSUPPORTED_COMPARISON),
     };
     draft.json(condition.path, operator, value)
 }
@@ -241,7 +247,7 @@ fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
             STATUS.filter(|code| pattern.is_match(&code.to_string())).collect()
         }
     };
-    let limit = || number(condition.value().ok_or(NO_SUCH)?);
+    let limit = || number(condition.value().ok_or(UNSUPPORTED_COMPARISON)?);
     Ok(match condition.operator {
         Equal => equal,
         Unequal => STATUS.filter(|code| !equal.contains(code)).collect(),
@@ -261,7 +267,8 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
         _ if condition.wants_any() => draft.matches(r"\S".into()),
         (_, operator @ (Above | AtLeast)) if condition.function == Some(Function::Len) => {
             let length = condition.value().and_then(|it| it.parse::<u32>().ok());
-            let length = length.filter(|it| *it <= MAX_COUNTED_LENGTH).ok_or(NO_SUCH)?;
+            let length =
+                length.filter(|it| *it <= MAX_COUNTED_LENGTH).ok_or(UNSUPPORTED_COMPARISON)?;
             draft.differs(
                 "`len([BODY])`: `matches` counts characters, where Gatus counted bytes or the items \
                  of a list; for a list, use `length` in `json`",
@@ -280,7 +287,7 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
                 (Some(part), Equal) => draft.push("contains", part),
                 (Some(part), Unequal) => draft.push("lacks", part),
                 (None, Equal) => draft.push("matches", regex(pattern)?.as_str()),
-                _ => return Err(NO_SUCH),
+                _ => return Err(UNSUPPORTED_COMPARISON),
             }
             Ok(())
         }
@@ -288,7 +295,7 @@ fn body(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str
             let values: Vec<_> = values.iter().map(|value| escape(value)).collect();
             draft.matches(format!(r"^\s*(?:{})\s*$", values.join("|")))
         }
-        _ => Err(NO_SUCH),
+        _ => Err(UNSUPPORTED_COMPARISON),
     }
 }
 

@@ -60,7 +60,7 @@ pub(super) fn fill(
     if kind != "websocket-upgrade" {
         draft.header("Accept", ACCEPT);
     }
-    login(draft, monitor, has_authorization);
+    authentication(draft, monitor, has_authorization);
     if let Some(body) = monitor.text("body").filter(|text| !text.trim().is_empty()) {
         draft.set("body", body);
         let kind = match monitor.text("http_body_encoding").as_deref() {
@@ -72,7 +72,7 @@ pub(super) fn fill(
     }
     if let Some(id) = monitor.text("proxy_id") {
         let row = proxies.iter().find(|row| row.get("id").is_some_and(|known| *known == id));
-        proxy(draft, row.and_then(|row| Fields::of(row.clone().into())).unwrap_or_default());
+        proxy(draft, row.and_then(|row| Fields::new(row.clone().into())).unwrap_or_default());
     }
     match kind {
         "real-browser" => draft.note("its page is requested without a browser, so no script runs"),
@@ -127,7 +127,7 @@ fn accepted(list: &str) -> Option<BTreeSet<u64>> {
     Some(codes)
 }
 
-fn login(draft: &mut Draft, monitor: &mut Fields, has_authorization: bool) {
+fn authentication(draft: &mut Draft, monitor: &mut Fields, has_authorization: bool) {
     // Older versions have no column `auth_method`, and support only basic authentication.
     let method = if monitor.has_key("auth_method") {
         monitor.text("auth_method")

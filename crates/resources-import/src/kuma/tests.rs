@@ -118,8 +118,8 @@ fn no_check_alerts_before_the_retries_of_its_monitor_are_over() {
         [(300, 120, "retry = \"4m\""), (300, 200, "failures = 2"), (60, 130, "failures = 4")]
     {
         let mut draft = crate::draft::Draft::titled("wiki");
-        let [every, patience] = [every_s, patience_s].map(std::time::Duration::from_secs);
-        super::add_retries(&mut draft, every, patience);
+        let [every, tolerance] = [every_s, patience_s].map(std::time::Duration::from_secs);
+        super::add_retries(&mut draft, every, tolerance);
         assert_eq!(draft.toml(crate::value::Purpose::Output).lines().last(), Some(expected));
     }
 }
