@@ -104,7 +104,7 @@ fn anchors_cannot_fill_the_memory() {
 }
 
 #[test]
-fn names_are_valid_and_unique_and_the_file_has_room_for_them() {
+fn names_are_valid_and_unique_and_the_number_of_checks_is_limited() {
     let long = "x".repeat(70);
     let names = ["Shop API", "shop/api", "..", "⭐ Büro", "Почта", &long, &long]
         .into_iter()
@@ -162,7 +162,7 @@ fn the_checks_of_healthchecks_become_jobs() {
 }
 
 #[test]
-fn an_upload_names_no_file_and_no_variable_of_the_hub() {
+fn an_upload_names_no_file_and_no_environment_variable_of_the_hub() {
     let upload = |text: &str| Upload::new().unwrap().append(text.as_bytes()).unwrap().convert();
     let converted = upload(
         "endpoints:

@@ -53,7 +53,7 @@ fn with_files(module: Option<&str>, files: &[(&str, &str)]) -> Result<Converted,
 }
 
 #[test]
-fn a_module_of_http_keeps_its_request_and_expectations() {
+fn an_http_module_keeps_its_request_and_expectations() {
     let converted = of("api", "https://192.0.2.1/hunter");
     assert_eq!(
         converted.table("192.0.2.1"),
