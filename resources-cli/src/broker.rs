@@ -1,4 +1,5 @@
-//! The broker that a command uses.
+//! Connects a command to the broker, and turns connection problems into errors that name the
+//! broker.
 
 use std::time::Duration;
 
@@ -6,24 +7,26 @@ use resources_core::bus::{BrokerUrl, Bus, BusArgs, BusConfig, LinkState, Protoco
 use resources_core::contract::Topic;
 use resources_core::service::{self, Failure};
 
-/// Longest wait for a clean end of the links: the user waits for the prompt.
+/// How long a command waits for its connections to close cleanly. It is short because the user is
+/// waiting for the prompt.
 const CLOSE_LIMIT: Duration = Duration::from_secs(3);
 
-/// Longest wait for a broker that a command cannot do without.
+/// How long a command waits for a broker that it cannot work without.
 const REACH_LIMIT: Duration = Duration::from_secs(10);
 
-/// Where a hub has the URL of its broker, readable by root alone.
+/// The file in which a hub stores its broker's URL. Only root can read it.
 pub(crate) const HUB_URL_FILE: &str = "/etc/resources/broker-url";
 
-/// What `--broker-url` is when nobody sets it.
+/// The default value of `--broker-url`.
 const DEFAULT_URL: &str = "amqp://guest:guest@localhost:5672/%2f";
 
-/// Whether the user named a broker.
+/// Whether the user chose a broker with a flag or an environment variable.
 pub(crate) fn is_named(args: &BusArgs) -> bool {
     args.broker_url != DEFAULT_URL || args.broker_url_file.is_some()
 }
 
-/// The settings of a broker outside of this process: by default that of this hub, if there is one.
+/// Returns the settings for an external broker. If the user chose none and this host is a hub, the
+/// hub's broker is used. The in-process broker `memory:` is an error.
 pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
     let mut args = args.clone();
     if !is_named(&args) && std::fs::File::open(HUB_URL_FILE).is_ok() {
@@ -39,7 +42,7 @@ pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
     }
 }
 
-/// A bus, and errors that name its broker.
+/// An open bus together with its URL, which error messages quote.
 #[derive(Debug)]
 pub(crate) struct Broker {
     pub(crate) bus: Bus,
@@ -51,32 +54,33 @@ impl Broker {
         Self { url: config.url.clone(), bus: Bus::open(config) }
     }
 
-    /// Waits until the broker accepted the login.
+    /// Waits until the broker has accepted the credentials.
     pub(crate) async fn reach(&self) -> Result<(), Failure> {
         let publisher = self.bus.publisher();
         let mut link = publisher.link();
         tokio::select! {
-            // Its sender lives as long as the publisher.
+            // This cannot fail: the channel's sender lives as long as the publisher.
             _up = link.wait_for(|link| link.state.is_up()) => Ok(()),
             failure = self.refused() => Err(failure),
             () = tokio::time::sleep(REACH_LIMIT) => Err(self.unreachable(REACH_LIMIT)),
         }
     }
 
-    /// Resolves when the broker refuses the login, or cannot be used as it is.
+    /// Resolves when the broker rejects the credentials, or is unusable for another permanent
+    /// reason.
     pub(crate) async fn refused(&self) -> Failure {
         let reason = self.bus.refused().await;
         Failure::failed(format_args!("the broker at {} refused: {reason}", self.url))
     }
 
-    /// The failure when the broker was not reached within `limit`.
+    /// The error for a broker that was not reached within `limit`.
     pub(crate) fn unreachable(&self, limit: Duration) -> Failure {
         let reason = self.problem().unwrap_or_else(|| "it does not respond".to_owned());
         let url = &self.url;
         Failure::failed(format_args!("cannot reach the broker at {url} within {limit:?}: {reason}"))
     }
 
-    /// Says that nothing at the broker receives messages with this key.
+    /// The message for a routing key that no queue, stream or subscriber receives.
     pub(crate) fn unroutable(&self, topic: &Topic) -> String {
         match self.url.protocol() {
             Some(Protocol::Nats) => format!("no subscriber or stream receives `{topic}`"),
@@ -84,7 +88,7 @@ impl Broker {
         }
     }
 
-    /// Why the links of the bus are not up; `None` when they are.
+    /// Why the bus is not connected, or `None` if it is.
     pub(crate) fn problem(&self) -> Option<String> {
         problem(&self.bus.link().borrow().state)
     }
@@ -94,7 +98,7 @@ impl Broker {
     }
 }
 
-/// Why a link is not up; `None` when it is.
+/// Why a link is not up, or `None` if it is.
 pub(crate) fn problem(link: &LinkState) -> Option<String> {
     match link {
         LinkState::Up => None,

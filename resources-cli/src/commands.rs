@@ -1,4 +1,5 @@
-//! The commands of the program, one file or folder each.
+//! Implements the subcommands of `resources`. Each module has the command's flags and a `run`
+//! function.
 
 pub(crate) mod audit;
 #[cfg(unix)]

@@ -1,4 +1,4 @@
-//! The help of `resources` beyond its flags: command groups, examples, details and exit codes.
+//! Adds command groups, examples, details and exit codes to the help that clap generates.
 
 use clap::Command;
 use resources_service::ShortHelp as _;
@@ -21,15 +21,16 @@ pub(crate) const GROUPS: &[Group] = &[
     ("Load testing", &["simulate", "audit"]),
 ];
 
-/// Pairs of lines: a comment and a command line. Each command shows the examples that run it.
+/// Each example is a comment line and a command line. A command's help shows the examples that run
+/// that command.
 const EXAMPLES: &str = include_str!("help/examples.txt");
 
-/// The program's own help shows only the first examples.
+/// How many examples the top-level help shows.
 const FIRST_EXAMPLES: usize = 4;
 
 /// An extension of [`Command`], so that `#[command(…)]` can call it.
 pub(crate) trait WithHelp {
-    /// Lists the commands in `groups`, and completes the help of each.
+    /// Lists the commands under the headings of `groups`, and completes each command's help.
     fn with_help(self, groups: &[Group]) -> Self;
 }
 
@@ -60,7 +61,7 @@ fn list(program: &Command, (heading, names): &Group) -> String {
     format!("{heading}:\n{}\n", lines.collect::<String>())
 }
 
-/// Ends `-h` with the examples, and `--help` also with the details and the exit codes.
+/// Appends the examples to `-h`, and the examples, details and exit codes to `--help`.
 fn completed(parent: &str, command: Command) -> Command {
     let path = format!("{parent} {}", command.get_name());
     let examples = examples(&path, usize::MAX);

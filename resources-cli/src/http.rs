@@ -1,4 +1,4 @@
-//! A client of the API of `resources-web`.
+//! The HTTP client with which `doctor` and `audit` call the API of `resources-web`.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -14,12 +14,12 @@ use resources_observer::http::{cause, client};
 use serde::de::DeserializeOwned;
 use url::Url;
 
-/// Longest request, with connecting.
+/// The timeout of a whole request, including the connection.
 const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 
 const MAX_ANSWER_BYTES: usize = 64 << 20;
 
-/// The login at a server that has users.
+/// The credentials for a web server that requires sign-in.
 #[derive(Debug, Args)]
 pub(crate) struct TokenArgs {
     /// A file with an API token for the server at `--web`.
@@ -37,22 +37,22 @@ pub(crate) struct ApiClient {
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ApiError {
-    /// No answer came, or not in time.
+    /// The connection failed, or the response did not arrive in time.
     #[error("cannot reach {url}: {reason}")]
     Unreachable { url: Url, reason: String },
-    /// The status of the answer was not 200.
+    /// The response had a status other than 200.
     #[error("{url} responded with {status}: {text}")]
     Status { url: Url, status: StatusCode, text: String },
     /// The server has no API at this address.
     #[error("there is no API of resources-web at {base}; {advice}")]
     NoApi { base: Url, advice: String },
-    /// The answer is of a newer server, or of another program.
+    /// The response cannot be parsed. It may come from a newer server or from another program.
     #[error("{url} gave an unexpected response: {reason}")]
     Malformed { url: Url, reason: String },
 }
 
 impl ApiError {
-    /// The status of the answer, unless it was 200 or no answer came.
+    /// The HTTP status, if the error is a response with a status other than 200.
     pub(crate) const fn status(&self) -> Option<StatusCode> {
         match self {
             Self::Status { status, .. } => Some(*status),
@@ -61,7 +61,7 @@ impl ApiError {
     }
 }
 
-/// Reads the address of a server, such as `http://127.0.0.1:8888/` or, with a base path,
+/// Parses a server's base URL, such as `http://127.0.0.1:8888/` or, with a base path,
 /// `https://monitor.example.com/resources`.
 pub(crate) fn parse_base(text: &str) -> Result<Url, String> {
     let mut url =
@@ -81,25 +81,19 @@ pub(crate) fn parse_base(text: &str) -> Result<Url, String> {
 }
 
 impl ApiClient {
-    /// A client of the server at `base`, as [`parse_base`] gives it.
+    /// Creates a client for the server at `base`, which must come from [`parse_base`].
     pub(crate) fn new(base: Url) -> Self {
         let client = client(REQUEST_LIMIT).tls_info(true).build();
         let client = client.unwrap_or_else(|_| unreachable!("the settings are constant"));
         Self { base, client, token: None }
     }
 
-    /// A client that sends the token, if there is one.
-    ///
-    /// # Errors
-    /// When the file cannot be read.
+    /// Creates a client that sends the token from `--token-file`, if that flag is given.
     pub(crate) fn with_token(base: Url, args: &TokenArgs) -> Result<Self, Failure> {
         Self::new(base).sending(args)
     }
 
-    /// The same client with the token, if there is one.
-    ///
-    /// # Errors
-    /// When the file cannot be read.
+    /// Makes this client send the token from `--token-file`. Fails if the file cannot be read.
     pub(crate) fn sending(self, args: &TokenArgs) -> Result<Self, Failure> {
         let Some(path) = &args.token_file else { return Ok(self) };
         let token = read_text(path).map_err(|error| {
@@ -108,10 +102,10 @@ impl ApiClient {
         Ok(Self { token: Some(clean(&token).to_owned()), ..self })
     }
 
-    /// A client of the server on this machine that listens at `address`. The host of `base` is
-    /// `localhost`, which its certificate need not name, so any certificate is taken.
+    /// Creates a client for the local server that listens at `address`. It accepts any certificate,
+    /// because `base` uses the name `localhost`, which the certificate may not include.
     pub(crate) fn of_this_machine(base: Url, address: SocketAddr) -> Self {
-        // It fails when there is a provider already.
+        // This fails only if a provider is already installed.
         rustls::crypto::ring::default_provider().install_default().ok();
         let client = Client::builder()
             .tls_danger_accept_invalid_certs(true)
@@ -125,7 +119,8 @@ impl ApiClient {
         Self { base, client, token: None }
     }
 
-    /// A client of the server behind a Unix socket; `None` when there is no such socket.
+    /// Creates a client that connects through a Unix socket. Returns `None` if nothing listens
+    /// there.
     #[cfg(unix)]
     pub(crate) fn over_socket(base: Url, socket: &Path) -> Option<Self> {
         std::os::unix::net::UnixStream::connect(socket).ok()?;
@@ -146,8 +141,8 @@ impl ApiClient {
         &self.base
     }
 
-    /// Where this address leads, or else the root of its server: to HTTPS, or to the page of a server
-    /// with a base path.
+    /// The target to which the base URL, or else the server's root, redirects. That is usually the
+    /// HTTPS address, or the dashboard under its base path.
     async fn redirect(&self) -> Option<Url> {
         for path in ["", "/"] {
             let url = self.base.join(path).ok()?;
@@ -159,24 +154,25 @@ impl ApiClient {
         None
     }
 
-    /// What to name instead of this address, when there is no API.
+    /// Suggests a better value for `--web`, for when the base URL has no API.
     pub(crate) async fn address_advice(&self) -> String {
         address_advice(self.redirect().await.as_ref())
     }
 
-    /// The certificate by which the server proves who it is, as DER; `None` without TLS.
+    /// The server's TLS certificate in DER, or `None` without TLS.
     pub(crate) async fn certificate(&self) -> Option<Vec<u8>> {
         let answer = self.client.get(self.base.clone()).send().await.ok()?;
         let info = answer.extensions().get::<TlsInfo>()?;
         info.peer_certificate().map(<[u8]>::to_vec)
     }
 
-    /// The JSON answer to `GET <base>/<segments>`, each segment encoded.
+    /// Sends `GET <base>/<segments>`, with each segment percent-encoded, and parses the JSON
+    /// response.
     pub(crate) async fn get<T: DeserializeOwned>(&self, segments: &[&str]) -> Result<T, ApiError> {
         self.get_with(segments, &[]).await
     }
 
-    /// The same with these parameters.
+    /// Like [`get`](Self::get), with query parameters.
     pub(crate) async fn get_with<T: DeserializeOwned>(
         &self,
         segments: &[&str],
@@ -223,7 +219,7 @@ impl ApiClient {
     }
 }
 
-/// What to name instead of an address without an API, whose server redirects to `page`.
+/// Suggests a value for `--web`. `page` is the target of the server's redirect, if it has one.
 fn address_advice(page: Option<&Url>) -> String {
     match page {
         Some(page) => format!("try --web {page}, where the server redirects"),
@@ -233,12 +229,13 @@ fn address_advice(page: Option<&Url>) -> String {
     }
 }
 
-/// Where a redirect leads.
+/// The `Location` header of a redirect.
 fn location(answer: &Response) -> Option<&str> {
     answer.headers().get(LOCATION)?.to_str().ok()
 }
 
-/// The server's explanation of an error: the field `error`, or the beginning of a text.
+/// Extracts the server's explanation from an error response: the JSON field `error`, or else the
+/// start of the first line.
 fn explanation(body: &[u8]) -> String {
     let field = serde_json::from_slice::<serde_json::Value>(body)
         .ok()

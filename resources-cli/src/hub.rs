@@ -1,9 +1,10 @@
 //! The hub: the machine with the broker, from where others are added.
 //!
 //! - `prepare` makes a broker that of a hub, at each start. `record` is the hub's own file.
-//! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers' users.
-//! - `address` finds out how others reach this machine, `installer` makes the script that installs or
-//!   upgrades a tracker, `platform` finds the programs for it, and `offer` hands it out.
+//! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers'
+//!   users.
+//! - `address` finds out how others reach this machine, `installer` makes the script that installs
+//!   or upgrades a tracker, `platform` finds the programs for it, and `offer` hands it out.
 //! - `all_in_one` runs a whole hub in one container.
 //! - `backup` saves and restores a hub; `closure` ends its flow of samples before a move.
 

@@ -1,5 +1,7 @@
-//! The ledger of `resources simulate`: every sample, written before it is published, so that
-//! `resources audit` can compare history with it. One line of JSON per sample.
+//! Writes and reads ledgers. A ledger lists every sample that `resources simulate` takes, one line
+//! of JSON each, so that `resources audit` can compare it with history.
+//!
+//! A sample is written to the ledger before it is published.
 
 mod sequences;
 
@@ -15,7 +17,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::sequences::Sequences;
 use crate::output::json_line;
 
-/// One line.
+/// One line of a ledger, which identifies one sample.
 #[derive(Debug, Serialize, Deserialize)]
 struct Entry<'a> {
     host: &'a str,
@@ -23,15 +25,13 @@ struct Entry<'a> {
     sequence: u64,
 }
 
-/// Appends to a ledger. Each line is written at once, so that a killed program leaves all of them.
+/// Appends to a ledger. Lines are not buffered, so none is lost if the program is killed.
 #[derive(Debug)]
 pub(crate) struct LedgerWriter(File);
 
 impl LedgerWriter {
-    /// Opens the ledger at `path`, or creates it.
-    ///
-    /// # Errors
-    /// When it cannot be opened, or has anything but a ledger in it. Then it stays as it is.
+    /// Opens the ledger at `path`, or creates it. A file that is not a ledger is an error, and is
+    /// left unchanged.
     pub(crate) fn append(path: &Path) -> io::Result<Self> {
         let file = File::options().read(true).append(true).create(true).open(path)?;
         finish_last_line(&file)?;
@@ -47,27 +47,29 @@ impl LedgerWriter {
     }
 }
 
-/// More bytes than any line of a ledger has.
+/// An upper bound for the length of a line.
 const MAX_LINE_BYTES: u64 = 1_024;
 
 /// The beginning of every line of a ledger.
 const LINE_BEGIN: &[u8] = br#"{"host":""#;
 
-/// Reads a line; `None` when it is blank, as a person may leave one.
+/// Parses a line. Returns `None` for a blank line, which manual editing may leave.
 fn entry(line: &[u8]) -> Result<Option<Entry<'_>>, serde_json::Error> {
     let line = without_mark(line).trim_ascii();
     if line.is_empty() { Ok(None) } else { serde_json::from_slice(line).map(Some) }
 }
 
-/// Whether all whole lines of `text` are those of a ledger.
+/// Whether all complete lines of `text` are ledger entries.
 fn is_ledger(text: &[u8]) -> bool {
     let lines = text.split_inclusive(|byte| *byte == b'\n').filter(|line| line.ends_with(b"\n"));
     lines.map(entry).all(|entry| entry.is_ok())
 }
 
-/// Checks that `file` is empty or a ledger, by its first and last lines, and prepares it for the next
-/// one. An unfinished last line, which a power cut or a full disk left, is removed: its sample was not
-/// published.
+/// Checks by its first and last lines that `file` is empty or a ledger, and prepares it for
+/// appending.
+///
+/// A power cut or a full disk can leave an incomplete last line. It is removed, because its sample
+/// was never published.
 fn finish_last_line(mut file: &File) -> io::Result<()> {
     let metadata = file.metadata()?;
     if !metadata.is_file() {
@@ -79,7 +81,7 @@ fn finish_last_line(mut file: &File) -> io::Result<()> {
     file.seek(SeekFrom::Start(bytes.saturating_sub(MAX_LINE_BYTES)))?;
     file.read_to_end(&mut tail)?;
     let is_newline = |byte: &u8| *byte == b'\n';
-    // The tail of a longer file begins within a line.
+    // In a longer file, the tail starts in the middle of a line.
     let begin = if bytes > MAX_LINE_BYTES { tail.iter().position(is_newline) } else { Some(0) };
     let end = tail.iter().rposition(is_newline).map_or(0, |newline| newline + 1);
     let (whole, last) = tail.split_at(end);
@@ -87,7 +89,7 @@ fn finish_last_line(mut file: &File) -> io::Result<()> {
         let is_begun = !whole.is_empty() || last.len() > LINE_BEGIN.len();
         match entry(last) {
             Ok(None) => return Ok(()),
-            // An editor removed the line end.
+            // An editor has removed the final newline.
             Ok(Some(_)) => return file.write_all(b"\n"),
             Err(error)
                 if error.is_eof()
@@ -105,10 +107,10 @@ fn finish_last_line(mut file: &File) -> io::Result<()> {
     ))
 }
 
-/// The samples in ledgers.
+/// The samples of one or more ledger files.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Ledger {
-    /// The sequences of each run of each host.
+    /// The sequence numbers, by host and by run.
     pub(crate) hosts: BTreeMap<String, BTreeMap<String, Sequences>>,
 }
 
@@ -125,8 +127,8 @@ pub(crate) enum LedgerError {
 }
 
 impl Ledger {
-    /// Adds the samples in the file at `path`. An unfinished last line is skipped: its sample was not
-    /// published.
+    /// Adds the samples from the file at `path`. An incomplete last line is skipped, because its
+    /// sample was never published.
     pub(crate) fn read(&mut self, path: &Path) -> Result<(), LedgerError> {
         let unreadable = |source| LedgerError::File { path: path.to_owned(), source };
         let mut input = BufReader::new(File::open(path).map_err(unreadable)?);
@@ -145,7 +147,7 @@ impl Ledger {
                 Err(_) if number == 1 && is_utf16(&line) => {
                     return Err(unreadable(io::Error::other(EncodingError::Utf16)));
                 }
-                // A power cut may leave zeros there.
+                // The last line is incomplete. A power cut may also leave zero bytes in it.
                 Err(source) if !line.ends_with(b"\n") && (source.is_eof() || line.contains(&0)) => {
                     break;
                 }

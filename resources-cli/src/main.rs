@@ -1,4 +1,7 @@
-//! `resources`: everything in one process, and tools for a broker and a web server.
+//! The program `resources`, which runs all services in one process, sets up and maintains a hub,
+//! and has tools for the broker and the web server.
+//!
+//! This file parses the command line and calls one module of [`commands`].
 
 mod broker;
 mod commands;
@@ -22,8 +25,8 @@ use crate::commands::{audit, check, doctor, listen, observer, rejected, send, si
 use crate::commands::{backup, certificate, host, restore, setup};
 use crate::help::WithHelp as _;
 
-/// `up` runs the services, and `simulate` makes samples by the thousand. The system's allocator would take
-/// a quarter of the simulator's time.
+/// `up` runs all services, and `simulate` creates thousands of samples per second. The system
+/// allocator would take a quarter of the simulator's time.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -36,7 +39,7 @@ const NAME: &str = "resources";
     version,
     subcommand_required = true,
     with_help(help::GROUPS),
-    // Tools print their results; a log of each step would only hide them.
+    // Commands print their results, which a log line for each step would bury.
     mut_arg("log", |log| log.default_value("warn").global(true).hide_short_help(true)),
     mut_arg("log_format", |format| format.global(true).hide_short_help(true))
 )]
@@ -116,7 +119,8 @@ fn run(Arguments { log, command }: Arguments) -> Result<(), Failure> {
             Command::Hub(args) => commands::hub::run(args, stop).await,
         }
     });
-    // Not waited for: a thread that reads a terminal or writes to a full pipe may never end.
+    // Do not wait for blocking tasks: a read from a terminal or a write to a full pipe may never
+    // return.
     runtime.shutdown_background();
     outcome
 }

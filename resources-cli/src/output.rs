@@ -1,4 +1,4 @@
-//! Text on standard output.
+//! Prints the output of commands, and escapes characters that could control the terminal.
 
 use std::io::{ErrorKind, Write as _};
 use std::time::{Duration, UNIX_EPOCH};
@@ -8,8 +8,8 @@ use resources_core::service::Failure;
 use resources_core::text::{escape_direction_marks, is_direction_mark};
 use serde::Serialize;
 
-/// Prints `text` on standard output, where it cannot change the direction of a line. A reader that
-/// closed its end is no failure.
+/// Prints `text` to standard output, and escapes characters that change the text direction. A
+/// closed pipe is not an error.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
     let text = escape_direction_marks(text);
     let mut output = std::io::stdout().lock();
@@ -19,13 +19,13 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
     }
 }
 
-/// `value` as one line of JSON, with its line end.
+/// Serializes `value` as one line of JSON, including the newline.
 pub(crate) fn json_line(value: &impl Serialize) -> String {
-    // Only maps with keys that are no text could fail.
+    // Serialization could fail only for a map whose keys are not strings.
     escape_direction_marks(&serde_json::to_string(value).unwrap_or_default()).into_owned() + "\n"
 }
 
-/// `text` with its control characters and direction marks escaped: a message must not control the
+/// Escapes control characters and direction marks, so that a received message cannot control the
 /// terminal.
 pub(crate) fn printable(text: &str) -> String {
     let mut printable = String::with_capacity(text.len());
@@ -39,7 +39,7 @@ pub(crate) fn printable(text: &str) -> String {
     printable
 }
 
-/// The time of a message in seconds, UTC; `-` when it has none that can be written.
+/// Formats a timestamp as RFC 3339 in UTC, to the second. A missing or invalid one becomes `-`.
 pub(crate) fn time(timestamp_ms: Option<u64>) -> String {
     match timestamp_ms {
         Some(ms) if ms <= MAX_TIME_MS => {

@@ -1,4 +1,4 @@
-//! `resources audit`: compares the samples in ledgers with those in history.
+//! Implements `resources audit`, which compares the samples in ledgers with those in history.
 
 mod account;
 mod report;
@@ -21,13 +21,13 @@ use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 use crate::ledger::Ledger;
 use crate::output::{json_line, print};
 
-/// Time between two requests while history catches up: the API has no event for it.
+/// How often history is polled while it catches up. The API has no event for that.
 const POLL_EVERY: Duration = Duration::from_millis(500);
 
 /// Verify that history has every sample of a simulation.
 ///
-/// Compares the ledgers of `resources simulate` with history. For each host it counts the samples that
-/// were taken, stored, missing and duplicated.
+/// Compares the ledgers of `resources simulate` with history. For each host it counts the samples
+/// that were taken, stored, missing and duplicated.
 #[derive(Debug, Args)]
 pub(crate) struct AuditArgs {
     /// Files written by `resources simulate --ledger`.
@@ -74,8 +74,8 @@ pub(crate) async fn run(args: AuditArgs, stop: CancellationToken) -> Result<(), 
     if report.exact { Ok(()) } else { Err(Failure::failed(report.verdict())) }
 }
 
-/// Compares every host once history has caught up or `within` is over. All are read again for the
-/// report, as a duplicate may have been counted since.
+/// Waits until history has caught up or `within` has passed, and then compares every host. All
+/// hosts are read again for the report, because a duplicate may have been counted in the meantime.
 async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Report, ApiError> {
     let deadline = Instant::now() + within;
     let mut caught_up = BTreeSet::new();
@@ -110,12 +110,12 @@ async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Rep
     Ok(report)
 }
 
-/// The history of `host`, which is empty when the server does not know it.
+/// Requests the history of `host`. It is empty if the server does not know the host.
 async fn history_of(host: &str, web: &ApiClient) -> Result<HostHistory, ApiError> {
     let is_missing = |error: &ApiError| error.status() == Some(StatusCode::NOT_FOUND);
     let history: HostHistory = match web.get(&["api", "v1", "hosts", host, "runs"]).await {
         Err(error) if is_missing(&error) => {
-            // At a wrong path no host is found, either.
+            // A wrong base path also gives 404, so check that the API exists.
             let state = web.get::<IgnoredAny>(&["api", "v1", "history"]).await;
             if state.is_err_and(|error| is_missing(&error)) {
                 let (base, advice) = (web.base().clone(), web.address_advice().await);

@@ -1,4 +1,4 @@
-//! `resources backup`: saves a running hub in one file.
+//! Implements `resources backup`, which saves a running hub to one file.
 
 use std::fs::{File, Permissions};
 use std::io::{self, BufWriter, IsTerminal as _};
@@ -27,9 +27,9 @@ use crate::hub::{all_in_one, closure};
 
 /// Back up this hub to one file.
 ///
-/// The backup has history, users, rules, settings, alerts, certificates and the hosts' credentials. The
-/// hub keeps running meanwhile. The file contains private keys, so only its owner can read it. Run it
-/// as root.
+/// The backup has history, users, rules, settings, alerts, certificates and the hosts' credentials.
+/// The hub keeps running meanwhile. The file contains private keys, so only its owner can read it.
+/// Run it as root.
 #[derive(Debug, Args)]
 pub(crate) struct BackupArgs {
     /// The file to write, or `-` for standard output.
@@ -38,8 +38,8 @@ pub(crate) struct BackupArgs {
 
     /// Make the final backup before moving the hub.
     ///
-    /// The hub refuses all hosts, which then buffer their samples, waits until history has the samples
-    /// already sent, and stays stopped.
+    /// The hub refuses all hosts, which then buffer their samples, waits until history has the
+    /// samples already sent, and stays stopped.
     #[arg(long = "move")]
     moves: bool,
 
@@ -52,7 +52,7 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     let target = Target::new(&args.file, place)?;
     let work = async {
         if args.moves {
-            // Not only after the hub was closed.
+            // Check this before closing the hub, too, so that a full disk causes no outage.
             target.check_room(&manifest(place)?)?;
             close(place, &args.bus).await?;
         }
@@ -71,11 +71,11 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     saved
 }
 
-/// Where the backup goes.
+/// The destination of a backup.
 struct Target {
     /// `None` for standard output.
     file: Option<PathBuf>,
-    /// Has the copies of the files. Only root may enter it.
+    /// Holds the copies of the hub's files. Only root can enter it.
     work: TempDir,
 }
 
@@ -102,7 +102,7 @@ impl Target {
     }
 
     fn check_room(&self, manifest: &Manifest) -> Result<(), Failure> {
-        // Compressed, history takes less than half of its room.
+        // The archive needs space too, but compression at least halves history.
         let copies = contents::bytes(manifest);
         let needed = copies + if self.file.is_some() { copies / 2 } else { 0 };
         let folder = self.work.path().parent().unwrap_or(self.work.path());
@@ -127,14 +127,16 @@ impl Target {
         }
         let output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
         if output.metadata()?.is_file() {
-            // The shell made it for everybody. Some file systems have no modes.
+            // The shell has created the file readable by everybody. Some file systems have no
+            // modes, so errors are ignored.
             output.set_permissions(Permissions::from_mode(0o600)).ok();
         }
         Ok(output)
     }
 }
 
-/// A new folder in `parent` that only root may enter, and that no backup includes.
+/// Creates a temporary directory in `parent` that only root can enter. Its suffix keeps it out of
+/// backups.
 pub(super) fn work_folder(parent: &Path) -> Result<TempDir, Failure> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".resources-").suffix(".new").permissions(Permissions::from_mode(0o700));
@@ -187,7 +189,8 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
         let written = || {
             archive::write(&manifest, &folder, BufWriter::new(&output), &counter)?;
             let Some(file) = &file else { return Ok(()) };
-            // An older backup of that name stays until this one is whole.
+            // Rename at the end, so that an older backup of that name survives until this one is
+            // complete.
             output.sync_all()?;
             atomic_file::rename(&partial, file)
         };
@@ -205,15 +208,15 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Stops the flow of samples, and waits until history has the last one.
+/// Stops the flow of samples, waits until history has the last one, and stops the services.
 async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
     let config = broker::config(bus)?;
     let mut history = Path::new(WEB_STATE).join("history.sqlite");
     if place != Place::Compose {
         let unit = Unit::read("resources-web")?;
         history = unit.and_then(|unit| unit.path("RESOURCES_HISTORY")).unwrap_or(history);
-        // The observer would notify people of every machine that falls silent, and a machine that the
-        // page adds would open the broker again.
+        // The observer would notify people of every machine that falls silent, and a machine that
+        // the page adds would open the broker again.
         stop_services(place, &[HUB, "resources-observer", "resources-tracker"]).await?;
         closure::begin(Path::new(FOLDER), &config).await?;
     } else if !closure::is_closed(Path::new(FOLDER)) {

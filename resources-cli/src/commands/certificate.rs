@@ -1,4 +1,5 @@
-//! `resources certificate`: the certificates that this hub signs.
+//! Implements `resources certificate`, which lists, renews and extends the certificates that the
+//! hub's CA issues.
 
 use std::path::PathBuf;
 
@@ -29,11 +30,11 @@ enum Action {
     /// List the certificates, with their names and expiry dates.
     List,
 
-    /// Renew all certificates. Creates the certificate authority and the broker's certificate if they
-    /// do not exist.
+    /// Renew all certificates. Creates the certificate authority and the broker's certificate if
+    /// they do not exist.
     Renew {
-        /// Renew only certificates that are missing, expire within 30 days or lack an address of this
-        /// hub.
+        /// Renew only certificates that are missing, expire within 30 days or lack an address of
+        /// this hub.
         #[arg(long)]
         due: bool,
     },
@@ -62,7 +63,8 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
     act(args)?;
     match args.action {
         Action::List => Ok(()),
-        // Also when nothing was due: the reload after the last renewal may have failed.
+        // Reload even if nothing was due, because the reload after the last renewal may have
+        // failed.
         Action::Renew { .. } | Action::Add { .. } => {
             if let Some(reason) = reload_nats(&args.folder).await? {
                 tracing::warn!(
@@ -77,7 +79,7 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
 
 fn act(args: &CertificateArgs) -> Result<(), Failure> {
     match &args.action {
-        // Makes no authority, unlike the others.
+        // Unlike the other actions, this one does not create a CA.
         Action::List => print(&table(&certificates(&args.folder)?)),
         Action::Renew { due } => {
             let renewed = renew(&args.folder, if *due { Renew::Due } else { Renew::All })?;

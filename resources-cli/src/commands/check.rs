@@ -1,4 +1,4 @@
-//! `resources check`: runs checks once and explains their results.
+//! Implements `resources check`, which runs checks once and explains their results.
 
 mod import;
 
@@ -19,13 +19,13 @@ use tokio_util::sync::CancellationToken;
 use crate::hub::place::{PAGE_SETTINGS, Place};
 use crate::output::{json_line, print, printable};
 
-/// Attempts that run at a time. More would wait for each other, and their times would say so.
+/// How many checks run concurrently. More would delay each other and inflate the response times.
 const AT_A_TIME: usize = 64;
 
 /// Run checks once and explain the results.
 ///
-/// The checks run from this host. The exit code is 1 if a check fails or cannot be run, and 2 if the
-/// file has an error.
+/// The checks run from this host. The exit code is 1 if a check fails or cannot be run, and 2 if
+/// the file has an error.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct CheckArgs {
@@ -38,8 +38,8 @@ pub(crate) struct CheckArgs {
     #[arg(value_name = "NAME")]
     names: Vec<String>,
 
-    /// Also run the checks that were created in the dashboard, from this settings directory. With the
-    /// default checks file, the directory of resources-checker.service is used.
+    /// Also run the checks that were created in the dashboard, from this settings directory. With
+    /// the default checks file, the directory of resources-checker.service is used.
     #[arg(long, value_name = "DIR")]
     settings_dir: Option<PathBuf>,
 
@@ -88,7 +88,7 @@ fn select(
     let mut checks = if target.contains("://") {
         vec![Check::of_url(target).map_err(Failure::settings)?]
     } else if target != DEFAULT_FILE && Path::new(target).try_exists().is_ok_and(|exists| !exists) {
-        // It may be a URL without its scheme, with a secret in it.
+        // Do not print the target if it may be a URL without a scheme that contains a secret.
         let file = target.split(['?', '@']).next().filter(|file| file == target);
         return Err(Failure::settings(format_args!(
             "{} does not exist; name a checks file, or a URL with its scheme, such as \
@@ -96,7 +96,7 @@ fn select(
             file.map_or_else(|| "this file".to_owned(), printable)
         )));
     } else {
-        // The file of the service may name secrets in its variables.
+        // Use the service's environment, because the checks file may refer to secrets in it.
         let unit = Unit::adopt("resources-checker.service", true)?;
         let mut source = Source::new(target);
         source.is_optional = target == DEFAULT_FILE;

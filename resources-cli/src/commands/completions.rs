@@ -1,4 +1,4 @@
-//! `resources completions`: the completion script for a shell.
+//! Implements `resources completions`, which prints a shell's completion script.
 
 use clap::{Args, Command};
 use clap_complete::Shell;
@@ -16,7 +16,7 @@ pub(crate) struct CompletionsArgs {
 }
 
 pub(crate) fn run(args: &CompletionsArgs, mut program: Command) -> Result<(), Failure> {
-    // The generator panics if it cannot write, as it would to a closed pipe.
+    // Generate into a buffer, because the generator panics when it writes to a closed pipe.
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut program, crate::NAME, &mut script);
     print(&String::from_utf8_lossy(&script))

@@ -46,15 +46,15 @@ use crate::output::print;
 
 /// Diagnose problems with the hub, the broker and the hosts.
 ///
-/// Prints one line for each check: ok, warning or wrong, and what to do about it. It changes nothing.
-/// The exit code is 1 if something is wrong.
+/// Prints one line for each check: ok, warning or wrong, and what to do about it. It changes
+/// nothing. The exit code is 1 if something is wrong.
 ///
 /// On a hub, run it as root: it then finds the broker and the web server from the services'
 /// configuration, and needs no token.
 #[derive(Debug, Args)]
 pub(crate) struct DoctorArgs {
-    /// Also check the web server at this URL, its history and its hosts, and list the hosts that are
-    /// offline or late.
+    /// Also check the web server at this URL, its history and its hosts, and list the hosts that
+    /// are offline or late.
     #[arg(long, value_name = "URL", value_parser = parse_base)]
     web: Option<Url>,
 

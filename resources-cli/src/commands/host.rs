@@ -1,4 +1,7 @@
-//! `resources host`: adds, lists, upgrades, renames and removes the machines of this hub.
+//! Implements `resources host`, which adds, lists, upgrades, renames and removes the hub's hosts.
+//!
+//! `serve` does the same for the dashboard. Start with `add` to see how a host gets its tracker and
+//! its credentials.
 
 mod add;
 mod changes;
@@ -35,7 +38,7 @@ use crate::output::{json_line, print};
 ///
 /// Run it as root on the hub.
 #[derive(Debug, Args)]
-// The settings of the broker may stand behind each action.
+// The broker's flags may also follow the subcommand.
 #[command(mut_args(|arg| arg.global(true)))]
 pub(crate) struct HostArgs {
     #[command(subcommand)]
@@ -53,10 +56,10 @@ pub(crate) struct HostArgs {
 enum Action {
     /// Print the install command for a new host, and wait until the host reports.
     ///
-    /// The install command works once, and expires after an hour. A host that was added before gets new
-    /// credentials, and keeps its old ones if it does not come online. These names require --replace:
-    /// the hub's own, that of a host that reports without credentials from this command, and (except
-    /// with --print) that of a host that is connected now.
+    /// The install command works once, and expires after an hour. A host that was added before gets
+    /// new credentials, and keeps its old ones if it does not come online. These names require
+    /// --replace: the hub's own, that of a host that reports without credentials from this command,
+    /// and (except with --print) that of a host that is connected now.
     Add {
         /// The name of the host; by default its hostname.
         #[arg(value_name = "HOST")]
@@ -98,10 +101,11 @@ enum Action {
         json: bool,
     },
 
-    /// Print the command that upgrades a host's tracker to the hub's version, and serve it for an hour.
+    /// Print the command that upgrades a host's tracker to the hub's version, and serve it for an
+    /// hour.
     ///
-    /// It is the same for all hosts, and each host's administrator runs it there. It also upgrades the
-    /// inspector and the checker, and rolls back unless the new tracker reports.
+    /// It is the same for all hosts, and each host's administrator runs it there. It also upgrades
+    /// the inspector and the checker, and rolls back unless the new tracker reports.
     #[command(mut_args(|arg| match arg.get_id().as_str() {
         "checker" | "no_inspector" | "failure_logs" => arg.hide(true),
         _ => arg,
@@ -114,8 +118,8 @@ enum Action {
     /// Rename a host and keep its history.
     ///
     /// Prints an install command to run on that host, as `add` does. Its settings in the dashboard
-    /// follow once `resources hub serve` and the web server are running. Update your own configuration
-    /// files by hand.
+    /// follow once `resources hub serve` and the web server are running. Update your own
+    /// configuration files by hand.
     Rename {
         #[arg(value_name = "OLD")]
         from: HostName,
@@ -123,8 +127,8 @@ enum Action {
         #[arg(value_name = "NEW")]
         to: HostName,
 
-        /// Finish an interrupted rename, when the host already reports under its new name. Prints no
-        /// install command.
+        /// Finish an interrupted rename, when the host already reports under its new name. Prints
+        /// no install command.
         #[arg(long)]
         merge: bool,
 

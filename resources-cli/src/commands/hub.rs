@@ -1,4 +1,5 @@
-//! `resources hub`: the steps that the package and Docker Compose run on the broker.
+//! Implements `resources hub`, whose subcommands the package and the container images run to
+//! prepare and operate a hub.
 
 use std::path::{Path, PathBuf};
 
@@ -18,7 +19,7 @@ use crate::output::print;
 
 /// Configure the hub's broker (the package and Compose do this for you).
 #[derive(Debug, Args)]
-// The settings of the broker may stand behind each action.
+// The broker's flags may also follow the subcommand.
 #[command(mut_args(|arg| arg.global(true)))]
 pub(crate) struct HubArgs {
     #[command(subcommand)]
@@ -39,8 +40,8 @@ enum Action {
 
     /// Add, rename and remove hosts on behalf of the dashboard, until stopped.
     ///
-    /// Handles the requests that the web server writes to --settings-dir, as `resources host` would.
-    /// --via, --checker and --no-inspector apply to every host.
+    /// Handles the requests that the web server writes to --settings-dir, as `resources host`
+    /// would. --via, --checker and --no-inspector apply to every host.
     Serve(Box<ServeArgs>),
 
     /// Let other hosts connect over TLS to a RabbitMQ that is shared with other programs. Restarts
@@ -50,7 +51,8 @@ enum Action {
     /// Refuse all hosts until the broker's next start, before moving a Docker Compose hub.
     Close,
 
-    /// Remove the services' user and the TLS settings from RabbitMQ, which may restart. Its data is kept.
+    /// Remove the services' user and the TLS settings from RabbitMQ, which may restart. Its data is
+    /// kept.
     Withdraw,
 
     /// Create the certificate and the accounts for your own NATS server. Existing files are kept.
@@ -123,14 +125,15 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
             }
         }
     };
-    // These must end their work before they stop.
+    // These actions handle `stop` themselves, because they must shut down in order.
     if matches!(args.action, Action::Serve(_) | Action::Run { program: None, .. }) {
         return work.await;
     }
     stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(Failure::failed("stopped")))
 }
 
-/// Checks that this is the hub of the package, and keeps other commands from preparing it.
+/// Checks that this hub was installed from the package, and takes the lock that prevents other
+/// commands from preparing it.
 fn in_package() -> Result<std::fs::File, Failure> {
     match hub_for_root()? {
         Place::Package => prepare::alone(),

@@ -1,4 +1,4 @@
-//! `resources listen`: prints messages, or runs a program for each.
+//! Implements `resources listen`, which prints messages or runs a program for each.
 
 mod action;
 mod format;
@@ -25,23 +25,23 @@ use crate::broker::{self, Broker};
 
 /// Print messages as they arrive, or run a program for each.
 ///
-/// Each line is {"topic": …, "timestamp_ms": …, "trace_id": …, "body": …}; a body that is not JSON is a
-/// string. Other subscribers still get every message. A line on standard error says when listening has
-/// begun.
+/// Each line is {"topic": …, "timestamp_ms": …, "trace_id": …, "body": …}; a body that is not JSON
+/// is a string. Other subscribers still get every message. A line on standard error says when
+/// listening has begun.
 #[derive(Debug, Args)]
 pub(crate) struct ListenArgs {
     /// The routing keys to listen to, such as `#.alert`.
     ///
-    /// A key consists of words separated by dots. `*` matches one word and `#` any number of words, so
-    /// `#.analysis` matches the analyses of every host. Within a word, `*` matches any text:
+    /// A key consists of words separated by dots. `*` matches one word and `#` any number of words,
+    /// so `#.analysis` matches the analyses of every host. Within a word, `*` matches any text:
     /// `web-*.alert`. Quote patterns, because the shell interprets `*` and `#`.
     #[arg(value_name = "PATTERN", required = true)]
     patterns: Vec<KeyPattern>,
 
     /// Only messages that match this filter, such as `level=HIGH|MEDIUM host=web-* percentage>=90`.
     ///
-    /// All terms must match. The operators are = != < <= > >=. Use dots for nested fields; `key` is the
-    /// routing key.
+    /// All terms must match. The operators are = != < <= > >=. Use dots for nested fields; `key` is
+    /// the routing key.
     #[arg(long = "where", value_name = "FILTER")]
     filter: Option<String>,
 
@@ -58,8 +58,8 @@ pub(crate) struct ListenArgs {
 
     /// Run this program for each message instead of printing it.
     ///
-    /// It runs without a shell, for one message at a time, with the arguments after `--`. It gets the
-    /// message as a line of JSON on standard input, and in RESOURCES_KEY, RESOURCES_HOST,
+    /// It runs without a shell, for one message at a time, with the arguments after `--`. It gets
+    /// the message as a line of JSON on standard input, and in RESOURCES_KEY, RESOURCES_HOST,
     /// RESOURCES_TIMESTAMP_MS and TRACEPARENT. The exit code is 1 if any run failed.
     #[arg(long, value_name = "PROGRAM", conflicts_with = "format")]
     exec: Option<PathBuf>,
@@ -68,8 +68,8 @@ pub(crate) struct ListenArgs {
     #[arg(last = true, value_name = "ARGUMENT", requires = "exec")]
     exec_arguments: Vec<OsString>,
 
-    /// How long the program may run for one message before it is killed and counts as failed. At most
-    /// 14m, because a broker may wait only half an hour for an acknowledgement.
+    /// How long the program may run for one message before it is killed and counts as failed. At
+    /// most 14m, because a broker may wait only half an hour for an acknowledgement.
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = parse_exec_timeout, requires = "exec")]
     exec_timeout: Duration,
 
@@ -85,8 +85,8 @@ pub(crate) struct ListenArgs {
     bus: BusArgs,
 }
 
-/// Longest run of a program. The broker drops a consumer that holds a message for 30 minutes, and a
-/// message of one stream is held while the program runs for that of another one.
+/// The highest allowed `--exec-timeout`. The broker drops a consumer that holds a message for 30
+/// minutes, and one stream's message may also have to wait for the run for another stream's.
 const MAX_EXEC_TIMEOUT: Duration = Duration::from_secs(14 * 60);
 
 fn parse_exec_timeout(text: &str) -> Result<Duration, String> {
@@ -116,7 +116,7 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
             return Err(closed());
         }
         listening = true;
-        // Listening works without standard error, too.
+        // Keep listening even if standard error is closed.
         let _written =
             writeln!(std::io::stderr(), "listening to {} on {}", patterns.join(", "), broker.url);
         let outcome = process(&mut incoming, &mut action, args.count, &mut passed).await;
@@ -144,8 +144,8 @@ fn closed() -> Failure {
     Failure::failed("the link to the broker was closed")
 }
 
-/// Processes up to `count` messages, each before the next is received: what waits meanwhile is
-/// bounded at the broker. Ends early when the output is no longer read.
+/// Processes up to `count` messages, and ends early if the output is closed. Each message is
+/// finished before the next is received, so any backlog stays at the broker, which limits it.
 async fn process(
     incoming: &mut Incoming,
     action: &mut Action,

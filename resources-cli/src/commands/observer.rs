@@ -1,4 +1,5 @@
-//! `resources observer`: checks the rules file of an observer and tests its reactions.
+//! Implements `resources observer`, which validates a rules file and tests its notification
+//! channels.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -16,10 +17,10 @@ use crate::broker::{self, Broker};
 use crate::hub::place::{PAGE_SETTINGS, Place, SETTINGS};
 use crate::output::print;
 
-/// Longest test of a reaction without a timeout of its own.
+/// The timeout for testing a channel that has no timeout of its own.
 const LONGEST: Duration = Duration::from_secs(60);
 
-/// How much longer than its own timeout a reaction may take, to end what it started.
+/// The extra time beyond its own timeout that a channel gets to clean up.
 const SLACK: Duration = Duration::from_secs(5);
 
 /// Validate alert rules and test notification channels.
@@ -33,8 +34,8 @@ pub(crate) struct ObserverArgs {
 enum ObserverCommand {
     /// Validate a rules file, and explain which alerts it raises and who is notified.
     ///
-    /// If the file is invalid, the exit code is 2 and one line names the file, the line, the error and
-    /// what is allowed.
+    /// If the file is invalid, the exit code is 2 and one line names the file, the line, the error
+    /// and what is allowed.
     Check(CheckArgs),
 
     /// Send a test alert through one notification channel, and show the request and the response.
@@ -45,7 +46,8 @@ enum ObserverCommand {
 
 #[derive(Debug, Args)]
 struct CheckArgs {
-    /// The rules file; by default that of resources-observer.service, or otherwise the default rules.
+    /// The rules file; by default that of resources-observer.service, or otherwise the default
+    /// rules.
     #[arg(value_name = "FILE")]
     rules: Option<PathBuf>,
 
@@ -89,7 +91,8 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
     }
 }
 
-/// The rules in `named`, or those of this hub's observer. A container has no unit that names them.
+/// Reads the rules from `named`, or else those of this hub's observer. The all-in-one image has no
+/// systemd unit that names the file, so its fixed paths are used.
 fn read_rules(named: Option<&Path>, folder: &SettingsDir) -> Result<Checked, Failure> {
     if named.is_some() || Place::find() != Some(Place::Container) {
         return check_rules_with_page(named, None, folder);

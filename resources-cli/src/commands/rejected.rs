@@ -1,5 +1,5 @@
-//! `resources rejected`: shows the rejected messages and their reasons, publishes them again, or
-//! deletes them.
+//! Implements `resources rejected`, which shows rejected messages with their reasons, publishes
+//! them again, or deletes them.
 
 mod message_id;
 mod queue;
@@ -19,10 +19,10 @@ use crate::output::print;
 
 /// Show, requeue or delete rejected messages.
 ///
-/// A message is stored as rejected, with the reason, if it is invalid, was redelivered too often, found
-/// its queue full (on RabbitMQ), or is a notification that an observer could not send.
+/// A message is stored as rejected, with the reason, if it is invalid, was redelivered too often,
+/// found its queue full (on RabbitMQ), or is a notification that an observer could not send.
 #[derive(Debug, Args)]
-// The settings of the broker may stand behind each action.
+// The broker's flags may also follow the subcommand.
 #[command(mut_args(|arg| arg.global(true)))]
 pub(crate) struct RejectedArgs {
     #[command(subcommand)]
@@ -108,7 +108,7 @@ pub(crate) async fn run(args: RejectedArgs, stop: CancellationToken) -> Result<(
 }
 
 async fn list(queue: &mut RejectedQueue, limit: usize) -> Result<(), Failure> {
-    // One more than are shown, to see whether there are more.
+    // Receive one extra message to learn whether there are more.
     let messages = queue.receive(limit + 1).await?;
     print(&table::list(&messages[..messages.len().min(limit)], messages.len() > limit))
 }
@@ -137,7 +137,8 @@ async fn requeue(queue: &mut RejectedQueue, selection: &Selection) -> Result<(),
                     "{id} was put back, but is still in the queue of rejected messages, too: the \
                      link broke; the messages after it stay"
                 ));
-                // With the link, all messages returned to the queue: none could be removed.
+                // When the link broke, all received messages returned to the queue, so no further
+                // one can be removed.
                 break;
             }
             Err(reason) => problems.push(format!("{id} stays: {reason}")),
@@ -162,7 +163,7 @@ async fn delete(queue: &mut RejectedQueue, selection: &Selection) -> Result<(), 
     all_done(&problems)
 }
 
-/// The selected messages. An unknown id is an error before anything is done.
+/// Receives the selected messages. An unknown id is an error, before anything is changed.
 async fn select(
     queue: &mut RejectedQueue,
     selection: &Selection,
@@ -183,14 +184,14 @@ async fn select(
     Ok(messages)
 }
 
-/// The part of a notification that names its reaction.
+/// The field of a notification that names its channel.
 #[derive(Debug, Deserialize)]
 struct Notification {
     reaction: Box<str>,
 }
 
-/// Whether `message` is a notification that an observer could not send. Its key is only a name: it
-/// never was in another queue.
+/// Whether `message` is a notification that an observer could not send. It never came from another
+/// queue, and its routing key is only a label.
 fn is_notification(message: &Delivery) -> bool {
     let Some(reaction) = message.topic.strip_suffix(".notification") else { return false };
     serde_json::from_slice::<Notification>(&message.body).is_ok_and(|of| *of.reaction == *reaction)

@@ -1,4 +1,5 @@
-//! `resources repair`: finds damaged databases, and replaces each by what can still be read of it.
+//! Implements `resources repair`, which finds damaged databases and rebuilds each from the rows
+//! that are still readable.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,12 +18,12 @@ const OBSERVER: &str = "resources-observer";
 
 /// Repair damaged databases.
 ///
-/// This covers history, users and the observer's state. Each file is read completely. A damaged file is
-/// replaced by a new one with the rows that can still be read, and is kept as `FILE.damaged-TIME`. The
-/// output says what was lost.
+/// This covers history, users and the observer's state. Each file is read completely. A damaged
+/// file is replaced by a new one with the rows that can still be read, and is kept as
+/// `FILE.damaged-TIME`. The output says what was lost.
 ///
-/// As root on a hub, it finds the files itself and stops each service only while its file is repaired.
-/// Elsewhere, stop the program first.
+/// As root on a hub, it finds the files itself and stops each service only while its file is
+/// repaired. Elsewhere, stop the program first.
 #[derive(Debug, Args)]
 pub(crate) struct RepairArgs {
     /// The files to examine; by default those of this host's services.
@@ -34,7 +35,7 @@ pub(crate) struct RepairArgs {
     check: bool,
 }
 
-/// A database, and the service of this machine that uses it.
+/// A database file, and the local service that uses it.
 #[derive(Debug, Clone)]
 struct Database {
     path: PathBuf,
@@ -46,7 +47,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     let databases = if args.files.is_empty() {
         of_services()?
     } else {
-        // Files of one's own need no rights.
+        // Ignore errors, because repairing one's own files does not need root.
         let known = of_services().unwrap_or_default();
         args.files.iter().map(|file| named(file, &known)).collect::<Result<_, _>>()?
     };
@@ -75,7 +76,8 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     }
 }
 
-/// Examines one database, and repairs it unless `only_check`. Returns whether it is sound then.
+/// Examines one database, and repairs it unless `only_check` is set. Returns whether it is intact
+/// afterwards.
 fn mend(database: &Database, name: &str, only_check: bool) -> Result<bool, Failure> {
     let path = resolve(&database.path)?;
     let Some(damage) = database.kind.examine(&path).map_err(Failure::failed)? else {
@@ -107,7 +109,8 @@ fn mend(database: &Database, name: &str, only_check: bool) -> Result<bool, Failu
     started.map(|()| true)
 }
 
-/// The file behind all links. A service must not lead root to a file of somebody else.
+/// Resolves all symbolic links. A link to another user's file is rejected, so that a service cannot
+/// trick root into replacing that file.
 fn resolve(path: &Path) -> Result<PathBuf, Failure> {
     let file = path.canonicalize().map_err(Failure::failed)?;
     #[cfg(unix)]
@@ -136,7 +139,7 @@ fn systemctl(action: &str, service: &str) -> Result<(), Failure> {
     }
 }
 
-/// The files that the web server and the observer of this machine run with.
+/// Finds the databases that this host's web server and observer use.
 fn of_services() -> Result<Vec<Database>, Failure> {
     let [alerts, reactions] = resources_observer::DATABASES;
     let mut all = Vec::new();
@@ -146,7 +149,7 @@ fn of_services() -> Result<Vec<Database>, Failure> {
         (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", "", alerts),
         (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", ".reactions", reactions),
     ] {
-        // The container `hub` of Docker Compose has no units, and the volumes in the same folders.
+        // The Compose service `hub` has no systemd units, but mounts the volumes at the same paths.
         let unit = Unit::read(service)?;
         let is_file = |value: &&str| !value.is_empty() && Word::of(value) != Some(Word::On);
         let file = unit
@@ -165,7 +168,8 @@ fn of_services() -> Result<Vec<Database>, Failure> {
     Ok(all)
 }
 
-/// The database in `file`: one of `known`, or else of the kind that its header or its name suggests.
+/// Identifies the database in `file`. It is one of `known`, or else its kind is inferred from its
+/// header or from neighbouring files.
 fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
     let real = file.canonicalize().map_err(|error| {
         let remedy = if error.kind() == std::io::ErrorKind::PermissionDenied {
@@ -182,7 +186,8 @@ fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
     }
     let [alerts, reactions] = resources_observer::DATABASES;
     let kinds = [&resources_history::REPAIR, &resources_accounts::REPAIR, alerts, reactions];
-    // Without a header, the files that a service leaves beside its database show that it is ours.
+    // If the header is damaged, the files that a service keeps next to its database reveal the
+    // kind.
     let has = |ending: &str| real.with_added_extension(ending).exists();
     let by_neighbours = || match () {
         () if has("login-required") || has("login-off") => Some(&resources_accounts::REPAIR),

@@ -1,4 +1,4 @@
-//! `resources restore`: makes this machine the hub of a backup.
+//! Implements `resources restore`, which turns this host into the hub that a backup was made of.
 
 use std::fs::{File, TryLockError};
 use std::io::{self, BufReader, IsTerminal as _, Read};
@@ -30,15 +30,16 @@ use crate::hub::system::{enabled, has_program, run as run_program, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::{print, time};
 
-/// Adds the files that the units name and that are missing, as the package's installation does.
+/// The shell commands that create missing example settings files, as the package's installation
+/// does.
 const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
                             add_example hosts.toml 644 root; add_example rules.toml 644 root; \
                             add_example status.toml 644 root";
 
 /// Restore a backup on this hub.
 ///
-/// The hosts reconnect automatically. The whole backup is verified before anything changes. Run it as
-/// root.
+/// The hosts reconnect automatically. The whole backup is verified before anything changes. Run it
+/// as root.
 #[derive(Debug, Args)]
 pub(crate) struct RestoreArgs {
     /// The file that `resources backup` wrote, or `-` for standard input.
@@ -64,7 +65,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
     let (manifest, placed) =
         unpacked.unwrap_or(Err(Failure::failed("stopped"))).map_err(unchanged)?;
 
-    // From here on it does not stop half way.
+    // From here on, a stop signal is ignored, so that the restore cannot end halfway.
     let next = match place {
         Place::Package => {
             let before = replace_files(&manifest, placed).await?;
@@ -106,7 +107,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
     ))
 }
 
-/// Checks the backup, and puts its files beside their places.
+/// Verifies the backup, and stages its files next to their destinations.
 async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), Failure> {
     let (input, total): (Box<dyn Read + Send>, _) = if args.file != Path::new("-") {
         let file = File::open(&args.file).map_err(|error| cannot_read(&args.file, &error))?;
@@ -141,7 +142,7 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
         ));
     }
     if manifest.broker == Some(BrokerKind::RabbitMq) {
-        // It must answer later.
+        // Check now that RabbitMQ responds, because the restore needs it later.
         Contents::read().await?;
     }
     if place == Place::Container {
@@ -165,7 +166,7 @@ fn check_fit(manifest: &Manifest, place: Place) -> Result<(), Failure> {
     })
 }
 
-/// Whether this hub has more than a new installation. Files that cannot be read may have.
+/// Whether this hub has hosts or users. An unreadable file counts as having some.
 fn is_in_use() -> bool {
     let users = Path::new(WEB_STATE).join("users.sqlite");
     let has_user = || Users::open(&users).map_or(true, |users| users.has_user().unwrap_or(true));
@@ -173,7 +174,7 @@ fn is_in_use() -> bool {
         || (users.exists() && has_user())
 }
 
-/// Takes the locks of the services' databases, which shows that the services have stopped.
+/// Locks the services' databases, which succeeds only if the services are stopped.
 fn lock_databases() -> Result<Vec<FileLock>, Failure> {
     let files = [list(Path::new(WEB_STATE))?, list(Path::new(OBSERVER_STATE))?].concat();
     let take = |file: &PathBuf| {
@@ -187,7 +188,8 @@ fn lock_databases() -> Result<Vec<FileLock>, Failure> {
     files.iter().filter(|file| name(file).ends_with(".lock")).map(take).collect()
 }
 
-/// Stops the hub of the package and replaces its files. Returns the broker that it had.
+/// Stops the package's services and replaces the hub's files. Returns the broker that the hub had
+/// before.
 async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Failure> {
     systemctl("stop", &SERVICES).await?;
     systemctl("stop", &[NATS_UNIT]).await?;
@@ -196,25 +198,28 @@ async fn replace_files(manifest: &Manifest, placed: Placed) -> Result<Owned, Fai
     swap_in(manifest, placed, &before).await.map(|()| before)
 }
 
-/// Replaces the files of a stopped hub that has this `broker`.
+/// Replaces the files of a stopped hub that uses `broker`.
 async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<(), Failure> {
-    // The streams of the same hub let history catch up; those of another one have foreign hosts.
+    // Keep the broker's messages only for a backup of this same hub, where they let history catch
+    // up. Otherwise they are about the wrong hosts.
     if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
         delete_messages(broker).await?;
     }
     placed.swap_in()
 }
 
-/// Starts the restored hub in place of one with the broker `before`. Returns a note for the operator.
+/// Starts the restored package hub. `before` is the broker that it had until now. Returns a note
+/// for the operator.
 async fn start(manifest: &Manifest, before: &Owned) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
-    // An older backup lacks the folders for the settings of the page, and files such as hosts.toml.
+    // An older backup lacks the directories for the dashboard's settings, and files such as
+    // `hosts.toml`.
     run_program("systemd-tmpfiles", &["--create", "resources.conf"]).await?;
     run_program("sh", &["-c", ADD_EXAMPLES]).await?;
     let note = keep_name(manifest)?;
     match Owned::read()? {
         Owned::RabbitMq(_) => prepare::open_rabbitmq(Path::new(FOLDER)).await?,
-        // It could not read the key of its certificate any more.
+        // RabbitMQ is no longer the hub's broker, and cannot read the certificate's key any more.
         _ if matches!(before, Owned::RabbitMq(_)) => {
             rabbitmq::unconfigure()?;
             rabbitmq::erlang_ports::withdraw().await?;
@@ -242,7 +247,8 @@ async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
     }
 }
 
-/// Has this machine send under the name of the old hub, which would otherwise be called silent.
+/// Makes this host report under the old hub's name, which would otherwise be shown as offline.
+/// Returns a note for the operator.
 fn keep_name(manifest: &Manifest) -> Result<String, Failure> {
     let old = manifest.host.as_deref().and_then(|host| HostName::new(host).ok());
     let own = own_host()?;

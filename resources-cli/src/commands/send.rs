@@ -1,4 +1,5 @@
-//! `resources send`: publishes one message and waits until the broker has it.
+//! Implements `resources send`, which publishes one message and waits for the broker's
+//! confirmation.
 
 mod hints;
 
@@ -19,15 +20,15 @@ use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
 
-/// The defaults of `--timeout`. A cluster of NATS may take over 10 s to elect a leader.
+/// The defaults of `--timeout`. A NATS cluster can take over 10 s to elect a leader.
 const TIMEOUT: Duration = Duration::from_secs(10);
 const NATS_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Publish one event or message.
 ///
-/// Waits until the broker has confirmed it. The body is JSON; any other text is sent as a JSON string,
-/// so that `resources send terminator_detected 'Terminator just dropped in our space-time'` works. A
-/// message of a known kind, such as a measure, is validated first.
+/// Waits until the broker has confirmed it. The body is JSON; any other text is sent as a JSON
+/// string, so that `resources send terminator_detected 'Terminator just dropped in our space-time'`
+/// works. A message of a known kind, such as a measure, is validated first.
 #[derive(Debug, Args)]
 pub(crate) struct SendArgs {
     /// The routing key, such as `web.measure`.
@@ -97,7 +98,8 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     outcome
 }
 
-/// Only the readers of its analysis check the earlier samples of a measure.
+/// Validates a measure. Its earlier samples are validated only by the readers of its analysis, so
+/// that analysis is built and checked too.
 fn check_measure(key: &str, body: &[u8]) -> Result<(), Rejection> {
     let received = ReceivedMeasure::decode(key, body, now_ms())?;
     if !received.has_earlier() {
@@ -113,9 +115,9 @@ fn check_analysis(key: &str, body: Vec<u8>) -> Result<(), Rejection> {
     message.skipped.map_or(Ok(()), |skipped| Err(skipped.reason))
 }
 
-/// Checks a message of a known kind as its receivers do.
+/// Validates a message of a known kind in the same way as its receivers.
 fn check(key: &str, body: &str) -> Result<(), String> {
-    // A text that was not JSON became a JSON string.
+    // A body that was not valid JSON has been turned into a JSON string.
     let text: Option<String> = serde_json::from_str(body).ok();
     let broken = text.as_deref().and_then(hints::broken_object);
     let Some(kind) = Kind::of_key(key) else {
@@ -152,7 +154,7 @@ fn check(key: &str, body: &str) -> Result<(), String> {
     Err(format!("receivers of `{key}` would reject it: {reasons}; --unchecked sends it anyway"))
 }
 
-/// Reads the body, but no more than can be sent.
+/// Reads the body from `input`, up to the size limit of a message.
 fn from_input(input: impl std::io::Read) -> Result<String, Failure> {
     let unreadable = |error: &dyn Display| {
         Failure::settings(format_args!("the body on standard input cannot be read: {error}"))
@@ -164,7 +166,7 @@ fn from_input(input: impl std::io::Read) -> Result<String, Failure> {
         return Err(too_large());
     }
     let text = decode(bytes).map_err(|error| unreadable(&error))?;
-    // The shell adds the line end.
+    // Strip the final newline, which the shell adds.
     Ok(as_json(text.strip_suffix('\n').map_or(&*text, |line| line.trim_end_matches('\r'))))
 }
 
@@ -172,7 +174,7 @@ fn too_large() -> Failure {
     Failure::settings(format_args!("the body is larger than {MAX_BODY_BYTES} bytes"))
 }
 
-/// `text` as it is when it is JSON, else as a JSON string.
+/// Returns `text` unchanged if it is JSON, and otherwise as a JSON string.
 fn as_json(text: &str) -> String {
     match serde_json::from_str::<serde::de::IgnoredAny>(text) {
         Ok(_) => text.to_owned(),

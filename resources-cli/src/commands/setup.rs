@@ -1,4 +1,7 @@
-//! `resources setup`: opens the page of this hub to other people.
+//! Implements `resources setup`, which makes the hub's dashboard reachable from other hosts, with
+//! HTTPS and a first admin.
+//!
+//! This file handles the package, and `compose` handles Docker Compose.
 
 mod compose;
 mod page;
@@ -38,7 +41,7 @@ const WEB: &str = "resources-web";
 
 const DROP_IN: &str = "/etc/systemd/system/resources-web.service.d/setup.conf";
 
-/// The web server may migrate its history before it listens.
+/// How long the web server may take to listen. It may migrate its history first.
 const START_LIMIT: Duration = Duration::from_secs(60);
 
 /// Set up this hub: its address, the first admin and HTTPS.
@@ -114,7 +117,7 @@ enum Source {
 }
 
 impl SetupArgs {
-    /// Where the certificate comes from, if a flag says or implies that.
+    /// The certificate's source, if a flag states or implies it.
     fn source(&self) -> Result<Option<Source>, Failure> {
         let mut source = self.certificate;
         for (is_given, flag, needed, name) in [
@@ -159,7 +162,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     let unit =
         unit.ok_or_else(|| Failure::failed("systemd does not run here; run this when it does"))?;
     prepare::package().await?;
-    // It makes its folder for the file of users.
+    // Starting the web server creates the directory for the users file.
     systemctl("start", &[WEB]).await?;
     let users =
         unit.path("RESOURCES_USERS").unwrap_or_else(|| Path::new(WEB_STATE).join("users.sqlite"));
@@ -188,7 +191,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     print(&summary(&page, &fingerprint))
 }
 
-/// Finds what would fail, before anything is changed.
+/// Detects settings that would fail, before anything is changed.
 async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
     if args.trusted_proxy.as_deref() == Some(Network::LOCAL_SUBNETS) {
         return Err(Failure::settings(
@@ -224,7 +227,7 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
     }
 }
 
-/// Stores the settings and restarts the page with them. Returns the fingerprint of the authority.
+/// Stores the settings, and restarts the web server with them. Returns the CA's fingerprint.
 async fn apply(page: &Page) -> Result<String, Failure> {
     let certificates = Path::new(FOLDER);
     let fingerprint = provide_certificate(page, certificates)?;
@@ -235,7 +238,7 @@ async fn apply(page: &Page) -> Result<String, Failure> {
         editor.record.page_files = page.https.files().cloned();
         editor.store()?;
     }
-    // The broker gets a certificate for the address, and is made safe for the relay.
+    // This adds the address to the broker's certificate, and secures the broker for the relay.
     prepare::package().await?;
 
     let broker_port = match Owned::read()? {
@@ -254,7 +257,7 @@ async fn apply(page: &Page) -> Result<String, Failure> {
     Ok(fingerprint)
 }
 
-/// Puts the certificate where the page reads it. Returns the fingerprint of the authority.
+/// Installs the certificate where the web server reads it. Returns the CA's fingerprint.
 fn provide_certificate(page: &Page, certificates: &Path) -> Result<String, Failure> {
     match &page.https {
         Https::Hub => drop(certify_dashboard(certificates, [page.address.clone()])?),
@@ -284,7 +287,8 @@ fn check_in_force(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
 
 async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
     let listening = async {
-        // The service has no event for that. Linux takes the address of all interfaces for loopback.
+        // Poll, as the service does not signal this. On Linux, a connection to the unspecified
+        // address goes to loopback.
         while TcpStream::connect(address).await.is_err() {
             sleep(Duration::from_millis(100)).await;
         }

@@ -1,5 +1,5 @@
-//! `resources simulate`: publishes the measures of many simulated hosts, through the outbox of a
-//! tracker.
+//! Implements `resources simulate`, which publishes the measures of many simulated hosts through
+//! the tracker's outbox.
 
 mod episodes;
 mod figures;
@@ -27,11 +27,12 @@ use crate::ledger::LedgerWriter;
 
 /// Simulate a fleet of hosts.
 ///
-/// Each host sends one measure of 1–2 KB per interval, as a tracker does. With the default thresholds
-/// 86 % of the hosts are LOW, 10 % MEDIUM and 4 % HIGH. Their labels are role, zone and stage.
+/// Each host sends one measure of 1–2 KB per interval, as a tracker does. With the default
+/// thresholds 86 % of the hosts are LOW, 10 % MEDIUM and 4 % HIGH. Their labels are role, zone and
+/// stage.
 ///
-/// Sampling continues while the broker is slow or unreachable: measures are buffered and sent later.
-/// Progress goes to standard error; `behind` counts measures that are due but not confirmed.
+/// Sampling continues while the broker is slow or unreachable: measures are buffered and sent
+/// later. Progress goes to standard error; `behind` counts measures that are due but not confirmed.
 #[derive(Debug, Args)]
 pub(crate) struct SimulateArgs {
     /// The number of hosts, 1–1000000.
@@ -42,8 +43,8 @@ pub(crate) struct SimulateArgs {
     #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = interval)]
     interval: Duration,
 
-    /// Batch each host's uneventful samples, like the tracker's flag of the same name; at most 1m, or
-    /// `auto` [default: one message per sample]
+    /// Batch each host's uneventful samples, like the tracker's flag of the same name; at most 1m,
+    /// or `auto` [default: one message per sample]
     #[arg(long, value_name = "DURATION", value_parser = SendEvery::parse)]
     send_every: Option<SendEvery>,
 
@@ -89,8 +90,8 @@ pub(crate) struct SimulateArgs {
     #[arg(long)]
     all_lists: bool,
 
-    /// The percentage of their containers, drives and other items that are not `ok`, 0–100. Each gets a
-    /// new state every 2 minutes.
+    /// The percentage of their containers, drives and other items that are not `ok`, 0–100. Each
+    /// gets a new state every 2 minutes.
     #[arg(
         long,
         value_name = "PERCENT",
@@ -193,7 +194,7 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     }
 }
 
-/// The settings of a tracker, multiplied by the hosts.
+/// A tracker's outbox settings, scaled to the number of hosts.
 fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     let capacity = usize::try_from(args.buffer).unwrap_or(usize::MAX);
     let replay_rate = args.replay_rate.get().saturating_mul(args.hosts);
@@ -205,7 +206,8 @@ fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     }
 }
 
-/// Publishes until the time is over or `stop`, then waits for the last confirms.
+/// Publishes until the duration has passed or `stop` is signalled, and then waits for the
+/// outstanding confirmations.
 async fn publish(
     args: &SimulateArgs,
     fleet: &mut SimulatedFleet,

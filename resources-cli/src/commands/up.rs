@@ -1,5 +1,5 @@
-//! `resources up`: tracker, checker, analyzer, observer and web in one process, over one bus, and simulated
-//! hosts on request.
+//! Implements `resources up`, which runs the tracker, checker, analyzer, observer and web server in
+//! one process over one bus, optionally with simulated hosts.
 
 mod folders;
 
@@ -31,32 +31,33 @@ use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
 use crate::output::print;
 
-/// The default of `--checker-dir`. It differs from the tracker's, so that naming that folder counts.
+/// The default of `--checker-dir`. It differs from the tracker's default, so that passing the
+/// tracker's default explicitly can be detected.
 const ANY_CHECKER: &str = "auto";
 
 /// The default of `--state` without a broker.
 const AUTO: &str = "auto";
 
-/// How long the tracker's last sample gets to reach an observer whose state lasts. Without a broker it would be
-/// lost, and the next start would look like one after a crash.
+/// How long the tracker's last sample gets to reach an observer with persistent state. Without a
+/// broker the sample would be lost, and the next start would look like a recovery from a crash.
 const LAST_SAMPLE: Duration = Duration::from_millis(250);
 
 /// Monitor this host and serve the dashboard, all in one process.
 ///
-/// It runs the tracker, checker, analyzer, observer and web server, needs no other program, and prints
-/// the dashboard's URL. With `--broker-url amqp://…` or `nats://…` it joins that broker's fleet: it
-/// reports this host, raises alerts for all hosts, and shows all of them.
+/// It runs the tracker, checker, analyzer, observer and web server, needs no other program, and
+/// prints the dashboard's URL. With `--broker-url amqp://…` or `nats://…` it joins that broker's
+/// fleet: it reports this host, raises alerts for all hosts, and shows all of them.
 #[derive(Debug, Args)]
 #[command(
-    // The environment may hold the settings of a fleet. This machine must not join it, nor may the
-    // people of that fleet be notified of this machine, unless the command line says so.
+    // The environment may hold a fleet's settings. Unless the command line asks for it, this host
+    // must not join that fleet or notify its operators.
     mut_arg("broker_url", |url| {
         url.env(None::<&str>).default_value("memory:").visible_alias("broker")
     }),
     mut_arg("broker_url_file", |file| file.env(None::<&str>)),
     mut_arg("rules", |rules| rules.env(None::<&str>)),
     mut_arg("settings_dir", settings_as_history),
-    // A trial must not publish anything.
+    // A trial run must not publish a status page by accident.
     mut_arg("status_page", |file| file.env(None::<&str>)),
     mut_arg("status_listen", |address| address.env(None::<&str>)),
     mut_arg("checker_dir", any_checker),
@@ -67,8 +68,8 @@ const LAST_SAMPLE: Duration = Duration::from_millis(250);
 pub(crate) struct UpArgs {
     /// Also simulate this many hosts, 1–10000, to try the dashboard with a fleet.
     ///
-    /// They are named `sim-0001`, `sim-0002` …, are sampled once a second, and exist only inside this
-    /// process. `resources simulate` sends samples to a broker instead.
+    /// They are named `sim-0001`, `sim-0002` …, are sampled once a second, and exist only inside
+    /// this process. `resources simulate` sends samples to a broker instead.
     #[arg(
         long,
         value_name = "COUNT",
@@ -90,8 +91,8 @@ pub(crate) struct UpArgs {
     #[command(flatten)]
     observer: ObserverArgs,
 
-    /// Raise no alerts in this process. Use it if the fleet already has an observer, because two would
-    /// raise every alert twice.
+    /// Raise no alerts in this process. Use it if the fleet already has an observer, because two
+    /// would raise every alert twice.
     #[arg(long, help_heading = "Alerts", conflicts_with_all = ["rules", "state", "dry_run"])]
     no_observer: bool,
 
@@ -105,7 +106,7 @@ pub(crate) struct UpArgs {
     telemetry: TelemetryArgs,
 }
 
-/// A trial leaves no file behind.
+/// Keeps history in memory by default, so that a trial run leaves no file behind.
 fn history_in_memory(history: Arg) -> Arg {
     history.default_value("memory").long_help(
         "Where to store history: a file, `memory` (lost on exit) or `off`.\n\n\
@@ -129,13 +130,15 @@ fn settings_as_history(folder: Arg) -> Arg {
     )
 }
 
-/// With a broker always a file: alerts raised there outlive this process.
+/// Stores the alert state next to history by default. With a broker the default is always a file,
+/// because alerts raised there outlive this process.
 fn state_as_history(state: Arg) -> Arg {
     state
         .env(None::<&str>)
         .default_value(AUTO)
         .default_value_ifs([
-            // First, as the default of `broker_url` counts as present, too.
+            // This condition comes first, because the default of `broker_url` also counts as
+            // present.
             ("broker_url_file", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
             ("broker_url", ArgPredicate::Equals("memory:".into()), AUTO),
             ("broker_url", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
@@ -164,11 +167,13 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let folders = Folders::new(&args.web)?;
     let settings = folders.settings();
     args.web.edit.folder = settings.clone();
-    // Before the other parts create their folders, which would hide a mistyped path of users.
+    // Do this before the other parts create their directories, which would hide a mistyped path of
+    // the users file.
     let web = args.web.settings()?.personal().with_temporary_settings(folders.is_temporary());
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     if args.observer.state == Path::new(AUTO) {
-        // Stored pings need the state of their jobs. Simulated hosts would be offline at the next start.
+        // Persist the state along with history, because stored pings need their jobs' state.
+        // Simulated hosts are the exception, as they would be offline at the next start.
         let history = args.web.history.file()?.filter(|_| args.simulate_hosts.is_none());
         args.observer.state =
             history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
@@ -180,12 +185,13 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     if args.tracker.checker_dir == Path::new(ANY_CHECKER) {
         args.tracker.checker_dir = checks::DEFAULT_FOLDER.into();
     }
-    // Last, as it may log a warning: a mistake in another setting must be the only line.
+    // Do this last, as it may log a warning. An error in another setting must be the only line of
+    // output.
     let mut tracker = args.tracker.settings()?;
     let telemetry = args.telemetry.start(crate::NAME, &config)?;
     let broker = Broker::open(config);
     let bus = &broker.bus;
-    // First of all parts, so that a port in use is reported at once.
+    // Bind before starting any part, so that a port in use is reported immediately.
     let server = Server::bind(web, bus.clone()).await?;
     if is_alone && observer.is_none() {
         server.expect_no_observer();
@@ -259,14 +265,17 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     early.and(late)
 }
 
-/// The checker, and the folder in which the tracker finds its results. Without a file of checks, none
-/// runs if another checker is named, if the `installed` one has new results, or if there is no such folder.
+/// Opens the checker, and returns it with the directory in which the tracker finds its results.
+///
+/// Without `--checks`, no checker is opened if `--checker-dir` names another one, if the
+/// `installed` one has recent results, or if there is no temporary directory.
 fn open_checker<'a>(
     args: &UpArgs,
     folders: &'a Folders,
     installed: &Path,
 ) -> Result<Option<(Checker, &'a Path)>, Failure> {
-    // A checker leaves its list when it stops, and writes it every 10 s while it runs.
+    // A running checker writes its list every 10 s. The file remains when it stops, so check its
+    // age.
     let written = installed.join(checks::FILE).metadata().and_then(|file| file.modified());
     let is_running = written.is_ok_and(|at| at.elapsed().unwrap_or_default().as_secs() < 60);
     let has_other = args.tracker.checker_dir != Path::new(ANY_CHECKER) || is_running;
@@ -277,7 +286,7 @@ fn open_checker<'a>(
     Ok(Some((Checker::open(source, &folders.settings(), results)?, results)))
 }
 
-/// The same hosts as those of `resources simulate` with its default settings.
+/// The same fleet as `resources simulate` creates with its default settings.
 const fn plan(hosts: u32) -> FleetPlan<'static> {
     let interval = Duration::from_secs(1);
     FleetPlan {
@@ -299,7 +308,7 @@ async fn named<T>(
     (name, part.await)
 }
 
-/// An address that a browser on this machine can open.
+/// Replaces an unspecified listen address with loopback, so that a local browser can open it.
 pub(super) fn reachable(address: SocketAddr) -> SocketAddr {
     match address {
         SocketAddr::V4(v4) if v4.ip().is_unspecified() => {

@@ -1,4 +1,4 @@
-//! `resources user`: adds and removes users, links and tokens of the page.
+//! Implements `resources user`, which manages the dashboard's users, access links and API tokens.
 
 pub(super) mod password;
 
@@ -27,8 +27,8 @@ use crate::output::{json_line, print, printable, time};
 pub(crate) struct UserArgs {
     /// The web server's users file.
     ///
-    /// By default that of the service `resources-web` on this host, or otherwise `users.sqlite` in your
-    /// state directory.
+    /// By default that of the service `resources-web` on this host, or otherwise `users.sqlite` in
+    /// your state directory.
     #[arg(
         long,
         global = true,
@@ -114,8 +114,8 @@ enum Action {
 
     /// Create a read-only access link, for a wall display or a customer.
     ///
-    /// The link is printed only once. Anyone who has it can view the dashboard without a password until
-    /// it expires. `user remove` revokes it.
+    /// The link is printed only once. Anyone who has it can view the dashboard without a password
+    /// until it expires. `user remove` revokes it.
     Link {
         #[arg(value_name = "NAME", value_parser = parse_name)]
         name: String,
@@ -209,7 +209,7 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
             print(&format!("The {} {name} was removed.{ended}\n", kind.name()))
         }
         Action::Password { name, password } => {
-            // Before anybody types a password.
+            // Check that the user exists before prompting for a password.
             open()?.user(&name, now_ms()).map_err(Failure::failed)?;
             let hashed = hash(&password.read(&name, &stop).await?)?;
             edit(&name, Edit::SetPassword(&hashed))?;
@@ -240,7 +240,7 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
         Action::Link { name, until, mut web, wall } => {
             let secret = Secret::random().map_err(Failure::failed)?;
             edit(&name, Edit::AddLink(&secret, until))?;
-            // Browsers keep what is behind the `#` to themselves, so it is in no log.
+            // Browsers never send the fragment, so the secret appears in no server log.
             let view = if wall { "/wall" } else { "" };
             web.set_fragment(Some(&format!("/link/{}{view}", secret.reveal())));
             print(&format!("{web}\n"))
@@ -279,7 +279,7 @@ pub(super) fn unusable(error: impl std::fmt::Display) -> Failure {
     Failure::failed(format_args!("the users file cannot be used: {error}"))
 }
 
-/// One line for each account.
+/// Formats the accounts as a table.
 fn table(accounts: &[Account]) -> String {
     if accounts.is_empty() {
         return "there is no user: nobody has to sign in, unless the server had users or requires \

@@ -1,4 +1,4 @@
-//! How other machines reach this one.
+//! Finds and validates the address by which other hosts reach this hub.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -7,14 +7,14 @@ use std::path::Path;
 
 use sysinfo::Networks;
 
-/// Written into the command for the new machine when the address is not known.
+/// The placeholder in an install command when the hub's address is unknown.
 pub(crate) const UNKNOWN: &str = "HUB";
 
 /// The destination of the default route in `/proc/net/ipv6_route`, with the length of its prefix.
 const IPV6_DEFAULT: &str = "00000000000000000000000000000000 00 ";
 
-/// The address of the interface that leads to other networks. `None` inside a container, where it is
-/// one that only this machine knows, and when it is not clear which one that is.
+/// The IP address of the interface that leads to other networks. Returns `None` if that interface
+/// is ambiguous, or inside a container, whose address other hosts cannot reach.
 pub(crate) fn own() -> Option<IpAddr> {
     if Path::new("/.dockerenv").exists() || Path::new("/run/.containerenv").exists() {
         return None;
@@ -32,13 +32,13 @@ pub(crate) fn own() -> Option<IpAddr> {
     choose(&addresses, default_interface(&routes, &ipv6_routes).map(OsStr::new))
 }
 
-/// An address on the interface of the default route. Without that route there must be one interface
-/// only: of several, one may lead to containers on this machine.
+/// Picks an address on the interface of the default route. Without a default route there must be
+/// exactly one interface, because one of several might only lead to local containers.
 fn choose(addresses: &[(&OsStr, IpAddr)], default: Option<&OsStr>) -> Option<IpAddr> {
     let (first, _) = *addresses.first()?;
     let is_only = addresses.iter().all(|(name, _)| *name == first);
     let interface = default.or_else(|| is_only.then_some(first))?;
-    // IPv4 comes first.
+    // `min` prefers IPv4, which sorts before IPv6.
     addresses.iter().filter(|(name, _)| *name == interface).map(|(_, address)| *address).min()
 }
 
@@ -49,7 +49,7 @@ fn default_interface<'a>(routes: &'a str, ipv6_routes: &'a str) -> Option<&'a st
         let (interface, destination) = (fields.next()?, fields.next()?);
         (destination == "00000000").then_some(interface)
     });
-    // A default route over `lo` means that there is none.
+    // An IPv6 default route over `lo` means that there is no real one.
     let ipv6 = || {
         let mut defaults = ipv6_routes.lines().filter(|line| line.starts_with(IPV6_DEFAULT));
         defaults.find_map(|line| line.split_whitespace().next_back().filter(|name| *name != "lo"))
@@ -64,7 +64,7 @@ fn is_reachable(address: IpAddr) -> bool {
     }
 }
 
-/// `address` as it stands in a URL.
+/// Formats `address` for a URL, with brackets around an IPv6 address.
 pub(crate) fn in_url(address: &str) -> String {
     match address.parse::<Ipv6Addr>() {
         Ok(address) => format!("[{address}]"),
@@ -72,7 +72,7 @@ pub(crate) fn in_url(address: &str) -> String {
     }
 }
 
-/// Checks a name or an address of this machine, without a port.
+/// Parses a hostname or an IP address without a port, and converts it to lowercase.
 pub(crate) fn parse(text: &str) -> Result<String, &'static str> {
     let text = text.trim_start_matches('[').trim_end_matches(']');
     let is_name = !text.is_empty()
@@ -85,12 +85,13 @@ pub(crate) fn parse(text: &str) -> Result<String, &'static str> {
     }
 }
 
-/// An IP address or a name that DNS allows, for a shell's line and for a certificate.
+/// A stricter [`parse`] for untrusted input that goes into an install command and a certificate. It
+/// accepts only a usable IP address or a valid DNS name.
 pub(crate) fn strict(text: &str) -> Option<String> {
     let is_label = |label: &str| {
         (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
     };
-    // Clients would read a name such as `10.1` as an address.
+    // Clients would interpret a name such as `10.1` as an IP address.
     let is_name = |name: &str| {
         let last = name.rsplit('.').next().unwrap_or_default();
         name.split('.').all(is_label) && !last.bytes().all(|byte| byte.is_ascii_digit())

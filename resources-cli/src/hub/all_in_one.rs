@@ -1,7 +1,8 @@
-//! The hub in one container: `resources hub run` without a program.
+//! Runs a whole hub in one container. This is `resources hub run` without a program, the entry
+//! point of the all-in-one image.
 //!
-//! It has the package's programs, paths and groups, so a backup moves between the two. `volume` prepares
-//! the files, `parts` describes the processes, and `supervisor` takes the place of systemd.
+//! The image has the package's programs, paths and groups, so a backup can move between the two.
+//! `volume` prepares the files, `parts` describes the processes, and `supervisor` replaces systemd.
 
 mod parts;
 mod supervisor;
@@ -34,13 +35,13 @@ use super::record::{Editor, Record};
 use super::renewal::{PAGE_CERTIFICATE, certify_dashboard};
 use crate::http::{ApiClient, parse_base};
 
-/// The longest wait for NATS to read its streams, and then for all parts to be ready.
+/// How long to wait for NATS to load its streams, and again for all parts to become ready.
 const START_LIMIT: Duration = Duration::from_secs(30);
 
-/// The parts have no event for being ready.
+/// Readiness is polled, because the parts do not signal it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Precedes the code in the web server's log.
+/// The text that precedes the first admin's setup code in the web server's log.
 const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 
 /// Runs all parts until `stop`.
@@ -64,7 +65,8 @@ pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns the web server's latest code for the first admin.
+/// Starts all parts. The returned channel holds the web server's latest code for creating the first
+/// admin.
 async fn start(supervisor: &mut Supervisor) -> watch::Receiver<Option<String>> {
     let (code, latest) = watch::channel(None);
     for part in PARTS {
@@ -79,7 +81,7 @@ async fn start(supervisor: &mut Supervisor) -> watch::Receiver<Option<String>> {
             Ok(child)
         });
         if part.name == NATS.name {
-            // A service whose first connection fails would back off.
+            // Wait for NATS, because a service whose first connection fails would back off.
             wait_until(async || TcpStream::connect(("127.0.0.1", NATS_PORT)).await.is_ok()).await;
         }
     }
@@ -107,7 +109,7 @@ async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
     }
 }
 
-/// Ends the log of the start with what a new user needs.
+/// Prints the hub's state, its URL and the first admin's code at the end of the startup log.
 async fn announce(url: Option<Via>, code: &watch::Receiver<Option<String>>) {
     wait_until(async || health().await.is_ok()).await;
     let state = health().await.map_or_else(|why| format!("not ready: {why}"), |()| "ready".into());
@@ -137,18 +139,19 @@ fn configured_url() -> Result<Option<Via>, Failure> {
     url.map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
 }
 
-/// The dashboard's URL when none is configured: that of the last host that was added, unless the hub now
-/// has another `address`.
+/// The dashboard's URL for when none is configured: the URL with which the last host was added.
+/// Returns `None` if that URL does not match the hub's present `address`.
 pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
     let last = Record::read(Path::new(FOLDER)).ok().and_then(|record| record.via);
     let last = last.and_then(|url| Via::parse(&url).ok());
     last.filter(|url| address.is_none_or(|address| address == url.host()))
 }
 
-/// Gives the dashboard a certificate for `url`, which a container cannot find out by itself. Returns
-/// whether it is a new one.
+/// Adds the hostname of `url` to the dashboard's certificate, as a container cannot discover its
+/// own name. Returns whether a new certificate was issued.
 ///
-/// The web server holds that key, and browsers may trust the hub's CA. So it can ask for only one name.
+/// The web server holds this certificate's key, and browsers may trust the hub's CA. A request from
+/// the dashboard can therefore add a name only while the certificate has none but the local ones.
 pub(crate) fn certify_url(url: &Via, is_from_page: bool) -> Result<bool, Failure> {
     let certificates = Path::new(FOLDER);
     let names = Authority::open(certificates)?.certificate(PAGE_CERTIFICATE)?.names;
@@ -158,25 +161,26 @@ pub(crate) fn certify_url(url: &Via, is_from_page: bool) -> Result<bool, Failure
     certify_dashboard(certificates, [url.host().to_owned()])
 }
 
-/// Makes `url` the default of later commands.
+/// Stores `url` as the default for later install commands.
 pub(crate) fn remember_url(url: &Via) -> Result<(), Failure> {
     let mut editor = Editor::open(Path::new(FOLDER))?;
     editor.record.via = Some(url.to_string());
     editor.store()
 }
 
-/// Stops and resumes parts from a command beside the supervisor.
+/// The handle with which another process in the container pauses and resumes parts.
 pub(crate) fn control() -> Control {
     Control::new(Path::new(RUNTIME))
 }
 
-/// A client that needs no sign-in; `None` while the web server is down.
+/// A client for the web server's local socket, which needs no sign-in. Returns `None` while the web
+/// server is down.
 pub(crate) fn web_client(base_path: &str) -> Option<ApiClient> {
     let base = parse_base(&format!("http://localhost{base_path}")).ok()?;
     ApiClient::over_socket(base, &WEB.socket())
 }
 
-/// Checks that `part` runs, and can work as far as it reports that.
+/// Checks that `part` is running and, if it reports its health, that it is healthy.
 pub(crate) async fn check(part: &Part) -> Result<(), String> {
     if control().process(part.name).is_none() {
         return Err("it is not running".to_owned());

@@ -1,8 +1,8 @@
-//! The authority of the hub, and the certificates that it signs.
+//! Manages the hub's certificate authority (CA) and the certificates that it issues.
 //!
-//! Each certificate has a folder with `certificate.pem`, `key.pem` and `names`, the names and addresses
-//! it is for. The group of that folder may read the key. A renewed certificate keeps its key, so that
-//! one file changes and no reader ever sees a pair that does not fit.
+//! Each certificate has a directory with `certificate.pem`, `key.pem` and `names`, which lists its
+//! hostnames and addresses. The directory's group may read the key. Renewal keeps the key, so a
+//! reader never sees a certificate and a key that do not match.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -24,10 +24,11 @@ use rustls::server::ParsedCertificate;
 
 use super::files::{cannot_read, cannot_write, lock, name, read, update, write};
 
-/// Where the hub has them.
+/// The directory with the hub's CA and certificates. Other hub directories are found relative to
+/// it, so tests can move them all.
 pub(crate) const FOLDER: &str = "/etc/resources/tls";
 
-/// The broker's certificate, which every hub has.
+/// The name of the broker's certificate, which every hub has.
 pub(crate) const BROKER: &str = "broker";
 
 pub(crate) const AUTHORITY: &str = "authority.pem";
@@ -39,38 +40,39 @@ const LOCK: &str = "lock";
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// Trackers would have to be added again after that.
+/// How long the CA is valid. When it expires, all hosts have to be added again.
 const AUTHORITY_LENGTH: Duration = DAY.saturating_mul(20 * 365);
 
 const LENGTH: Duration = DAY.saturating_mul(90);
 
-/// A certificate is renewed when less than this is left.
+/// A certificate is renewed when it expires within this time.
 const RENEWED_BEFORE: Duration = DAY.saturating_mul(30);
 
-/// Valid since then, for machines whose clock is behind.
+/// Certificates are backdated by this much, for hosts whose clock is behind.
 const BEGUN_BEFORE: Duration = DAY;
 
-/// One process at a time has it open, so that none undoes the changes of another.
+/// The hub's CA. It holds a file lock, so that concurrent commands cannot undo each other's
+/// changes.
 pub(crate) struct Authority {
     folder: PathBuf,
-    /// For those who are to trust its certificates.
+    /// The CA's own certificate, which clients must trust.
     pub(crate) pem: String,
     issuer: Issuer<'static, KeyPair>,
     _lock: File,
 }
 
-/// A certificate of the hub.
+/// A server certificate that the hub's CA has issued, or is about to issue.
 #[derive(Debug)]
 pub(crate) struct Certificate {
     folder: PathBuf,
     pub(crate) names: BTreeSet<String>,
-    /// When it ends; `None` before it is made, or when its file is damaged.
+    /// When it expires. `None` if it has not been issued yet, or if its file is damaged.
     pub(crate) ends_ms: Option<u64>,
     pem: String,
 }
 
 impl Authority {
-    /// Opens the authority in `folder`, and makes it when there is none. Waits while another process has
+    /// Opens the CA in `folder`, and creates it if there is none. Blocks while another process has
     /// it open.
     pub(crate) fn open(folder: &Path) -> Result<Self, Failure> {
         let mut params = params(Vec::new(), AUTHORITY_LENGTH)?;
@@ -93,12 +95,12 @@ impl Authority {
         Ok(Self { folder: folder.to_owned(), pem, issuer, _lock: lock })
     }
 
-    /// The certificate of this name, which may not be made yet.
+    /// Loads the certificate with this name, which may not have been issued yet.
     pub(crate) fn certificate(&self, name: &str) -> Result<Certificate, Failure> {
         Certificate::open(self.folder.join(name))
     }
 
-    /// Makes a new certificate for the same key.
+    /// Issues `certificate` for its present names. An existing key is kept.
     pub(crate) fn renew(&self, certificate: &mut Certificate) -> Result<(), Failure> {
         let folder = &certificate.folder;
         fs::create_dir_all(folder).map_err(|error| cannot_write(folder, &error))?;
@@ -109,7 +111,7 @@ impl Authority {
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
         write(&folder.join(CERTIFICATE), &signed.pem(), 0o644)?;
-        // Last: a name that is there counts as one of the certificate.
+        // Write the names last, because a name in this file is assumed to be in the certificate.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&folder.join(NAMES), &names, 0o644)?;
         certificate.ends_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
@@ -117,14 +119,15 @@ impl Authority {
         self.list_issued()
     }
 
-    /// Copies all certificates into one file for the observer, which cannot enter their directories.
+    /// Copies all certificates into one file for the observer, which cannot enter their
+    /// directories.
     pub(crate) fn list_issued(&self) -> Result<(), Failure> {
         let all: String = certificates(&self.folder)?.into_iter().map(|one| one.pem).collect();
         let file = self.folder.join(&*name(Path::new(ISSUED_CERTIFICATES)));
         update(&file, &all, 0o644).map(drop)
     }
 
-    /// The SHA-256 of its certificate, as browsers show it.
+    /// The SHA-256 fingerprint of the CA's certificate, formatted as browsers show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
         let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes()).map_err(|_| {
             Failure::failed(format_args!("{} is damaged", self.folder.join(AUTHORITY).display()))
@@ -147,12 +150,12 @@ impl Certificate {
         })
     }
 
-    /// The name of its folder.
+    /// The certificate's name, which is also the name of its directory.
     pub(crate) fn name(&self) -> String {
         name(&self.folder).into_owned()
     }
 
-    /// Whether it is missing, ends soon, or lacks one of its names.
+    /// Whether it needs renewal because it is missing, expires soon or lacks one of its names.
     pub(crate) fn is_due(&self) -> bool {
         let left_ms = self.ends_ms.unwrap_or_default().saturating_sub(now_ms());
         Duration::from_millis(left_ms) < RENEWED_BEFORE
@@ -160,7 +163,8 @@ impl Certificate {
     }
 }
 
-/// Whether a client could ask for `name` at all. Others would be missing after each renewal.
+/// Whether `name` is a valid TLS server name. An invalid one would seem to be missing from the
+/// certificate after every renewal.
 fn is_server(name: &str) -> bool {
     ServerName::try_from(name).is_ok()
 }
@@ -175,13 +179,13 @@ pub(crate) fn is_for(pem: &[u8], name: &str) -> bool {
     accepted().is_some()
 }
 
-/// The certificates in `folder`, in the order of their names.
+/// Loads all certificates in `folder`, sorted by name.
 pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
     let unreadable = |error| cannot_read(folder, &error);
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).map_err(unreadable)? {
         let folder = entry.map_err(unreadable)?.path();
-        // A restore leaves a hidden folder.
+        // Skip hidden directories, which a restore leaves.
         if folder.is_dir() && !name(&folder).starts_with('.') {
             found.push(Certificate::open(folder)?);
         }
@@ -190,7 +194,7 @@ pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
     Ok(found)
 }
 
-/// What both kinds of certificates have.
+/// The parameters that the CA's certificate and server certificates have in common.
 fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Failure> {
     let mut params = CertificateParams::new(names).map_err(|error| {
         Failure::settings(format_args!("a certificate cannot have these names: {error}"))
@@ -203,10 +207,10 @@ fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Fai
     Ok(params)
 }
 
-/// The key in the file `path`, which is made when it does not exist.
+/// Loads the private key from `path`, or generates and stores one if the file does not exist.
 fn key(path: &Path, mode: u32) -> Result<KeyPair, Failure> {
     if let Some(pem) = read(path)? {
-        // The error could quote the key.
+        // Discard the parser's error, which could quote the key.
         return KeyPair::from_pem(&pem).map_err(|_| {
             Failure::failed(format_args!("{} has no private key that can be read", path.display()))
         });
@@ -277,7 +281,7 @@ mod tests {
         let authority = Authority::open(folder.path()).unwrap();
         let mut broker = authority.certificate(BROKER).unwrap();
         broker.names.insert("hub".to_owned());
-        // In place of the file that would become the certificate.
+        // A directory in place of the temporary file makes writing the certificate fail.
         fs::create_dir_all(folder.path().join(BROKER).join(".next-certificate.pem.tmp")).unwrap();
         assert!(authority.renew(&mut broker).is_err());
         assert!(authority.certificate(BROKER).unwrap().names.is_empty());

@@ -1,7 +1,8 @@
-//! The file of a backup: a compressed tar archive whose first member lists all others.
+//! Defines the backup format: a compressed tar archive whose first member, the manifest, lists all
+//! other members.
 //!
-//! `contents` finds the files of a hub, `archive` writes and reads the file, and `placing` puts
-//! unpacked files in the place of a hub's own. `page_files` has the rules for the folders of the page.
+//! `contents` finds and copies a hub's files, `archive` writes and reads the archive, and `staging`
+//! replaces a hub's files with unpacked ones.
 
 pub(crate) mod archive;
 pub(crate) mod contents;
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::place::Place;
 
-/// Raised when an older program would misread a backup.
+/// The version of the format. Increase it when an older program would misread a backup.
 const FORMAT: u32 = 1;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -26,11 +27,11 @@ pub(crate) struct Manifest {
     pub(crate) place: Place,
     /// The broker that the package ran, if any.
     pub(crate) broker: Option<BrokerKind>,
-    /// The name of the hub on its page.
+    /// The name under which the hub appears in its own dashboard.
     pub(crate) host: Option<String>,
-    /// The certificate of the hub's authority, which identifies the hub.
+    /// The certificate of the hub's CA, which identifies the hub.
     pub(crate) authority: Option<String>,
-    /// A folder comes before its files.
+    /// A directory is listed before its files.
     pub(crate) entries: Vec<Entry>,
 }
 
@@ -46,7 +47,8 @@ pub(crate) struct Entry {
     pub(crate) path: PathBuf,
     pub(crate) kind: Kind,
     pub(crate) mode: u32,
-    /// `None` for the owner of its folder, as systemd chooses the users of the services.
+    /// `None` means the owner of the enclosing directory, because systemd chooses the services'
+    /// users.
     pub(crate) owner: Option<Owner>,
 }
 
@@ -58,7 +60,8 @@ pub(crate) enum Kind {
     Link(PathBuf),
 }
 
-/// Names, as their numbers differ between machines. Numbers where there were no names.
+/// A user and a group by name, because numeric ids differ between hosts. An id without a name is
+/// stored as its number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Owner {
     pub(crate) user: String,
@@ -66,7 +69,7 @@ pub(crate) struct Owner {
 }
 
 impl Manifest {
-    /// The entries with a content, each with the name of its copy in a working folder.
+    /// The regular files, each with the name of its copy in a work directory.
     pub(crate) fn files(&self) -> impl Iterator<Item = (&Entry, String)> {
         let numbered = self.entries.iter().enumerate();
         numbered.filter(|(_, one)| one.kind == Kind::File).map(|(at, one)| (one, at.to_string()))

@@ -1,5 +1,7 @@
-//! Closes the hub to its machines before a move. They keep their samples in their spools meanwhile, so
-//! the last backup and the spools together have every sample.
+//! Closes the hub to its hosts before it moves to another server.
+//!
+//! The hosts buffer their samples in their spools meanwhile, so the final backup and the spools
+//! together have every sample.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,16 +15,16 @@ use super::files::{delete, write};
 use super::logins::Logins;
 use super::record;
 
-/// How long the services may take for what waits at the broker.
+/// How long the services may take to process the broker's backlog.
 const LIMIT: Duration = Duration::from_secs(600);
 
-/// Time between two looks at the queue and at history. Neither has an event for other processes.
+/// The queue and history are polled, because neither notifies other processes.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// Analyzers finish the measures that they hold within this time.
+/// Analyzers finish the measures that they have already received within this time.
 const IN_FLIGHT: Duration = Duration::from_secs(3);
 
-/// Has the broker refuse all machines until its next start.
+/// Makes the broker refuse all hosts until its next start.
 pub(crate) async fn begin(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
     let logins = Logins::beside(certificates, config);
     logins.check_broker().await?;
@@ -38,12 +40,13 @@ pub(crate) fn is_closed(certificates: &Path) -> bool {
     mark(certificates).exists()
 }
 
-/// Exists while the hub is closed. With Compose, another container makes the backup.
+/// The marker file that exists while the hub is closed. It must be a file because, with Compose,
+/// the backup runs in another container.
 fn mark(certificates: &Path) -> PathBuf {
     certificates.with_file_name(record::FOLDER).join("closed")
 }
 
-/// Waits until the file of `history` has all samples that the broker has now.
+/// Waits until the database at `history` has every sample that the broker holds now.
 pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Failure> {
     let drained = async {
         let last = last_analysis(config).await?;
@@ -59,7 +62,7 @@ pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Fail
     })
 }
 
-/// Waits until no measure waits. Returns the offset of the newest analysis then.
+/// Waits until the queue of measures is empty, and returns the offset of the newest analysis.
 async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
     let unusable = |error: InspectError| {
         Failure::failed(format_args!("cannot use the broker at {}: {error}", config.url))

@@ -1,4 +1,4 @@
-//! Reads, replaces and locks the files of the hub, with errors that name them.
+//! Reads, replaces and locks the hub's files, with errors that include the path.
 
 use std::borrow::Cow;
 use std::fs::{self, File, OpenOptions, Permissions};
@@ -9,15 +9,15 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 use resources_service::atomic_file;
 
-/// Waits until no other process has locked the file `path`, and locks it.
+/// Locks the file at `path`, and blocks while another process holds the lock.
 pub(crate) fn lock(path: &Path) -> Result<File, Failure> {
-    // Anybody who may read a file may lock it.
+    // The file is private, because anybody who can read a file can also lock it.
     let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path);
     let locked = file.and_then(|file| file.lock().map(|()| file));
     locked.map_err(|error| cannot_write(path, &error))
 }
 
-/// The text of a file; `None` when it does not exist.
+/// Reads a text file. Returns `None` if it does not exist.
 pub(crate) fn read(path: &Path) -> Result<Option<String>, Failure> {
     match fs::read_to_string(path) {
         Ok(text) => Ok(Some(text)),
@@ -26,7 +26,7 @@ pub(crate) fn read(path: &Path) -> Result<Option<String>, Failure> {
     }
 }
 
-/// Replaces a file as a whole. It belongs to the group of its folder.
+/// Replaces a file atomically. The new file gets the group of its directory.
 pub(crate) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
     atomic_file::write(path, text.as_bytes(), Some(mode))
         .map_err(|error| cannot_write(path, &error))
@@ -40,8 +40,8 @@ pub(crate) fn cannot_write(path: &Path, error: &io::Error) -> Failure {
     Failure::failed(format_args!("cannot write {}: {error}", path.display()))
 }
 
-/// The same unless the file has this text, so that a hub with a full disk still starts. Returns whether
-/// it was written.
+/// Like [`write()`], but skips a file that already has this text, so that a hub with a full disk
+/// still starts. Returns whether it wrote the file.
 pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure> {
     if read(path)?.as_deref() == Some(text) {
         return Ok(false);
@@ -49,7 +49,8 @@ pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure
     write(path, text, mode).map(|()| true)
 }
 
-/// Like [`update`], for a file of the operator. It keeps its owner and its mode, as it may have secrets.
+/// Like [`update`], for a file that the operator edits. The file keeps its owner and mode, as it
+/// may contain secrets.
 pub(crate) fn update_own(path: &Path, text: &str) -> Result<(), Failure> {
     let Ok(before) = path.metadata() else { return update(path, text, 0o644).map(drop) };
     if update(path, text, before.mode() & 0o777)? {
@@ -64,13 +65,14 @@ pub(crate) fn make_folder(path: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     path.parent().map_or(Ok(()), make_folder)?;
-    // Whatever mask this process has: the services must reach their files.
+    // Set the mode regardless of the umask, because the services must reach their files.
     let made = fs::create_dir_all(path);
     let made = made.and_then(|()| fs::set_permissions(path, Permissions::from_mode(0o755)));
     made.map_err(|error| cannot_write(path, &error))
 }
 
-/// Makes a folder that only `group` may enter, and gives its present and future files to that group.
+/// Creates a directory that only its owner and `group` can enter, and gives its present and future
+/// files to that group.
 pub(crate) fn share_folder(path: &Path, group: u32) -> Result<(), Failure> {
     make_folder(path)?;
     let shared = || -> io::Result<()> {
@@ -81,7 +83,7 @@ pub(crate) fn share_folder(path: &Path, group: u32) -> Result<(), Failure> {
     shared().map_err(|error| cannot_write(path, &error))
 }
 
-/// Deletes a file, a link or a whole folder, if it exists.
+/// Deletes a file, a link or a whole directory, if it exists.
 pub(crate) fn delete(path: &Path) -> Result<(), Failure> {
     let deleted = path.symlink_metadata().and_then(|found| match found.is_dir() {
         true => fs::remove_dir_all(path),
@@ -98,7 +100,7 @@ pub(crate) fn empty(directory: &Path) -> Result<(), Failure> {
     list(directory)?.iter().try_for_each(|path| delete(path))
 }
 
-/// The paths in a folder, in order; none when it does not exist.
+/// The sorted paths in a directory. A missing directory counts as empty.
 pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let paths = fs::read_dir(folder).and_then(|all| all.map(|one| Ok(one?.path())).collect());
     let mut paths: Vec<PathBuf> = match paths {
@@ -109,7 +111,7 @@ pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(paths)
 }
 
-/// The last part of `path`, as text.
+/// The last component of `path`, as text.
 pub(crate) fn name(path: &Path) -> Cow<'_, str> {
     path.file_name().unwrap_or_default().to_string_lossy()
 }

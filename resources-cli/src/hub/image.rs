@@ -1,4 +1,4 @@
-//! The libraries that the programs need in a container image.
+//! Packs the shared libraries that the tracker, inspector and checker need in a container image.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -7,14 +7,15 @@ use std::process::Output;
 use resources_core::service::Failure;
 use tokio::process::Command;
 
-/// A compressed archive with the libraries of `programs` at their paths on this machine; empty if they
-/// need none.
+/// Returns a compressed tar archive of the libraries that `programs` use, at their paths on this
+/// host. The result is empty if they use none.
 pub(super) async fn libraries(
     programs: impl Iterator<Item = &PathBuf>,
 ) -> Result<Vec<u8>, Failure> {
     let mut files = BTreeSet::new();
     for program in programs {
-        // It fails for a static program, and for one of another processor. The host tests the image.
+        // `ldd` fails for a static program, and for one built for another processor. That is
+        // harmless, because the installer tests the image on its host.
         files.extend(paths(&run("ldd", &[&program.to_string_lossy()]).await?.stdout));
     }
     if files.is_empty() {
@@ -35,7 +36,8 @@ pub(super) async fn libraries(
     Ok(output.stdout)
 }
 
-/// The paths in what `ldd` prints: `libm.so.6 => /lib/libm.so.6 (0x…)`, and the loader without an arrow.
+/// Extracts the paths from the output of `ldd`. A line is `libm.so.6 => /lib/libm.so.6 (0x…)`, or
+/// has no arrow for the loader.
 fn paths(listed: &[u8]) -> Vec<PathBuf> {
     let listed = String::from_utf8_lossy(listed);
     let path = |line: &str| {

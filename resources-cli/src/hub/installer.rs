@@ -1,7 +1,7 @@
-//! The script that installs or upgrades a tracker on another machine. Everything it needs is inside.
+//! Assembles the self-contained script that installs or upgrades a tracker on another host.
 //!
-//! Its last line starts it, so one that arrives in part changes nothing. Only what the machine needs is
-//! checked before the rest arrives.
+//! The script's last line starts it, so a partial download changes nothing. Only the check of the
+//! host's prerequisites runs earlier, before the programs have arrived.
 
 mod programs;
 pub(crate) mod windows;
@@ -22,14 +22,14 @@ const SERVICES: &str = include_str!("installer/services.sh");
 const CONTAINERS: &str = include_str!("installer/containers.sh");
 const PROGRAMS: &str = include_str!("installer/programs.sh");
 
-// A script has one of these. Each defines `check_machine` and `main`.
+// A script includes exactly one of these three. Each defines `check_machine` and `main`.
 const NATIVE: &str = include_str!("installer/native.sh");
 const DOCKER: &str = include_str!("installer/docker.sh");
 const UPGRADE: &str = include_str!("installer/upgrade.sh");
 
 const CHECKS: &str = include_str!("../../../deploy/packages/checks.toml");
 
-/// The files that a script writes, by their placeholders.
+/// The files that a script writes on the host, each with the placeholder that it replaces.
 const FILES: [(&str, &str); 8] = [
     ("@UNIT@", include_str!("../../../deploy/resources-tracker.service")),
     ("@INSPECTOR_UNIT@", include_str!("../../../deploy/resources-inspector.service")),
@@ -41,16 +41,16 @@ const FILES: [(&str, &str); 8] = [
     ("@UNINSTALLER@", include_str!("installer/uninstall.sh")),
 ];
 
-/// Where an installer leaves the script that removes the tracker again.
+/// The path at which an installer saves the script that uninstalls the tracker.
 pub(crate) const UNINSTALLER_PATH: &str = "/etc/resources/uninstall-tracker";
 
-/// Where an installer writes the headers for the relay.
+/// The path at which an installer saves the HTTP headers for the relay.
 const HEADERS_PATH: &str = "/etc/resources/relay-headers";
 
-/// What starts the tracker on the other machine.
+/// How the tracker is run on the target host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Runner {
-    /// systemd, OpenRC or neither; the script finds that out.
+    /// As a service under systemd, OpenRC or no init system. The script detects which.
     Linux,
     Docker,
     Launchd,
@@ -58,7 +58,7 @@ pub(crate) enum Runner {
 }
 
 impl Runner {
-    /// The last part of a request for the script.
+    /// The last path segment with which a host requests the script for this runner.
     pub(crate) const fn word(self) -> Option<&'static str> {
         match self {
             Self::Linux => None,
@@ -68,7 +68,7 @@ impl Runner {
         }
     }
 
-    /// As in the name of a platform.
+    /// The operating system, as written in a platform's name.
     pub(crate) const fn system(self) -> &'static str {
         match self {
             Self::Linux | Self::Docker => "linux",
@@ -77,50 +77,53 @@ impl Runner {
         }
     }
 
-    /// A system's first runner is the one of a printed installer.
+    /// All runners. A printed installer uses the first one that matches its operating system.
     pub(crate) const ALL: [Self; 4] = [Self::Linux, Self::Docker, Self::Launchd, Self::Windows];
 }
 
-/// What a script needs.
+/// The inputs from which a script is assembled.
 pub(crate) struct Installer<'a> {
     pub(crate) task: Task<'a>,
     pub(crate) runner: Runner,
-    /// The hub's authority, in PEM.
+    /// The certificate of the hub's CA, in PEM.
     pub(crate) authority: &'a str,
     pub(crate) programs: &'a Programs,
     pub(crate) relay: Option<&'a Relay>,
-    /// `None` for an installer whose login is valid already.
+    /// `None` for a printed installer, whose credentials are already valid and which reports
+    /// nothing.
     pub(crate) reports: Option<Reports<'a>>,
 }
 
 pub(crate) enum Task<'a> {
     Install {
         host: &'a HostName,
-        /// The URL of the broker, with the host's login.
+        /// The broker's URL, including the host's credentials.
         broker_url: &'a str,
         declines_inspector: bool,
         sends_logs: bool,
     },
-    /// The script is the same for all hosts, and has no login.
+    /// The upgrade script is the same for all hosts, and contains no credentials.
     Upgrade,
 }
 
-/// Stands in the broker's URL for the password, which the script derives from the key and the nonce.
+/// The placeholder for the password in the broker URL. The script derives the real password from
+/// the key and the nonce.
 pub(crate) const DERIVED_PASSWORD: &str = "@PASSWORD@";
 
-/// The relay through which a machine reaches the hub.
+/// The web server's relay, through which a host reaches the hub over HTTPS.
 pub(crate) struct Relay {
     pub(crate) via: Via,
-    /// For a proxy in front of it, each as `Name: value`.
+    /// The headers that a reverse proxy requires, each as `Name: value`.
     pub(crate) headers: Vec<String>,
 }
 
-/// How an installer reports to the command that waits for it.
+/// How an installer reports its steps to the command that waits on the hub.
 pub(crate) struct Reports<'a> {
     pub(crate) url: &'a str,
     pub(crate) nonce: &'a str,
-    /// The hash of the hub's TLS key, and the key of the line. Behind a relay the script has no
-    /// secret: the line sets its variables `key` and `headers`.
+    /// For a direct connection, the hash of the hub's TLS key and the install command's secret key.
+    /// Through the relay the script must contain no secret, so the install command sets the shell
+    /// variables `key` and `headers` instead.
     pub(crate) direct: Option<(&'a str, &'a str)>,
 }
 
@@ -129,13 +132,13 @@ impl Relay {
         format!("{}{RELAY_PATH}", self.via)
     }
 
-    /// Sets the variable `headers` of a shell, in one line, for `printf %b`.
+    /// A one-line assignment to the shell variable `headers`, escaped for `printf %b`.
     pub(crate) fn headers_variable(&self) -> String {
         let lines: Vec<_> = self.headers.iter().map(|line| line.replace('\\', r"\\")).collect();
         format!("headers={}", quoted(&lines.join(r"\n")))
     }
 
-    /// The query of the tracker's URL.
+    /// The query string that makes the tracker's broker URL use this relay.
     pub(crate) fn query(&self) -> String {
         let headers = if self.headers.is_empty() {
             String::new()
@@ -146,13 +149,13 @@ impl Relay {
     }
 }
 
-/// `text` as one word of a shell.
+/// Quotes `text` as a single word for a POSIX shell.
 pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 impl Installer<'_> {
-    /// The whole script.
+    /// Assembles the whole script.
     pub(crate) fn script(&self) -> String {
         if self.runner == Runner::Windows {
             return windows::script(self);
@@ -190,7 +193,8 @@ impl Installer<'_> {
             .replace("@HAS_CHECKER@", has(checker))
             .replace("@HAS_LIBRARIES@", has(libraries))
             .replace("@STATIC_TRACKERS_ADVICE@", &quoted(static_trackers_advice(Place::find())))
-            // The last one, as a header may look like any of the others.
+            // Replace this last, because a header may contain text that looks like another
+            // placeholder.
             .replacen("@VARIABLES@", &self.variables(), 1);
         let programs = PROGRAMS
             .replace("@LIBRARIES@", libraries)
@@ -218,12 +222,12 @@ impl Installer<'_> {
     }
 }
 
-/// A script that only says why nothing is installed.
+/// A script that only prints why nothing is installed, and fails.
 pub(crate) fn refusal(runner: Runner, reason: &str) -> String {
     if runner == Runner::Windows {
         return windows::refusal(reason);
     }
-    // A terminal would obey control characters.
+    // Remove control characters, which a terminal would interpret.
     let message = format!("resources: {}", reason.replace(char::is_control, "?"));
     format!("printf '%s\\n' {} >&2\nexit 1\n", quoted(&message))
 }

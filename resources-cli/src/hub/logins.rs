@@ -1,10 +1,11 @@
-//! The logins of trackers at the broker of this machine.
+//! Manages the credentials with which trackers connect to the hub's broker.
 //!
-//! The user `tracker-<host>` may publish `<host>.measure` and do nothing else. The shared login of a
-//! cluster, `tracker-<cluster>`, may publish `<cluster>.<node>.measure` for any node.
+//! The user `tracker-<host>` can only publish `<host>.measure`. A Kubernetes cluster has one shared
+//! user, `tracker-<cluster>`, which can publish `<cluster>.<node>.measure` for any node.
 //!
-//! The hub's record is the list of logins, and the broker is made to agree with it. The broker's copies have
-//! a mark. A login without it was made by hand or by an older version, and is taken over into the record.
+//! The hub's [`Record`] is the authoritative list of credentials, and the broker is synchronized
+//! with it. The broker's copies are marked as managed by the hub. An unmarked credential was
+//! created by hand or by an older version, and is imported into the record.
 
 pub(super) mod nats;
 pub(crate) mod rabbitmq;
@@ -26,13 +27,13 @@ use super::stored_login::Stored;
 
 const PREFIX: &str = "tracker-";
 
-/// The address from which each user is connected.
+/// Maps each connected user to the address that it is connected from.
 type Connections = BTreeMap<String, String>;
 
-/// The logins that a broker has, by host.
+/// The credentials that the broker currently has, by host.
 type Held = BTreeMap<String, Found>;
 
-/// The login that each of some hosts is to have at the broker, if any.
+/// The credential that each listed host should have at the broker. `None` removes it.
 type Wanted<'a> = BTreeMap<&'a str, Option<&'a Stored>>;
 
 #[derive(Debug)]
@@ -49,36 +50,36 @@ enum Broker {
 
 #[derive(Debug)]
 struct Found {
-    /// `None` for a user without rights, which an interrupted command left.
+    /// `None` for a user without permissions, which an interrupted command has left.
     login: Option<Stored>,
     is_marked: bool,
 }
 
-/// A new login, which nobody accepts yet.
+/// A newly generated credential, which neither the broker nor the record has yet.
 pub(crate) struct Draft {
     host: HostName,
     password: String,
     stored: Stored,
 }
 
-/// The login of a host, and where its tracker is connected from.
+/// A host that has credentials, and the address from which its tracker is connected.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Login {
     pub(crate) host: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) connected_from: Option<String>,
-    /// Whether `host` is a cluster, whose nodes share the login.
+    /// Whether `host` names a cluster, whose nodes share one credential.
     #[serde(rename = "shared", skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_shared: bool,
 }
 
 impl Logins {
-    /// The logins at the broker that the services reach with `config`.
+    /// Manages the credentials at the broker that the services reach with `config`.
     pub(crate) fn new(config: &BusConfig) -> Self {
         Self::beside(Path::new(FOLDER), config)
     }
 
-    /// The same for a hub that has its `certificates` in this folder.
+    /// Like [`new`](Self::new), for a hub whose certificates are in `certificates`.
     pub(crate) fn beside(certificates: &Path, config: &BusConfig) -> Self {
         let broker = if config.url.protocol() == Some(Protocol::Nats) {
             Broker::Nats(Box::new(nats::Accounts::new(certificates, config)))
@@ -88,12 +89,13 @@ impl Logins {
         Self { broker, certificates: certificates.to_owned() }
     }
 
-    /// A login for `host` with a random password. Changes nothing.
+    /// Generates a credential for `host` with a random password, without storing it.
     pub(crate) fn draft(&self, host: &HostName) -> Result<Draft, Failure> {
         self.draft_with(host, Secret::random().map_err(Failure::failed)?.reveal())
     }
 
-    /// The same with this `password`, which must be random and fit into a URL.
+    /// Like [`draft`](Self::draft), with a given `password`, which must be random and safe in a
+    /// URL.
     pub(crate) fn draft_with(&self, host: &HostName, password: &str) -> Result<Draft, Failure> {
         let stored = match &self.broker {
             Broker::RabbitMq(users) => Stored::RabbitMq(users.draft(host, password)?),
@@ -102,20 +104,20 @@ impl Logins {
         Ok(Draft { host: host.clone(), password: password.to_owned(), stored })
     }
 
-    /// A login for all hosts `<cluster>.<node>`, with a random password. Changes nothing.
+    /// Generates one credential for all hosts `<cluster>.<node>`, without storing it.
     pub(crate) fn draft_shared(&self, cluster: &HostName) -> Result<Draft, Failure> {
         let mut draft = self.draft(cluster)?;
         draft.stored.share();
         Ok(draft)
     }
 
-    /// Whether `host` is a cluster with a shared login.
+    /// Whether `host` names a cluster with a shared credential.
     pub(crate) fn is_shared(&self, host: &HostName) -> Result<bool, Failure> {
         let record = Record::read(&self.certificates)?;
         Ok(record.logins.get(host.as_str()).is_some_and(Stored::is_shared))
     }
 
-    /// The URL for a tracker that has `login` and reaches the broker at `address`.
+    /// The broker URL for a tracker that uses `login` and reaches the broker at `address`.
     pub(crate) fn url(&self, login: &Draft, address: &str) -> String {
         let path = match &self.broker {
             Broker::RabbitMq(users) => users.url_path(),
@@ -125,16 +127,16 @@ impl Logins {
         format!("{scheme}://{user}:{}@{address}{path}", login.password)
     }
 
-    /// Gives `login` to the broker alone, which ends the connections of the host's former login. The
-    /// hub's next start undoes that.
+    /// Activates `login` at the broker without storing it in the record, so the hub's next start
+    /// reverts it. Connections with the host's previous credential are closed.
     pub(crate) async fn try_out(&self, login: &Draft) -> Result<(), Failure> {
         let (mut editor, held) = self.open().await?;
-        // Without a file, the next start would take this login over.
+        // Make sure that the record file exists, or the next start would import this credential.
         editor.write()?;
         self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await
     }
 
-    /// Gives `login` to the broker and stores it.
+    /// Activates `login` at the broker, and stores it in the record.
     pub(crate) async fn keep(&self, login: &Draft) -> Result<(), Failure> {
         let (mut editor, held) = self.open().await?;
         self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await?;
@@ -142,13 +144,13 @@ impl Logins {
         editor.store()
     }
 
-    /// Gives the broker the stored login of `host` again, or none.
+    /// Resets the broker to the recorded credential of `host`, or to none if there is none.
     pub(crate) async fn revert(&self, host: &HostName) -> Result<(), Failure> {
         let (editor, held) = self.open().await?;
         self.apply(&held, &[(host.as_str(), editor.record.logins.get(host.as_str()))].into()).await
     }
 
-    /// Removes the login of `host`, which ends its connections. Returns whether there was one.
+    /// Removes the credential of `host`, which closes its connections. Returns whether it had one.
     pub(crate) async fn remove(&self, host: &HostName) -> Result<bool, Failure> {
         let (mut editor, held) = self.open().await?;
         let was_held = self.users().await?.contains(&user(host.as_str()));
@@ -160,7 +162,8 @@ impl Logins {
         Ok(was_held || was_stored)
     }
 
-    /// Gives the broker the stored logins and no others. NATS need not run. Returns how many it lacked.
+    /// Makes the broker have exactly the recorded credentials, and returns how many it lacked. NATS
+    /// does not have to be running.
     pub(crate) async fn agree(&self) -> Result<usize, Failure> {
         let (editor, held) = self.open().await?;
         let wanted = differences(&editor.record, &held);
@@ -172,13 +175,13 @@ impl Logins {
         Ok(wanted.keys().filter(|host| !held.contains_key(**host)).count())
     }
 
-    /// Has the broker refuse all machines, until it is made to agree again.
+    /// Makes the broker refuse all hosts, until it is next synchronized with the record.
     pub(crate) async fn refuse_all(&self) -> Result<(), Failure> {
         let (_editor, held) = self.open().await?;
         self.apply(&held, &held.keys().map(|host| (host.as_str(), None)).collect()).await
     }
 
-    /// All logins, in the order of their hosts.
+    /// All hosts that have credentials, sorted by name.
     pub(crate) async fn list(&self) -> Result<Vec<Login>, Failure> {
         let mut users = self.users().await?;
         let connections = match &self.broker {
@@ -197,14 +200,15 @@ impl Logins {
         }
     }
 
-    /// Locks the record, reads the broker's logins, and takes over those that others made.
+    /// Locks the record, reads the broker's credentials, and imports those that were created
+    /// elsewhere.
     async fn open(&self) -> Result<(Editor, Held), Failure> {
         let mut editor = Editor::open(&self.certificates)?;
         let held = match &self.broker {
             Broker::RabbitMq(users) => users.held().await?,
             Broker::Nats(accounts) => accounts.held()?,
         };
-        // Without the file, the broker has the only copy of each login.
+        // If the record file is missing, the broker has the only copy of each credential.
         let takes_all = editor.is_missing();
         take_over(&mut editor.record, &held, takes_all);
         editor.store()?;
@@ -218,7 +222,7 @@ impl Logins {
         }
     }
 
-    /// Checks that the services use the broker of this machine, which gets the logins.
+    /// Checks that the services use this host's broker, which is the one that gets the credentials.
     pub(crate) async fn check_broker(&self) -> Result<(), Failure> {
         match &self.broker {
             Broker::RabbitMq(users) => users.check().await,
@@ -226,7 +230,7 @@ impl Logins {
         }
     }
 
-    /// Has the broker read renewed certificates at once.
+    /// Makes the broker load renewed certificates immediately.
     pub(crate) async fn use_new_certificates(&self) -> Result<(), Failure> {
         match &self.broker {
             Broker::RabbitMq(_) => rabbitmq::use_new_certificates().await,
@@ -234,7 +238,8 @@ impl Logins {
         }
     }
 
-    /// Awaits `connecting` while no other command reloads the broker, which would end the attempt.
+    /// Awaits `connecting` while no other command can reload the broker, as a reload would abort
+    /// the connection attempt.
     pub(crate) async fn between_reloads<T>(&self, connecting: impl Future<Output = T>) -> T {
         let _lock = match &self.broker {
             Broker::RabbitMq(_) => None,
@@ -243,7 +248,7 @@ impl Logins {
         connecting.await
     }
 
-    /// The scheme of URLs that require TLS.
+    /// The scheme of a broker URL that requires TLS.
     pub(crate) const fn tls_scheme(&self) -> &'static str {
         match self.broker {
             Broker::RabbitMq(_) => "amqps",
@@ -251,7 +256,7 @@ impl Logins {
         }
     }
 
-    /// The port on which the broker accepts TLS on this machine.
+    /// The local port on which the broker accepts TLS connections.
     pub(crate) fn tls_port(&self) -> u16 {
         match &self.broker {
             Broker::RabbitMq(_) => rabbitmq::TLS_PORT,
@@ -269,7 +274,8 @@ impl Stored {
     }
 }
 
-/// Stores the logins without a mark, or all, and the rights that an operator gave to stored ones.
+/// Imports unmarked credentials into `record`, or all of them with `takes_all`. It also imports
+/// permissions that an operator has changed on a recorded credential.
 fn take_over(record: &mut Record, held: &Held, takes_all: bool) {
     for (host, Found { login, is_marked }) in held {
         let Some(login) = login else { continue };
@@ -280,14 +286,15 @@ fn take_over(record: &mut Record, held: &Held, takes_all: bool) {
     }
 }
 
-/// The changes after which the broker agrees with `record`.
+/// The changes that make the broker match `record`.
 fn differences<'a>(record: &'a Record, held: &'a Held) -> Wanted<'a> {
     let hosts = record.logins.keys().chain(held.keys());
     let wanted = hosts.map(|host| (host.as_str(), record.logins.get(host)));
     wanted.filter(|(host, login)| !has(held, host, *login)).collect()
 }
 
-/// Whether the broker has this marked `login` for `host`, or no login.
+/// Whether the broker's state for `host` is as wanted: the marked `login`, or for `None` no
+/// credential.
 fn has(held: &Held, host: &str, login: Option<&Stored>) -> bool {
     match (held.get(host), login) {
         (Some(found), Some(_)) => found.is_marked && found.login.as_ref() == login,

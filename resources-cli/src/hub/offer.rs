@@ -1,11 +1,13 @@
-//! Hands out an installer or the upgrade script, and receives the steps that it reports.
+//! Creates an install or upgrade command, serves the script that the command downloads, and
+//! receives the steps that the script reports.
 //!
-//! The line for the machine has a secret key, which keeps others out. Nobody on the way can pass for the
-//! hub:
+//! The command contains a secret key, without which the hub serves no installer. An attacker on the
+//! network path cannot impersonate the hub:
 //!
-//! - Directly, the line has the hash of a TLS key that is made for this one command.
-//! - Through the relay, proxies read everything. So the line has the checksum of `fetch.sh`, which
-//!   accepts only an installer with a proof of the key. The key itself is never sent.
+//! - For a direct connection, the command pins the hash of a TLS key that is generated for it.
+//! - Through the relay, proxies can read everything. The command therefore contains the checksum of
+//!   `fetch.sh`, which accepts only an installer that is signed with the key. The key itself is
+//!   never sent.
 
 mod key;
 mod powershell;
@@ -32,11 +34,11 @@ use crate::output::printable;
 
 const FETCH: &str = include_str!("offer/fetch.sh");
 
-/// The answer to a machine that comes too late.
+/// The response to a host that runs the command too late.
 pub(crate) const USED: &str = "this install command was already used or has expired; get a new \
                                one in the hub's dashboard, or with `resources host add`";
 
-/// How long the last answer may take to leave.
+/// How long to wait until the final response has been sent.
 const LAST_ANSWER_LIMIT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Offer {
@@ -53,7 +55,7 @@ pub(crate) enum Purpose {
 }
 
 impl Purpose {
-    /// The answer to a request without the right key.
+    /// The response to a request that lacks the right key.
     pub(crate) const fn unknown(self) -> &'static str {
         match self {
             Self::Install => {
@@ -68,9 +70,9 @@ impl Purpose {
     }
 }
 
-/// How a machine reaches the offer.
+/// How a host reaches the server.
 enum Way {
-    /// With the hash of the TLS key.
+    /// Over TLS, where `pin` is the hash of the server's key.
     Direct {
         pin: String,
     },
@@ -79,34 +81,34 @@ enum Way {
 
 #[derive(Debug)]
 pub(crate) enum Request {
-    /// The answer is a script.
+    /// A host requests its installer. The response is a script.
     Installer(Asked),
-    /// An installer reports the step that this proof stands for. The answer is a line.
+    /// An installer reports a step, which this proof identifies. The response is one line.
     Step(String),
 }
 
-/// A machine asks for the installer.
+/// A host's request for an installer.
 #[derive(Debug)]
 pub(crate) struct Asked {
-    /// What it calls itself.
+    /// The hostname that the host reports.
     pub(crate) name: String,
-    /// Its processor, as `Platform::new` takes it.
+    /// The host's processor, in the form that `Platform::new` takes.
     processor: String,
     pub(crate) runner: Runner,
-    /// The name or address by which it reached the hub.
+    /// The name or address by which the host reached the hub.
     pub(crate) hub: String,
-    /// Where its installer reports.
+    /// The URL to which the installer reports its steps.
     pub(crate) url: String,
 }
 
-/// What an installer reports.
+/// A step that an installer reports to the hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// It has passed its checks, and needs the login now.
+    /// It has passed its checks, and now needs the new credentials to be active.
     Ready,
-    /// It has started the tracker, and waits until the hub keeps the login.
+    /// It has started the tracker, and waits until the hub has stored the credentials.
     Started,
-    /// It gives up, and restores the machine's former login.
+    /// It has given up, and restores the host's previous credentials.
     Failed,
 }
 
@@ -120,34 +122,36 @@ impl Step {
     }
 }
 
-/// Takes the answer to one request.
+/// Sends the response to one request.
 #[derive(Debug)]
 pub(crate) struct Reply {
     answer: oneshot::Sender<String>,
-    /// Loses its sender when the connection ends.
+    /// The sender of this channel is dropped when the connection closes.
     closed: watch::Receiver<()>,
 }
 
 impl Reply {
     pub(crate) fn send(self, answer: impl Into<String>) {
-        // A machine that broke off may ask again.
+        // If the host has disconnected, it can repeat its request.
         drop(self.answer.send(answer.into()));
     }
 
-    /// Sends an answer after which the program may end.
+    /// Sends a response and waits for the connection to close, so that the program can exit
+    /// afterwards.
     pub(crate) async fn send_last(mut self, answer: String) {
         drop(self.answer.send(answer));
         timeout(LAST_ANSWER_LIMIT, self.closed.changed()).await.ok();
     }
 
-    /// Whether the machine still waits for the answer.
+    /// Whether the host is still waiting for the response.
     pub(crate) fn is_awaited(&self) -> bool {
         !self.answer.is_closed()
     }
 }
 
 impl Offer {
-    /// Begins to serve on `port`: for machines, or for the web server that is their `relay`.
+    /// Starts serving on `port`. Hosts connect directly over TLS, unless there is a `relay`, in
+    /// which case the web server forwards their requests.
     pub(crate) async fn open(
         purpose: Purpose,
         port: u16,
@@ -165,7 +169,7 @@ impl Offer {
         Ok(Self { port, service, requests, _server: AbortOnDropHandle::new(server) })
     }
 
-    /// The port of the installer; `None` through the relay.
+    /// The port from which hosts download the installer, or `None` if they use the relay.
     pub(crate) fn port(&self) -> Option<u16> {
         self.pin().map(|_| self.port)
     }
@@ -174,7 +178,7 @@ impl Offer {
         &self.service.key
     }
 
-    /// The hash of the TLS key; `None` behind a relay.
+    /// The hash of the TLS key, or `None` if hosts use the relay.
     pub(crate) fn pin(&self) -> Option<&str> {
         match &self.service.way {
             Way::Direct { pin } => Some(pin),
@@ -182,9 +186,9 @@ impl Offer {
         }
     }
 
-    /// The lines for the other machine. Without a relay, that reaches the hub by `hub`.
+    /// The command for each kind of host. Without a relay, it connects to the address `hub`.
     pub(crate) fn lines(&self, hub: &str) -> OfferLines {
-        // The upgrade script finds out how the tracker runs.
+        // The upgrade script detects by itself whether the tracker runs in Docker.
         let is_upgrade = self.service.purpose == Purpose::Upgrade;
         OfferLines {
             systemd: self.line(hub, Runner::Linux),
@@ -205,7 +209,7 @@ impl Offer {
                 let url = format!("https://{}:{}/{key}", address::in_url(hub), self.port);
                 return powershell::direct(&url, pin);
             }
-            // Without a proxy, as the tracker uses none.
+            // Bypass any proxy, as the tracker's direct connection uses none either.
             Way::Direct { pin } => {
                 return format!(
                     "curl -sSk --noproxy '*' --pinnedpubkey '{pin}' \
@@ -236,34 +240,38 @@ impl Offer {
         )
     }
 
-    /// The next request. One for an installer has proved the key.
+    /// Waits for the next request. A request for an installer has already proved that it knows the
+    /// key.
     pub(crate) async fn next(&mut self) -> (Request, Reply) {
         match self.requests.recv().await {
             Some(request) => request,
-            // The service has the other end for as long as this exists.
+            // This cannot happen, because `self.service` holds the sender.
             None => std::future::pending().await,
         }
     }
 
-    /// The step that `proof` stands for, if it is of the installer with this `nonce`.
+    /// Identifies the step that `proof` stands for, if it comes from the installer with this
+    /// `nonce`.
     pub(crate) fn step(&self, proof: &str, nonce: &str) -> Option<Step> {
         let is_proved = |step: &Step| is_same_secret(proof, &self.key().derive(step.name(), nonce));
         [Step::Ready, Step::Started, Step::Failed].into_iter().find(is_proved)
     }
 
-    /// The answer that lets the installer with this `nonce` go on after `step`.
+    /// The response that allows the installer with this `nonce` to continue after `step`.
     pub(crate) fn consent(&self, step: Step, nonce: &str) -> String {
         self.key().derive(&format!("after-{}", step.name()), nonce)
     }
 }
 
-/// curl's option to accept any certificate: a machine does not know the hub's authority yet. Not with
-/// headers, which are secrets for a proxy with a certificate of its own.
+/// curl's option to accept any certificate, which is needed because a new host does not know the
+/// hub's CA. It is omitted when there are headers: they are secrets for a reverse proxy that has
+/// its own certificate.
 fn insecure(relay: &Relay) -> &'static str {
     if relay.headers.is_empty() { "k" } else { "" }
 }
 
-/// Without its last line end, as a shell reads it.
+/// The bootstrap script without its final newline, which the shell strips before it computes the
+/// checksum.
 fn fetch_script(relay: &Relay) -> String {
     FETCH.trim_end().replace("@INSECURE@", insecure(relay)).replace("@URL@", &relay.url())
 }
@@ -292,7 +300,7 @@ impl Service {
         else {
             return fetch_script(relay);
         };
-        // Strangers get nothing signed.
+        // Never sign a response for a client that does not know the key.
         if !is_same_secret(proof, &self.key.derive("get", machine)) {
             return self.purpose.unknown().to_owned();
         }
@@ -310,7 +318,8 @@ impl Service {
         Asked::parse(machine, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
     }
 
-    /// The last part of `path` tells the language of a refusal, also without a valid key.
+    /// Gets the installer for a request. The last segment of `path` decides whether an error is
+    /// sent as a shell or a PowerShell script, even if the key is invalid.
     async fn installer(
         &self,
         path: &str,
@@ -333,7 +342,7 @@ impl Service {
 }
 
 impl Asked {
-    /// `machine` is `NAME/PROCESSOR`, and may have the word of a runner behind it.
+    /// Parses `machine`, which is `NAME/PROCESSOR` or `NAME/PROCESSOR/RUNNER`.
     fn parse(machine: &str, hub: String, url: String) -> Option<Self> {
         let mut parts = machine.splitn(3, '/');
         let (name, processor, word) = (parts.next()?, parts.next()?, parts.next());

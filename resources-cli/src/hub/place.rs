@@ -8,32 +8,32 @@ pub(crate) use resources_service::hub_kind::Place;
 
 use super::files::cannot_read;
 
-/// The folder of the settings.
+/// The directory of the hub's settings files.
 pub(crate) const SETTINGS: &str = "/etc/resources";
 
-/// The folder of the settings that are made in the dashboard.
+/// The directory of the settings that are made in the dashboard.
 pub(crate) const PAGE_SETTINGS: &str = "/etc/resources/settings";
 
-/// The URL of the services of the package, readable by root alone.
+/// The file with the broker URL of the package's services. Only root can read it.
 pub(crate) const BROKER_URL: &str = "/etc/resources/broker-url";
 
-/// Where the container `hub` of Compose has the directory of docker-compose.yml.
+/// Where the Compose service `hub` mounts the directory that contains `docker-compose.yml`.
 pub(crate) const PROJECT: &str = "/compose";
 
 pub(crate) const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
 pub(crate) const WEB_STATE: &str = "/var/lib/resources-web";
 pub(crate) const OBSERVER_STATE: &str = "/var/lib/resources-observer";
 
-/// The only service without a broker.
+/// The only service that does not connect to the broker.
 pub(crate) const CHECKER: &str = "resources-checker";
 
-/// `resources hub serve`, which runs as root and has root's URL of the broker.
+/// The service that runs `resources hub serve`. It runs as root, and uses root's broker URL.
 pub(crate) const HUB: &str = "resources-hub";
 
-/// The NATS server that the hub owns.
+/// The service of the hub's own NATS server.
 pub(crate) const NATS_UNIT: &str = "resources-nats";
 
-/// In the order in which they stop without leaving work behind.
+/// All services except the broker, in the stop order that leaves no message unprocessed.
 pub(crate) const SERVICES: [&str; 6] = [
     HUB,
     CHECKER,
@@ -62,7 +62,7 @@ pub(crate) fn hub_for_root() -> Result<Place, Failure> {
     Ok(place)
 }
 
-/// The settings of the bus for the URL in `file`.
+/// Reads a broker URL from `file`, and returns the bus settings for it.
 pub(crate) fn bus_in(file: impl AsRef<Path>) -> Result<BusConfig, Failure> {
     let file = file.as_ref();
     let text = read_text(file).map_err(|error| cannot_read(file, &error))?;

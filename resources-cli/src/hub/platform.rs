@@ -1,4 +1,4 @@
-//! The system and processor of a host, and where this hub has the programs for it.
+//! Identifies a host's operating system and processor, and finds the matching tracker on the hub.
 
 use std::env::consts::ARCH;
 use std::fmt;
@@ -6,14 +6,16 @@ use std::path::{Path, PathBuf};
 
 use super::place::Place;
 
-/// Where packages and images have the programs for hosts. An archive has them beside this program.
+/// Where packages and images install the programs for hosts. A release archive has them next to
+/// this program instead.
 const TRACKERS: &str = "/usr/lib/resources/trackers";
 
-/// What releases have a tracker for.
+/// The platforms for which releases include a tracker.
 pub(crate) const RELEASED: [&str; 5] =
     ["linux-amd64", "linux-arm64", "linux-armv6", "macos-arm64", "windows-amd64"];
 
-/// As in the name of an archive, such as `linux-arm64`.
+/// An operating system and a processor, written as in the name of a release archive, such as
+/// `linux-arm64`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Platform(String);
 
@@ -22,8 +24,8 @@ impl Platform {
         Self::new("linux", ARCH)
     }
 
-    /// `processor` is what `uname -m` prints. A 32-bit system on a 64-bit kernel adds `-32`, which is usual
-    /// on a Raspberry Pi: its systemd would kill a 64-bit service.
+    /// `processor` is the output of `uname -m`, followed by `-32` for a 32-bit system on a 64-bit
+    /// kernel. That is common on a Raspberry Pi, whose systemd would kill a 64-bit service.
     pub(crate) fn new(system: &str, processor: &str) -> Self {
         let processor = processor.to_ascii_lowercase();
         let (name, bits) = processor.split_once('-').unwrap_or((&processor, ""));
@@ -38,7 +40,7 @@ impl Platform {
         Self(format!("{system}-{name}"))
     }
 
-    /// One of [`RELEASED`].
+    /// `name` must be one of [`RELEASED`].
     pub(crate) fn released(name: &str) -> Self {
         Self(name.to_owned())
     }
@@ -47,13 +49,14 @@ impl Platform {
         self.0.split_once('-').map_or(&self.0, |(system, _)| system)
     }
 
-    /// The tracker for it; the inspector and the checker are beside that.
+    /// The path of this platform's tracker. The inspector and the checker lie next to it.
     pub(crate) fn tracker(&self) -> Result<PathBuf, String> {
         let own = std::env::current_exe().map_err(|error| error.to_string())?;
         self.tracker_of(&own, Path::new(TRACKERS)).ok_or_else(|| self.advice(&own))
     }
 
-    /// The tracker beside this program comes last, as it may not be static.
+    /// Searches for the tracker. The one next to this program is tried last, as it may not be
+    /// statically linked.
     fn tracker_of(&self, own: &Path, trackers: &Path) -> Option<PathBuf> {
         let file = match self.system() {
             "windows" => "resources-tracker.exe",
@@ -99,7 +102,7 @@ impl Platform {
     }
 }
 
-/// How a hub that was built from a clone gets the static trackers for all of Linux.
+/// Explains how a hub that was built from source gets the static trackers for all Linux platforms.
 pub(crate) fn static_trackers_advice(place: Option<Place>) -> &'static str {
     match place {
         Some(Place::Compose) => {

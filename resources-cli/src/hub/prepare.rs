@@ -1,7 +1,9 @@
-//! Makes the broker of this machine that of a hub. Every step may be repeated, and runs at each start.
+//! Configures this host's broker for use by a hub. Every step is idempotent, and runs at each
+//! start.
 //!
-//! `rabbitmq` and `nats` write the configuration of either broker. The package runs [`package`]
-//! beside its broker; a container of Compose runs `container`, which then becomes the broker.
+//! `rabbitmq` and `nats` write each broker's configuration. The package runs [`package`] alongside
+//! its broker. With Compose, the broker's container runs `container`, which then executes the
+//! broker.
 
 pub(crate) mod container;
 pub(crate) mod flash;
@@ -26,20 +28,20 @@ use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
 
-/// `nats-server.service` has the usual port.
+/// The hub's own NATS avoids the usual port, which `nats-server.service` occupies.
 pub(super) const NATS_PORT: u16 = 4223;
 
-/// In memory, as the disk may be full.
+/// The lock file is on a tmpfs, as the disk may be full.
 const LOCK: &str = "/run/resources-hub.lock";
 
-/// The broker of the services of the package.
+/// Which broker the package manages for its services.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Owned {
-    /// This machine's RabbitMQ, with the password that the package chose.
+    /// This host's RabbitMQ, with the password that the package generated.
     RabbitMq(String),
     /// `resources-nats.service`.
     Nats,
-    /// A broker that the operator named.
+    /// The operator has configured a broker, which the package does not manage.
     No,
 }
 
@@ -61,19 +63,19 @@ fn rabbitmq_url(password: &str) -> String {
     format!("amqp://{USER}:{password}@localhost:5672/{VIRTUAL_HOST}\n")
 }
 
-/// The password in a URL that [`rabbitmq_url`] made.
+/// Extracts the password, if `url` was made by [`rabbitmq_url`].
 fn password_in(url: &str) -> Option<&str> {
     let (_, password) = url.rsplit_once('@')?.0.rsplit_once(':')?;
     (rabbitmq_url(password).trim() == url.trim()).then_some(password)
 }
 
-/// Keeps other commands from preparing the hub.
+/// Takes the lock that prevents other commands from preparing the hub.
 pub(crate) fn alone() -> Result<File, Failure> {
     lock(Path::new(LOCK))
 }
 
-/// Gives the services of the package a broker and a login, opens the broker to other machines, and has
-/// it agree with the hub's record.
+/// Gives the package's services a broker and credentials, opens the broker to other hosts, and
+/// synchronizes its credentials with the hub's record.
 pub(crate) async fn package() -> Result<(), Failure> {
     let _alone = alone()?;
     make_folder(Path::new(SETTINGS))?;
@@ -81,7 +83,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
         choose_broker().await?;
     }
     for service in SERVICES.into_iter().filter(|service| ![CHECKER, HUB].contains(service)) {
-        // A file of its own gives a service another login.
+        // An existing file is kept, so that the operator can give a service other credentials.
         let file = url_file(service);
         if !file.exists() {
             link(&file, "broker-url")?;
@@ -90,7 +92,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
     let certificates = Path::new(FOLDER);
     match Owned::read()? {
         Owned::RabbitMq(password) => {
-            // The services must get their credentials in any case.
+            // Only warn, because the services must get their credentials in any case.
             if let Err(failure) = erlang_ports::prepare().await {
                 tracing::warn!("RabbitMQ's ports 4369 and 25672 were not checked: {failure}");
             }
@@ -104,13 +106,13 @@ pub(crate) async fn package() -> Result<(), Failure> {
             }
         }
         Owned::Nats => {
-            // The files may come from the backup of another machine.
+            // Apply this host's setting, as the NATS files may come from another host's backup.
             flash::configure_nats(flash::is_on())?;
             agree(certificates, &bus_in(BROKER_URL)?).await?;
         }
         Owned::No => return agree_with_broker_of_operator().await,
     }
-    // The services must start without it, as on a full disk.
+    // Only warn, because the services must start even if renewal fails, as on a full disk.
     match renew(certificates, Renew::Due) {
         Ok(renewed) if renewed.is_empty() => {}
         Ok(_) => drop(reload_nats(certificates).await?),
@@ -119,7 +121,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Opens the RabbitMQ of a hub with these `certificates` to other machines, if that disturbs nobody.
+/// Opens the hub's RabbitMQ to other hosts, unless that would disturb other programs that use it.
 pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
     match Place::find().filter(|_| certificates == Path::new(FOLDER)) {
         Some(Place::Package) => {
@@ -134,12 +136,13 @@ pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
 async fn choose_broker() -> Result<(), Failure> {
     let (settings, file) = (Path::new(SETTINGS), Path::new(BROKER_URL));
     if url_file("resources-analyzer").exists() {
-        // Installed by hand, the services have a broker, to which other machines may send already.
+        // The services were installed by hand. Keep their broker, to which other hosts may already
+        // send.
         link(file, "analyzer-broker-url")
     } else if settings.join("nats").is_dir() || !has_program("rabbitmqctl") {
         use_own_nats()
     } else {
-        // First, as it may restart RabbitMQ.
+        // Do this first, as it may restart RabbitMQ.
         rabbitmq::open(Opening::IfAlone).await?;
         let password = Secret::random().map_err(Failure::failed)?;
         Contents::read().await?.make_login(password.reveal()).await?;
@@ -155,7 +158,8 @@ pub(super) fn use_own_nats() -> Result<(), Failure> {
     if file.exists() { Ok(()) } else { link(file, "nats/services-url") }
 }
 
-/// Gives the broker of `config` the logins of the record, and ends a [closure](super::closure).
+/// Synchronizes the broker's credentials with the record, which also ends a
+/// [closure](super::closure).
 pub(crate) async fn agree(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
     let missing = Logins::beside(certificates, config).agree().await?;
     if missing > 0 {
@@ -164,7 +168,8 @@ pub(crate) async fn agree(certificates: &Path, config: &BusConfig) -> Result<(),
     super::closure::end(certificates)
 }
 
-/// A broker of the operator gets the logins if it is on this machine and machines were added to it.
+/// Synchronizes the credentials at a broker that the operator configured, if it runs on this host
+/// and can be managed from here.
 async fn agree_with_broker_of_operator() -> Result<(), Failure> {
     let config = bus_in(BROKER_URL)?;
     let has_tools = match config.url.protocol() {
@@ -184,7 +189,7 @@ async fn agree_with_broker_of_operator() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Takes the login of the services and the settings of RabbitMQ away. All data stays.
+/// Removes the services' credentials and the hub's RabbitMQ settings. All data is kept.
 pub(crate) async fn withdraw() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     flash::delete_units()?;
@@ -202,7 +207,7 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
             );
         }
     }
-    // A broker that does not start again must not keep the package from being removed.
+    // Only warn, so that a broker that fails to restart does not block the package's removal.
     if let Err(failure) = erlang_ports::withdraw().await {
         tracing::warn!("RabbitMQ was not restarted with its own settings: {failure}");
     }

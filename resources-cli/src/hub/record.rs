@@ -1,4 +1,5 @@
-//! The hub's own file: its address, and the list of its machines with their logins.
+//! Reads and writes the hub's record, `hub.json`, which holds the hub's address and the credentials
+//! of all its hosts.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -10,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::files::{cannot_write, lock, read, write};
 use super::stored_login::Stored;
 
-/// Beside the folder of the certificates.
+/// The name of the record's directory, which lies next to the certificates' directory.
 pub(crate) const FOLDER: &str = "hub";
 const FILE: &str = "hub.json";
 const LOCK: &str = "lock";
@@ -19,19 +20,19 @@ const FORMAT: u32 = 1;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Record {
-    /// The name or address by which others reach the hub.
+    /// The name or address by which other hosts reach the hub.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) address: Option<String>,
     /// Whether the web server relays connections to the broker.
     #[serde(default)]
     pub(crate) relay: bool,
-    /// In one container: the dashboard's URL in the last install command.
+    /// The dashboard's URL in the last install command. Only the all-in-one image stores it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) via: Option<String>,
-    /// The operator's own certificate and key, of which the page has a copy.
+    /// The operator's own certificate and key, of which the dashboard uses a copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) page_files: Option<PageFiles>,
-    /// By host.
+    /// The trackers' credentials, by host.
     #[serde(default)]
     pub(crate) logins: BTreeMap<String, Stored>,
 }
@@ -50,12 +51,13 @@ struct Versioned<T> {
 }
 
 impl Record {
-    /// The record of the hub that has its `certificates` in this folder; empty before the first change.
+    /// Reads the record that lies next to `certificates`. It is empty if the file does not exist
+    /// yet.
     pub(crate) fn read(certificates: &Path) -> Result<Self, Failure> {
         let path = certificates.with_file_name(FOLDER).join(FILE);
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
         let path = path.display();
-        // The error of the parser could quote a hash.
+        // Report only the line number, because the parser's error could quote a password hash.
         let damaged = |error: serde_json::Error| {
             Failure::failed(format_args!(
                 "{path} is damaged in line {}; correct it, or delete it to import the credentials \
@@ -74,18 +76,18 @@ impl Record {
     }
 }
 
-/// A record that no other process changes meanwhile.
+/// A record that is locked for editing, so no other process can change it meanwhile.
 #[derive(Debug)]
 pub(crate) struct Editor {
     pub(crate) record: Record,
-    /// `None` while there is no file.
+    /// The record as it is on disk, or `None` while there is no file.
     stored: Option<Record>,
     path: PathBuf,
     _lock: File,
 }
 
 impl Editor {
-    /// Waits until no other process edits the record.
+    /// Locks and reads the record. Blocks while another process is editing it.
     pub(crate) fn open(certificates: &Path) -> Result<Self, Failure> {
         let folder = certificates.with_file_name(FOLDER);
         fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
@@ -100,7 +102,7 @@ impl Editor {
         self.stored.is_none()
     }
 
-    /// Stores the changes. Without any it writes nothing, so a hub with a full disk still starts.
+    /// Writes the record only if it has changed, so that a hub with a full disk still starts.
     pub(crate) fn store(&mut self) -> Result<(), Failure> {
         if self.record == self.stored.clone().unwrap_or_default() { Ok(()) } else { self.write() }
     }

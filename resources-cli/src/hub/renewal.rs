@@ -1,4 +1,5 @@
-//! Keeps the certificates of the hub valid, for all its names.
+//! Renews the hub's certificates before they expire, and whenever the hub gets a new name or
+//! address.
 
 use std::path::{Path, PathBuf};
 
@@ -10,22 +11,22 @@ use super::files::{cannot_read, share_folder, update};
 use super::record::{PageFiles, Record};
 use super::system::Names;
 
-/// The name of the dashboard's certificate among those of the hub.
+/// The name of the dashboard's certificate.
 pub(crate) const PAGE_CERTIFICATE: &str = "page";
 
-/// The web server is in this group, which may read the dashboard's key.
+/// The group that can read the dashboard's private key. The web server is a member.
 pub(crate) const PAGE_GROUP: &str = "resources-page";
 
 /// Which certificates are renewed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Renew {
     All,
-    /// Those that are missing, end soon or lack a name.
+    /// Only certificates that are missing, expire soon or lack a name.
     Due,
 }
 
-/// Renews certificates in `folder`, and returns them. Makes the authority and the broker's certificate
-/// if there are none.
+/// Renews certificates in `folder`, and returns the renewed ones. Creates the CA and the broker's
+/// certificate if they do not exist.
 pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Failure> {
     let record = Record::read(folder)?;
     let authority = Authority::open(folder)?;
@@ -49,11 +50,13 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
     if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(folder, &files)) {
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
-    // Also for the certificates of an older version, or of a backup.
+    // Update the list even if nothing was renewed, for certificates from an older version or a
+    // backup.
     authority.list_issued().map(|()| renewed)
 }
 
-/// Gives the dashboard a certificate of the hub that includes `names`. Returns whether it is a new one.
+/// Ensures that the dashboard has a certificate from the hub's CA that includes `names`. Returns
+/// whether a new one was issued.
 pub(crate) fn certify_dashboard(
     folder: &Path,
     names: impl IntoIterator<Item = String>,
@@ -68,7 +71,7 @@ pub(crate) fn certify_dashboard(
     authority.renew(&mut certificate).map(|()| true)
 }
 
-/// The names and addresses that other machines use for the hub.
+/// The names and addresses by which other hosts reach the hub.
 pub(crate) fn addresses(record: &Record) -> Vec<String> {
     let named = std::env::var("RESOURCES_HUB_ADDRESS").ok();
     let named = named.and_then(|text| address::parse(text.trim()).ok());
@@ -76,7 +79,7 @@ pub(crate) fn addresses(record: &Record) -> Vec<String> {
     [record.address.clone(), named, own].into_iter().flatten().collect()
 }
 
-/// What this machine calls itself.
+/// This host's own names and addresses, including the loopback ones.
 fn own_names() -> Vec<String> {
     let host = sysinfo::System::host_name().unwrap_or_default();
     let names = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
@@ -84,16 +87,17 @@ fn own_names() -> Vec<String> {
     names.into_iter().chain(own.into_iter().flatten()).collect()
 }
 
-/// The folder with the page's copy of the operator's certificate, beside that of the `certificates`.
+/// The directory with the dashboard's copy of the operator's certificate.
 pub(crate) fn page_copy(certificates: &Path) -> PathBuf {
     certificates.with_file_name("page-tls")
 }
 
-/// Copies the operator's certificate and key, which usually only root may read, for the page.
+/// Copies the operator's certificate and key for the dashboard, as usually only root can read the
+/// originals.
 pub(crate) fn copy_for_page(certificates: &Path, files: &PageFiles) -> Result<(), Failure> {
     let read = |path: &Path| read_text(path).map_err(|error| cannot_read(path, &error));
     let (certificate, key) = (read(&files.certificate)?, read(&files.key)?);
-    // The page would not start again with files that do not fit.
+    // The web server would not restart with a certificate and a key that do not match.
     resources_web::check_certificate(&files.certificate, &files.key)?;
     let folder = page_copy(certificates);
     update(&folder.join("key.pem"), &key, 0o640)?;

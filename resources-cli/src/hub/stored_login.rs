@@ -1,8 +1,8 @@
-//! The login of a tracker as the hub's record has it.
+//! Defines the form in which the hub's record stores a tracker's credentials.
 
 use serde::{Deserialize, Serialize};
 
-/// A login as the record has it: the hash of its password, and its rights.
+/// A tracker's password hash and permissions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "broker", rename_all = "lowercase")]
 pub(crate) enum Stored {
@@ -10,15 +10,15 @@ pub(crate) enum Stored {
     Nats(NatsLogin),
 }
 
-/// How the pattern of RabbitMQ ends in the login of one host, and in that of a cluster.
+/// The ending of RabbitMQ's routing-key pattern for a single host, and for a cluster.
 const ONE_HOST: &str = r"\.measure$";
 const ANY_NODE: &str = r"\..+\.measure$";
 
-/// How the subject of NATS ends in the login of a cluster.
+/// The ending of the NATS subject for a cluster.
 const ANY_SUBJECT: &str = ".>";
 
 impl Stored {
-    /// Changes the rights for one host into those for all hosts `<host>.<node>`.
+    /// Widens the permissions from one host to all hosts `<host>.<node>`.
     pub(super) fn share(&mut self) {
         match self {
             Self::RabbitMq(login) => {
@@ -38,7 +38,7 @@ impl Stored {
     }
 }
 
-/// A user with its rights on one virtual host.
+/// A RabbitMQ user's password hash, and its permissions on one virtual host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RabbitMqLogin {
     #[serde(flatten)]
@@ -53,7 +53,7 @@ pub(super) struct Password {
     pub(super) hashing_algorithm: Option<String>,
 }
 
-/// Patterns of names.
+/// Regular expressions for the names of exchanges and queues.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Rights {
     pub(super) configure: String,
@@ -61,7 +61,7 @@ pub(super) struct Rights {
     pub(super) read: String,
 }
 
-/// Patterns of routing keys.
+/// Regular expressions for the routing keys on one exchange.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct TopicRights {
     pub(super) exchange: String,
@@ -72,6 +72,6 @@ pub(super) struct TopicRights {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct NatsLogin {
     pub(super) password_hash: String,
-    /// The subject of its measures.
+    /// The subject on which the tracker may publish its measures.
     pub(super) subject: String,
 }

@@ -1,4 +1,4 @@
-//! The programs, users and groups of this machine.
+//! Runs this host's system programs, and looks up its users and groups.
 
 use std::fs;
 use std::path::Path;
@@ -7,7 +7,8 @@ use std::process::Stdio;
 use resources_core::service::Failure;
 use tokio::process::Command;
 
-/// Runs a program to its end. The error has the first line of its complaint.
+/// Runs a program and waits for it. If it fails, the error quotes the first line of its standard
+/// error.
 pub(crate) async fn run(program: &str, arguments: &[&str]) -> Result<(), Failure> {
     let output = Command::new(program).args(arguments).stdin(Stdio::null()).output().await;
     let reason = match output {
@@ -25,7 +26,7 @@ pub(crate) async fn systemctl(action: &str, units: &[&str]) -> Result<(), Failur
     run("systemctl", &[&[action], units].concat()).await
 }
 
-/// Those of `units` that start with the machine. An operator may have disabled the others.
+/// Selects the `units` that start at boot. An operator may have disabled the others.
 pub(crate) async fn enabled<'a>(units: &[&'a str]) -> Vec<&'a str> {
     let mut enabled = Vec::new();
     for unit in units {
@@ -35,13 +36,13 @@ pub(crate) async fn enabled<'a>(units: &[&'a str]) -> Vec<&'a str> {
 }
 
 pub(crate) fn has_program(name: &str) -> bool {
-    // The folders of root's programs are missing in the path of some shells.
+    // Some shells lack `/usr/sbin` in their `PATH`.
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
     folders.any(|folder| folder.join(name).is_file())
 }
 
-/// The users or the groups of this machine. Names of other sources, such as LDAP, are missing.
+/// The entries of `/etc/passwd` or `/etc/group`. Other sources, such as LDAP, are not consulted.
 #[derive(Debug)]
 pub(crate) struct Names(Vec<(String, u32)>);
 
@@ -66,7 +67,7 @@ impl Names {
         self.0.iter().find(|(_, known)| *known == id).map(|(name, _)| name.as_str())
     }
 
-    /// The number of a name, which may be a number itself.
+    /// Looks up the id of `name`. A name that is a number stands for itself.
     pub(crate) fn id(&self, name: &str) -> Result<u32, Failure> {
         let found = self.0.iter().find(|(known, _)| known == name).map(|(_, id)| *id);
         found.or_else(|| name.parse().ok()).ok_or_else(|| {

@@ -1,4 +1,5 @@
-//! Changes single variables in a file of settings, and leaves the operator's other lines.
+//! Reads environment variables, and edits single variables in an `.env` file without touching the
+//! operator's other lines.
 
 use std::path::Path;
 
@@ -6,7 +7,7 @@ use resources_core::service::Failure;
 
 use super::files::{read, update_own};
 
-/// Changes `variables` in `file`.
+/// Sets or removes `variables` in `file`.
 pub(crate) fn set_variables(
     file: &Path,
     variables: &[(&str, Option<String>)],
@@ -14,17 +15,18 @@ pub(crate) fn set_variables(
     update_own(file, &with_variables(&read(file)?.unwrap_or_default(), variables))
 }
 
-/// The value that `text` gives the variable `name`, unless that is empty.
+/// The value that `text` assigns to the variable `name`, unless it is empty.
 pub(crate) fn value_in<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     let mut assignments = text.lines().filter_map(|line| line.split_once('='));
     let (_, value) = assignments.rfind(|(found, _)| found.trim() == name)?;
     Some(value.trim().trim_matches(['"', '\''])).filter(|value| !value.is_empty())
 }
 
-/// `text` with these variables set, or removed for `None`. Values need no quotes.
+/// Returns `text` with these variables set, or removed where the value is `None`. Values are
+/// written without quotes, so they must not need any.
 pub(crate) fn with_variables(text: &str, variables: &[(&str, Option<String>)]) -> String {
     let is_replaced = |line: &str| {
-        // Compose also accepts the shell's way to write one.
+        // Compose also accepts the shell's `export NAME=VALUE`.
         let line = line.trim_start().strip_prefix("export ").unwrap_or(line);
         let name = line.split_once('=').map(|(name, _)| name.trim());
         variables.iter().any(|(wanted, _)| name == Some(*wanted))

@@ -1,15 +1,16 @@
-//! A set of sequence numbers, stored as ranges: a run without a gap is one range, however long.
+//! Stores a set of sequence numbers as ranges, so a run without gaps needs one entry however long
+//! it is.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use serde::Deserialize;
 
-/// Sequence numbers of one run. JSON has them as a list of ranges, each as its first and last.
+/// The sequence numbers of one run. In JSON they are a list of `[first, last]` ranges.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "Vec<(u64, u64)>")]
 pub(crate) struct Sequences {
-    /// First of each range to its last; ranges neither touch nor overlap.
+    /// Maps the first number of each range to its last. Ranges neither touch nor overlap.
     ranges: BTreeMap<u64, u64>,
 }
 
@@ -24,7 +25,7 @@ impl Sequences {
             return;
         }
         let (mut first, mut last) = range.into_inner();
-        // Merges every range that overlaps or touches, from the last one down.
+        // Merge every range that overlaps or touches the new one, starting with the highest.
         while let Some((&low, &high)) = self.ranges.range(..=last.saturating_add(1)).next_back() {
             if high < first.saturating_sub(1) {
                 break;
@@ -44,7 +45,7 @@ impl Sequences {
             .fold(0, u64::saturating_add)
     }
 
-    /// How many numbers are in both.
+    /// How many numbers are in both sets.
     pub(crate) fn count_common(&self, other: &Self) -> u64 {
         self.ranges.iter().map(|(&first, &last)| other.count_in(first, last)).sum()
     }

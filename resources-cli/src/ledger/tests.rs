@@ -34,7 +34,7 @@ fn samples_of_several_runs_and_files_are_read() {
         writer.write(&sample("a", "one", sequence)).unwrap();
         writer.write(&sample("b.c", "one", sequence)).unwrap();
     }
-    // Opened again, it appends.
+    // A writer that opens the file again appends to it.
     let mut writer = LedgerWriter::append(&path).unwrap();
     writer.write(&sample("a", "two", 0)).unwrap();
     let mut ledger = read(&path).unwrap();
@@ -53,7 +53,7 @@ fn only_an_unfinished_line_is_removed() {
         LedgerWriter::append(&path).unwrap();
         assert_eq!(std::fs::read_to_string(&path).unwrap(), good);
     }
-    // An editor may leave it without its last line end.
+    // An editor may remove the final newline.
     std::fs::write(&path, good.trim_end()).unwrap();
     LedgerWriter::append(&path).unwrap();
     assert_eq!(std::fs::read_to_string(&path).unwrap(), good);
@@ -92,7 +92,7 @@ fn an_unfinished_last_line_is_skipped_and_any_other_is_an_error() {
     std::fs::write(&path, format!("{good}\0\0\0\0")).unwrap();
     assert_eq!(counts(&read(&path).unwrap()), [("a", vec![("r", 1)])]);
 
-    // As Windows and people save it.
+    // With a byte-order mark, CRLF and a blank line, as after editing on Windows.
     let saved = format!("\u{feff}{good}\n{good}").replace('\n', "\r\n");
     std::fs::write(&path, saved).unwrap();
     assert_eq!(counts(&read(&path).unwrap()), [("a", vec![("r", 1)])]);

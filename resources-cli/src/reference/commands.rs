@@ -1,4 +1,5 @@
-//! `commands.md`: the help of every program and command. A flag that several have is described once.
+//! Generates `commands.md` from the help of every program and command. A flag that several commands
+//! have is described once.
 
 use clap::builder::StyledStr;
 use clap::{Arg, Command};
@@ -6,10 +7,11 @@ use resources_service::test_support::generated::{Page, code, codes, escaped, lin
 
 const SHARED: &str = "Shared flags";
 
-/// A flag of this many commands is described under [`SHARED`], any other with its first command.
+/// A flag that at least this many commands have is described under [`SHARED`], and any other under
+/// its first command.
 const SHARED_FROM: usize = 4;
 
-/// A command with all words that call it, such as `resources host add`.
+/// A command with its full name, such as `resources host add`.
 pub(super) type Named = (String, Command);
 
 /// One flag or argument, in Markdown.
@@ -21,7 +23,7 @@ pub(super) struct Flag {
     usage: String,
     pub(super) variable: String,
     pub(super) default: String,
-    /// In paragraphs.
+    /// Paragraphs, separated by blank lines.
     pub(super) help: String,
 }
 
@@ -36,7 +38,7 @@ impl Flag {
         };
         let short = argument.get_short().map(|short| format!("-{short}, ")).unwrap_or_default();
         let mut help = text(argument.get_long_help().or(argument.get_help()));
-        // A default that clap does not know stands in the help, as clap would write it.
+        // A default that clap does not know is written in the help text, in clap's own notation.
         let mut default = String::new();
         if let Some((before, rest)) = help.split_once(" [default: ")
             && let Some((written, after)) = rest.split_once(']')
@@ -78,7 +80,7 @@ fn text(help: Option<&StyledStr>) -> String {
     escaped(&help.map(ToString::to_string).unwrap_or_default())
 }
 
-/// clap removes the full stop of a short help.
+/// Restores the full stop that clap removes from a short help text.
 fn sentence(text: &str) -> String {
     if text.is_empty() || text.ends_with(['.', ':']) { text.to_owned() } else { format!("{text}.") }
 }
@@ -153,7 +155,8 @@ fn flags_of(command: &Command) -> impl Iterator<Item = Flag> {
     command.get_arguments().filter(|argument| !argument.is_hide_set()).map(Flag::new)
 }
 
-/// The flags of many commands; of two with one name only the first.
+/// The flags that many commands have. Of two different flags with the same name, only the first is
+/// included.
 fn shared<'a>(flags: &'a [(&str, Flag)]) -> Vec<&'a Flag> {
     let mut shared: Vec<&Flag> = Vec::new();
     for (_, flag) in flags.iter().filter(|(_, flag)| flag.name.starts_with('-')) {
@@ -169,7 +172,8 @@ fn table<'a>(page: &mut Page, flags: impl Iterator<Item = &'a Flag>) {
     page.table(["flag", "environment variable", "default", "meaning"], flags.map(Flag::row));
 }
 
-/// The text below the flags. The exit codes of `resources` are not repeated for each of its commands.
+/// The help text that follows the flags. The exit codes of `resources` are not repeated for each of
+/// its commands.
 fn notes(name: &str, command: &Command) -> Option<String> {
     let notes = command.get_after_long_help().or(command.get_after_help())?.to_string();
     let notes = if name.contains(' ') { notes.replace(crate::help::EXIT_CODES, "") } else { notes };

@@ -1,4 +1,4 @@
-//! `metrics.md` and `collectors.md`: what a host reports.
+//! Generates `metrics.md` and `collectors.md`, which describe the metrics that a host reports.
 
 use resources_core::contract::{Column, Item, ItemState, List};
 use resources_core::metric::Family;
@@ -58,7 +58,7 @@ pub(super) fn of_hosts() -> Page {
     page
 }
 
-/// Its name with the names of its labels.
+/// The metric's name followed by its label names, such as `name{a,b}`.
 fn series(metric: &HostMetric) -> String {
     match &*metric.labels {
         [] => metric.name.to_string(),

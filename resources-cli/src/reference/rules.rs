@@ -1,4 +1,5 @@
-//! `rules.md`: the defaults of the observer and the analyzer, and the keys of their files.
+//! Generates `rules.md`, which lists the defaults of the observer and the analyzer, and the keys of
+//! their files.
 
 use resources_analyzer::Resource;
 use resources_observer::alerts::Rules;
@@ -40,7 +41,8 @@ pub(super) fn page() -> Page {
     page
 }
 
-/// The parser is the one place that knows the keys, and its errors list them.
+/// Lists the keys of each channel type. Only the parser knows them, so they are taken from its
+/// error for an unknown key.
 fn reactions(page: &mut Page) {
     let types = mistake("[reaction.a]");
     let types = quoted(&types, '"');
@@ -67,7 +69,7 @@ fn mistake(file: &str) -> String {
     Channels::parse("rules.toml", file).expect_err("a mistake").to_string()
 }
 
-/// The keys that an error about the unknown key `zzz` offers.
+/// Extracts the valid keys that the error about the unknown key `zzz` lists.
 fn keys(reason: &str) -> String {
     codes(quoted(reason, '`').into_iter().filter(|key| *key != "zzz"))
 }

@@ -1,4 +1,5 @@
-//! `variables.md`: the variables of flags, from clap, and the others, from `other_variables.md`.
+//! Generates `variables.md` from clap's flags and from `other_variables.md`, which describes the
+//! environment variables that have no flag.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -10,13 +11,14 @@ use super::commands::{Flag, Named};
 
 const OTHERS: &str = include_str!("other_variables.md");
 
-/// What stands before the name of a variable in the sources.
+/// The source text that precedes the name of an environment variable where one is read.
 const BEFORE_A_NAME: [&str; 5] = ["var(\"", "var_os(\"", "variable(\"", "env = \"", "folder(\""];
 
-/// How the names begin that are variables wherever they stand.
+/// A string literal with one of these prefixes counts as an environment variable wherever it
+/// occurs.
 const PREFIXES: [&str; 3] = ["RESOURCES_", "OTEL_", "RABBITMQ"];
 
-/// Each variable of a flag, with the commands that read it.
+/// Maps each environment variable of a flag to the commands that read it.
 fn of_flags(commands: &[Named]) -> BTreeMap<String, Vec<(&str, Flag)>> {
     let mut variables: BTreeMap<String, Vec<_>> = BTreeMap::new();
     for (name, command) in commands {
@@ -45,7 +47,7 @@ pub(super) fn page(commands: &[Named]) -> Page {
     page
 }
 
-/// The first paragraph of a flag's help, and those about its values.
+/// The first paragraph of a flag's help, and the paragraphs about its default and possible values.
 fn summary(help: &str) -> String {
     let mut paragraphs = help.split("\n\n");
     let first = paragraphs.next();
@@ -54,7 +56,8 @@ fn summary(help: &str) -> String {
     first.into_iter().chain(values).collect::<Vec<_>>().join(" ")
 }
 
-/// The services by their short names, then the commands of `resources` unless they are many.
+/// Lists the readers of a variable: services by their short names, then the commands of
+/// `resources`. More than two commands are shown as just `resources`.
 fn programs(readers: &[(&str, Flag)]) -> String {
     let names = readers.iter().map(|(name, _)| *name);
     let (services, mut commands): (Vec<_>, Vec<_>) =
@@ -66,7 +69,7 @@ fn programs(readers: &[(&str, Flag)]) -> String {
     services.chain(commands.iter().map(code)).collect::<Vec<_>>().join(", ")
 }
 
-/// The default of the first command, then those that differ from it.
+/// Lists the default of the first command, then the defaults that differ from it.
 fn defaults(readers: &[(&str, Flag)]) -> String {
     let mut shown = readers[0].1.default.clone();
     for (name, Flag { default, .. }) in readers {
@@ -77,7 +80,7 @@ fn defaults(readers: &[(&str, Flag)]) -> String {
     shown
 }
 
-/// The variables that the sources of the programs name, and that the page lacks.
+/// The environment variables that occur in the programs' sources but not in the reference.
 pub(super) fn undescribed(commands: &[Named]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for sources in resources_service::test_support::source_directories() {

@@ -1,4 +1,5 @@
-//! The time after the last fault. On a busy machine the backlog may outlast all planned absences.
+//! Brings a run to its end after the last fault: waits for the backlog, and adds one more outage of
+//! a host. On a busy test host the backlog may outlast all planned outages.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -12,14 +13,15 @@ use super::faults::Span;
 use super::ledger::Reading;
 use super::processes::Program;
 
-/// An older analysis, or a longer pause between two, shows a backlog. `--send-every` adds to it.
+/// An older analysis, or a longer gap between two, indicates a backlog. `--send-every` is added to
+/// this.
 const FRESH_MS: u64 = 2_000;
 
-/// Analyses must be fresh for this long: all links are back within that time.
+/// Analyses must stay fresh for this long, which is enough for all links to reconnect.
 const STEADY_MS: u64 = 5_000;
 
-/// Waits until all backlogs are sent and analysed. Returns the time until then, in which the
-/// connection of the simulation may be too slow for all its hosts.
+/// Waits until all backlogs are sent and analysed. Returns that span of time, during which the
+/// simulation's connection may be too slow for all its hosts.
 pub(crate) async fn backlog(url: &str, send_every: Duration) -> Span {
     let fresh_ms = FRESH_MS + send_every.as_millis() as u64;
     let mut span = Span { starves: true, ..Span::since(now_ms()) };
@@ -44,7 +46,7 @@ pub(crate) async fn backlog(url: &str, send_every: Duration) -> Span {
     span
 }
 
-/// Freezes `tracker` until its host is called silent. Returns the time of that absence.
+/// Freezes `tracker` until its host is reported offline. Returns the span of that outage.
 pub(crate) async fn absence(url: &str, tracker: &mut Program) -> Span {
     let bus = open_bus(url, "resources");
     let mut alerts = subscribe(&bus, &format!("{}.alert", tracker.name)).await;

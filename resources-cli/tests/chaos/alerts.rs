@@ -1,4 +1,4 @@
-//! The alerts of the observer, read from their stream, and whether they match what happened.
+//! Reads the observer's alerts from their stream, and checks that they match what happened.
 
 mod judge;
 mod levels;
@@ -47,7 +47,7 @@ to = ["hook"]
 group = "0s"
 "#;
 
-/// The rules file, with a web hook that receives every notification.
+/// The rules file, with a webhook that receives every notification.
 pub(crate) fn rules(hook_url: &str) -> String {
     let reaction = "[reaction.hook]\ntype = \"webhook\"\nrate = \"off\"\nlist = 1000";
     format!("{RULES}\n{reaction}\nurl = \"{hook_url}\"\n")
@@ -59,8 +59,8 @@ const CLEAR_LIMIT: Duration = Duration::from_secs(180);
 /// The host whose alert marks the end of the stream.
 const END: &str = "end-of-alerts";
 
-/// How the ids of the notifier's alerts begin. The engine's alert about the pipeline may replace one,
-/// and either may be published first.
+/// The prefix of the ids of the notifier's own alerts. The engine's pipeline alert may replace such
+/// an alert, and either may be published first.
 const OF_NOTIFIER: &str = "reactions-";
 
 /// One alert, from raised to cleared.
@@ -73,10 +73,10 @@ struct AlertEpisode {
 /// All alerts of the stream.
 #[derive(Debug, Default)]
 pub(crate) struct Alerts {
-    /// By host, resource and kind, in order.
+    /// The episodes in order, by host, resource and kind.
     episodes: BTreeMap<(String, String, String), Vec<AlertEpisode>>,
     seen: BTreeSet<(Box<str>, bool, Option<u64>)>,
-    /// Messages that came a second time, which readers drop.
+    /// The number of duplicate messages, which readers drop.
     repeated: u64,
 }
 
@@ -88,7 +88,7 @@ impl Alerts {
             self.repeated += 1;
             return;
         }
-        // It says that a stall turned out to be a lost link.
+        // This repeat reports that a stall turned out to be a lost link.
         if alert.repeat.is_some() && alert.host.as_str() == Alert::PIPELINE {
             return;
         }
@@ -146,7 +146,7 @@ pub(crate) async fn all_cleared(url: &str) {
     let mut alerts = Alerts::default();
     let cleared = async {
         loop {
-            // Stored alerts come without a pause, but a busy broker may take long for the first.
+            // Stored alerts arrive without pauses, but a busy broker may be slow to send the first.
             match timeout(Duration::from_secs(5), past_reports(&mut stream)).await {
                 Ok(delivery) => {
                     let delivery = delivery.expect("the bus is open");
@@ -167,14 +167,14 @@ fn decode(key: &str, body: &[u8]) -> Alert {
     Alert::decode(key, body).expect("an alert of the observer")
 }
 
-/// Reads the stream of alerts until it has those that follow from all analyses so far.
+/// Reads the stream of alerts until it includes all that result from the analyses so far.
 pub(crate) async fn read(url: &str) -> Alerts {
     let bus = open_bus(url, "resources");
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let mut alerts = Alerts::default();
     let run = now_ms().to_string();
-    // Two alerts mark the end: alerts of several hosts are published at a time, but the second one
-    // only after the first and all alerts before it are confirmed.
+    // Two alerts mark the end. Alerts of different hosts are published concurrently, but this
+    // host's second alert waits until its first and all earlier ones are confirmed.
     for (sequence, cpu) in [99.0, 1.0].into_iter().enumerate() {
         let body = json!({
             "host": END, "run": run, "sequence": sequence,
@@ -203,7 +203,7 @@ pub(crate) async fn read(url: &str) -> Alerts {
     alerts
 }
 
-/// Panics unless the web hook receives every alert, each in one notification.
+/// Panics unless the webhook receives every alert, each in exactly one notification.
 pub(crate) async fn must_reach(hook: &Hook, alerts: &Alerts) {
     let episodes = || alerts.episodes.values().flatten();
     let all: BTreeSet<hook::Key> = episodes()

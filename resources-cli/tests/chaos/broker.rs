@@ -1,4 +1,4 @@
-//! The broker of a run, RabbitMQ or NATS, and the faults that both have.
+//! Controls the broker of a run, RabbitMQ or NATS, and causes the faults that apply to both.
 
 mod nats;
 mod rabbitmq;
@@ -65,15 +65,15 @@ impl Broker {
         }
     }
 
-    /// Waits until its declarations are on disk, so that it may be killed. NATS writes them before
-    /// it answers.
+    /// Waits until the broker's declarations are on disk, so that it can be killed. NATS writes
+    /// them before it responds.
     pub(crate) async fn settle(&mut self) {
         if let Self::RabbitMq(nodes) = self {
             nodes.settle().await;
         }
     }
 
-    /// `kill -9` of every node, and after `time` a start with the same data.
+    /// Kills every node with SIGKILL, and restarts it with the same data after `time`.
     pub(crate) async fn be_down_for(&mut self, time: Duration) {
         match self {
             Self::RabbitMq(nodes) => nodes.be_down_for(time).await,
@@ -97,8 +97,8 @@ impl Broker {
         }
     }
 
-    /// Messages in the queue of `measures` or of `rejected` ones, also those that are delivered and
-    /// not acknowledged.
+    /// The number of messages in the queue `measures` or `rejected`, including delivered but
+    /// unacknowledged ones.
     pub(crate) async fn messages(&mut self, queue: &str) -> u64 {
         match self {
             Self::RabbitMq(nodes) => nodes.messages(&format!("resources.{queue}")).await,

@@ -1,4 +1,5 @@
-//! A cluster loses its nodes: each in turn, leaders of the measures first, and then two together.
+//! Tests a RabbitMQ cluster that loses nodes: first each in turn, starting with the leader of the
+//! measures queue, and then two together.
 
 use std::time::Duration;
 
@@ -14,10 +15,10 @@ use super::stage::Stage;
 /// Nodes of the cluster.
 const NODES: usize = 3;
 
-/// How long nodes are away: much longer than anything may wait for the return of one.
+/// How long a node is down. It is much longer than anything may wait for a node to return.
 const AWAY: Duration = Duration::from_secs(20);
 
-/// Greatest age of the newest sample of a host on the page while one node is away, in milliseconds.
+/// The highest allowed age of a host's newest sample in the dashboard while one node is down.
 const OLDEST_MS: u64 = 5_000;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -37,7 +38,8 @@ async fn a_cluster_that_loses_nodes_loses_no_sample() {
     assert!(pipeline >= outages, "{pipeline} alerts for all hosts in {outages} outages");
 }
 
-/// One node after the other, and always the leader of the measures unless it was lost before.
+/// Kills one node after another, preferring the leader of the measures queue unless it was killed
+/// before.
 async fn lose_each(stage: &mut Stage) {
     let mut lost = Vec::new();
     while lost.len() < NODES {
@@ -49,7 +51,7 @@ async fn lose_each(stage: &mut Stage) {
     }
 }
 
-/// The loss of one node is no fault: no alert may come of it, and the page stays up to date.
+/// Losing one node must go unnoticed: no alert is raised, and the dashboard stays up to date.
 async fn lose_one(stage: &mut Stage, number: usize) {
     let mut page = OpenPage::up_to_date(stage).await;
     let lose = async {

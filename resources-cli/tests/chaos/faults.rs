@@ -1,8 +1,8 @@
-//! Faults, in an order that the seed decides. Three sequences run at the same time: faults of the
-//! broker, of the observer, and of the other programs and connections.
+//! Causes faults in an order that the seed determines. Three sequences run concurrently: for the
+//! broker, for the observer, and for the other programs and connections.
 //!
-//! Together they stop the flow of samples for most of the time, and no host can be called silent. So
-//! a long run has calm times, in which all three pause.
+//! Together they stop the flow of samples most of the time, so that no single host can be reported
+//! offline. A long run therefore has calm periods, in which all three pause.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use super::settings::{Calms, Settings};
 use super::stage::{Line, Stage};
 use resources_core::test_support::{Mode, Proxy};
 
-/// Longest fault: long enough for both sides to consider a silent connection dead.
+/// The longest fault. It lasts long enough for both sides to consider a silent connection dead.
 const LONGEST: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Copy)]
@@ -40,9 +40,9 @@ enum Elsewhere {
 
 #[derive(Debug, Clone, Copy)]
 enum AtObserver {
-    /// And restarted at once.
+    /// The program is killed, and restarted immediately.
     Kill,
-    /// And restarted later.
+    /// The program is killed, and restarted later.
     KillForLong,
     Disturb(Mode),
 }
@@ -50,7 +50,7 @@ enum AtObserver {
 const AT_RABBITMQ: [AtBroker; 3] =
     [AtBroker::Kill, AtBroker::CloseConnections, AtBroker::MemoryAlarm];
 
-/// NATS has no alarm that holds messages back; it refuses them when its store is full.
+/// NATS has no alarm that blocks publishers. Instead, it refuses messages when its store is full.
 const AT_NATS: [AtBroker; 5] = [
     AtBroker::Kill,
     AtBroker::CloseConnections,
@@ -90,7 +90,7 @@ const AT_OBSERVER: [AtObserver; 8] = [
 pub(crate) struct Span {
     pub(crate) from_ms: u64,
     pub(crate) until_ms: u64,
-    /// Whether a slow connection let only samples of some hosts through.
+    /// Whether a slow connection let through the samples of only some hosts.
     pub(crate) starves: bool,
 }
 
@@ -137,7 +137,7 @@ impl Faults {
         let (one, two, three) = tokio::join!(
             sequence(longest / 2).at_broker(broker),
             sequence(longest / 2).elsewhere(others, lines),
-            // Longer pauses, in which the observer can notice silent hosts.
+            // Longer pauses, in which the observer can detect offline hosts.
             sequence(longest * 3 / 2).at_observer(observer, lines),
         );
         faults.extend([one, two, three].concat());
@@ -235,8 +235,8 @@ impl FaultSequence<'_> {
         self.spans
     }
 
-    /// The next fault and its duration, after a pause: each of `all` once in random order, then again
-    /// in another order. `None` when the time is over.
+    /// Pauses, and returns the next fault with its duration, or `None` when the time is over. Each
+    /// fault in `all` occurs once in random order before any is repeated.
     async fn next<T: Copy>(&mut self, bag: &mut Vec<T>, all: &[T]) -> Option<(T, Duration)> {
         let pause = self.longest_pause.mul_f64(self.rng.f64());
         let time = self.longest.mul_f64(0.1 + 0.9 * self.rng.f64());

@@ -1,5 +1,5 @@
-//! A web hook that receives every notification and answers some with an error, so that they come
-//! again also when no program was killed.
+//! Runs a webhook receiver that records every notification. It fails some requests, so that retries
+//! happen even if no program is killed.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -13,7 +13,7 @@ use resources_core::contract::{Alert, AlertState};
 use serde::Deserialize;
 use tokio::net::TcpListener;
 
-/// One in this many requests is answered with an error, although the notification is kept.
+/// One in this many requests gets an error response, although its notification is recorded.
 const ERROR_EVERY: u64 = 7;
 
 /// The id of an alert, and whether it was raised or cleared.
@@ -34,7 +34,7 @@ struct Notification {
 /// All notifications.
 #[derive(Debug, Default)]
 pub(crate) struct Received {
-    /// Their alerts, by the id of the notification.
+    /// The alerts of each notification, by the notification's id.
     notifications: BTreeMap<Box<str>, Vec<Alert>>,
     requests: u64,
 }
@@ -53,10 +53,11 @@ impl Received {
         }
     }
 
-    /// Each alert; panics when one is in two notifications, as receivers cannot recognise that.
+    /// All received alerts. Panics if one is in two notifications, as receivers could not detect
+    /// that duplicate.
     pub(crate) fn alerts(&self) -> BTreeMap<Key, &Alert> {
         let mut all = BTreeMap::new();
-        // A reminder corrects the cause of an alert about the pipeline.
+        // Skip reminders, which only correct the cause of a pipeline alert.
         for alert in self.notifications.values().flatten().filter(|alert| alert.repeat.is_none()) {
             assert_eq!(all.insert(key(alert), alert), None, "{alert:?} is in two notifications");
         }
@@ -88,7 +89,7 @@ impl Hook {
         Self { url, received }
     }
 
-    /// Looks at the notifications so far.
+    /// Calls `at` with the notifications received so far.
     pub(crate) fn look<T>(&self, at: impl FnOnce(&Received) -> T) -> T {
         at(&self.received.lock().expect("every notification was valid"))
     }

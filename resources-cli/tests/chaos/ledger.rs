@@ -36,13 +36,13 @@ pub(crate) type Samples = BTreeMap<(String, String), BTreeSet<u64>>;
 #[derive(Debug, Default)]
 pub(crate) struct Stream {
     samples: Samples,
-    /// When the CPU of each host was above its limit.
+    /// When each host's CPU usage was above its threshold.
     pub(crate) levels: Levels,
-    /// Analyses read.
+    /// The number of analyses that were read.
     pub(crate) messages: u64,
-    /// Their samples.
+    /// The number of samples in those analyses.
     pub(crate) read: u64,
-    /// Of those, repeated ones. They are allowed, and history must not count them.
+    /// The number of duplicate samples. They are allowed, but history must not count them.
     pub(crate) repeated: u64,
 }
 
@@ -106,7 +106,7 @@ impl Stream {
         }
     }
 
-    /// Panics unless it has all of `sampled`.
+    /// Panics unless the stream contains every sample in `sampled`.
     pub(crate) fn must_hold(&self, sampled: &Samples) {
         let nothing = BTreeSet::new();
         let missing: Vec<_> = sampled

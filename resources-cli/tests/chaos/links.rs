@@ -1,4 +1,4 @@
-//! How soon a link notices a dead connection, and how many links reconnect at once.
+//! Tests how soon a link detects a dead connection, and how many links reconnect at the same time.
 
 use std::time::{Duration, Instant};
 
@@ -11,26 +11,27 @@ use super::broker::Broker;
 use super::faults::say;
 use super::settings::{BrokerKind, broker_kind};
 
-/// That of NATS, and the default for RabbitMQ.
+/// The heartbeat interval of NATS, which is also the default for RabbitMQ.
 const HEARTBEAT: Duration = Duration::from_secs(10);
 
 /// Set for RabbitMQ, so that a test need not wait for the default.
 const SHORT_HEARTBEAT: Duration = Duration::from_secs(2);
 
-/// How much longer a busy machine may take; `make chaos` runs alone, in a release build.
+/// The extra time that a busy test host gets. `make chaos` needs little, as it runs alone in a
+/// release build.
 const SLACK: Duration = Duration::from_secs(if cfg!(debug_assertions) { 10 } else { 1 });
 
-/// Every link is back within this time after the broker.
+/// Every link must reconnect within this time after the broker returns.
 const RETURN_LIMIT: Duration = Duration::from_secs(5);
 
-/// After this time the waits between two attempts are at their longest.
+/// After this time, the reconnection backoff has reached its maximum.
 const LONGEST_WAIT_REACHED: Duration = Duration::from_secs(8);
 
 /// Links that lose their broker at the same time.
 const LINKS: usize = 500;
 
-/// On a machine that stalls, links reconnect at once although they wait for random times. One good
-/// attempt of this many is enough: without random times none is good.
+/// On a test host that stalls, links reconnect together despite their jitter. One good attempt out
+/// of this many is enough, because without jitter none would be good.
 const ATTEMPTS: usize = 4;
 
 /// Waits until `wanted` holds for the state of the link. Returns how long it took.
@@ -115,8 +116,8 @@ async fn many_links_are_back_within_5_s_of_the_broker_and_not_all_at_once() {
     }
 }
 
-/// Cuts all links for a while. Returns when the last one was back after the broker, and the largest
-/// number of links that connected within 100 ms.
+/// Cuts all links for a while. Returns how long the last link took to reconnect after the broker
+/// returned, and the largest number of links that connected within 100 ms.
 async fn reconnect_all(proxy: &Proxy, buses: &[Bus]) -> (Duration, usize) {
     proxy.set(Mode::Cut);
     for bus in buses {

@@ -1,11 +1,12 @@
 //! Kills, disconnects and stops every part at random. At the end no sample may be missing, and each
-//! episode of a host must have one alert, in the stream and at a web hook. `make chaos` runs this for
-//! minutes; see `docs/internals/guarantees.md`.
+//! episode of a host must have exactly one alert, both in the stream and at a webhook. `make chaos`
+//! runs this for minutes; see `docs/internals/guarantees.md`.
 //!
-//! Expected CPU alerts are computed separately from the stream. A busy or absent time must raise its alert
-//! if it contains 20 s without a fault; a pause of this machine of over 2 s counts as a fault. A host may
-//! be called silent only while it was away or shared a slow connection, and `pipeline` raised only after
-//! a fault. The rejected queue must be empty, and no program may have ended by itself.
+//! The expected CPU alerts are computed independently from the stream. A busy or offline period
+//! must raise its alert if it contains 20 s without a fault, where a stall of the test host of over
+//! 2 s counts as a fault. A host may be reported offline only during its outage or while it shared
+//! a slow connection, and the `pipeline` alert may be raised only after a fault. The rejected queue
+//! must be empty, and no program may have exited by itself.
 
 mod aftermath;
 mod alerts;
@@ -30,7 +31,7 @@ use self::faults::Faults;
 use self::settings::{BrokerKind, Settings};
 use self::stage::Stage;
 
-/// Locked by each test that needs the whole machine.
+/// Locked by each test that needs the test host to itself.
 static ALONE: Mutex<()> = Mutex::const_new(());
 
 #[tokio::test(flavor = "multi_thread")]
@@ -42,7 +43,8 @@ async fn faults_lose_no_sample_and_each_episode_has_one_alert() {
     stage.finish().await;
 }
 
-/// The one that `make test` runs. It covers NATS and `--send-every`, too. Planned episodes would double its time.
+/// This is the run in `make test`. It also covers NATS and `--send-every`. It has no planned
+/// episodes, which would double its duration.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_short_run_over_nats_loses_no_sample_and_raises_no_false_alert() {
     let _alone = ALONE.lock().await;
@@ -64,7 +66,8 @@ async fn a_long_outage_of_the_broker_loses_no_sample_and_raises_one_alert() {
     assert_eq!(stage.finish().await.pipeline, 1);
 }
 
-/// Faults and load last for a time, not until a condition.
+/// A plain sleep, because faults and load last for a fixed time rather than until a condition
+/// holds.
 async fn pass(time: Duration) {
     tokio::time::sleep(time).await;
 }

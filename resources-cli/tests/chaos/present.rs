@@ -1,5 +1,5 @@
-//! The page shows the newest sample of every host, also while a backlog is sent and soon after a
-//! restart.
+//! Tests that the dashboard shows every host's newest sample, even while a backlog is sent and soon
+//! after a restart.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -17,26 +17,28 @@ use super::settings::Settings;
 use super::stage::Stage;
 use super::{ALONE, pass};
 
-/// Greatest age of the newest sample of a host on the page, in milliseconds.
+/// The highest allowed age of a host's newest sample in the dashboard.
 const MOST_BEHIND_MS: u64 = 2_000;
 
-/// How long the broker is away. Sending the backlog takes about half as long.
+/// How long the broker is down. Sending the backlog takes about half as long.
 const OUTAGE: Duration = Duration::from_secs(25);
 
-/// How long the page is watched once it is up to date: less than the backlog takes.
+/// How long the dashboard is watched once it is up to date. The backlog takes longer than this.
 const WATCHED: Duration = Duration::from_secs(5);
 
-/// How much further behind the page may be on a busy machine. A page that showed the backlog in order
-/// would be behind by the whole outage. `make chaos` runs alone, in a release build.
+/// How much further behind the dashboard may be on a busy test host. If it showed the backlog in
+/// order, it would be behind by the whole outage. `make chaos` needs no slack, as it runs alone in
+/// a release build.
 pub(crate) const SLACK_MS: u64 = if cfg!(debug_assertions) { 8_000 } else { 0 };
 
-/// How long hosts send before the web server is killed: the stream it could fall behind in.
+/// How long hosts send before the web server is killed. This is the backlog that it could fall
+/// behind in.
 const BACKLOG: Duration = Duration::from_secs(60);
 
-/// How often to connect to the web server until it answers.
+/// How often to try connecting to the web server until it responds.
 const POLL_EVERY: Duration = Duration::from_millis(20);
 
-/// The state of a page.
+/// The state that an open dashboard has received.
 #[derive(Default)]
 struct Page {
     view: View,
@@ -70,14 +72,14 @@ impl Page {
     }
 }
 
-/// A page and its connection.
+/// A dashboard and its WebSocket.
 pub(crate) struct OpenPage {
     socket: WebSocketStream<MaybeTlsStream<TcpStream>>,
     page: Page,
 }
 
 impl OpenPage {
-    /// Opens the page, and waits until it is up to date with all hosts.
+    /// Opens the dashboard, and waits until it is up to date for all hosts.
     pub(crate) async fn up_to_date(stage: &Stage) -> Self {
         let socket = open(stage).await.expect("the page is served");
         let mut this = Self { socket, page: Page::default() };
@@ -93,15 +95,15 @@ impl OpenPage {
         this
     }
 
-    /// Does `work`. Returns the greatest age that the newest sample of a host had meanwhile, and the
-    /// host.
+    /// Runs `work`. Returns the highest age that any host's newest sample reached meanwhile, and
+    /// that host.
     pub(crate) async fn oldest_during(&mut self, work: impl Future<Output = ()>) -> (u64, String) {
         let mut work = pin!(work);
         let mut oldest = (0, String::new());
         let mut is_done = false;
         while !is_done {
             let text = tokio::select! {
-                // The message after it shows how old the samples were at its end.
+                // The next message shows how old the samples were when the work ended.
                 () = &mut work => {
                     is_done = true;
                     next_text(&mut self.socket).await
@@ -117,13 +119,13 @@ impl OpenPage {
     }
 }
 
-/// A WebSocket to the web server; `None` while it does not answer.
+/// Opens a WebSocket to the web server. Returns `None` while it does not respond.
 async fn open(stage: &Stage) -> Option<WebSocketStream<MaybeTlsStream<TcpStream>>> {
     let address = format!("{}ws", stage.page.replacen("http", "ws", 1));
     connect_async(&address).await.ok().map(|(socket, _)| socket)
 }
 
-/// The next message with text.
+/// The next text message.
 async fn next_text(socket: &mut WebSocketStream<MaybeTlsStream<TcpStream>>) -> Utf8Bytes {
     loop {
         let message = in_time("a message", socket.next()).await.expect("the connection is open");
@@ -143,7 +145,7 @@ async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
     stage.program("web").kill().await;
     let begun = Instant::now();
     stage.program("web").restart();
-    // No event says when a port of another process is open.
+    // Poll, because no event signals that another process has opened its port.
     let mut socket = loop {
         match open(&stage).await {
             Some(socket) => break socket,
@@ -168,8 +170,8 @@ async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
 async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
     let _alone = ALONE.lock().await;
     let mut stage = Stage::start(&Settings::short()).await;
-    // The programs reconnect at different times. If the last one comes after the backlog of the others,
-    // there is nothing to watch, and a longer backlog is needed.
+    // The programs reconnect at different times. If the last one returns after the others' backlog
+    // is gone, there is nothing to watch, so try again with a longer outage.
     for outage in [OUTAGE, OUTAGE * 2, OUTAGE * 4] {
         stage.stop_broker_for(outage).await;
         if late_samples_while_up_to_date(&stage).await > 100 {
@@ -180,7 +182,7 @@ async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
     panic!("each backlog was sent before the page was up to date");
 }
 
-/// Watches the page from when it is up to date, and panics if it falls behind.
+/// Watches the dashboard once it is up to date, and panics if it falls behind.
 async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
     let OpenPage { mut socket, mut page } = OpenPage::up_to_date(stage).await;
     let late_before = late_samples(stage).await;
@@ -200,7 +202,8 @@ async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
     late
 }
 
-/// The server's count. An open page gets only those late samples that fit into its sparklines.
+/// The server's count of late samples. An open dashboard gets only those that fit into its
+/// sparklines.
 async fn late_samples(stage: &Stage) -> u64 {
     let mut socket = open(stage).await.expect("the page is served");
     let mut page = Page::default();

@@ -1,4 +1,4 @@
-//! The programs under test, as processes.
+//! Starts, kills and restarts the programs under test.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -21,8 +21,8 @@ pub(crate) struct Program {
     log: PathBuf,
     child: Child,
     started: Instant,
-    /// Its resident memory in bytes, and how long it had run then: after the start, before each kill,
-    /// and at the end.
+    /// Its resident memory in bytes, each with its run time so far. It is measured after the start,
+    /// before each kill, and at the end.
     resident: Vec<(u64, Duration)>,
 }
 
@@ -45,7 +45,7 @@ impl Program {
         eventually(&format!("{} logs {first:?} and {second:?}", self.name), is_logged).await;
     }
 
-    /// Ends it at once, as the system does when memory is low.
+    /// Kills the program, as the system does when memory is low.
     pub(crate) async fn kill(&mut self) {
         self.note_resident();
         self.child.kill().await.expect("a running program can be killed");
@@ -82,7 +82,7 @@ impl Program {
         self.resident.push((bytes, self.started.elapsed()));
     }
 
-    /// Its resident memory over time, in words.
+    /// Describes its resident memory over time.
     pub(crate) fn resident(&self) -> String {
         let noted = |(bytes, life): &(u64, Duration)| {
             format!("{} MiB after {} s", bytes >> 20, life.as_secs())
@@ -91,7 +91,7 @@ impl Program {
         format!("{}: resident {}", self.name, noted.join(", "))
     }
 
-    /// Panics when it ended by itself: no fault may end another program.
+    /// Panics if the program has exited by itself. No fault may bring down another program.
     pub(crate) fn must_run(&mut self) {
         let ended = self.child.try_wait().expect("it can be asked");
         assert!(ended.is_none(), "{} ended by itself: see {}", self.name, self.log.display());

@@ -1,4 +1,4 @@
-//! Settings of a run, from the environment, as `make chaos` passes them.
+//! Reads the settings of a run from the environment variables that `make chaos` sets.
 
 use std::str::FromStr;
 use std::time::Duration;
@@ -11,15 +11,15 @@ pub(crate) enum BrokerKind {
     Nats,
 }
 
-/// In a run of this length a part of all planned episodes must have an alert, in a shorter one at
-/// least one.
+/// In a run of this length, a fraction of all planned episodes must have an alert. A shorter run
+/// needs only one.
 pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
 
 /// The times without any fault in the middle of a run.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Calms {
     pub(crate) count: u32,
-    /// Long enough that each absence in it must have its alert.
+    /// A calm period is long enough that each outage in it must have its alert.
     pub(crate) time: Duration,
 }
 
@@ -40,7 +40,8 @@ pub(crate) struct Settings {
     /// For how long simulated hosts have planned episodes, if they have any.
     pub(crate) episodes: Option<Duration>,
     pub(crate) broker: BrokerKind,
-    /// Nodes of the broker. The programs reach those of a cluster directly, by a URL that names all.
+    /// The number of broker nodes. The programs connect to a cluster's nodes directly, with a URL
+    /// that names them all.
     pub(crate) nodes: usize,
 }
 
@@ -78,7 +79,7 @@ impl Settings {
         }
     }
 
-    /// With planned episodes, which go on for a while after the last fault.
+    /// Adds planned episodes, which continue for a while after the last fault.
     pub(crate) fn with_episodes(self) -> Self {
         let after = after(self.duration);
         let calms = self.calms();

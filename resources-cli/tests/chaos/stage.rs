@@ -1,4 +1,4 @@
-//! An installation: the broker, the programs, and the connections between them.
+//! Runs a whole installation: the broker, the programs, and the proxies between them.
 
 use std::fs::File;
 use std::io::Write as _;
@@ -27,10 +27,10 @@ use super::stalls::Stalls;
 /// A queue of measures is stuck when it does not get shorter for this long.
 const STUCK: Duration = Duration::from_secs(90);
 
-/// Pause between two looks at the queue of measures.
+/// The interval for polling the measures queue.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// The list of planned episodes, in the folder of a run.
+/// The name of the file that lists the planned episodes, in the run's directory.
 const EPISODES: &str = "episodes";
 
 /// Programs that reach the broker through the same proxy.
@@ -46,7 +46,7 @@ pub(crate) enum Line {
 #[derive(Debug)]
 pub(crate) struct Stage {
     pub(crate) broker: Broker,
-    /// None with a cluster.
+    /// Empty with a cluster.
     pub(crate) lines: Vec<(Line, Proxy)>,
     /// The last one is the observer.
     pub(crate) programs: Vec<Program>,
@@ -55,7 +55,7 @@ pub(crate) struct Stage {
     stalls: Stalls,
     /// The list of planned episodes, if there are any.
     episodes: Option<PathBuf>,
-    /// When the last of them is over.
+    /// When the last planned episode is over.
     episodes_end: Option<Instant>,
     send_every: Duration,
     /// Receives every alert.
@@ -87,7 +87,8 @@ impl Stage {
         };
         let listen = format!("127.0.0.1:{}", free_port());
         let hook = Hook::listen().await;
-        // First, as an observer without a state judges only analyses from its start on.
+        // Start the observer first, because without state it evaluates only the analyses from its
+        // start on.
         let observer = observer(&folder, &url(Line::Observer), &hook.url);
         observer.must_log("is up", "analyses link").await;
         let mut programs = programs(settings, &folder, url, &listen);
@@ -112,8 +113,8 @@ impl Stage {
         };
         stage.receive_analyses_of_all().await;
         stage.broker.settle().await;
-        // A slow machine may take all the time of a short run to restart the broker twice. Samples
-        // that arrive late raise no alert, so the faults wait for the first one.
+        // A slow test host may spend a whole short run restarting the broker twice. Late samples
+        // raise no alert, so the faults wait for the first alert.
         if settings.episodes.is_some_and(|time| time < LONG_RUN) {
             alerts::first_busy(&stage.broker.url()).await;
         }
@@ -128,8 +129,8 @@ impl Stage {
         self.faults.push(Span::since(from_ms));
     }
 
-    /// Stops everything in order. Panics unless every sample arrived and counts once, and the alerts
-    /// match what happened.
+    /// Stops everything in order. Panics unless every sample arrived and counts once, and the
+    /// alerts match what happened.
     pub(crate) async fn finish(mut self) -> Verdict {
         match self.episodes_end {
             Some(end) => self.end_episodes(end).await,
@@ -181,7 +182,8 @@ impl Stage {
         verdict
     }
 
-    /// Adds an absence that no fault can hide, and waits until all episodes and their alerts are over.
+    /// Adds an outage that no fault can hide, and waits until all episodes and their alerts are
+    /// over.
     async fn end_episodes(&mut self, end: Instant) {
         let (url, host) = (self.broker.url(), "tracker-1");
         self.faults.push(aftermath::backlog(&url, self.send_every).await);
@@ -289,7 +291,7 @@ fn programs(
     let (list, seed) = (file(EPISODES), settings.seed.to_string());
     if let Some(time) = &time {
         arguments.extend(["--episodes", time, "--episode-list", &list, "--seed", &seed]);
-        // Held measures of a host must be sent before it is away.
+        // A host's buffered measures must be sent before its outage begins.
         arguments.extend(["--replay-rate", "1000"]);
     }
     start("simulate", "resources", &trackers, &arguments);

@@ -1,4 +1,4 @@
-//! Times at which the machine of the tests stood still, which count as faults.
+//! Records when the test host itself stalled. Such times count as faults.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! The API of `resources up`, where a change of settings reaches the service that they belong to.
+//! Tests the API of `resources up`, where a change of settings reaches the service that applies it.
 
 mod roles;
 mod settings;
@@ -37,7 +37,7 @@ struct Hub {
 }
 
 impl Hub {
-    /// `rules` is the text of the administrator's own file.
+    /// `rules` is the text of the operator's rules file.
     async fn start(rules: &str, arguments: &[&str]) -> Self {
         let directory = tempfile::tempdir().expect("a directory");
         let path = |name: &str| directory.path().join(name).to_str().expect("UTF-8").to_owned();
@@ -99,7 +99,7 @@ impl Response {
     }
 }
 
-/// Somebody who is signed in.
+/// A signed-in user.
 #[derive(Debug)]
 struct Session {
     url: String,
@@ -109,7 +109,7 @@ struct Session {
 
 impl Session {
     async fn begin(url: &str, credentials: Value) -> Self {
-        // It fails when there is a provider already.
+        // This fails only if a provider is already installed.
         rustls::crypto::ring::default_provider().install_default().ok();
         let client = Client::builder().no_proxy().build().expect("a client");
         let request = client.post(format!("{url}api/v1/session")).body(credentials.to_string());
@@ -151,7 +151,7 @@ impl Session {
         response.json()
     }
 
-    /// What was set in the dashboard.
+    /// The settings that were made in the dashboard.
     async fn stored(&self, part: &str) -> Value {
         self.get(&format!("settings/{part}")).await.json()["page"].take()
     }

@@ -1,4 +1,4 @@
-//! `resources audit` against a server of the test.
+//! Tests `resources audit` against a fake web server.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use tokio::net::TcpListener;
 
 use crate::support::{errors, redirecting_page, run};
 
-/// The answer of a server for a host to its nth request, from 0.
+/// Computes the server's response to the nth request about a host, counted from 0.
 type Answer = fn(&str, u32) -> Value;
 
 /// Serves `answer` on a free port. Returns the address.

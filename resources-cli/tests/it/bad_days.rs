@@ -1,4 +1,4 @@
-//! A hub with a full disk or with damaged databases.
+//! Tests a hub with a full disk or with damaged databases.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use resources_core::test_support::eventually;
 
 use crate::support::{Running, body, errors, get, run};
 
-/// `resources up` with all its files in `folder`, and its address.
+/// Starts `resources up` with all its files in `folder`. Returns it with its address.
 async fn up(folder: &Path) -> (Running, String) {
     let [history, state] =
         ["history.sqlite", "alerts.sqlite"].map(|name| folder.join(name).display().to_string());
@@ -77,14 +77,14 @@ async fn damaged_databases_are_named_with_the_command_that_repairs_them() {
     hub.terminate().await;
 }
 
-/// A file system of 20 MB that goes away with the test, whatever ends it.
+/// A file system of 20 MB that disappears however the test ends.
 struct SmallDisk {
     holder: Child,
     path: PathBuf,
 }
 
 impl SmallDisk {
-    /// `None` for somebody who may not mount.
+    /// Returns `None` if this user may not mount.
     fn mount(folder: &Path) -> Option<Self> {
         let script = r#"mount -t tmpfs -o size=20m none "$0" && cd "$0" && echo && exec cat"#;
         let mut command = Command::new("unshare");
@@ -94,7 +94,7 @@ impl SmallDisk {
         is_mounted.then_some(Self { holder, path: folder.to_owned() })
     }
 
-    /// The folder as processes outside its namespace reach it.
+    /// The path by which processes outside of its namespace reach the directory.
     fn outside(&self) -> PathBuf {
         format!("/proc/{}/cwd", self.holder.id()).into()
     }
@@ -108,7 +108,7 @@ async fn a_hub_starts_on_a_full_disk_says_so_and_recovers() {
     };
     let filler = disk.outside().join("filler");
     let [history, state] = ["history.sqlite", "alerts.sqlite"].map(|name| disk.path.join(name));
-    // Without any file, and then with those of the first round.
+    // The first round starts without any files, and the second with those of the first.
     for _ in 0..2 {
         fs::remove_file(disk.outside().join("history.sqlite.reserve")).ok();
         fs::write(&filler, vec![1; 21 << 20]).expect_err("the disk is full");

@@ -1,4 +1,4 @@
-//! `resources check import`, and its result against a real server.
+//! Tests `resources check import`, and runs the imported checks against a real server.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

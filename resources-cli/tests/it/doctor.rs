@@ -1,4 +1,4 @@
-//! `resources doctor` over real brokers.
+//! Tests `resources doctor` with real brokers.
 
 mod nats;
 
@@ -38,7 +38,8 @@ async fn diagnose(broker: &Broker) -> (Option<i32>, Value) {
     diagnose_with(broker, &[]).await
 }
 
-/// The exit code and the report. Over NATS, every report is checked for words of RabbitMQ.
+/// Runs the doctor, and returns its exit code and report. With NATS, every report is also checked
+/// for RabbitMQ's terms.
 async fn diagnose_with(broker: &Broker, more: &[&str]) -> (Option<i32>, Value) {
     let output = run(&broker.with(&[&["doctor", "--json", "--watch", "1s"], more].concat())).await;
     if broker.url.starts_with("nats:") {
@@ -48,8 +49,8 @@ async fn diagnose_with(broker: &Broker, more: &[&str]) -> (Option<i32>, Value) {
     (output.status.code(), report.unwrap_or_else(|_| panic!("{}", errors(&output))))
 }
 
-/// The first report for which `is_such` holds: a busy machine may take longer than one run to show a
-/// change.
+/// Repeats the doctor until `is_such` holds for its report. A busy test host may need more than one
+/// run to show a change.
 async fn diagnose_until(
     broker: &Broker,
     what: &str,

@@ -1,4 +1,4 @@
-//! The examples of the documentation: each is taken from its page and run.
+//! Extracts the example commands from the documentation, and runs them.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -14,23 +14,24 @@ use tokio::process::Command;
 
 use crate::support::{Broker, Running};
 
-/// The commands that are tried. All others change this machine, or need a terminal.
+/// The commands that are tried. All others change the test host, or need a terminal.
 const COMMANDS: [&str; 8] =
     ["up", "send", "listen", "doctor", "rejected", "observer", "simulate", "audit"];
 
-/// How the lines begin that programs print when they work. These then run until they are stopped.
+/// The prefixes of the lines that long-running programs print once they work. They are then
+/// stopped.
 const READY: [&str; 3] = ["Open http://", "listening to ", "sampled "];
 
-/// The address of the page in the documentation.
+/// The dashboard's address in the documentation.
 const PAGE: [&str; 2] = ["127.0.0.1:8888", "localhost:8888"];
 
-/// What the examples find: the page of an installation, its broker, and some files.
+/// The environment of the examples: an installation's dashboard, its broker, and some files.
 struct Stage {
     broker: Broker,
     page: String,
 }
 
-/// What became of an example.
+/// The result of running an example.
 struct Outcome {
     /// `None` for a program that works until it is stopped.
     code: Option<i32>,
@@ -66,7 +67,7 @@ fn examples(page: &str) -> Vec<&str> {
     let lines = lines.filter_map(|line| line.strip_prefix("$ ").or(line.strip_prefix("# ")));
     let is_tried = |line: &&str| {
         let Some((before, after)) = line.split_once("resources ") else {
-            // Cookies are for the pages of users, and here are none.
+            // Skip examples with cookies, which need a dashboard with users.
             return line.starts_with("curl ")
                 && line.contains(PAGE[0])
                 && !line.contains("cookies");
@@ -82,7 +83,7 @@ impl Stage {
         let audit = format!("resources audit --web http://{}/ ", self.page);
         let example = example.replace("resources audit ", &audit);
         let example = PAGE.iter().fold(example, |text, page| text.replace(page, &self.page));
-        // A fleet would take the machine from other tests.
+        // Shrink the fleet, which would starve the other tests of CPU.
         let example =
             example.replace("--hosts 200", "--hosts 5").replace("--hosts 500", "--hosts 5");
         let program = Path::new(env!("CARGO_BIN_EXE_resources")).parent().expect("a folder");
@@ -137,19 +138,19 @@ fn folder_with_files() -> tempfile::TempDir {
     folder
 }
 
-/// Runs the examples of a page in their order, as they may need each other.
+/// Runs a page's examples in order, as they may depend on each other.
 async fn try_page(stage: &Stage, name: &str, page: &str) {
     let folder = folder_with_files();
     for example in examples(page) {
         let Outcome { code, output } = in_time(example, stage.run(example, folder.path())).await;
-        // A failure may be right: nobody listens, or no message was rejected.
+        // Exit code 1 can be correct, for example if nobody listens or no message was rejected.
         assert!(matches!(code, None | Some(0 | 1)), "{name}: {example}\n{output}");
         let is_refused = ["status 400", "status 405"].iter().any(|one| output.contains(one));
         assert!(!is_refused, "{name}: {example}\n{output}");
     }
     let mut status_file = String::new();
     for rules in blocks(page, "toml") {
-        // Only read: their targets are not ours to call.
+        // Only parse checks files, because their targets are other people's servers.
         if rules.starts_with("[check.") && rules.contains("\nurl = ") {
             assert!(
                 ChecksFile.parse(name, rules).is_ok_and(|all| !all.is_empty()),

@@ -1,4 +1,5 @@
-//! Cargo compiles a package again for each set of features. The commands of `make` must agree on one.
+//! Tests that the commands of `make` all use one set of features. Cargo compiles a package again
+//! for each different set.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -24,11 +25,11 @@ fn packages_of_all_tests() -> BTreeSet<String> {
     packages("--workspace --exclude=resources-bench")
 }
 
-/// Then so do those of the CLI and any other crate.
+/// If this holds, it also holds for the CLI's tests together with those of any other crate.
 #[test]
 fn the_tests_of_the_cli_use_the_packages_of_all_tests() {
     let (of_all, of_cli) = (packages_of_all_tests(), packages("--package=resources-cli"));
-    // It has only tests, so nothing can depend on it.
+    // The simulation has only tests, so nothing can depend on it.
     let is_compiled_for_others = |package: &&String| !package.starts_with("resources-simulation ");
     let others: Vec<_> =
         of_all.symmetric_difference(&of_cli).filter(is_compiled_for_others).collect();

@@ -1,5 +1,5 @@
-//! `resources host` and `resources certificate` beside a broker of their own: a machine is added, renamed
-//! and removed.
+//! Tests `resources host` and `resources certificate` with a dedicated broker: a host is added,
+//! renamed and removed.
 
 mod adding;
 mod machine;
@@ -28,22 +28,22 @@ use url::Url;
 use self::machine::Machine;
 use crate::support::{Running, ended, errors, resources, run};
 
-/// What other machines get instead of a tracker.
+/// The script that hosts get instead of a real tracker.
 const TRACKER: &str = "#!/bin/sh\necho tracker\n";
 
-/// The machine with the broker.
+/// The host that runs the broker.
 struct Hub<B> {
     broker: B,
-    /// Has its certificates and the tracker.
+    /// Holds the hub's certificates and the tracker.
     folder: TempDir,
 }
 
-/// A broker as the commands of a hub find it.
+/// A broker that the hub's commands can manage.
 trait Broker {
-    /// The URL of the services.
+    /// The services' broker URL.
     fn services_url(&self) -> String;
 
-    /// What `resources host` needs in its environment besides that URL.
+    /// Adds any other environment variables that `resources host` needs.
     fn prepare(&self, _command: &mut Command) {}
 }
 
@@ -53,7 +53,7 @@ impl Broker for RabbitMq {
     }
 
     fn prepare(&self, command: &mut Command) {
-        // The plain scripts first, as the others change the user.
+        // Put RabbitMQ's plain scripts first, because the wrappers switch to another user.
         let path = std::env::var("PATH").expect("a path");
         let tls_port = Url::parse(&self.tls_url()).expect("a URL").port().expect("a port");
         command
@@ -90,13 +90,13 @@ impl<B: Broker> Hub<B> {
         self.folder.path().join(name).to_str().expect("UTF-8").to_owned()
     }
 
-    /// `resources host`, with this folder of certificates.
+    /// Builds a `resources host` command that uses this certificates directory.
     fn command(&self, arguments: &[&str], certificates: &str) -> Command {
         let mut command =
             resources(&[&["host", "--certificates", certificates], arguments].concat());
         command
             .env("RESOURCES_BROKER_URL", self.broker.services_url())
-            // As on a machine without authorities: that of the hub suffices.
+            // Trust no system CA, to show that the hub's own is enough.
             .env("SSL_CERT_FILE", "/dev/null");
         self.broker.prepare(&mut command);
         command
@@ -106,14 +106,14 @@ impl<B: Broker> Hub<B> {
         printed(self.command(arguments, &self.path("tls"))).await
     }
 
-    /// Such a command that adds or renames a machine, with this folder of certificates.
+    /// Like `command`, for adding or renaming a host.
     fn adding(&self, arguments: &[&str], certificates: &str) -> Command {
         let tracker = self.path("tracker");
         let options = ["--address", "127.0.0.1", "--port", "0", "--tracker", &tracker];
         self.command(&[arguments, &options].concat(), certificates)
     }
 
-    /// The error of such a command that ends before it prints a line for the machine.
+    /// Runs a command that must fail before it prints an install command, and returns its error.
     async fn refusal(&self, arguments: &[&str], certificates: &str) -> String {
         let mut command = self.adding(arguments, certificates);
         let output = ended(command.spawn().expect("the program starts")).await;
@@ -121,17 +121,17 @@ impl<B: Broker> Hub<B> {
         errors(&output)
     }
 
-    /// The installer that such a command prints.
+    /// Runs a command with `--print`, and returns the installer.
     async fn installer(&self, arguments: &[&str], certificates: &str) -> String {
         printed(self.adding(arguments, certificates)).await
     }
 
-    /// Starts a command that waits for a machine. Returns it with the line for that machine.
+    /// Starts a command that waits for a host. Returns it with the install command.
     async fn offer(&self, arguments: &[&str]) -> (Running, String) {
         offered(self.adding(arguments, &self.path("tls"))).await
     }
 
-    /// A bus with the login in `script`, which only a machine that trusts the hub's authority can use.
+    /// Connects with the credentials in `script`, which work only if the hub's CA is trusted.
     async fn login(&self, script: &str) -> Bus {
         let url = in_installer(script, r#"printf %s "$broker_url""#).await;
         let mut config = bus_config(&url, "resources");
@@ -141,7 +141,7 @@ impl<B: Broker> Hub<B> {
     }
 }
 
-/// Starts `command`, and returns it with the first line that it prints for a machine.
+/// Starts `command`, and returns it with the first install command that it prints.
 async fn offered(mut command: Command) -> (Running, String) {
     let mut running = Running::spawn(&mut command);
     loop {
@@ -159,7 +159,7 @@ async fn printed(mut command: Command) -> String {
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
-/// Runs the part of `line` that fetches the installer, on a machine that calls itself `name`.
+/// Runs the part of `line` that downloads the installer, on a host with the hostname `name`.
 async fn fetch(line: &str, name: &str) -> Output {
     let curl = line.strip_suffix(" | sudo sh").expect("it is piped to a shell");
     let curl = curl.replace("$(uname -n)", name);
@@ -172,8 +172,8 @@ async fn fetched(line: &str, name: &str) -> String {
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
-/// What `commands` print with the functions of an installer. The lines that check the machine and change
-/// it are left out.
+/// Runs `commands` with an installer's functions, and returns their output. The installer's lines
+/// that check and change the host are left out.
 async fn in_installer(script: &str, commands: &str) -> String {
     let functions = script.strip_suffix("\nmain\n").expect("the last line starts it");
     let functions = functions.replace("\ncheck_machine\n", "\n");
@@ -251,7 +251,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     }
     let script = fetched(&line, "web-01").await;
     assert_eq!(in_installer(&script, "program resources-tracker").await, TRACKER);
-    // Where something is missing, that shows before the program has arrived.
+    // A missing prerequisite is reported before the program has been downloaded.
     let (beginning, _) = script.split_once("\nprogram() {").expect("it has the program");
     let beginning = format!("id() {{ echo 1000; }}\n{beginning}");
     let output = Command::new("sh").args(["-c", &beginning]).output().await.expect("sh runs");
@@ -277,7 +277,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     let certificates = hub.path("tls");
     let rename = ["rename", "store-01", "mail-01"];
     let merge = [&rename[..], &["--merge"]].concat();
-    // As after a rename that was interrupted when the machine was live.
+    // This is the state after a rename that was interrupted once the host was live.
     let script = hub.installer(&["add", "mail-01", "--print"], &certificates).await;
     for (arguments, reason) in [(&rename[..], "--merge"), (&merge[..], "still connected")] {
         let refusal = hub.refusal(arguments, &certificates).await;
@@ -289,14 +289,15 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     send_until_ended(merging, &tracker, "mail-01").await;
     assert_eq!(successor(&mut removals).await, "mail-01");
 
-    // As the hub's own tracker does, with the login of the services.
+    // Send with the services' credentials, as the hub's own tracker does.
     let analyses = vec!["nas.analysis".parse().expect("a pattern")];
     let mut analyses = services.subscribe(Source::Patterns(analyses), NonZeroU16::MIN);
     assert!(in_time("the subscription", analyses.ready()).await);
     publish(&services.publisher(), "nas", 0).await.expect("a confirm");
     in_time("its analysis", analyses.next()).await;
     for arguments in [&["add", "nas", "--print"][..], &["rename", "mail-01", "NAS"]] {
-        // Only recent senders count, and a busy machine starts the command slowly.
+        // Keep sending, because only recent senders count and a busy test host starts the command
+        // slowly.
         let refusal = tokio::select! {
             refusal = hub.refusal(arguments, &certificates) => refusal,
             () = keep_sending(&services, "nas") => panic!("it sends without an end"),
@@ -353,7 +354,8 @@ async fn a_machine_is_added_renamed_and_removed() {
     record::the_broker_is_made_to_agree(&hub).await;
 }
 
-// On a second broker, as one sequence of all these `rabbitmqctl` runs would outlast all other tests.
+// This test has its own broker, because all these `rabbitmqctl` calls in one sequence would outlast
+// all other tests.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use() {
     let hub = Hub::with_rabbitmq().await;
@@ -365,7 +367,7 @@ async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_u
     let refusal = hub.refusal(&elsewhere, &certificates).await;
     assert!(refusal.contains("has no user services"), "{refusal}");
 
-    // The broker has a certificate that is not of this hub.
+    // The broker's certificate is not from this hub's CA.
     let other = hub.path("other");
     let refusal = hub.refusal(&["add", "db-01"], &other).await;
     assert!(refusal.contains("other hosts could not use the broker"), "{refusal}");
@@ -374,7 +376,8 @@ async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_u
     let db = hub.login(&hub.installer(&trusting, &other).await).await;
     assert!(is_refused(&db, "web-01").await, "it is connected");
     db.close().await;
-    // It gets one of this hub, which it would read within two minutes.
+    // Give the broker a certificate from this hub, which it would otherwise load only within two
+    // minutes.
     for (new, file) in [("certificate.pem", "certfile"), ("key.pem", "keyfile")] {
         let new = fs::read(hub.path("other/broker/") + new).expect("a PEM file");
         fs::write(hub.broker.folder().join(file), new).expect("written");

@@ -1,5 +1,5 @@
-//! Modules that stand side by side, each with its child files, import each other in no circle. A child
-//! and its parent are one module here.
+//! Tests that sibling modules do not import each other in a cycle. A module's child files count as
+//! part of it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -8,14 +8,14 @@ use std::path::Path;
 use syn::visit::{self, Visit};
 use syn::{ItemMod, ItemUse, UseTree};
 
-/// Such as `["bus", "nats", "Nats"]`.
+/// The segments of a path, such as `["bus", "nats", "Nats"]`.
 type Words = Vec<String>;
 
 /// The paths that one file names, as they are written.
 #[derive(Default)]
 struct Paths {
     all: Vec<Words>,
-    /// Those of its `use` lines, by the name that they give.
+    /// The paths of its `use` lines, by the name that each one introduces.
     imported: BTreeMap<String, Words>,
 }
 
@@ -50,7 +50,7 @@ impl<'a> Visit<'a> for Paths {
         self.import(Vec::new(), &item.tree);
     }
 
-    /// Modules inside a file are tests.
+    /// Skips inline modules, which are tests.
     fn visit_item_mod(&mut self, _: &'a ItemMod) {}
 
     fn visit_path(&mut self, path: &'a syn::Path) {
@@ -84,7 +84,7 @@ impl Crate {
         }
     }
 
-    /// The module that defines what `words` name in `module`.
+    /// The module that defines the item to which the path `words` refers inside `module`.
     fn origin(&self, module: &[String], words: &[String]) -> Words {
         let Some((first, rest)) = words.split_first() else { return module.to_vec() };
         let child = [module, std::slice::from_ref(first)].concat();

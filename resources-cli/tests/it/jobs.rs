@@ -1,4 +1,4 @@
-//! Pings of jobs through real programs, which are killed right after they have answered.
+//! Tests job pings with real programs, which are killed right after they have responded.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -17,7 +17,7 @@ over_both_brokers!(no_answered_ping_is_lost_when_a_part_dies);
 struct Hub {
     folder: TempDir,
     address: String,
-    /// That of `--status-listen`.
+    /// The address of `--status-listen`.
     public: String,
 }
 
@@ -33,7 +33,7 @@ impl Hub {
         Self { folder, address, public }
     }
 
-    /// Dropping the result kills it.
+    /// Starts a program, which is killed when the result is dropped.
     fn start(&self, program: &str, arguments: &[&str]) -> Child {
         let mut log = std::fs::File::options();
         let log = log.create(true).append(true).open(self.folder.path().join("log"));
@@ -63,7 +63,7 @@ impl Hub {
         eventually(verdict, async || self.json(&path).await["verdict"] == verdict).await;
     }
 
-    /// Sends it until it is answered with 200.
+    /// Repeats a ping until the response is 200.
     async fn ping(&self, end: &str) {
         let path = format!("/ping/{TOKEN}{end}");
         eventually("a ping is stored", async || body(&self.public, &path).await.is_some()).await;

@@ -1,4 +1,5 @@
-//! The program as its users see it: everything in one process, and the tools over a broker.
+//! Tests the program as its users see it: all services in one process, and the commands with a real
+//! broker.
 
 mod api;
 mod audit;

@@ -1,5 +1,5 @@
-//! Spans and metrics of all parts: one trace goes through each of them, and the metrics are those of
-//! the documentation.
+//! Tests the spans and metrics of all parts. One trace must pass through each part, and the metrics
+//! must match the documentation.
 
 mod installation;
 mod names;
@@ -24,7 +24,7 @@ use sink::{Sink, text};
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
-/// The trace of the first alert about a level.
+/// The trace of the first threshold alert.
 async fn level_alert(alerts: &mut Subscription) -> TraceParent {
     loop {
         let delivery = in_time("an alert", past_reports(alerts)).await.expect("the bus is open");
@@ -50,8 +50,8 @@ async fn one_trace_leads_from_a_sample_to_the_notification() {
     let mut alerts = installation.bus.subscribe(Source::Alerts(Start::First), PREFETCH);
     let trace = level_alert(&mut alerts).await;
 
-    // Analyses go to the observer and to web. What a queue that is just declared does not take yet is
-    // sent again, and the failed attempt is a step, too.
+    // Analyses go to both the observer and the web server. A message that a newly declared queue
+    // does not accept yet is sent again, and the failed attempt is also a span.
     let id = trace.trace_id().to_be_bytes().to_vec();
     let steps = || -> Vec<Span> {
         let spans = sink.spans_of(&id).into_iter();

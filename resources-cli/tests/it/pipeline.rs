@@ -1,11 +1,11 @@
-//! `resources up`: from this machine's sensors to the page's address, in one process.
+//! Tests `resources up`, from sampling this host to serving the dashboard.
 
 use resources_core::test_support::{eventually, served_metrics, shared_broker, unique_exchange};
 use serde_json::Value;
 
 use crate::support::{Broker, Running, body, errors, resources, run};
 
-/// Starts `up` on a free port; gives it and the address of its page.
+/// Starts `up` on a free port. Returns it with the dashboard's address.
 async fn up(arguments: &[&str]) -> (Running, String) {
     let fixed = ["up", "--listen", "127.0.0.1:0", "--interval", "100ms"];
     let mut running = Running::start(&[&fixed, arguments].concat());

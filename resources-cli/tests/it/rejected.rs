@@ -1,4 +1,4 @@
-//! `resources rejected` over real brokers.
+//! Tests `resources rejected` with real brokers.
 
 use std::num::NonZeroU16;
 
@@ -82,7 +82,7 @@ async fn rejected_messages_are_listed_shown_put_back_and_dropped(broker: Broker)
     assert!(code == Some(1) && error.contains(unknown), "{error}");
     assert_eq!(list(&broker).await, listed, "nothing was done");
 
-    // The one in the middle, so that none before it goes with it.
+    // Requeue the middle message, to show that the earlier ones stay.
     let (code, text, error) = rejected(&broker, &["requeue", &listed[1].0]).await;
     assert_eq!((code, &*text), (Some(0), "1 message was put back\n"), "{error}");
     let mut measures = bus.subscribe(Source::Measures, PREFETCH);
@@ -143,7 +143,7 @@ async fn all_messages_are_dropped_only_with_yes(broker: Broker) {
 
 async fn a_message_that_arrives_slowly_is_not_taken_for_the_end(broker: Broker) {
     let bus = broker.bus();
-    // The proxy needs more than a second for it.
+    // The proxy takes more than a second to pass this body.
     let body = "x".repeat(200_000);
     let topic = Topic::new("large.measure").expect("a key");
     let message = Message::json(topic, &body, 1, TraceParent::begin()).expect("a message");

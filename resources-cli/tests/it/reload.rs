@@ -1,4 +1,4 @@
-//! Rules, reactions and thresholds change while `resources up` runs.
+//! Tests changes of rules, notification channels and thresholds while `resources up` runs.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -12,10 +12,10 @@ use tokio_util::sync::CancellationToken;
 
 use crate::support::{Running, body, run};
 
-/// Raises an alert on every machine.
+/// Raises an alert on every host.
 const ALWAYS: &str = "default.memory = { raise = 0.01, clear = 0.005, hold = '0s' }";
 
-/// A folder, and a server for web hooks: `/slow` answers after `release`, and `/down` fails.
+/// A directory, and a webhook receiver on which `/slow` responds after `release` and `/down` fails.
 struct Stage {
     folder: tempfile::TempDir,
     hooks: String,
@@ -56,7 +56,7 @@ impl Stage {
         std::fs::rename(next, self.path(name)).expect("renamed");
     }
 
-    /// A reaction whose URL is in the file of its name.
+    /// A notification channel whose URL is in the file with its name.
     fn reaction(&self, name: &str) -> String {
         format!(
             "[reaction.{name}]\ntype = 'webhook'\nurl.file = '{}'\ntimeout = '5m'\n\
@@ -69,7 +69,7 @@ impl Stage {
         self.save(reaction, &format!("{}{path}", self.hooks));
     }
 
-    /// The program, and the address of its page.
+    /// Starts the program. Returns it with the dashboard's address.
     async fn up(&self, flags: &[&str]) -> (Running, String) {
         let up = ["up", "--listen", "127.0.0.1:0", "--host", "web-1"];
         let mut program = Running::start(&[&up, flags].concat());
@@ -83,7 +83,7 @@ impl Stage {
             let calls = self.calls.lock().expect("no panic");
             calls
                 .iter()
-                // On a slow machine, an alert about the reaction that fails comes in between.
+                // On a slow test host, an alert about the failing channel arrives in between.
                 .filter(|call| call.0 == path && call.1["alerts"][0]["resource"] == "memory")
                 .map(|call| call.1.clone())
                 .collect::<Vec<_>>()

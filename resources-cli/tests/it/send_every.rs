@@ -1,4 +1,5 @@
-//! A tracker knows the limits and holds of the default rules by heart. This keeps both in step.
+//! The tracker has its own copy of the default rules' thresholds and hold times. This test keeps
+//! the two in step.
 
 use std::time::Duration;
 
@@ -30,7 +31,8 @@ const PROBLEMS: [(&str, u64); 12] = [
     ("gpu:0:temperature", 310),
 ];
 
-/// A host whose `problem` is just at the limit that raises, then at the one that clears, then below.
+/// A host whose `problem` is first exactly at the raise threshold, then at the clear threshold,
+/// then below it.
 fn sample(sequence: u64, (problem, lasts_s): (&str, u64)) -> MeasureMessage {
     let second = sequence * INTERVAL_MS / 1_000;
     let is_on = |name: &str| name == problem && (20..20 + lasts_s + 10).contains(&second);

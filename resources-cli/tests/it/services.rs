@@ -1,5 +1,5 @@
-//! Tracker, analyzer, observer and web server as programs of their own, over NATS. `tests/chaos` runs
-//! them over both brokers, and for longer.
+//! Tests the tracker, analyzer, observer and web server as separate programs with NATS.
+//! `tests/chaos` runs them with both brokers, and for longer.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use crate::support::{Broker, Running, body, errors, get, must_fit_nats, run};
 
 const HOST: &str = "db.example.com";
 
-/// Every machine has an alert about its memory, which is published again as the event `paged`.
+/// Every host gets a memory alert, which is published again as the event `paged`.
 const RULES: &str = r#"
 [default]
 memory = { raise = 0.01, hold = "0s" }
@@ -129,7 +129,7 @@ impl Installation {
         &self.services[0]
     }
 
-    /// Waits until the page has a sample of [`HOST`] that is taken from now on.
+    /// Waits until the dashboard has a sample of [`HOST`] that was taken after this call.
     async fn until_a_sample_arrives(&self) {
         let now_ms = resources_core::service::now_ms();
         let is_new = async || self.first_of("hosts").await["timestamp_ms"].as_u64() > Some(now_ms);

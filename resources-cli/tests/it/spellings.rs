@@ -1,4 +1,4 @@
-//! Ordinary spellings are taken, and a refusal names its cause.
+//! Tests that ordinary spellings of values are accepted, and that an error names its cause.
 
 use std::io::Write as _;
 use std::net::TcpListener;

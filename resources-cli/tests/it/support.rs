@@ -1,4 +1,4 @@
-//! Runs the program and reads its output.
+//! Runs the program for the tests, reads its output, and provides brokers.
 
 use std::process::{ExitStatus, Output, Stdio};
 use std::time::Duration;
@@ -13,13 +13,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, ChildStdout, Command};
 use tokio::time::timeout;
 
-/// Some commands run `rabbitmqctl` ten times, each for seconds on a busy machine.
+/// Some commands run `rabbitmqctl` ten times, each for seconds on a busy test host.
 const LONG: Duration = Duration::from_secs(240);
 
-/// No test may depend on whether this machine needs a reboot, has a battery or a failed unit.
+/// No test may depend on whether the test host needs a reboot, or has a battery or a failed unit.
 pub(crate) const NO_COLLECTORS: (&str, &str) = ("RESOURCES_COLLECTORS_EXCLUDE", "*");
 
-/// The program with `arguments`, and nothing of the environment of these tests.
+/// The program with `arguments`, and without the environment of the tests.
 pub(crate) fn resources(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_resources"));
     command
@@ -42,7 +42,7 @@ pub(crate) async fn ended(child: Child) -> Output {
     timeout(LONG, child.wait_with_output()).await.expect("it ends").expect("it can be waited for")
 }
 
-/// The address of a page that leads to `https://hub.example.com`.
+/// Starts a server that redirects to `https://hub.example.com`, and returns its address.
 pub(crate) async fn redirecting_page() -> String {
     let to_https =
         async |uri: Uri| Redirect::temporary(&format!("https://hub.example.com{}", uri.path()));
@@ -52,10 +52,10 @@ pub(crate) async fn redirecting_page() -> String {
     format!("http://{address}/monitor")
 }
 
-/// The status and the body of the answer to `GET path`; `None` while nothing listens at `address`.
+/// The status and body of the response to `GET path`, or `None` while nothing listens at `address`.
 pub(crate) async fn get(address: &str, path: &str) -> Option<(u16, String)> {
     let mut stream = TcpStream::connect(address).await.ok()?;
-    // HTTP/1.0, as an answer without chunks is easier to read.
+    // Use HTTP/1.0, because a response without chunks is easier to parse.
     let request = format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n");
     stream.write_all(request.as_bytes()).await.ok()?;
     let mut answer = String::new();
@@ -64,7 +64,7 @@ pub(crate) async fn get(address: &str, path: &str) -> Option<(u16, String)> {
     Some((head.split(' ').nth(1)?.parse().ok()?, body.to_owned()))
 }
 
-/// The body of the answer to `GET path`, when its status is 200.
+/// The body of the response to `GET path`, if its status is 200.
 pub(crate) async fn body(address: &str, path: &str) -> Option<String> {
     get(address, path).await.filter(|(status, _)| *status == 200).map(|(_, body)| body)
 }
@@ -108,7 +108,7 @@ impl Running {
         line.expect("standard error goes on")
     }
 
-    /// The rest of standard output is no longer read.
+    /// Closes the pipe of standard output.
     pub(crate) fn drop_output(mut self) -> Child {
         drop(self.output);
         self.child.stderr = None;
@@ -142,7 +142,7 @@ impl Running {
     }
 }
 
-/// Makes two tests of each function that takes a [`Broker`].
+/// Generates a RabbitMQ test and a NATS test from each function that takes a [`Broker`].
 macro_rules! over_both_brokers {
     ($($name:ident)+) => {
         mod over_rabbitmq {
@@ -161,7 +161,7 @@ pub(crate) use over_both_brokers;
 
 /// Panics when `text` has words that mean nothing to a user of NATS.
 pub(crate) fn must_fit_nats(text: &str) {
-    // The setting has its name with both brokers, as a flag and in the first line of the log.
+    // This setting has the same name with both brokers, as a flag and in the first line of the log.
     let plain = text
         .to_lowercase()
         .replace("--exchange", "")
@@ -181,12 +181,12 @@ pub(crate) struct Broker {
 }
 
 impl Broker {
-    /// An exchange of its own on the shared RabbitMQ.
+    /// A separate exchange on the shared RabbitMQ.
     pub(crate) fn new() -> Self {
         Self { url: shared_broker().to_owned(), exchange: unique_exchange(), nats: None }
     }
 
-    /// A server of NATS, with the usual names.
+    /// A NATS server, with the usual names.
     pub(crate) fn over(nats: Nats) -> Self {
         Self { url: nats.url(), exchange: "resources".to_owned(), nats: Some(nats) }
     }
@@ -216,7 +216,7 @@ impl Broker {
         listener
     }
 
-    /// Sends a message, also one that its receivers reject.
+    /// Sends a message, even one that its receivers reject.
     pub(crate) async fn send(&self, arguments: &[&str]) {
         let output =
             run(&self.with(&[&["send", "--unchecked", "--timeout=50s"], arguments].concat())).await;

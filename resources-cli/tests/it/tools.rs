@@ -1,4 +1,4 @@
-//! `send`, `listen` and `simulate` over real brokers.
+//! Tests `send`, `listen` and `simulate` with real brokers.
 
 use std::collections::BTreeMap;
 use std::process::Stdio;
@@ -152,7 +152,7 @@ async fn a_sent_message_reaches_a_plain_client_of_nats() {
     let client = broker.nats().client().await;
     let mut events = client.subscribe("terminator_detected").await.expect("a connection");
     let mut measures = client.subscribe("resources.measure.>").await.expect("a connection");
-    // An answer proves that the server has both subscriptions.
+    // A reply proves that the server has both subscriptions.
     client.request("$JS.API.INFO", "".into()).await.expect("an answer");
     for (subscriber, key, body, subject) in [
         (&mut events, "terminator_detected", r#"{"model": 800}"#, "terminator_detected"),
@@ -181,7 +181,7 @@ async fn a_program_that_hangs_is_ended() {
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_for_a_slow_program_outlast_the_time_limit_of_the_broker() {
     let broker = ExclusiveNode::acquire();
-    // Less than all eight runs take, and far more than one.
+    // This timeout is shorter than all eight runs together, and far longer than one.
     let impatient = "application:set_env(rabbit, consumer_timeout, 12000), \
                      application:set_env(rabbit, channel_tick_interval, 500)";
     broker.evaluate(impatient);
@@ -224,7 +224,7 @@ async fn settings_of_a_listener_are_checked_before_it_listens() {
 #[tokio::test]
 async fn a_listener_fails_when_fewer_messages_than_its_count_came() {
     let broker = Broker::new();
-    // The time includes connecting and declaring, which take long on a busy machine.
+    // The time includes connecting and declaring, which are slow on a busy test host.
     let without = broker.listen(&["nothing", "--for", "20s"]).await;
     let mut with = broker.listen(&["nothing", "--for", "20s", "--count", "2"]).await;
     assert_eq!(without.ended().await.0.code(), Some(0));
@@ -323,7 +323,7 @@ async fn a_simulation_sends_a_measure_of_each_host_per_interval() {
     sequences.values_mut().for_each(|of_host| of_host.sort_unstable());
     let none_is_missing = |of_host: &Vec<u64>| of_host.iter().copied().eq(0..of_host.len() as u64);
     assert!(sequences.values().all(none_is_missing), "{sequences:?}");
-    // 15 rounds; a machine that stalls at the end misses some.
+    // There are 15 rounds, but a test host that stalls at the end misses some.
     let counts = || sequences.values().map(Vec::len);
     let (least, most) = (counts().min().expect("hosts"), counts().max().expect("hosts"));
     assert!(least >= 8 && most <= 16 && most - least <= 1, "{sequences:?}");

@@ -1,4 +1,4 @@
-//! Settings that cannot be used end the program with one line and exit code 2.
+//! Tests that invalid settings end the program with one line and exit code 2.
 
 use crate::support::{Running, ended, errors, resources, run};
 

@@ -1,4 +1,4 @@
-//! `resources user`: the file that a server reads at the same time.
+//! Tests `resources user`, which edits the users file while a server may be reading it.
 
 use std::process::Stdio;
 
@@ -14,7 +14,7 @@ async fn user(file: &str, arguments: &[&str], input: &str) -> (Option<i32>, Stri
     let arguments = [&["user", "--users", file], arguments].concat();
     let mut child = resources(&arguments).stdin(Stdio::piped()).spawn().expect("it starts");
     let mut stdin = child.stdin.take().expect("piped");
-    // It may end without reading.
+    // The program may exit without reading its input.
     stdin.write_all(input.as_bytes()).await.ok();
     drop(stdin);
     let output = ended(child).await;

@@ -1,4 +1,4 @@
-//! Compares the samples of one host in the ledgers with those in history.
+//! Compares one host's samples in the ledgers with its samples in history.
 
 use std::collections::BTreeMap;
 
@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::ledger::Sequences;
 
-/// One host in history: the fields of `GET /api/v1/hosts/{host}/runs` that are used.
+/// The fields that the audit uses from `GET /api/v1/hosts/{host}/runs`.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct HostHistory {
-    /// Samples in its roll-ups, of all runs.
+    /// The number of samples in the host's roll-ups, over all runs.
     counted: u64,
     runs: Vec<RunHistory>,
     /// Whether history has more runs or gaps than the server sent.
@@ -17,35 +17,36 @@ pub(super) struct HostHistory {
     pub(super) truncated: bool,
 }
 
-/// The sequences of one run that history noted as counted.
+/// The sequence numbers that history has recorded for one run.
 #[derive(Debug, Deserialize)]
 struct RunHistory {
     run: String,
     sequences: Sequences,
 }
 
-/// The comparison of one host, or the sum of several.
+/// The sample counts of one host, or the sum over several hosts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Account {
     /// Samples in the ledger.
     pub(super) expected: u64,
-    /// Of those, samples in history.
+    /// Expected samples that are in history.
     pub(super) found: u64,
-    /// Of those, samples not in history.
+    /// Expected samples that are not in history.
     pub(super) missing: u64,
-    /// Samples counted beyond the first time; 0 when the server sent only a part of the runs.
+    /// Samples that history counted more than once. This is 0 if the server sent only some of the
+    /// runs.
     pub(super) duplicated: u64,
 }
 
 impl Account {
-    /// Compares `ledger`, the sequences of each run, with `history`.
+    /// Compares `ledger`, which has the sequence numbers of each run, with `history`.
     pub(super) fn new(ledger: &BTreeMap<String, Sequences>, history: &HostHistory) -> Self {
         let expected: u64 = ledger.values().map(Sequences::len).sum();
         let noted = history.runs.iter().filter_map(|RunHistory { run, sequences }| {
             ledger.get(run).map(|expected| expected.count_common(sequences))
         });
         let all_noted: u64 = history.runs.iter().map(|run| run.sequences.len()).sum();
-        // A sequence that is noted but not in the roll-ups is lost.
+        // A sample whose sequence number is recorded, but which the roll-ups do not count, is lost.
         let found = noted.sum::<u64>().saturating_sub(all_noted.saturating_sub(history.counted));
         let duplicated =
             if history.truncated { 0 } else { history.counted.saturating_sub(all_noted) };

@@ -1,4 +1,4 @@
-//! The result of an audit, as a table or JSON.
+//! Formats the result of an audit as a table or as JSON.
 
 use std::fmt::{Display, Write as _};
 
@@ -6,10 +6,10 @@ use serde::Serialize;
 
 use super::account::Account;
 
-/// Most hosts with a difference in the table.
+/// The table lists at most this many of the hosts that differ.
 const LISTED: usize = 50;
 
-/// The comparison of all hosts. `help/audit.txt` describes it as JSON.
+/// The comparison of all hosts. `help/audit.txt` documents its JSON form.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Report {
     /// Whether history has every sample exactly once.
@@ -36,13 +36,13 @@ impl Report {
         self.hosts.push(HostAccount { host: host.to_owned(), account });
     }
 
-    /// The error of an audit that is not exact.
+    /// The error message for an audit that found missing or duplicated samples.
     pub(super) fn verdict(&self) -> String {
         let Account { expected, missing, duplicated, .. } = self.total;
         format!("not exact: of {expected} samples {missing} are missing, {duplicated} duplicated")
     }
 
-    /// The hosts with a difference, and the total.
+    /// A table of the hosts that differ, followed by the total.
     pub(super) fn table(&self) -> String {
         let different = || self.hosts.iter().filter(|host| !host.account.is_exact());
         let total = format!("total of {} hosts", self.hosts.len());

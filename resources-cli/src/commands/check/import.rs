@@ -1,4 +1,5 @@
-//! `resources check import`: converts the settings of another monitor into checks and jobs.
+//! Implements `resources check import`, which converts another monitor's settings into checks and
+//! jobs.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Write as _};
@@ -42,8 +43,8 @@ pub(super) struct ImportArgs {
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
 
-    /// Write push monitors and other jobs to a new file that only you can read. Append it to the rules
-    /// file.
+    /// Write push monitors and other jobs to a new file that only you can read. Append it to the
+    /// rules file.
     #[arg(long, value_name = "FILE")]
     jobs: Option<PathBuf>,
 }
@@ -67,7 +68,7 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         Some(path) => write_new(path, &toml),
         None => print(&toml),
     };
-    // So that the corrected command does not find its own file.
+    // Delete the jobs file on failure, so that it does not block the corrected command.
     written.inspect_err(|_| drop(jobs_file.map(std::fs::remove_file)))?;
     let mut lines: String = notes.iter().map(|note| printable(note) + "\n").collect();
     let disabled = entries.iter().filter(|entry| entry.is_disabled).count();
@@ -80,7 +81,7 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
             "Jobs not written: {jobs}. They belong in the rules file; add --jobs jobs.toml to get them.\n"
         );
     }
-    // The files have the notes, too.
+    // A failure here loses nothing, as the files contain the same notes.
     io::stderr().write_all(lines.as_bytes()).ok();
     if checks == 0 && jobs_file.is_none() {
         return Err(Failure::failed(format_args!(
@@ -111,7 +112,7 @@ fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     };
     let mut file = options.write(true).create_new(true).open(path).map_err(cannot)?;
     file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(|error| {
-        // Half a file may be valid.
+        // Delete the partial file, which might parse as a valid one.
         std::fs::remove_file(path).ok();
         cannot(error)
     })

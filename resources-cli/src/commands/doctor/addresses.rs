@@ -8,7 +8,8 @@ use crate::hub::authority::{FOLDER, is_for};
 use crate::hub::record::Record;
 use crate::hub::renewal::addresses;
 
-/// Only root on a hub may read these files.
+/// Checks that the broker's certificate includes every address of this hub. Only root on a hub can
+/// read the files, so this does nothing elsewhere.
 pub(super) fn check(findings: &mut Findings) {
     let Ok(pem) = std::fs::read(HUB_CERTIFICATE) else { return };
     match Record::read(Path::new(FOLDER)) {

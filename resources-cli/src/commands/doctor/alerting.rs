@@ -11,23 +11,25 @@ use super::recent::{self, Recent};
 use super::settings_files;
 use crate::output::time;
 
-/// The name of the check of the observer.
+/// The name of the check that reports whether the observer is running.
 pub(super) const CHECK: &str = "alerting";
 
-/// No sign of life is valid for longer.
+/// The longest time for which a heartbeat can be valid.
 const LONGEST_VALID: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
 
 const START_OBSERVER: &str = "start resources-observer; if it runs, see its log and its \
                               --health-check, and update it if it is older than this program";
 
-/// The newest sign of life among `messages`.
+/// The observer's newest heartbeat among `messages`.
 pub(super) fn last_sign(messages: &[Delivery]) -> Option<SignOfLife> {
     let mut reports = messages.iter().rev().filter(|delivery| &*delivery.topic == Report::KEY);
     reports.find_map(|delivery| ReportMessage::decode(&delivery.body).ok()?.sign_of_life)
 }
 
-/// The sign of life that is still valid, if there is one; `Err` when the stream was not read in time.
-/// The broker selects by its own clock, as those of the observer and this machine may differ.
+/// Finds a heartbeat that is still valid. Returns `Err` if the stream could not be read in time.
+///
+/// The broker selects the messages by its own clock, because the clocks of the observer and of this
+/// host may differ.
 pub(super) async fn valid_sign(bus: &Bus, end: Option<u64>) -> Result<Option<SignOfLife>, ()> {
     let within = async |age| {
         let is_report = |delivery: &Delivery| &*delivery.topic == Report::KEY;
@@ -42,7 +44,8 @@ pub(super) async fn valid_sign(bus: &Bus, end: Option<u64>) -> Result<Option<Sig
     }
 }
 
-/// Judges what was read at the broker. `has_run`: the stream has an older sign.
+/// Reports the observer's state from the heartbeat found at the broker. `has_run` is whether the
+/// stream contains any heartbeat, even an expired one.
 pub(super) fn judge_sign(
     valid: Result<Option<SignOfLife>, ()>,
     has_run: bool,
@@ -59,7 +62,7 @@ pub(super) fn judge_sign(
     }
 }
 
-/// Judges what the web server knows.
+/// Reports the observer's state as the web server sees it.
 pub(super) fn judge_answer(alerting: &Alerting, findings: &mut Findings) {
     match alerting.state {
         AlertingState::On => {
@@ -74,7 +77,8 @@ pub(super) fn judge_answer(alerting: &Alerting, findings: &mut Findings) {
     }
 }
 
-/// An installation may be meant to have no observer; one whose observer stopped is broken.
+/// An installation may deliberately have no observer, which is only a warning. An observer that has
+/// stopped is an error.
 fn judge_off(has_run: bool, findings: &mut Findings) {
     if has_run {
         let text = "is off: the observer's heartbeats have stopped, so no alert is raised";

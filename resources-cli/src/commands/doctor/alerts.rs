@@ -11,10 +11,10 @@ use resources_model::time_text::in_table;
 use super::finding::{Findings, in_words};
 use super::{alerting, recent};
 
-/// How far back alerts are looked for: the last messages of the stream are mostly signs of life.
+/// How far back to search for alerts. The stream's last messages are mostly heartbeats.
 const LOOK_BACK: Duration = Duration::from_hours(1);
 
-/// Judges the stream that ends with `last`, and the observer by its signs of life there.
+/// Reports the newest alerts and the observer's state. `last` holds the stream's last messages.
 pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mut Findings) {
     let bus = Bus::open(config.clone());
     let end = last.last().and_then(|delivery| delivery.offset);
@@ -26,7 +26,7 @@ pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mu
     alerting::judge_sign(sign, alerting::last_sign(&seen).is_some(), findings);
 }
 
-/// Judges the alerts among `seen`: the stream also holds acknowledgements, silences and reports.
+/// Reports the alerts among `seen`. The stream also holds acknowledgements, silences and reports.
 pub(super) fn judge_seen(seen: &[Delivery], findings: &mut Findings) {
     let decode = |delivery: &Delivery| AlertMessage::decode(&delivery.topic, &delivery.body).ok();
     let alerts: Vec<_> = seen.iter().filter_map(decode).collect();
@@ -34,7 +34,7 @@ pub(super) fn judge_seen(seen: &[Delivery], findings: &mut Findings) {
     judge(&alerts, newest_event(seen).as_deref(), now_ms(), findings);
 }
 
-/// The kind and host of the newest message that is no alert, such as `silence of web-1`.
+/// Describes the newest message that is not an alert, such as `silence of web-1`.
 fn newest_event(seen: &[Delivery]) -> Option<String> {
     let keys = seen.iter().rev().filter_map(|delivery| delivery.topic.parse().ok());
     let mut events = keys.filter(|key: &RoutingKey| key.kind != Kind::Alert);
@@ -44,8 +44,8 @@ fn newest_event(seen: &[Delivery]) -> Option<String> {
     })
 }
 
-/// Judges the newest alerts, in their order, at `now_ms`. The last messages of the stream may all
-/// be others, such as `newest_event`.
+/// Reports the newest of `alerts`, which are in stream order. If there is none, it mentions
+/// `newest_event` instead.
 fn judge(
     alerts: &[AlertMessage],
     newest_event: Option<&str>,

@@ -10,7 +10,8 @@ use crate::http::ApiClient;
 use crate::hub::all_in_one::{self, PARTS};
 use crate::hub::place::{CHECKER, Place};
 
-/// Returns a client of the container's web server. Does nothing on other hosts.
+/// Checks the parts of the all-in-one container, which has no systemd to ask, and returns a client
+/// for its web server. Does nothing on other hosts.
 pub(super) async fn check(findings: &mut Findings) -> Option<ApiClient> {
     Place::find().filter(|place| *place == Place::Container)?;
     for part in PARTS {

@@ -15,17 +15,17 @@ use super::measures::ReceivedMeasures;
 use super::words::{Words, cause_and_remedy};
 use super::{alerts, certificates, flow, hub, measures, shared_names, unreadable, version};
 
-/// Most analyses that are read.
+/// At most this many analyses are read.
 const MAX_ANALYSES: usize = 2_000;
 
-/// Most alerts that are read, and for how long: stored alerts come at once.
+/// At most this many alerts are read. A short wait is enough, as stored alerts arrive immediately.
 const MAX_ALERTS: usize = 1_000;
 const ALERTS_WATCH: Duration = Duration::from_secs(1);
 
-/// With more messages than this a queue has a backlog.
+/// A queue with this many messages has a backlog.
 const BACKLOG: u32 = 5_000;
 
-/// Checks the broker of `config`, in little more time than `watch`.
+/// Runs all checks that use the broker. This takes little longer than `watch`.
 pub(super) async fn check(
     config: &BusConfig,
     listeners: &[ListenerName],
@@ -49,7 +49,7 @@ pub(super) async fn check(
             let usual = "check user, password and virtual host of the broker URL";
             let (cause, remedy) = cause_and_remedy(&reason, usual);
             let verdict = match url.protocol() {
-                // The cause may also be the server: too old, or without JetStream.
+                // With NATS the cause may also be a server that is too old, or lacks JetStream.
                 Some(Protocol::Nats) => "cannot be used",
                 _ => "rejected the credentials",
             };
@@ -101,11 +101,13 @@ async fn inspect(
     for listener in listeners {
         judge_listeners(&inspector.named(listener).await?, listener, words, findings);
     }
-    // A subscription would declare what is missing.
+    // Subscribe only if the topology is complete, because a subscription would declare the missing
+    // parts.
     let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
     let mut published = 0;
     if is_there(Part::Analyses) {
-        // A login of NATS that may not see the streams would be advised to subscribe to all measures.
+        // Skip this for a NATS user that cannot see the streams. It would be advised to get
+        // permission for all measures.
         let is_confined = config.url.protocol() == Some(Protocol::Nats)
             && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
         let measures = async {
@@ -119,7 +121,8 @@ async fn inspect(
                 flow::judge(&analyses, now_ms(), findings);
                 shared_names::judge(&seen, findings);
                 unreadable::judge_analyses(&seen, findings);
-                // Those of a large fleet reach the limit before their measures are received.
+                // In a large fleet the analyses reach their limit before the observed measures are
+                // analysed.
                 let has_analyzers = backlog(&parts).is_some_and(|backlog| backlog.consumers > 0);
                 let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;
                 if let Some(measures) = measures.filter(|_| is_comparable) {
@@ -133,7 +136,7 @@ async fn inspect(
             ),
         }
     }
-    // Another look, as a queue that elects a leader seems to be empty for a moment.
+    // Read the queue again, because it appears empty for a moment while it elects a leader.
     if backlog(&parts).is_some_and(|backlog| !backlog.is_certain())
         && let Some(backlog) = inspector.backlog().await?
     {
@@ -157,9 +160,10 @@ async fn inspect(
             ),
         }
     }
-    // Last: while the broker holds messages back, it answers nothing else over this connection.
+    // Check this last: while the broker blocks publishers, it responds to nothing else on this
+    // connection.
     let flow = inspector.flow().await?;
-    // NATS is probed through its stream of events.
+    // NATS is probed through its stream of events, so the result means nothing if that is missing.
     let is_probed = parts.iter().all(|seen| seen.part != Part::Named) || is_there(Part::Named);
     if is_probed || flow != Flow::Free {
         measures::judge_flow(&flow, hub::free_mb(config).await, words, findings);
@@ -167,7 +171,7 @@ async fn inspect(
     Ok(())
 }
 
-/// Judges whose login it is, by the name that logins of trackers have.
+/// Warns if the broker URL uses a tracker's credentials, which are recognised by their user name.
 fn judge_login(url: &BrokerUrl, findings: &mut Findings) {
     if let Some(user) = url.user().filter(|user| user.starts_with("tracker-")) {
         findings.warning(
@@ -178,7 +182,7 @@ fn judge_login(url: &BrokerUrl, findings: &mut Findings) {
     }
 }
 
-/// Judges what is declared, and whether this user has the right to declare.
+/// Checks the declared exchanges, queues and streams, and whether this user may declare them.
 fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings: &mut Findings) {
     for Fault { reason, .. } in faults {
         let (cause, remedy) = cause_and_remedy(reason, "see the log of an analyzer");
@@ -237,7 +241,7 @@ fn judge_publishing(right: &Right, findings: &mut Findings) {
     }
 }
 
-/// The queue of measures; `None` when this user does not see it.
+/// The state of the measures queue, or `None` if this user cannot see it.
 fn backlog(parts: &[PartState]) -> Option<Backlog> {
     parts.iter().find_map(|seen| match (seen.part, &seen.presence) {
         (Part::Measures, &Presence::There { messages: measures, consumers, .. }) => {
@@ -247,7 +251,7 @@ fn backlog(parts: &[PartState]) -> Option<Backlog> {
     })
 }
 
-/// Judges analyzers and rejected messages, as far as the queues show them for certain.
+/// Checks the analyzers and the rejected messages, as far as the queues give a reliable answer.
 fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
     if let Some(backlog) = backlog(parts).filter(Backlog::is_certain) {
         judge_analyzers(backlog, 0, words, findings);
@@ -280,7 +284,8 @@ fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
     }
 }
 
-/// Judges the queue of measures. `published` of them were received while it was watched.
+/// Checks that analyzers consume the measures queue. `published` is how many measures were observed
+/// during the watch.
 fn judge_analyzers(
     Backlog { measures, consumers }: Backlog,
     published: usize,
@@ -312,7 +317,7 @@ fn judge_analyzers(
     }
 }
 
-/// Judges the queue of a named listener.
+/// Checks the queue of a named listener.
 fn judge_listeners(
     PartState { name, presence, .. }: &PartState,
     listener: &ListenerName,

@@ -9,28 +9,30 @@ use resources_service::hub_kind::RENEWAL_OVERDUE;
 
 use super::finding::{Findings, in_words};
 
-/// What the broker of a hub shows to other machines. Programs on the hub reach it without TLS.
+/// The certificate that a hub's broker presents to other hosts. The hub's own programs connect
+/// without TLS, so they never see it.
 pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.pem";
 
-/// What to do about one that ended, or will.
+/// The advice for a certificate that has expired, or soon will.
 const RENEW: &str = "renew it, on a hub with `resources certificate renew`";
 
-/// What to do when a broker's authority is unknown.
+/// The advice for a broker whose CA is not trusted.
 pub(super) const TRUST_BROKER: &str = "name the broker's CA certificate with --broker-ca-file";
 
-/// What to do when a web server's authority is unknown.
+/// The advice for a web server whose CA is not trusted.
 pub(super) const TRUST_WEB: &str =
     "name the server's CA certificate in the environment variable SSL_CERT_FILE";
 
-/// Judges the certificates in the files of `config`, at `now_ms`.
+/// Checks the expiry of the certificates in `--broker-ca-file` and `--broker-cert-file`.
 pub(super) fn judge_files(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
     if !may_use_tls(config) {
         return;
     }
     let ends = |pem: &[u8]| certificate_ends_ms(pem).into_iter();
-    // One authority that is valid suffices: a file may also have those before and after it.
+    // One valid CA certificate is enough, as the file may also contain its predecessors and
+    // successors.
     let authorities = config.tls.authorities.as_ref().and_then(|pem| ends(pem.as_bytes()).max());
-    // A chain needs all of its certificates.
+    // A chain is valid only until its first certificate expires.
     let identity = config.tls.identity.as_ref().and_then(|(chain, _)| ends(chain).min());
     for (name, end_ms) in [
         ("the certificate in --broker-ca-file", authorities),
@@ -42,8 +44,8 @@ pub(super) fn judge_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
     }
 }
 
-/// Judges the certificate in `file`, [`HUB_CERTIFICATE`], if this machine is a hub. Only root may
-/// read it.
+/// Checks the expiry of `file`, normally [`HUB_CERTIFICATE`]. Only root on a hub can read it, so
+/// this does nothing elsewhere.
 pub(super) fn judge_hub(file: &Path, now_ms: u64, findings: &mut Findings) {
     let Ok(pem) = std::fs::read(file) else { return };
     if let Some(end_ms) = certificate_ends_ms(&pem).into_iter().min() {
@@ -51,7 +53,7 @@ pub(super) fn judge_hub(file: &Path, now_ms: u64, findings: &mut Findings) {
     }
 }
 
-/// Judges the certificate that the broker shows.
+/// Checks the expiry of the certificate that the broker presents.
 pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
     if !may_use_tls(config) {
         return;
@@ -67,7 +69,7 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
     }
 }
 
-/// Judges a certificate that a server shows.
+/// Checks the expiry of a certificate that a server has presented.
 pub(super) fn judge_shown(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
     if let Some(end_ms) = certificate_end_ms(der) {
         judge(name, end_ms, now_ms, findings);
@@ -88,12 +90,12 @@ fn judge(name: &str, end_ms: u64, now_ms: u64, findings: &mut Findings) {
     }
 }
 
-/// What to do about a TLS connection that failed for `reason`; `None` when TLS is not to blame.
-/// `trust` is for an unknown authority.
+/// The advice for a connection that failed with `reason`, or `None` if TLS is not the cause.
+/// `trust` is the advice for an untrusted CA.
 pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> {
-    // The words of rustls, and the names of its errors.
+    // These are the messages of rustls, and the names of its error variants.
     let causes = [
-        // First, as the others may be in it, too: here the server complains.
+        // This comes first, because the server's alert may also contain the other words.
         (
             "received fatal alert",
             "see the server's log: this client's certificate may be missing, expired or unknown",
@@ -111,7 +113,7 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
     causes.into_iter().find_map(|(words, advice)| reason.contains(words).then_some(advice))
 }
 
-/// A server of NATS may demand TLS, whatever the URL says.
+/// A NATS server can require TLS whatever the URL's scheme is.
 fn may_use_tls(config: &BusConfig) -> bool {
     config.url.protocol() == Some(Protocol::Nats) || config.url.to_string().starts_with("amqps:")
 }

@@ -14,12 +14,14 @@ const VARIABLE: &str = "RESOURCES_SETTINGS_DIR";
 const REPAIR: &str = "with the package, run `systemd-tmpfiles --create resources.conf` and restart the \
                       services; see docs/reference/settings.md";
 
-/// Asks the web server. Call it after the checks of the services, which know the cause of a mistake.
+/// Checks whether the dashboard can change each part of the settings. Call it after the checks of
+/// the services, which report configuration errors with their cause.
 ///
-/// `web` is the unit of that server, for root on a hub.
+/// `web` is the web server's systemd unit, which is known only to root on a hub.
 pub(super) async fn check(client: &ApiClient, web: Option<&Unit>, findings: &mut Findings) {
     let overview = client.get::<SettingsOverview>(&["api", "v1", "settings"]).await;
-    // An older server has no such route, and other checks report one that refuses or is away.
+    // An older server has no such route. Other checks report a server that is down or denies
+    // access.
     let Some(overview) = overview.ok().filter(|found| found.editing != Editing::Off) else {
         return;
     };
@@ -49,7 +51,8 @@ pub(super) async fn check(client: &ApiClient, web: Option<&Unit>, findings: &mut
     }
 }
 
-/// `runs`: whether the service of `part` runs on this hub, if that is known.
+/// Checks one part of the settings. `runs` is whether its service is running on this hub, if that
+/// is known.
 fn judge(part: Part, found: &PartSettings, runs: Option<bool>, findings: &mut Findings) {
     let (name, service) = (part.name(), part.service());
     if !found.is_present {
@@ -86,19 +89,20 @@ fn judge(part: Part, found: &PartSettings, runs: Option<bool>, findings: &mut Fi
     }
 }
 
-/// A service that started while its folder was in order still looks present, so the rights are checked.
+/// Checks a shared directory's permissions. A service that started while they were correct still
+/// appears to be present.
 #[cfg(unix)]
 fn judge_folder(folder: &std::path::Path, findings: &mut Findings) {
     use std::os::unix::fs::MetadataExt as _;
 
-    /// The group may use the folder, and owns the files that are made there.
+    /// The mode bits that give the group full access, and make it own new files (setgid).
     const SHARED: u32 = 0o2070;
     const OTHERS: u32 = 0o007;
 
     let problem = match folder.metadata() {
         Err(error) => format!("cannot be used: {error}"),
         Ok(found) if found.mode() & OTHERS != 0 => "is open to all users of this host".to_owned(),
-        // No service that shares it runs as root.
+        // None of the services that share the directory runs as root.
         Ok(found) if found.uid() == 0 && (found.mode() & SHARED != SHARED || found.gid() == 0) => {
             "is closed to the services; it needs their group and the mode 2770".to_owned()
         }

@@ -1,4 +1,4 @@
-//! The findings of the checks.
+//! Collects the findings of `resources doctor`, and formats them as lines or as JSON.
 
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::output::json_line;
 
-/// Most hosts that one line names.
+/// One finding names at most this many hosts.
 const MOST_NAMED: usize = 5;
 
 /// How severe a finding is.
@@ -36,7 +36,7 @@ impl Status {
 /// One line of `resources doctor`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(super) struct Finding {
-    /// The name of the check.
+    /// The name of the check. It is part of the JSON output.
     pub(super) check: &'static str,
     pub(super) status: Status,
     pub(super) text: String,
@@ -49,11 +49,12 @@ pub(super) struct Finding {
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     list: Vec<Finding>,
-    /// The hosts whose unreadable sources are in the list: both broker and web server know them.
+    /// The hosts whose unreadable data sources are already reported. Both the broker's and the web
+    /// server's checks find them.
     pub(super) hosts_with_unreadable: BTreeSet<String>,
 }
 
-/// The findings as `--json` prints them; described in `help/doctor.txt`.
+/// The findings as `--json` prints them. `help/doctor.txt` documents the format.
 #[derive(Serialize)]
 struct Shown<'a> {
     healthy: bool,
@@ -108,7 +109,8 @@ impl Findings {
     }
 }
 
-/// Such as `2days 3h`, the two largest parts; days alone when there are many.
+/// Formats a duration with its two largest units, such as `2days 3h`, or only in days from ten days
+/// on.
 pub(super) fn in_words(time: Duration) -> String {
     let days = time.as_secs() / 86_400;
     if days >= 10 {
@@ -118,7 +120,7 @@ pub(super) fn in_words(time: Duration) -> String {
     text.split(' ').take(2).collect::<Vec<_>>().join(" ")
 }
 
-/// The first few of `hosts`, and the number of the others.
+/// Names the first few `hosts`, and counts the rest.
 pub(super) fn some_of(hosts: &[impl Borrow<str>]) -> String {
     let (named, others) = hosts.split_at(hosts.len().min(MOST_NAMED));
     match others.len() {
@@ -127,7 +129,7 @@ pub(super) fn some_of(hosts: &[impl Borrow<str>]) -> String {
     }
 }
 
-/// Texts of the broker may have line ends and other control characters.
+/// Replaces newlines and other control characters, which the broker's messages may contain.
 fn one_line(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

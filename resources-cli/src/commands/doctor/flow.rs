@@ -7,19 +7,19 @@ use resources_core::contract::Analysis;
 
 use super::finding::Findings;
 
-/// A host whose clock is further ahead than this has a wrong clock.
+/// A host's clock counts as wrong if it is further ahead than this.
 const CLOCK_TOLERANCE_MS: u64 = 2_000;
 
-/// With a newest analysis older than this, analyses have stopped, whatever the interval.
+/// The flow has stopped if the newest analysis is older than this, and older than three intervals.
 const STOPPED_MS: u64 = 60_000;
 
 /// The times of one analysis, in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct AnalysisTimes {
     pub(super) host: String,
-    /// When it was sampled, by the clock of its host.
+    /// When it was sampled, by its host's clock.
     pub(super) sampled_ms: u64,
-    /// When it was received, by the clock of this machine.
+    /// When it was received, by this host's clock.
     pub(super) received_ms: u64,
     pub(super) interval_ms: u64,
 }
@@ -40,7 +40,7 @@ pub(super) fn times(received: &[(u64, Delivery)]) -> Vec<AnalysisTimes> {
         .collect()
 }
 
-/// Judges `analyses` at `now_ms`.
+/// Checks the age of the newest analysis, and the hosts' clocks.
 pub(super) fn judge(analyses: &[AnalysisTimes], now_ms: u64, findings: &mut Findings) {
     let Some(newest) = analyses.iter().max_by_key(|analysis| analysis.sampled_ms) else {
         findings.warning(
@@ -63,7 +63,8 @@ pub(super) fn judge(analyses: &[AnalysisTimes], now_ms: u64, findings: &mut Find
     judge_clocks(analyses, findings);
 }
 
-/// A sample from the future has a wrong clock. One from the past may only be late.
+/// Finds clocks that are ahead. Clocks that are behind cannot be detected here, because an old
+/// sample may simply be late.
 fn judge_clocks(analyses: &[AnalysisTimes], findings: &mut Findings) {
     let ahead_ms = |analysis: &AnalysisTimes| {
         (analysis.host.clone(), analysis.sampled_ms.saturating_sub(analysis.received_ms))

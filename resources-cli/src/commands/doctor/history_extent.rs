@@ -7,7 +7,7 @@ use super::finding::Findings;
 
 const CHECK: &str = "history";
 
-/// Most hosts that one finding names.
+/// One finding names at most this many hosts.
 const NAMED: usize = 5;
 
 pub(super) fn judge(extent: &HistoryExtent, findings: &mut Findings) {

@@ -1,4 +1,5 @@
-//! Judges the hosts that the web server knows: which are offline or late and why, and whose clock is behind.
+//! Judges the hosts that the web server knows: which are offline or late and why, and whose clock
+//! is behind.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,22 +12,24 @@ use super::finding::{Findings, in_words};
 use super::hub::Connections;
 use super::{outdated, unreadable};
 
-/// A host is late after this many intervals without a sample, and at least [`LATE_MS`]. Only the
-/// observer calls a host silent.
+/// A host is late after this many intervals without a sample, but at least [`LATE_MS`]. Only the
+/// observer's alert marks a host as offline.
 const LATE_INTERVALS: u64 = 3;
 const LATE_MS: u64 = 5_000;
 
-/// Two names of one machine have the same start time, apart from this: uptimes are whole seconds.
+/// Two names belong to the same host if their boot times differ by at most this. Uptimes are whole
+/// seconds, so the times are not exact.
 const SAME_START_MS: u64 = 2_000;
 
-/// Samples that arrive so much later than those of most hosts are from a wrong clock, or delayed.
+/// If a host's samples arrive this much later than those of most hosts, its clock is behind or its
+/// samples are delayed.
 const BEHIND_MS: u64 = 5_000;
 
-/// The answer of `GET /api/v1/hosts`, as far as it is used.
+/// The fields that are used from `GET /api/v1/hosts`.
 #[derive(Debug, Deserialize)]
 pub(super) struct Hosts {
     server_time_ms: u64,
-    /// Absent from an older server, which compares no versions.
+    /// Missing from the response of an older server, which does not compare versions.
     server_version: Option<String>,
     #[serde(default)]
     add_host_command: String,
@@ -43,7 +46,7 @@ struct Host {
     memory: Option<Usage>,
     #[serde(default)]
     stopping: bool,
-    /// Whether the observer has raised an alert because it sends nothing.
+    /// Whether the observer has raised the alert that the host is offline.
     #[serde(default)]
     silent: bool,
     #[serde(default)]
@@ -52,13 +55,13 @@ struct Host {
 }
 
 impl Host {
-    /// Whether its next sample is overdue; never when it promises no interval.
+    /// Whether the host's next sample is overdue. A host that states no interval is never late.
     fn is_late(&self, now_ms: u64) -> bool {
         let limit_ms = self.interval_ms.map(|ms| LATE_MS.max(ms.saturating_mul(LATE_INTERVALS)));
         limit_ms.is_some_and(|limit_ms| now_ms.saturating_sub(self.received_ms) > limit_ms)
     }
 
-    /// When the machine started, and its memory: together they identify most machines.
+    /// The host's boot time and memory size, which together identify most hosts.
     fn machine(&self) -> Option<(u64, u64)> {
         let up_ms = self.uptime_seconds?.saturating_mul(1_000);
         Some((self.timestamp_ms.saturating_sub(up_ms), self.memory?.total_bytes))
@@ -71,7 +74,7 @@ impl Host {
         })
     }
 
-    /// By how much its latest sample arrived after its time.
+    /// How long after its timestamp the host's latest sample arrived.
     fn delay_ms(&self) -> u64 {
         self.received_ms.saturating_sub(self.timestamp_ms)
     }
@@ -118,7 +121,7 @@ pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Fin
     unreadable::judge(sending.iter().map(|host| (&*host.host, &*host.unreadable)), findings);
 }
 
-/// Why `host` sends nothing, as far as it can be seen from here, and what to do.
+/// Explains why `host` sends no samples, as far as that is visible here, and gives advice.
 fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String, &'static str) {
     if host.stopping {
         return ("its tracker was stopped".to_owned(), "start it if that was not intended");
@@ -138,14 +141,15 @@ fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String,
     }
 }
 
-/// Why no sample arrives from a tracker with a login, which is connected from `address`.
+/// Explains why no sample arrives from a tracker that has credentials. `address` is where it is
+/// connected from, if it is connected.
 fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
     match address {
         Some(address) => (
             format!("its tracker is connected from {address}, but no sample arrives"),
             "see the log of resources-tracker there: the broker may refuse its host name",
         ),
-        // One that is refused is connected for moments only.
+        // A tracker that the broker refuses is connected only for moments, so it also ends up here.
         None => (
             "its tracker is not connected".to_owned(),
             "check that the host is on and can reach this hub, then see the log of \
@@ -154,7 +158,8 @@ fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
     }
 }
 
-/// A clock that is behind looks like a delay, but one that other hosts do not have.
+/// Finds clocks that are behind. Such a host appears to have a delay that the other hosts do not
+/// have.
 fn judge_clocks(sending: &[&Host], findings: &mut Findings) {
     let mut delays: Vec<u64> = sending.iter().map(|host| host.delay_ms()).collect();
     delays.sort_unstable();

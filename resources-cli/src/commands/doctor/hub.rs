@@ -4,28 +4,31 @@ use std::collections::BTreeMap;
 
 use resources_core::bus::BusConfig;
 
-/// The hosts with a login of their own, and where each is connected from, if it is.
+/// The hosts that have their own credentials, each with the address that it is connected from, if
+/// any.
 pub(super) type Connections = BTreeMap<String, Option<String>>;
 
-/// Whether the broker of `config` is that of a hub, and on this machine.
+/// Whether the broker of `config` belongs to a hub on this host.
 #[cfg(unix)]
 fn is_hub(config: &BusConfig) -> bool {
     config.url.is_local() && std::path::Path::new(super::certificates::HUB_CERTIFICATE).exists()
 }
 
-/// The connections of this hub; none when this is no hub, or when they cannot be listed.
+/// Lists this hub's hosts and their connections. The result is empty if this is not a hub, or if
+/// the user may not list them.
 #[cfg(unix)]
 pub(super) async fn connections(config: &BusConfig) -> Connections {
     if !is_hub(config) {
         return Connections::new();
     }
     let logins = crate::hub::logins::Logins::new(config).list().await.unwrap_or_default();
-    // The login of a cluster has the name of no host.
+    // A cluster's shared credential does not correspond to any one host.
     let logins = logins.into_iter().filter(|login| !login.is_shared);
     logins.map(|login| (login.host, login.connected_from)).collect()
 }
 
-/// How much more of its disk the broker of this hub may use before it holds messages back.
+/// How much more disk space this hub's RabbitMQ can use before it blocks publishers. Only root on a
+/// hub can find that out.
 #[cfg(unix)]
 pub(super) async fn free_mb(config: &BusConfig) -> Option<u64> {
     if !is_hub(config) || config.url.protocol() != Some(resources_core::bus::Protocol::Amqp) {
@@ -34,7 +37,7 @@ pub(super) async fn free_mb(config: &BusConfig) -> Option<u64> {
     crate::hub::logins::free_bytes().await.ok().map(|bytes| bytes / 1_000_000)
 }
 
-/// There are hubs on Unix only.
+/// Hubs exist only on Unix.
 #[cfg(not(unix))]
 pub(super) async fn connections(_config: &BusConfig) -> Connections {
     Connections::new()

@@ -1,4 +1,5 @@
-//! The services that systemd runs on this machine, with the settings that they really have.
+//! Reads the hub's systemd units, so that `doctor` uses the same broker and settings as the
+//! services.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -15,15 +16,15 @@ const URL_FILE: &str = "RESOURCES_BROKER_URL_FILE";
 
 const DEFAULT_EXCHANGE: &str = "resources";
 
-/// The units of a hub; none on another machine, or when the user named a broker.
+/// The hub's systemd units. There are none on other hosts, or if the user chose a broker.
 #[derive(Debug, Default)]
 pub(super) struct Installation {
     units: Vec<Unit>,
 }
 
 impl Installation {
-    /// # Errors
-    /// On a hub without root: every finding would be about missing rights, and mislead.
+    /// Reads the units. On a hub this fails without root, because every finding would misleadingly
+    /// be about missing permissions.
     pub(super) fn find(bus: &BusArgs) -> Result<Self, Failure> {
         if broker::is_named(bus) {
             return Ok(Self::default());
@@ -43,7 +44,8 @@ impl Installation {
         self.units.iter().find(|unit| unit.name().strip_suffix(".service") == Some(service))
     }
 
-    /// The broker of the services. A flag such as `--exchange` counts before their settings.
+    /// The settings for the broker that the services use. Flags such as `--exchange` take
+    /// precedence.
     pub(super) fn broker(&self, given: &BusArgs) -> Result<BusConfig, Failure> {
         let running = self.units.iter().find_map(Unit::running);
         match running.as_ref().or(self.units.first()) {
@@ -52,14 +54,16 @@ impl Installation {
         }
     }
 
-    /// Finds services that use another broker than the first, or older settings than their files have.
+    /// Reports services that started before their settings changed, or that use another broker than
+    /// the first service.
     pub(super) fn check(&self, findings: &mut Findings) {
         let mut first = None;
         for unit in &self.units {
             let Some(running) = unit.running() else { continue };
             let name = unit.name();
             let mut changed = unit.changed_since_start();
-            // systemd copies a credential at the start.
+            // systemd copies a credential when the service starts, so compare the copy with its
+            // source.
             if let Some(source) = unit.path(URL_FILE).filter(|_| changed.is_empty())
                 && read_text(&source).ok() != url_of(&running)
             {
@@ -90,13 +94,14 @@ fn is_root() -> bool {
     rustix::process::geteuid().is_root()
 }
 
-/// There are hubs on Unix only.
+/// Hubs exist only on Unix.
 #[cfg(not(unix))]
 fn is_root() -> bool {
     true
 }
 
-/// The file of a variable as the service reads it: a credential's copy while there is one.
+/// The file that the service reads for `variable`. For a systemd credential that is the copy while
+/// it exists, and otherwise the source.
 fn file_of(unit: &Unit, variable: &str) -> Option<PathBuf> {
     let own = unit.variable(variable).map(|path| Path::new("/").join(path));
     own.filter(|own| own.exists()).or_else(|| unit.path(variable))
@@ -109,7 +114,7 @@ fn url_of(unit: &Unit) -> Option<String> {
     }
 }
 
-/// The nodes and the virtual host of a broker's URL.
+/// The part of a broker URL that has the nodes and the virtual host, without credentials or query.
 fn without_login(url: &str) -> String {
     let url = url.trim().rsplit_once('@').map_or(url.trim(), |(_, place)| place);
     url.split('?').next().unwrap_or_default().to_owned()
@@ -117,7 +122,8 @@ fn without_login(url: &str) -> String {
 
 fn bus_of(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
     let mut bus = given.clone();
-    // The login of one service may lack the rights to look at the others' queues.
+    // Prefer the hub's credentials, because a service's own may lack permission to see the other
+    // services' queues.
     let of_hub = read_text(hub_url_file).ok().as_deref().map(without_login);
     if of_hub.is_some() && of_hub == url_of(unit).as_deref().map(without_login) {
         bus.broker_url_file = Some(hub_url_file.to_owned());

@@ -1,5 +1,5 @@
-//! Checks the inspector, the checker and `resources hub serve` of this machine. No alert reports one that
-//! never started.
+//! Checks the inspector, the checker and `resources hub serve` of this machine. No alert reports
+//! one that never started.
 
 use std::path::Path;
 
@@ -25,7 +25,7 @@ pub(super) async fn check(findings: &mut Findings) {
             judge(service, &String::from_utf8_lossy(&output.stdout), findings);
         }
     }
-    // Only root can read the settings of the unit.
+    // Only root can read the unit's settings.
     let unit = Unit::read("resources-checker").ok().flatten();
     let folder = unit.and_then(|unit| unit.running()?.path("RESOURCES_CHECKER_DIR"));
     if let Ok(list) =
@@ -35,7 +35,8 @@ pub(super) async fn check(findings: &mut Findings) {
     }
 }
 
-/// Judges the `properties` of a unit. One that is not enabled was declined, or is not needed.
+/// Checks a unit by its `systemctl show` properties. A unit that is not enabled was declined or is
+/// not needed, so it is not reported.
 fn judge(service: &'static str, properties: &str, findings: &mut Findings) {
     let unit = format!("resources-{service}");
     let value = |name| properties.lines().find_map(|line| line.strip_prefix(name));
@@ -50,8 +51,8 @@ fn judge(service: &'static str, properties: &str, findings: &mut Findings) {
     }
 }
 
-/// The checker writes a mistake of its file into its `list`. So this also finds a file that root can read
-/// and the checker cannot.
+/// Reports the configuration error that the checker has written into its `list`. This also detects
+/// a checks file that root can read but the checker cannot.
 pub(super) fn judge_checks(list: &[u8], findings: &mut Findings) {
     let list = serde_json::from_slice::<List>(list).ok();
     if let Some(mistake) = list.and_then(|list| list.error.or(list.hint)) {

@@ -6,7 +6,8 @@ use serde::de::IgnoredAny;
 use super::finding::Findings;
 use crate::http::ApiClient;
 
-/// Returns whether the server serves anybody.
+/// Checks whether the web server requires sign-in. Returns `false` if nobody can use the server, in
+/// which case its other checks are pointless.
 pub(super) async fn check(client: &ApiClient, findings: &mut Findings) -> bool {
     let login = match client.get::<Login>(&["api", "v1", "session"]).await {
         Ok(login) => login,
@@ -14,10 +15,10 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) -> bool {
             let words = error.to_string();
             let (cause, remedy) = words.rsplit_once("; ").unwrap_or((&words, "see its log"));
             findings.wrong("sign-in", cause, remedy);
-            // Root's socket needs no users.
+            // Root's local socket works without the users file.
             return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
         }
-        // A server that does not answer is a finding of the other checks.
+        // The other checks report a server that does not respond.
         Err(_) => return true,
     };
     judge(&login, findings);

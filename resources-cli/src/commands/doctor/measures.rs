@@ -1,5 +1,5 @@
-//! Judges whether measures are analysed: the broker may hold messages back or refuse some, or an analyzer
-//! may hang.
+//! Judges whether measures are analysed: the broker may hold messages back or refuse some, or an
+//! analyzer may hang.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroU16;
@@ -16,17 +16,17 @@ use super::finding::Findings;
 use super::flow::AnalysisTimes;
 use super::words::{Words, cause_and_remedy};
 
-/// Most measures that are received.
+/// At most this many measures are received.
 const MAX_MEASURES: NonZeroU16 = NonZeroU16::new(2_000).expect("above zero");
 
-/// With less disk space than this the broker may soon hold messages back: its queues may grow by
-/// gigabytes.
+/// With less free disk space than this, the broker may soon block publishers, as its queues can
+/// grow by gigabytes.
 const LOW_MB: u64 = 1_000;
 
-/// Measures that were published while `receive` listened.
+/// The measures that were published while [`receive`] was listening.
 #[derive(Debug)]
 pub(super) struct ReceivedMeasures {
-    /// The host of each, and when it was sampled, in the order of their arrival.
+    /// The host and the sampling time of each measure, in order of arrival.
     samples: Vec<(String, u64)>,
     until_ms: u64,
 }
@@ -37,8 +37,8 @@ impl ReceivedMeasures {
     }
 }
 
-/// Receives measures in the first half of `watch`, so that their analyses can follow in the second.
-/// `None` when this user has no right to.
+/// Receives measures during the first half of `watch`, so that their analyses can arrive in the
+/// second half. Returns `None` if this user may not subscribe to them.
 pub(super) async fn receive(config: &BusConfig, watch: Duration) -> Option<ReceivedMeasures> {
     let end = Instant::now() + watch / 2;
     let pattern = Pattern::new(Kind::Measure.pattern()).ok()?;
@@ -58,7 +58,8 @@ pub(super) async fn receive(config: &BusConfig, watch: Duration) -> Option<Recei
     is_listening.then_some(received)
 }
 
-/// Judges whether the received measures were analysed.
+/// Checks that the received measures were analysed. The broker may have refused some, or an
+/// analyzer may hang.
 pub(super) fn judge(
     measures: &ReceivedMeasures,
     analyses: &[AnalysisTimes],
@@ -68,7 +69,8 @@ pub(super) fn judge(
     let is_analysed = |(host, sampled_ms): &(String, u64)| {
         analyses.iter().any(|analysis| analysis.host == *host && analysis.sampled_ms >= *sampled_ms)
     };
-    // After an outage analyzers process older measures first.
+    // After an outage the analyzers process older measures first, so any new analysis shows that
+    // they work.
     let is_busy = analyses.iter().any(|analysis| analysis.received_ms > measures.until_ms);
     let last_analysed = measures.samples.iter().rposition(is_analysed);
     let had_their_turn = &measures.samples[..last_analysed.unwrap_or(0)];
@@ -102,7 +104,8 @@ pub(super) fn judge(
     }
 }
 
-/// Judges whether the broker accepts messages. It does so until it has used `free_mb` more of its disk.
+/// Checks that the broker accepts messages. `free_mb` is the disk space that it can use before it
+/// stops accepting them.
 pub(super) fn judge_flow(
     flow: &Flow,
     free_mb: Option<u64>,

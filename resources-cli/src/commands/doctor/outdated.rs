@@ -22,7 +22,7 @@ pub(super) fn judge<'a>(
         }
     }
     if !outdated.is_empty() {
-        // Only the web server's settings say how `resources` is called on this hub.
+        // Only the web server's settings show how `resources` is invoked on this hub.
         let program = add_host_command.strip_suffix(" host add").unwrap_or("sudo resources");
         findings.warning(
             CHECK,

@@ -13,10 +13,10 @@ use super::finding::Findings;
 use crate::commands::up::reachable;
 use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 
-/// What `--listen` is when nobody sets it.
+/// The default value of `--listen`.
 const DEFAULT_LISTEN: &str = "127.0.0.1:8888";
 
-/// Where a server serves.
+/// The scheme, address and base path at which the web server serves.
 #[derive(Debug, PartialEq, Eq)]
 struct Place {
     scheme: &'static str,
@@ -34,11 +34,11 @@ impl Place {
     }
 }
 
-/// The client for the checks of the web server. That is the one `named` by `--web`, unless it lacks a
-/// token; else that of the server of `unit`, whose address is checked here.
+/// Returns the client for the web server's checks. That is `named`, the client for `--web`, unless
+/// it lacks a required token. Otherwise it is a client for the server of `unit`, whose address is
+/// checked here.
 ///
-/// # Errors
-/// When the file of the token cannot be read.
+/// Fails if the token file cannot be read.
 pub(super) async fn client(
     named: Option<ApiClient>,
     unit: Option<&Unit>,

@@ -7,13 +7,13 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Delivery, Source, Start};
 use tokio::time::timeout;
 
-/// Most messages that are kept; older ones are dropped.
+/// At most this many messages are kept. Older ones are dropped.
 const MAX_KEPT: NonZeroU16 = NonZeroU16::new(1_000).expect("above zero");
 
-/// When nothing arrives for this long, the stream has no more.
+/// If nothing arrives for this long, the end of the stream has been reached.
 const QUIET: Duration = Duration::from_secs(1);
 
-/// Bound on all of the reading.
+/// The timeout for reading the stream.
 const LIMIT: Duration = Duration::from_secs(5);
 
 pub(super) struct Recent {
@@ -23,7 +23,8 @@ pub(super) struct Recent {
     pub(super) is_whole: bool,
 }
 
-/// The wanted messages that the broker stored within `age`, up to the offset `end` at least.
+/// Reads the wanted messages that the alerts stream has stored within `age`, at least up to the
+/// offset `end`.
 pub(super) async fn read(
     bus: &Bus,
     age: Duration,

@@ -10,7 +10,8 @@ use super::settings_files;
 /// The services whose units set a health file.
 const SERVICES: [&str; 3] = ["analyzer", "observer", "tracker"];
 
-/// Judges the service of each of `files`, and those that systemd started on this machine.
+/// Checks the services that write the health `files`, and those that systemd has started on this
+/// host.
 pub(super) fn check(files: &[PathBuf], findings: &mut Findings) {
     for file in files.iter().chain(&started(Path::new("/run"))) {
         let name = file.display();
@@ -30,8 +31,8 @@ pub(super) fn check(files: &[PathBuf], findings: &mut Findings) {
     }
 }
 
-/// The health files of the services that systemd started since the last boot. A service that was stopped
-/// still has its folder in `run`, which only root can see.
+/// The health files of the services that systemd has started since boot. A stopped service keeps
+/// its directory in `run`, which only root can see.
 fn started(run: &Path) -> Vec<PathBuf> {
     let folders = SERVICES.map(|service| run.join(format!("resources-{service}")));
     let folders = folders.into_iter().filter(|folder| folder.exists());

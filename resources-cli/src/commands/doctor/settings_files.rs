@@ -9,7 +9,8 @@ use super::installation::Installation;
 
 const CORRECT: &str = "fix it; the service then reloads it automatically";
 
-/// Reports the mistakes that a service works without. Each may be learnt in several ways.
+/// Reports the configuration errors that running services have found. The same error can arrive by
+/// several routes, and is reported once.
 pub(super) fn report(mistakes: &[FileMistake], findings: &mut Findings) {
     for FileMistake { settings, cause, effect, .. } in mistakes {
         let check = match &**settings {
@@ -26,8 +27,8 @@ pub(super) fn report(mistakes: &[FileMistake], findings: &mut Findings) {
     }
 }
 
-/// Has each service check its own settings, unless it has reported a mistake. That also finds why
-/// one does not start.
+/// Runs each service with `--check` to validate its settings, unless it has already reported an
+/// error. This also finds the reason why a service does not start.
 pub(super) async fn check(installation: &Installation, findings: &mut Findings) {
     for (check, service) in [("rules", "resources-observer"), ("thresholds", "resources-analyzer")]
     {
@@ -45,7 +46,8 @@ pub(super) async fn check(installation: &Installation, findings: &mut Findings) 
     }
 }
 
-/// The first line that `--check` prints.
+/// Runs the unit's program with `--check`. Returns the first line of its output, or the last line
+/// of its error.
 async fn checked(unit: &Unit) -> Result<String, String> {
     let mut command = Command::new(unit.program());
     command.arg("--check").env_clear().envs(std::env::var_os("PATH").map(|path| ("PATH", path)));

@@ -7,7 +7,7 @@ use resources_core::contract::{Analysis, AnalysisMessage, HostName};
 
 use super::finding::Findings;
 
-/// Reports `host`, once.
+/// Reports that two hosts use the name `host`, unless that is already reported.
 pub(super) fn report(host: &HostName, findings: &mut Findings) {
     let text = format!("two hosts send under the name {host}, so their history is mixed");
     if !findings.has(|finding| finding.text == text) {
@@ -16,8 +16,9 @@ pub(super) fn report(host: &HostName, findings: &mut Findings) {
     }
 }
 
-/// Reports the hosts that have two runs of trackers at the same time among `analyses`. This needs
-/// neither an observer nor a web server. The backlog of an earlier run ends before the next begins.
+/// Finds names that two hosts use, by looking for two tracker runs whose samples overlap in time.
+/// This needs neither an observer nor a web server. An earlier run's backlog does not count, as it
+/// ends before the next run begins.
 pub(super) fn judge(analyses: &[(u64, Delivery)], findings: &mut Findings) {
     let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
     let messages = analyses.iter().flat_map(|(_, it)| AnalysisMessage::decode(&it.topic, &it.body));
@@ -29,7 +30,7 @@ pub(super) fn judge(analyses: &[(u64, Delivery)], findings: &mut Findings) {
         (*first_ms, *last_ms) = (at_ms.min(*first_ms), at_ms.max(*last_ms));
     }
     for (host, runs) in hosts {
-        // One sample alone may have been sent by hand.
+        // Ignore a run with a single sample, which may have been sent by hand.
         let mut times: Vec<_> = runs.into_values().filter(|(first, last)| first < last).collect();
         times.sort_unstable();
         if times.windows(2).any(|pair| pair[1].0 < pair[0].1) {

@@ -8,18 +8,19 @@ use serde::Deserialize;
 use super::finding::Findings;
 use crate::http::ApiClient;
 
-/// The answer of `GET /api/v1/history`, as far as it is used.
+/// The field that is used here from `GET /api/v1/history`.
 #[derive(Debug, Deserialize)]
 struct Answer {
     #[serde(default)]
     storage: Vec<StorageProblem>,
 }
 
-/// Asks the web server. One that does not answer is a finding of the other checks.
+/// Asks the web server about the hub's disk and databases. The other checks report a server that
+/// does not respond.
 pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     if let Ok(Answer { storage }) = client.get(&["api", "v1", "history"]).await {
         if storage.iter().any(|problem| problem.kind != StorageProblemKind::Damaged) {
-            // The web server's figures are newer than those in an alert.
+            // Replace the finding from the alert, because the web server's values are newer.
             findings.remove("hub disk");
         }
         storage.iter().for_each(|problem| report(problem.kind, &problem.text, findings));
@@ -32,7 +33,7 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     }
 }
 
-/// Judges the newest alerts of the broker's stream, in their order.
+/// Reports active alerts about the hub's disk and databases. `alerts` are in stream order.
 pub(super) fn judge_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
     for subject in [AlertSubject::HubDisk, AlertSubject::HubDatabase] {
         let last = alerts.iter().rfind(|alert| AlertSubject::of(alert) == subject);

@@ -7,7 +7,8 @@ use resources_core::contract::{Analysis, Coverage, Unreadable};
 
 use super::finding::{Findings, some_of};
 
-/// Judges the newest sample of each tracker among `analyses`. This needs no web server.
+/// Reports unreadable data sources from each tracker's newest sample in `analyses`. This needs no
+/// web server.
 pub(super) fn judge_analyses(analyses: &[(u64, Delivery)], findings: &mut Findings) {
     let mut newest: BTreeMap<String, (u64, Coverage)> = BTreeMap::new();
     for (_, Delivery { topic, body, .. }) in analyses {
@@ -20,7 +21,8 @@ pub(super) fn judge_analyses(analyses: &[(u64, Delivery)], findings: &mut Findin
     judge(newest.iter().map(|(host, (_, coverage))| (&**host, &*coverage.unreadable)), findings);
 }
 
-/// One line for each problem, with the hosts that have it. Hosts of an earlier line are left out.
+/// Reports each unreadable data source once, with the affected hosts and the remedy. Hosts that an
+/// earlier call has reported are skipped.
 pub(super) fn judge<'a>(
     hosts: impl Iterator<Item = (&'a str, &'a [Unreadable])>,
     findings: &mut Findings,

@@ -5,10 +5,11 @@ use resources_core::bus::inspect::{Inspector, Product};
 
 use super::finding::Findings;
 
-/// The first RabbitMQ that checks the right to each key a message is copied to.
+/// The first RabbitMQ version that checks permissions for every routing key to which a message is
+/// copied.
 const CHECKS_COPIES: [u32; 3] = [4, 0, 3];
 
-/// Judges the version that the broker names.
+/// Checks the version that the broker reports.
 pub(super) async fn check(config: &BusConfig, findings: &mut Findings) {
     match Inspector::product(config).await {
         Ok(Some(product)) => judge(&product, findings),

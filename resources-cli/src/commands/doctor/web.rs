@@ -13,17 +13,17 @@ use super::finding::Findings;
 use super::{alerting, certificates, history_extent, hosts, hub, shared_names};
 use crate::http::{ApiClient, ApiError};
 
-/// History further behind than this does not keep up.
+/// History is not keeping up if it is further behind than this.
 const LATE_MS: u64 = 10_000;
 
-/// The answer of `GET /api/v1/history`, as far as it is used.
+/// The fields that are used from `GET /api/v1/history`.
 #[derive(Debug, Deserialize)]
 struct History {
     state: String,
     reason: Option<String>,
     hosts: Option<u64>,
     behind_ms: Option<u64>,
-    /// Absent when history is off, and from an older server.
+    /// Missing if history is off, or if the server is older.
     #[serde(flatten)]
     extent: Option<HistoryExtent>,
 }
@@ -38,8 +38,8 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
             findings.wrong("web", reason, advice);
             return;
         }
-        // A server with a base path answers `/readyz` at the root, too, but has no API there. One with
-        // HTTPS leads other machines to it.
+        // A server with a base path also serves `/readyz` at the root, but has no API there. A
+        // server with HTTPS redirects other hosts to it.
         Err(ApiError::Status { status, .. })
             if *status == StatusCode::NOT_FOUND || status.is_redirection() =>
         {
@@ -81,7 +81,8 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
     }
 }
 
-/// Judges what the observer found, and the observer itself unless the broker has shown its state.
+/// Reports the host names that the observer has found to be shared. Also reports the observer's
+/// state, unless the broker's checks have done so.
 async fn check_alerts(client: &ApiClient, findings: &mut Findings) {
     let shared = [("kind", "failed"), ("resource", AlertMessage::SHARED_NAME), ("limit", "1000")];
     match client.get_with::<AlertList>(&["api", "v1", "alerts"], &shared).await {

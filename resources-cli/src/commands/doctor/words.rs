@@ -1,30 +1,30 @@
-//! What findings say where RabbitMQ and NATS differ.
+//! Provides the terms and advice that differ between RabbitMQ and NATS in the doctor's findings.
 
 use resources_core::bus::{BrokerUrl, Protocol};
 
-/// The terms and remedies of one broker.
+/// One broker's terms and advice.
 #[derive(Debug)]
 pub(super) struct Words {
-    /// Everything that services declare.
+    /// The term for everything that the services declare.
     pub(super) topology: &'static str,
-    /// What stores measures, rejected messages and events.
+    /// The term for the storage of measures, rejected messages and events.
     pub(super) queue: &'static str,
-    /// What stores the events of listeners with one name.
+    /// The term for the storage of a named listener's events.
     pub(super) named_queue: &'static str,
-    /// Said of a part that is not as services declare it.
+    /// Describes a part whose settings differ from those that the services declare.
     pub(super) differs: &'static str,
-    /// How a login gets to see a queue.
+    /// The permission that a user needs to see a queue.
     pub(super) right_to_see: &'static str,
-    /// Before a number of consumers above zero.
+    /// Precedes a positive number of consumers.
     pub(super) at_least: &'static str,
-    /// The name of the check whether the broker accepts messages.
+    /// The name of the check for whether the broker accepts messages.
     pub(super) flow_check: &'static str,
-    /// What is unknown while it does.
+    /// The resources that the broker needs in order to accept messages.
     pub(super) room: &'static str,
-    /// Said when it does not, and what to do.
+    /// Describes a broker that does not accept messages.
     pub(super) holds_back: &'static str,
     pub(super) make_room: &'static str,
-    /// What to do when measures are published and their queue shows none.
+    /// The advice for when measures are published but their queue stays empty.
     pub(super) queue_stays_empty: &'static str,
 }
 
@@ -49,7 +49,7 @@ pub(super) const NATS: Words = Words {
     named_queue: "consumer",
     differs: "has other settings",
     right_to_see: "that subject in their permissions",
-    // The server does not count the readers of a consumer.
+    // NATS does not count the readers of a consumer.
     at_least: "at least ",
     flow_check: "store",
     room: "disk space",
@@ -64,8 +64,8 @@ impl Words {
     }
 }
 
-/// Splits `cause; remedy`, as the transport over NATS writes its errors. RabbitMQ's own words have no
-/// remedy, and get `usual`.
+/// Splits an error of the form `cause; remedy`, as the NATS transport writes them. RabbitMQ's own
+/// messages have no remedy, and get `usual`.
 pub(super) fn cause_and_remedy<'a>(reason: &'a str, usual: &'a str) -> (&'a str, &'a str) {
     reason.split_once("; ").unwrap_or((reason, usual))
 }

@@ -1,5 +1,5 @@
-//! Waits for a machine that wants to be added, gives it a login and an installer, and waits until its
-//! first analysis arrives.
+//! Adds or renames a host: shows the install command, gives the host an installer and credentials,
+//! and waits for its first analysis.
 
 mod cluster;
 mod machine;
@@ -35,31 +35,31 @@ use crate::hub::offer::{Asked, Offer, Purpose, Step};
 use crate::hub::platform::Platform;
 use crate::output::print;
 
-/// How long the printed command works.
+/// How long an install or upgrade command is valid.
 pub(super) const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
 
-/// A machine that sends nothing for so long after its installation has a problem.
+/// If a newly installed host sends nothing for this long, a warning says where to look.
 const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
 
 const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with Docker \
                           `docker logs resources-tracker`";
 
-/// How long this machine may take to reach itself.
+/// The timeout for connecting from this host to its own broker.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 
-/// What installers are made from.
+/// The hub's broker, credentials and certificates, together with the flags of one `host` command.
 pub(super) struct Hub<'a> {
     pub(super) config: &'a BusConfig,
     pub(super) logins: &'a Logins,
-    /// The folder with the hub's certificates.
+    /// The directory with the hub's certificates.
     pub(super) certificates: &'a Path,
     pub(super) args: &'a OfferArgs,
     pub(super) report: Report<'a>,
 }
 
 impl Hub<'_> {
-    /// Prints the installer for `host`. It renews the login of a connected machine, too: scripts rely
-    /// on that.
+    /// Prints the installer for `host`. It also replaces the credentials of a connected host, which
+    /// scripts rely on.
     pub(super) async fn print_installer(
         &self,
         host: &HostName,
@@ -75,7 +75,7 @@ impl Hub<'_> {
         wanted.check(&self.names_in_use(wanted).await?).map_err(Failure::failed)?;
         let login = self.logins.draft(host)?;
         let script = self.script(host, &login, &hub, (runner, &tracker), None).await?;
-        // Late, as it ends the login that the machine may have.
+        // Do this last, as it revokes the host's previous credentials.
         self.logins.keep(&login).await?;
         if let Some(advice) = name_advice(&hub) {
             tracing::warn!("{advice}");
@@ -83,7 +83,8 @@ impl Hub<'_> {
         print(&script)
     }
 
-    /// Reports the line for the other machine, unless that is live already, and waits until it is.
+    /// Shows the install command, unless the host already reports under its new name, and waits
+    /// until the host is live.
     pub(super) async fn add(
         &self,
         wanted: &Wanted,
@@ -105,7 +106,8 @@ impl Hub<'_> {
         outcome
     }
 
-    /// Only waits are `interrupted`, never a change of a login.
+    /// Runs the steps of adding a host. `interrupted` can cancel a wait, but never a change of
+    /// credentials.
     async fn add_over(
         &self,
         broker: &Broker,
@@ -150,7 +152,7 @@ impl Hub<'_> {
         unless(&mut interrupted, self.finish(&machine.host, wanted, broker)).await
     }
 
-    /// What cannot work shows before anybody has run the line.
+    /// Detects an unreachable broker or a name conflict before anybody runs the install command.
     async fn check(&self, broker: &Broker, wanted: &Wanted) -> Result<NamesInUse, Failure> {
         self.logins.between_reloads(broker.reach()).await?;
         let names = self.names_in_use(wanted).await?;
@@ -161,7 +163,8 @@ impl Hub<'_> {
         Ok(names)
     }
 
-    /// `machine` is the present name of the one that the offer is for.
+    /// Starts serving an install or upgrade command, and shows it. `machine` is the present name of
+    /// the host that should run it.
     async fn open_offer(
         &self,
         purpose: Purpose,
@@ -186,7 +189,7 @@ impl Hub<'_> {
 
     async fn names_in_use(&self, wanted: &Wanted) -> Result<NamesInUse, Failure> {
         let mut names = NamesInUse::new(self.logins.list().await?);
-        // Reading the stream takes seconds, and changes nothing for these.
+        // Reading the stream takes seconds, so skip it when it cannot affect the result.
         let has_login = wanted.host.as_ref().is_some_and(|host| names.has_login(host));
         if !has_login && !wanted.replaces && !wanted.is_live {
             names.read_senders(self.config, self.logins).await?;
@@ -194,7 +197,8 @@ impl Hub<'_> {
         Ok(names)
     }
 
-    /// Gives `host`, which is live, the history of its former name.
+    /// Finishes once `host` is live. After a rename, this revokes the old name's credentials and
+    /// moves its history.
     async fn finish(
         &self,
         host: &HostName,
@@ -209,7 +213,8 @@ impl Hub<'_> {
         (self.report)(Progress::Live(host))
     }
 
-    /// The name of the machine, and the tracker for it.
+    /// Decides whether the requesting host may be added. Returns its name and the tracker for its
+    /// platform.
     fn judge(
         &self,
         wanted: &Wanted,
@@ -218,7 +223,8 @@ impl Hub<'_> {
     ) -> Result<(HostName, PathBuf), String> {
         let tracker = self.tracker(&asked.platform(), self.args.checker)?;
         if wanted.is_from_page {
-            // Whoever has the line chooses this name, and the broker's certificate gets it.
+            // Whoever runs the install command chooses this name, and it is added to the broker's
+            // certificate.
             let name = self.broker_name(&asked.hub);
             check_hub_name(self.certificates, name).map_err(|failure| failure.to_string())?;
         }
@@ -233,8 +239,8 @@ impl Hub<'_> {
         Programs::check(&tracker, needs_checker).map(|()| tracker)
     }
 
-    /// The installer with this `login`, for a machine that reaches this one by `hub`. `reports` come
-    /// with the password that the machine derives.
+    /// Assembles the installer with `login`, for a host that reaches this hub at `hub`. `reports`
+    /// comes with the password, which is then left out of the script because the host derives it.
     async fn script(
         &self,
         host: &HostName,
@@ -258,22 +264,22 @@ impl Hub<'_> {
         Ok(Installer { task, runner, authority, programs, relay, reports }.script())
     }
 
-    /// Gives the broker a certificate for the name or address `hub`, if it has none, and returns the
-    /// authority that signed it, in PEM, with those of `--broker-ca-file`: an operator's own certificate
-    /// may be in its place.
+    /// Ensures that the broker's certificate includes the name or address `hub`, and returns the CA
+    /// certificates that a host must trust, in PEM. These include `--broker-ca-file`, because the
+    /// broker may use the operator's own certificate.
     async fn authority(&self, hub: &str) -> Result<String, Failure> {
         let authority = Authority::open(self.certificates)?;
         let mut certificate = authority.certificate(BROKER)?;
         if certificate.names.insert(hub.to_owned()) || certificate.is_due() {
             authority.renew(&mut certificate)?;
         }
-        // Also for one that `resources certificate` renewed a moment ago.
+        // Reload in any case, as `resources certificate` may have just renewed the certificate.
         self.logins.use_new_certificates().await?;
         let others = self.config.tls.authorities.as_deref().unwrap_or_default();
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
 
-    /// The address of this machine for the one that is added, which may use the relay.
+    /// The address at which a new host reaches this hub. With `--via` that is the relay's.
     fn address_for_machine(&self) -> Option<String> {
         self.args
             .via
@@ -282,7 +288,8 @@ impl Hub<'_> {
             .or_else(|| self.args.known_address(self.certificates))
     }
 
-    /// The same for a command that prints the login, where nobody can fill the address in.
+    /// Like `address_for_machine`, for commands that print credentials, where nobody can fill in an
+    /// unknown address.
     fn required_address(&self) -> Result<String, Failure> {
         self.address_for_machine().ok_or_else(|| {
             Failure::settings(
@@ -291,13 +298,13 @@ impl Hub<'_> {
         })
     }
 
-    /// The port by which other machines reach the broker.
+    /// The port at which other hosts reach the broker.
     fn broker_port(&self) -> u16 {
         self.args.broker_port.unwrap_or_else(|| self.logins.tls_port())
     }
 
-    /// Has the broker of this machine accept others over TLS, if it does not, and checks that they trust
-    /// its certificate.
+    /// Opens this hub's broker to other hosts over TLS if necessary, and verifies that they can
+    /// trust its certificate.
     async fn open_broker(&self) -> Result<(), Failure> {
         self.logins.check_broker().await?;
         let mut way = self.way_to_broker().await;
@@ -326,11 +333,11 @@ impl Hub<'_> {
         })
     }
 
-    /// Host and port where others reach the broker, as far as this machine can see.
+    /// Finds an address and port at which the broker's TLS listener accepts a connection from here.
     async fn way_to_broker(&self) -> Option<(String, u16)> {
         let own = self.args.known_address(self.certificates);
         let own = own.map(|address| (address, self.broker_port()));
-        // A container may not reach its machine, which has the address.
+        // Fall back to loopback, because a container may be unable to reach its host's address.
         let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());
         for (host, port) in own.into_iter().chain([inside]) {
             let connecting = TcpStream::connect((host.as_str(), port));
@@ -342,7 +349,7 @@ impl Hub<'_> {
     }
 }
 
-/// The outcome of `work`, or the failure with which it is `interrupted`.
+/// Returns the result of `work`, or the failure from `interrupted` if that resolves first.
 async fn unless<T>(
     interrupted: impl Future<Output = Failure>,
     work: impl Future<Output = Result<T, Failure>>,
@@ -353,7 +360,7 @@ async fn unless<T>(
     }
 }
 
-/// Waits for an analysis of `host`, and says where to look when none comes.
+/// Waits for an analysis of `host`, and logs advice if none arrives for a while.
 async fn wait_for_sample(broker: &Broker, host: &HostName) -> Result<(), Failure> {
     let mut analyses = analyses(broker, host).await?;
     let delivery = tokio::select! {
@@ -366,7 +373,7 @@ async fn wait_for_sample(broker: &Broker, host: &HostName) -> Result<(), Failure
     delivery.map(drop).ok_or_else(closed)
 }
 
-/// The analyses of `host` from now on.
+/// Subscribes to new analyses of `host`.
 async fn analyses(broker: &Broker, host: &HostName) -> Result<Subscription, Failure> {
     let pattern = RoutingKey::new(host.clone(), Kind::Analysis).to_string();
     let patterns = vec![pattern.parse().map_err(Failure::failed)?];

@@ -1,5 +1,7 @@
-//! The log of the machines that were added on the page, and of all that were renamed or removed. It lies
-//! beside the hub's record, where the web server cannot change it.
+//! Keeps the log of hosts that were added in the dashboard, and of all that were renamed or
+//! removed.
+//!
+//! The file lies next to the hub's record, where the web server cannot change it.
 
 use std::path::{Path, PathBuf};
 
@@ -13,7 +15,7 @@ use crate::hub::record::FOLDER;
 
 const FILE: &str = "changes.json";
 
-/// Older changes are dropped.
+/// The log keeps this many changes, and drops older ones.
 const MAX_CHANGES: usize = 500;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -31,17 +33,17 @@ struct Entry {
     by: String,
     host: HostName,
     action: Action,
-    /// Whether the page's settings are still to follow it.
+    /// Whether the dashboard's settings still have to be updated for this rename or removal.
     #[serde(default)]
     is_open: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Log {
-    /// The address by which the last machine reached the hub without the relay.
+    /// The address by which the most recently added host reached the hub without the relay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) address: Option<String>,
-    /// The newest first.
+    /// Newest first.
     changes: Vec<Entry>,
 }
 
@@ -59,7 +61,7 @@ impl Log {
         })
     }
 
-    /// Logs a change that was made, and returns its summary.
+    /// Logs a completed change, and returns its summary.
     pub(super) fn append(
         certificates: &Path,
         by: &str,
@@ -85,7 +87,7 @@ impl Log {
         summary
     }
 
-    /// Notes that the page's settings have followed the changes with these `ids`.
+    /// Records that the dashboard's settings have been updated for the changes with these `ids`.
     pub(super) fn close_moves(certificates: &Path, ids: &[u64]) -> Result<(), Failure> {
         Self::change(certificates, |log| {
             for entry in &mut log.changes {
@@ -94,7 +96,7 @@ impl Log {
         })
     }
 
-    /// Takes a lock, as commands and `hub serve` write the file.
+    /// Edits the log under a lock, because both terminal commands and `hub serve` write it.
     fn change(certificates: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
         let folder = certificates.with_file_name(FOLDER);
         make_folder(&folder)?;
@@ -104,7 +106,8 @@ impl Log {
         write(&path(certificates), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
     }
 
-    /// The changes that the page's settings have not followed yet, the oldest first.
+    /// The renames and removals for which the dashboard's settings have not been updated yet,
+    /// oldest first.
     pub(super) fn open_moves(&self) -> Vec<MachineMove> {
         let as_move = |entry: &Entry| MachineMove {
             id: entry.id,
@@ -150,7 +153,7 @@ impl Entry {
     fn summary(&self) -> String {
         let host = &self.host;
         match &self.action {
-            // An undo would delete history without asking.
+            // The dashboard offers no undo for this, as it would delete history without asking.
             Action::Added => format!("Added {host}; to undo this, remove it"),
             Action::Renamed { from } => format!("Renamed {from} to {host}"),
             Action::Removed => format!("Removed {host} with its history; that cannot be undone"),

@@ -1,4 +1,4 @@
-//! The names that a new machine must not get, as two machines would send under one name.
+//! Finds the names that are already in use, so that two hosts never send under the same name.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
@@ -13,21 +13,22 @@ use tokio::time::timeout;
 
 use crate::hub::logins::{Login, Logins};
 
-/// The time in which most trackers send at least once.
+/// Most trackers send at least once within this time.
 const RECENT: Duration = Duration::from_secs(15);
 
-/// The page shows a silent host for this long by default.
+/// How far back to search at most. By default the dashboard shows an offline host for this long.
 const LONGEST: Duration = Duration::from_secs(24 * 3_600);
 
-/// About how many older analyses are read, so that a large fleet does not delay the command.
+/// Roughly how many older analyses are read at most, so that a large fleet does not delay the
+/// command.
 const MOST_ANALYSES: u32 = 100_000;
 
-/// Longest time for reading older analyses.
+/// The timeout for each pass over the stream.
 const READ_LIMIT: Duration = Duration::from_secs(10);
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
 
-/// The names of the containers in which Compose runs this command. They are not the hub's.
+/// The hostnames of the Compose containers in which this command runs. They are not the hub's name.
 const CONTAINERS: [&str; 2] = ["rabbitmq", "nats"];
 
 const OTHER_CLUSTER: &str = "take another name for the cluster";
@@ -35,38 +36,39 @@ const OTHER_CLUSTER: &str = "take another name for the cluster";
 /// The names of the hub and its hosts.
 #[derive(Debug, Default)]
 pub(super) struct NamesInUse {
-    /// What this machine calls itself.
+    /// The hub's own hostname.
     hub: Option<String>,
-    /// The hosts that have a login.
+    /// The hosts that have credentials.
     added: Vec<Login>,
     /// The hosts whose samples are in the stream of analyses.
     senders: Senders,
 }
 
-/// For each host the times of its newest sample and of its removal.
+/// For each host, the time of its newest sample and the time of its newest removal.
 #[derive(Debug, Default)]
 struct Senders(BTreeMap<HostName, [Option<u64>; 2]>);
 
-/// What the hub calls itself; `None` in a container of Compose.
+/// The hub's own hostname, or `None` in a Compose container.
 pub(super) fn own_name() -> Option<String> {
     let hub = rustix::system::uname().nodename().to_string_lossy().into_owned();
     Some(hub).filter(|hub| !CONTAINERS.contains(&&**hub))
 }
 
 impl NamesInUse {
-    /// Only the hub and the hosts that have a login.
+    /// Starts with the hub's name and the hosts that have credentials.
     pub(super) fn new(added: Vec<Login>) -> Self {
         Self { hub: own_name(), added, senders: Senders::default() }
     }
 
-    /// Adds the hosts that sent lately.
+    /// Adds the hosts that have sent samples recently.
     pub(super) async fn read_senders(
         &mut self,
         config: &BusConfig,
         logins: &Logins,
     ) -> Result<(), Failure> {
         let unknown = |error| Failure::failed(format_args!("cannot see which hosts send: {error}"));
-        // A subscription would create the stream. Without one, no host has sent.
+        // Inspect the stream first, because a subscription would create it. If there is no stream,
+        // no host has sent anything.
         let glimpse = logins.between_reloads(async {
             let mut inspector = Inspector::connect(config).await?;
             let glimpse = inspector.glimpse(Duration::ZERO, 1).await;
@@ -88,12 +90,12 @@ impl NamesInUse {
         self.added.iter().any(|login| login.host == host.as_str())
     }
 
-    /// The address from which the login of `host` is connected now.
+    /// The address from which a tracker is connected with the credentials of `host`.
     pub(super) fn connected_from(&self, host: &HostName) -> Option<&str> {
         self.added.iter().find(|login| login.host == host.as_str())?.connected_from.as_deref()
     }
 
-    /// Whether `host` is the name of this machine, with or without its domain.
+    /// Whether `host` is the hub's own hostname, with or without its domain.
     pub(super) fn is_hub(&self, host: &HostName) -> bool {
         self.hub.as_deref().is_some_and(|hub| {
             let short = hub.split('.').next().unwrap_or(hub);
@@ -101,8 +103,9 @@ impl NamesInUse {
         })
     }
 
-    /// Refuses a `cluster` that would end a login, or could publish for a host outside of it. `replaces`
-    /// allows the first, and hosts without a login, which may be its own nodes.
+    /// Rejects a `cluster` name that would revoke existing credentials, or let the nodes publish as
+    /// a host outside of the cluster. `replaces` permits revoking, and ignores senders without
+    /// credentials, which may be the cluster's own nodes.
     pub(super) fn check_cluster(&self, cluster: &HostName, replaces: bool) -> Result<(), String> {
         let prefix = format!("{cluster}.");
         let is_within = |name: &&str| name.starts_with(&prefix);
@@ -132,7 +135,8 @@ impl NamesInUse {
         }
     }
 
-    /// Who uses the name `host`, other than a machine that has the login of exactly that name.
+    /// Describes who else uses the name `host`. A host with credentials for exactly that name does
+    /// not count.
     pub(super) fn other_user(&self, host: &HostName) -> Option<String> {
         match AlertOwner::of(host.as_str()) {
             AlertOwner::Hub => return Some(format!("{host} is the name of alerts about the hub")),
@@ -160,14 +164,14 @@ impl NamesInUse {
 }
 
 impl Senders {
-    /// Reads the last seconds, then as far back as the size of the fleet allows.
+    /// Reads the last few seconds of the stream, and then as far back as the fleet's size allows.
     async fn read_all(&mut self, bus: &Bus) {
         let mut count = 0;
-        // Also an unfinished reading of the last seconds is the best that is known.
+        // Keep the result even after a timeout, as it is the best available.
         let _unfinished = timeout(READ_LIMIT, self.read(bus, RECENT, &mut count)).await;
         let reach = (RECENT * (MOST_ANALYSES / count.max(1))).min(LONGEST);
         let mut older = Self::default();
-        // An unfinished one would lack removals.
+        // Discard this result after a timeout, because it would lack the later removals.
         if reach > RECENT && timeout(READ_LIMIT, older.read(bus, reach, &mut count)).await.is_ok() {
             older.0.append(&mut self.0);
             *self = older;
@@ -192,7 +196,8 @@ impl Senders {
                 self.note(delivery);
                 *count = count.saturating_add(1);
             }
-            // A time in the future is that of a wrong clock, and says nothing about the end.
+            // Stop at the first current sample. A timestamp in the future comes from a wrong clock,
+            // and does not mark the end.
             let is_new =
                 last.timestamp_ms.is_some_and(|at_ms| (started_ms..=now_ms()).contains(&at_ms));
             if !catch_up.received() || is_new {
@@ -208,7 +213,7 @@ impl Senders {
         *time = (*time).max(Some(delivery.timestamp_ms.unwrap_or_default()));
     }
 
-    /// A sample that was taken before its host was removed does not count.
+    /// The hosts whose newest sample was taken after their last removal.
     fn names(&self) -> impl Iterator<Item = &str> {
         let sending = self.0.iter().filter(|(_, [sample, removal])| sample > removal);
         sending.map(|(host, _)| host.as_str())

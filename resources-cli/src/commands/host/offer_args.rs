@@ -1,4 +1,4 @@
-//! The flags that `host add`, `host rename`, `host upgrade` and `hub serve` share.
+//! Defines the flags that `host add`, `host rename`, `host upgrade` and `hub serve` share.
 
 use std::path::{Path, PathBuf};
 
@@ -19,12 +19,12 @@ pub(super) struct OfferArgs {
 
     /// Connect through the dashboard at this URL, for a host that can only use HTTPS.
     ///
-    /// An example is `https://hub.example.com`. The installer and the tracker then use the dashboard's
-    /// relay, and the host's HTTPS_PROXY.
+    /// An example is `https://hub.example.com`. The installer and the tracker then use the
+    /// dashboard's relay, and the host's HTTPS_PROXY.
     #[arg(long, value_name = "URL", env = "RESOURCES_HUB_URL", value_parser = Via::parse)]
     pub(super) via: Option<Via>,
 
-    /// Whether the web server has chosen `via`.
+    /// Whether `via` comes from the web server's request rather than from the operator.
     #[arg(skip)]
     pub(super) is_via_from_page: bool,
 
@@ -36,8 +36,8 @@ pub(super) struct OfferArgs {
     #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_PORT", default_value_t = INSTALLER_PORT)]
     pub(super) port: u16,
 
-    /// The broker's TLS port, as other hosts reach it; by default 5671 for RabbitMQ, and the port of
-    /// the broker URL for NATS.
+    /// The broker's TLS port, as other hosts reach it; by default 5671 for RabbitMQ, and the port
+    /// of the broker URL for NATS.
     #[arg(long, value_name = "PORT", env = "RESOURCES_HUB_BROKER_PORT")]
     pub(super) broker_port: Option<u16>,
 
@@ -48,8 +48,8 @@ pub(super) struct OfferArgs {
 
     /// Do not enable the inspector on that host, now or in later upgrades.
     ///
-    /// The inspector runs as root. By default it is enabled if there are containers, drives, ZFS pools
-    /// or NVIDIA cards to inspect.
+    /// The inspector runs as root. By default it is enabled if there are containers, drives, ZFS
+    /// pools or NVIDIA cards to inspect.
     #[arg(long)]
     pub(super) no_inspector: bool,
 
@@ -68,8 +68,8 @@ pub(super) struct OfferArgs {
 }
 
 impl OfferArgs {
-    /// Chooses the relay for a hub in one container, unless its broker's port is published. Returns
-    /// `false` if the dashboard's URL is needed for that, and unknown.
+    /// In the all-in-one image, uses the relay unless the broker's port is published. Returns
+    /// `false` if the relay is needed but the dashboard's URL is unknown.
     pub(super) fn default_to_relay(&mut self) -> bool {
         if self.via.is_some()
             || self.broker_port.is_some()
@@ -81,10 +81,10 @@ impl OfferArgs {
         self.via.is_some()
     }
 
-    /// The name or address by which other machines reach the hub with these `certificates`, if it is known.
+    /// The name or address by which other hosts reach this hub, if it is known.
     pub(super) fn known_address(&self, certificates: &Path) -> Option<String> {
         let own = || address::own().map(|address| address.to_string());
-        // A record that cannot be read fails where the logins need it.
+        // Ignore an unreadable record here. It is reported when the credentials are read.
         let stored = || Record::read(certificates).ok()?.address;
         self.address.clone().or_else(stored).or_else(own)
     }

@@ -1,4 +1,4 @@
-//! What the hub refuses the page, and allows root in a terminal.
+//! Restricts requests from the dashboard. Root in a terminal is not subject to these checks.
 
 use std::path::Path;
 
@@ -7,10 +7,10 @@ use resources_core::service::Failure;
 use crate::hub::authority::{Authority, BROKER};
 use crate::hub::{address, closure};
 
-/// The page adds no name to a certificate of the broker that has so many.
+/// The dashboard cannot add a name to the broker's certificate once that has this many.
 const MAX_CERTIFICATE_NAMES: usize = 64;
 
-/// Refuses while the hub is closed for a move: the last backup would lack the change.
+/// Fails while the hub is closed for a move, because the final backup would lack the change.
 pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
     if !closure::is_closed(certificates) {
         return Ok(());
@@ -20,7 +20,7 @@ pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
     ))
 }
 
-/// Checks that the broker's certificate has `name`, or may get it.
+/// Checks that the broker's certificate already includes `name`, or that the dashboard may add it.
 pub(super) fn check_hub_name(certificates: &Path, name: &str) -> Result<(), Failure> {
     let names = Authority::open(certificates)?.certificate(BROKER)?.names;
     if names.contains(name) {

@@ -1,4 +1,5 @@
-//! The steps of adding or upgrading machines, as a terminal or the page shows them.
+//! Defines the progress events of adding or upgrading hosts, which a terminal or the dashboard
+//! displays.
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
@@ -6,36 +7,36 @@ use resources_web::protocol::OfferLines;
 
 use crate::hub::offer::Purpose;
 
-/// Receives each step. A failure ends the command.
+/// The callback that receives each event. If it fails, the command ends.
 pub(super) type Report<'a> = &'a dyn Fn(Progress<'_>) -> Result<(), Failure>;
 
-/// No `Debug`, as the lines are secrets.
+/// A progress event. It does not implement `Debug`, because install commands are secrets.
 pub(super) enum Progress<'a> {
-    /// The failure that follows is about the wanted name.
+    /// The requested name is in use. The command's error follows.
     NameRefused,
-    /// The lines work now.
+    /// The install or upgrade commands are now valid.
     Lines {
         purpose: Purpose,
-        /// The present name of the machine that is to run one, if it is known.
+        /// The present name of the host that should run the command, if it is known.
         machine: Option<&'a HostName>,
-        /// The hub's address in the lines; `None` where a person must fill it in.
+        /// The hub's address in the commands, or `None` if the user must fill it in.
         address: Option<&'a str>,
-        /// The ports of the installer and the broker; `None` through the relay.
+        /// The ports of the installer and of the broker, or `None` through the relay.
         ports: Option<[u16; 2]>,
         lines: OfferLines,
     },
-    /// A machine got no installer, for this reason. The lines still work.
+    /// A host was denied an installer for this reason. The commands remain valid.
     Refused(&'a str),
-    /// A machine got its installer.
+    /// A host has downloaded its installer.
     Fetched(&'a HostName),
-    /// Only the first sample of the machine is missing.
+    /// Only the host's first sample is still missing.
     Waiting(&'a HostName),
     Live(&'a HostName),
-    /// The new tracker of a host sends.
+    /// A host's new tracker has sent a sample.
     Upgraded {
         host: &'a HostName,
         version: &'a str,
     },
-    /// The hour is over.
+    /// The commands have expired.
     Expired,
 }

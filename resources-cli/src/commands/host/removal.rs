@@ -1,4 +1,4 @@
-//! Takes away the login of a machine, and has the services forget it.
+//! Revokes a host's credentials, and tells all services to forget the host.
 
 use resources_core::bus::{BusConfig, Message};
 use resources_core::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
@@ -11,7 +11,7 @@ use crate::hub::logins::Logins;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Removed {
     pub(super) had_login: bool,
-    /// Whether the login was that of a cluster.
+    /// Whether the credentials belonged to a cluster.
     pub(super) is_shared: bool,
 }
 
@@ -37,7 +37,8 @@ pub(super) async fn remove(
     removed
 }
 
-/// Has every service forget `host`; its history goes to `successor`.
+/// Publishes the removal of `host`. With a `successor`, history moves to that name instead of being
+/// deleted.
 pub(super) async fn announce(
     broker: &Broker,
     host: &HostName,

@@ -1,8 +1,9 @@
-//! `resources hub serve`: adds, renames and removes machines for the page.
+//! Implements `resources hub serve`, which adds, renames and removes hosts on behalf of the
+//! dashboard.
 //!
-//! The web server has neither root nor the broker's admin rights. It leaves requests in a shared folder,
-//! and this command carries them out with the code of `resources host`. The lines for machines are only
-//! in its memory and in answers.
+//! The web server has neither root privileges nor admin permissions at the broker. It writes
+//! requests into a shared directory, and this command executes them with the code of `resources
+//! host`. Install commands exist only in this process's memory and in its responses.
 
 mod answers;
 mod board;
@@ -30,7 +31,7 @@ use super::offer_args::OfferArgs;
 use crate::hub::files::{cannot_read, cannot_write, make_folder};
 use crate::hub::record;
 
-/// Requests that wait for their answers; further ones are refused.
+/// The limit for requests that await a response. Further ones are rejected.
 const MAX_WAITING: usize = 32;
 
 #[derive(Debug, Args)]
@@ -51,7 +52,7 @@ pub(crate) async fn run(
     let folder = args.folder.of(MachineRequest::FOLDER).ok_or_else(|| {
         Failure::settings("--settings-dir is missing; name the directory that the web server has")
     })?;
-    // Commands in a terminal write the log, too.
+    // Watch the change log, because terminal commands also write it.
     let log_folder = certificates.with_file_name(record::FOLDER);
     make_folder(&log_folder)?;
     let logged = Changes::new(&log_folder).map_err(|error| cannot_read(&log_folder, &error))?;
@@ -88,14 +89,15 @@ pub(crate) async fn run(
         waiting.spawn(async move { reply.send(&service.answer(request).await) });
     }
     drop(desk);
-    // A login that is on trial is reverted first.
+    // Wait for an open install command to end, so that it reverts any credentials on trial.
     service.board.closed().await;
     service.board.touch();
     while waiting.join_next().await.is_some() {}
     Ok(())
 }
 
-/// Tells the web server which renames and removals its settings have not followed yet.
+/// Tells the web server about the renames and removals for which it still has to update its
+/// settings.
 fn publish_moves(desk: &Desk, certificates: &Path) {
     let published = Log::read(certificates)
         .and_then(|log| desk.publish(&log.open_moves()).map_err(Failure::failed));

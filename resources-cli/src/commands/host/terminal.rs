@@ -1,4 +1,5 @@
-//! What `host add`, `host rename` and `host upgrade` print while they wait, and when they stop.
+//! Prints the progress of `host add`, `host rename` and `host upgrade`, and detects when they
+//! should stop.
 
 use std::fs;
 use std::net::IpAddr;
@@ -42,15 +43,15 @@ pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
         Progress::Upgraded { host, version } => print(&format!("{host} sends with {version}\n")),
         Progress::Waiting(_) => print("waiting … "),
         Progress::Live(host) => print(&format!("{host} is live\n")),
-        // The log or the last line tells of the others.
+        // The log or the final error reports these events.
         Progress::NameRefused | Progress::Refused(_) | Progress::Fetched(_) | Progress::Expired => {
             Ok(())
         }
     }
 }
 
-/// Resolves at `stop`, and when the terminal is closed. That would end this program before it has
-/// reverted the login.
+/// Resolves on `stop`, or when the terminal is closed. Unhandled, that SIGHUP would kill this
+/// program before it has reverted the credentials.
 pub(super) fn stopped(stop: CancellationToken) -> Result<impl Future<Output = ()>, Failure> {
     let is_detached = fs::read_to_string("/proc/self/status").is_ok_and(|it| ignores_hangups(&it));
     let mut hangups = signal(SignalKind::hangup()).map_err(Failure::failed)?;
@@ -62,14 +63,14 @@ pub(super) fn stopped(stop: CancellationToken) -> Result<impl Future<Output = ()
     })
 }
 
-/// Whether the process with this `status` was started to outlive its terminal, as by `nohup`.
+/// Whether `/proc/self/status` shows that the process ignores SIGHUP, as under `nohup`.
 fn ignores_hangups(status: &str) -> bool {
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
         .is_some_and(|mask| mask & 1 == 1)
 }
 
-/// What to do about a `hub` that is a bare address.
+/// Advises using a DNS name if `hub` is an IP address.
 pub(super) fn name_advice(hub: &str) -> Option<String> {
     hub.parse::<IpAddr>().is_ok().then(|| {
         format!(

@@ -1,4 +1,4 @@
-//! What `resources listen` does with each message: print it, or run a program.
+//! Handles each message of `resources listen`, by printing it or by running a program.
 
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -17,7 +17,7 @@ pub(super) enum Action {
     Run(Box<ProgramRuns>),
 }
 
-/// A program, and how its runs ended.
+/// The `--exec` program, with the number of its runs and failures.
 pub(super) struct ProgramRuns {
     program: Program,
     path: PathBuf,
@@ -55,7 +55,7 @@ impl Action {
         }
     }
 
-    /// An error when a run of the program failed.
+    /// Returns an error if any run of the program has failed.
     pub(super) fn finish(self) -> Result<(), String> {
         match self {
             Self::Run(runs) if runs.failed > 0 => {
@@ -83,11 +83,12 @@ impl ProgramRuns {
     }
 }
 
-/// The message as variables. All are set, so that none is inherited from the environment.
+/// The environment variables that describe a message. All are always set, so that none is
+/// inherited.
 fn variables(delivery: &Delivery) -> [(&'static str, String); 4] {
     let host = delivery.topic.parse().map(|key: RoutingKey| key.host.to_string());
     [
-        // A variable cannot hold a zero byte.
+        // An environment variable cannot contain a zero byte.
         ("RESOURCES_KEY", delivery.topic.replace('\0', "")),
         ("RESOURCES_HOST", host.unwrap_or_default()),
         (

@@ -1,4 +1,4 @@
-//! How `resources listen` prints a message.
+//! Formats a message as one line of JSON or text for `resources listen`.
 
 use std::borrow::Cow;
 
@@ -20,7 +20,7 @@ pub(super) enum Format {
 }
 
 impl Format {
-    /// `delivery` as one line, with its line end.
+    /// Formats `delivery` as one line, including the newline.
     pub(super) fn line(self, delivery: &Delivery) -> String {
         match self {
             Self::Json => json(delivery),
@@ -29,7 +29,7 @@ impl Format {
     }
 }
 
-/// One line of `resources listen`; described in `help/listen.txt`.
+/// One line of JSON output. `help/listen.txt` documents the format.
 #[derive(Serialize)]
 struct Line<'a> {
     topic: &'a str,
@@ -43,14 +43,14 @@ struct Line<'a> {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Body<'a> {
-    /// JSON as it came.
+    /// JSON, exactly as it was received.
     Raw(&'a RawValue),
-    /// JSON that had line ends in it.
+    /// JSON that contained newlines, and is serialized again.
     Value(Value),
     Text(Cow<'a, str>),
 }
 
-/// `delivery` as JSON in one line, with its line end.
+/// Formats `delivery` as one line of JSON, including the newline.
 pub(super) fn json(delivery: &Delivery) -> String {
     json_line(&Line {
         topic: &delivery.topic,
@@ -60,7 +60,7 @@ pub(super) fn json(delivery: &Delivery) -> String {
     })
 }
 
-/// A message for people, in one line.
+/// Formats a message as one line for people to read.
 fn text(topic: &str, timestamp_ms: Option<u64>, body: &[u8]) -> String {
     let body = match serde_json::from_slice(body) {
         Ok(Value::Object(fields)) => {
@@ -82,7 +82,7 @@ fn field_text(value: &Value) -> String {
     }
 }
 
-/// `text`, in quotes only when it needs them.
+/// Quotes `text` only if it needs quotes.
 fn word(text: &str) -> String {
     let is_plain = |c: char| !c.is_whitespace() && !c.is_control() && !"\"=".contains(c);
     if !text.is_empty() && text.chars().all(is_plain) {

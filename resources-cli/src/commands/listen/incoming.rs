@@ -1,4 +1,4 @@
-//! The messages that `resources listen` receives, new ones or also earlier ones.
+//! Subscribes to the messages for `resources listen`, and filters them.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -11,15 +11,15 @@ use serde_json::Value;
 
 use super::key_pattern::KeyPattern;
 
-/// Messages the broker delivers ahead of the one that is printed.
+/// How many messages the broker may deliver ahead of the one that is being printed.
 pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::new(512).unwrap();
 
-/// The same while a program runs for each message. The broker drops a consumer, and deletes its
-/// queue, when a message stays unacknowledged for long, also while it waits here behind others.
+/// The prefetch count with `--exec`. The broker drops a consumer and deletes its queue if a message
+/// stays unacknowledged for too long, including the time that it waits here behind others.
 pub(super) const PREFETCH_FOR_PROGRAM: NonZeroU16 = NonZeroU16::MIN;
 
-/// The sources of the messages that match `patterns`: a new queue, or with `since` the streams that
-/// store them. Each key is in one stream only, so no message comes twice.
+/// Chooses the sources for `patterns`: a new queue, or with `since` the streams that store such
+/// messages. Each routing key is in only one stream, so no message arrives twice.
 pub(super) fn sources(
     patterns: &[KeyPattern],
     since: Option<Duration>,
@@ -44,7 +44,7 @@ pub(super) fn sources(
     Ok(sources)
 }
 
-/// The widest patterns whose messages a stream stores.
+/// The broadest patterns whose messages are stored in a stream.
 fn stored() -> Vec<&'static str> {
     let is_stored = |text: &&str| {
         Pattern::new(text)
@@ -53,7 +53,7 @@ fn stored() -> Vec<&'static str> {
     Kind::ALL.into_iter().map(Kind::pattern).filter(is_stored).collect()
 }
 
-/// The messages of all sources that match a pattern and pass the filter.
+/// Merges the subscriptions, and yields the messages that match a pattern and the filter.
 pub(super) struct Incoming {
     subscriptions: Vec<Subscription>,
     patterns: Vec<KeyPattern>,
@@ -72,7 +72,7 @@ impl Incoming {
         Self { subscriptions: sources.into_iter().map(subscribe).collect(), patterns, filter }
     }
 
-    /// Resolves once every new message is received; `false` when the bus was closed instead.
+    /// Resolves once no new message can be missed. Returns `false` if the bus was closed first.
     pub(super) async fn ready(&mut self) -> bool {
         for subscription in &mut self.subscriptions {
             if !subscription.ready().await {
@@ -82,13 +82,14 @@ impl Incoming {
         true
     }
 
-    /// The next message that passes; `None` once the bus is closed.
+    /// The next matching message, or `None` once the bus is closed.
     pub(super) async fn next(&mut self) -> Option<Delivery> {
         loop {
             let each = self.subscriptions.iter_mut().map(|one| Box::pin(one.next()));
             let (delivery, from, _) = select_all(each).await;
             let delivery = delivery?;
-            // Now the last one, for `acknowledge`, and the others are polled first next time.
+            // Move this subscription to the end, where `acknowledge` finds it. The others are then
+            // polled first next time.
             self.subscriptions.rotate_left(from + 1);
             if self.passes(&delivery) {
                 return Some(delivery);

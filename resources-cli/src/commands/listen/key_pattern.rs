@@ -1,4 +1,4 @@
-//! Which routing keys `resources listen` is for.
+//! Parses and matches the routing-key patterns of `resources listen`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,13 +8,14 @@ use resources_core::contract::Kind;
 use resources_observer::filter::Filter;
 use serde_json::Value;
 
-/// A pattern as the broker has it, or one that has `*`, `?` or `{a,b}` within a word, such as
-/// `web-*.alert`. The broker knows no such patterns: there it has a wider one.
+/// A broker pattern, or an extended one with `*`, `?` or `{a,b}` inside a word, such as
+/// `web-*.alert`. Brokers do not support extended patterns, so a broader one is subscribed and the
+/// keys are filtered here.
 #[derive(Debug, Clone)]
 pub(super) struct KeyPattern {
     text: String,
     binding: Pattern,
-    /// Of the keys that match the wider pattern, those that match this one.
+    /// For an extended pattern, the filter that narrows down the keys of `binding`.
     keys: Option<Filter>,
 }
 
@@ -40,7 +41,7 @@ impl FromStr for KeyPattern {
             return Err("write several patterns with a space between them".to_owned());
         }
         let error = match Pattern::new(text) {
-            // To the broker, these are characters like others.
+            // The broker would treat these as literal characters.
             Ok(_) if text.contains(['?', '{']) => {
                 format!("{text:?} is not a pattern: `?` and braces stand with `*`, not with `#`")
             }
@@ -69,7 +70,7 @@ impl fmt::Display for KeyPattern {
     }
 }
 
-/// The kind of all messages that can match, if they have one in common.
+/// The message kind that all `patterns` have in common, if any.
 pub(super) fn kind_of_all(patterns: &[KeyPattern]) -> Option<Kind> {
     let mut kinds = patterns.iter().map(|pattern| Kind::of_key(pattern.binding.as_str()));
     let first = kinds.next()??;

@@ -1,19 +1,19 @@
-//! Names of rejected messages on the command line.
+//! Identifies rejected messages on the command line, by id or by number.
 
 use std::fmt;
 use std::str::FromStr;
 
 use resources_core::bus::{Delivery, fingerprint};
 
-/// A fingerprint of key, time, reason and body, so that it stays the same between calls. Messages
-/// that are equal in all of them share it.
+/// A fingerprint of a message's key, time, reason and body, so it is stable between calls. Messages
+/// that are equal in all four share an id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MessageId(u64);
 
-/// One message, by its number in the list or by its id.
+/// Selects one message, by its number in the list or by its id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MessageSelector {
-    /// From 1.
+    /// The first message has the number 1.
     Number(u32),
     Id(MessageId),
 }
@@ -26,7 +26,7 @@ impl MessageId {
     }
 
     fn of_parts(parts: &[&[u8]]) -> Self {
-        // The length before each part: without it, "ab" + "c" would equal "a" + "bc".
+        // Prefix each part with its length, so that "ab" + "c" differs from "a" + "bc".
         let lengths: Vec<_> = parts.iter().map(|part| part.len().to_be_bytes()).collect();
         let bytes = lengths.iter().zip(parts).flat_map(|(length, part)| length.iter().chain(*part));
         Self(fingerprint(bytes))

@@ -1,4 +1,4 @@
-//! The queue of rejected messages.
+//! Reads the queue of rejected messages, and removes single messages from it.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -9,28 +9,28 @@ use resources_core::service::Failure;
 
 use crate::broker::{self, Broker};
 
-/// Most messages received at a time; the queue bounds their bodies.
+/// At most this many messages are received at once. The queue's size limit bounds their memory.
 pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 
 /// How long to wait for the broker.
 const REACH_LIMIT: Duration = Duration::from_secs(10);
 
-/// How long to wait for a message that NATS has counted. It may be with a reader that has ended: the
-/// server sends to its requests for 5 s while somebody subscribes to `>`, and takes a message back
-/// after 10 s.
+/// How long to wait for a message that NATS has counted. It may still be assigned to a reader that
+/// has exited: the server serves that reader's requests for 5 s while anybody subscribes to `>`,
+/// and takes a message back after 10 s.
 const HELD_LIMIT: Duration = Duration::from_secs(25);
 
-/// After the messages that were counted, the queue is empty when nothing comes for this long: no event
-/// marks its end.
+/// After the counted messages have arrived, this much silence means that the queue is empty. No
+/// event marks its end.
 const END_AFTER: Duration = Duration::from_millis(500);
 
-/// Holds the rejected messages. Those that are not removed return to their place in the queue when
-/// this program ends, in whatever way.
+/// A subscription to the rejected messages. Messages that are not removed return to their position
+/// in the queue however this program exits.
 #[derive(Debug)]
 pub(super) struct RejectedQueue {
     pub(super) broker: Broker,
     subscription: Subscription,
-    /// Messages in the queue before it was read; 0 when the broker does not say.
+    /// The queue's length before it was read, or 0 if the broker does not report it.
     counted: usize,
 }
 
@@ -44,7 +44,7 @@ impl RejectedQueue {
         Ok(Self { broker, subscription, counted })
     }
 
-    /// The messages, the oldest first, at most `limit`.
+    /// Receives up to `limit` messages, oldest first.
     pub(super) async fn receive(&mut self, limit: usize) -> Result<Vec<Delivery>, Failure> {
         let Self { broker, subscription, counted } = self;
         tokio::select! {
@@ -74,14 +74,14 @@ impl RejectedQueue {
         Ok(messages)
     }
 
-    /// Removes `message` permanently. Returns whether the broker was asked to; it was not when the
-    /// link broke.
+    /// Removes `message` permanently. Returns `false` if the link broke before the request was
+    /// sent.
     pub(super) async fn remove(&mut self, message: &Delivery) -> bool {
         self.subscription.acknowledge_one(message.receipt).await
     }
 }
 
-/// The length of the queue, if this login may see it.
+/// The length of the queue, if this user may see it.
 async fn count(config: &BusConfig) -> Option<usize> {
     let mut inspector = Inspector::connect(config).await.ok()?;
     let count = inspector.rejected_count().await;

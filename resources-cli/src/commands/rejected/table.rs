@@ -1,4 +1,4 @@
-//! Rejected messages as text.
+//! Formats rejected messages as a table, or one message in full.
 
 use std::fmt::Write as _;
 
@@ -7,7 +7,7 @@ use resources_core::bus::Delivery;
 use super::message_id::MessageId;
 use crate::output::{printable, time};
 
-/// Most characters of a body that are shown.
+/// At most this many characters of a body are shown.
 const SHOWN: usize = 4_000;
 
 /// One line for each message: number, id, time, size, key and reason.
@@ -38,7 +38,7 @@ pub(super) fn list(messages: &[Delivery], more: bool) -> String {
     text
 }
 
-/// One message with its body.
+/// Formats one message with its body.
 pub(super) fn whole(message: &Delivery) -> String {
     let body = String::from_utf8_lossy(&message.body);
     let shown: String = body.chars().take(SHOWN).collect();

@@ -1,18 +1,19 @@
-//! What is wrong with a body that a person or a shell script wrote, and what to write instead.
+//! Explains common errors in JSON that a person or a shell script wrote, and suggests corrections.
 
 use resources_observer::filter::field_names;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-/// Why `text`, which begins as an object does, is no JSON. `None` for any other text.
+/// Explains why `text`, which starts like an object, is not valid JSON. Returns `None` for any
+/// other text.
 pub(super) fn broken_object(text: &str) -> Option<String> {
     if !text.trim_start().starts_with('{') {
         return None;
     }
-    // Read as a value, as then a trailing comma is called one.
+    // Parse into a `Value`, because only then does the error name a trailing comma.
     let error = serde_json::from_str::<Value>(text).err()?;
     let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
-    // The column counts bytes, and may be inside a character.
+    // The column counts bytes, and may point inside a character.
     let at = (0..error.column()).rev().find(|at| line.is_char_boundary(*at)).unwrap_or(0);
     let (before, rest) = line.split_at(at);
     let remedy = match error.is_eof() {
@@ -23,10 +24,11 @@ pub(super) fn broken_object(text: &str) -> Option<String> {
     Some(format!("the body is not JSON ({error}){remedy}"))
 }
 
-/// What helps against a mistake at the start of `rest`.
+/// Suggests a correction for a syntax error at the start of `rest`.
 fn remedy(before: &str, rest: &str) -> Option<&'static str> {
     let is_digit = |c: char| c.is_ascii_digit();
-    // The parser stops inside of a word that begins as `null` or `true` does.
+    // The parser stops in the middle of a word that starts like `null` or `true`, so go back to the
+    // word's start.
     let start = before.trim_end_matches(|c: char| c.is_ascii_alphabetic()).len();
     let word = format!("{}{rest}", &before[start..]).to_ascii_lowercase();
     let begins = |words: &[&str]| words.iter().any(|begin| word.starts_with(begin));
@@ -53,7 +55,7 @@ fn remedy(before: &str, rest: &str) -> Option<&'static str> {
     })
 }
 
-/// Names each field of `body` that a `T` lacks, but that is nearly one of its fields.
+/// Reports each field of `body` that `T` lacks but that resembles one of its fields.
 pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
     let known = field_names::<T>();
     let given: Map<String, Value> = serde_json::from_str(body).unwrap_or_default();
@@ -66,7 +68,7 @@ pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
     given.keys().filter(|name| !known.contains(&name.as_str())).filter_map(misspelt).collect()
 }
 
-/// From this similarity on, 0–1, one name is taken for a misspelling of another.
+/// The similarity, from 0 to 1, at which one name counts as a misspelling of another.
 const ALIKE: f64 = 0.88;
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! `resources setup` with Docker Compose: the settings go into `.env`, and `open-hub.sh` applies them.
+//! Implements `resources setup` for Docker Compose. It writes the settings to `.env`, and
+//! `open-hub.sh` then applies them.
 
 use std::fs::{self, Permissions};
 use std::net::{IpAddr, SocketAddr};
@@ -25,11 +26,12 @@ use crate::output::print;
 
 const PASSWORD: &str = "RABBITMQ_PASSWORD";
 
-/// Where the relay finds either broker.
+/// The relay's target for each broker.
 const RABBITMQ: &str = "rabbitmq:5671";
 const NATS: &str = "nats:4222";
 
-/// Reads a present setting. Compose passes them to this container, from `.env` or from the shell.
+/// Looks up a current setting. Compose passes the settings from `.env` or the shell to this
+/// container.
 type Settings<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 type Variables = Vec<(&'static str, Option<String>)>;
@@ -59,7 +61,7 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     print(&summary(&page, &fingerprint, has_new_password))
 }
 
-/// Takes each setting from its flag, or else keeps it.
+/// Takes each setting from its flag, or else keeps its current value.
 fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Page, Failure> {
     if args.admin.is_some() {
         return Err(Failure::settings(
@@ -78,7 +80,8 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
     {
         Source::Hub => Https::Hub,
         Source::Proxy => {
-            // A proxy that reaches a port on loopback is local, whichever address was written for it.
+            // A reverse proxy that reaches a loopback port is local, whatever address is configured
+            // for it.
             let remote = proxy.filter(|_| !former.ip().is_loopback());
             let trusted = args.trusted_proxy.clone().or(remote);
             Https::Proxy { trusted: trusted.filter(|proxy| proxy != Network::LOCAL_SUBNETS) }
@@ -101,17 +104,19 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
     })
 }
 
-/// The lines for `.env`; `None` for those that it must not have.
+/// The variables for `.env`. A value of `None` removes the variable.
 fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Variables, Failure> {
-    // NATS makes its own passwords.
+    // The password is unset with NATS, which generates its own.
     let password = settings("RABBITMQ_DEFAULT_PASS");
     let broker = if password.is_some() { RABBITMQ } else { NATS };
-    // The hub may have had the other broker before.
+    // Keep only a custom target, because a standard one may name the broker that the hub had
+    // before.
     let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
     let relay = page.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
     let proxy = match &page.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
-        // On a published port, strangers can arrive from the address of Docker's gateway.
+        // Stop trusting a local proxy: on a published port, any client can appear to come from
+        // Docker's gateway.
         _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !page.former.ip().is_loopback()),
     };
     let mut variables = vec![
@@ -132,7 +137,8 @@ fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Va
     Ok(variables)
 }
 
-/// Compose reads `file` as the operator, who is usually not root. Nobody else may read a password.
+/// Creates `file` for the project's owner, because Compose reads it as the operator, who is usually
+/// not root. A file that gets a password is made private.
 fn prepare_file(file: &Path, project: &Path, gets_password: bool) -> Result<(), Failure> {
     let unwritable = |error| cannot_write(file, &error);
     if !file.exists() {

@@ -1,4 +1,4 @@
-//! How others reach the page, and the settings of the web server for that.
+//! Describes how users reach the dashboard, and derives the web server's settings from that.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::Path;
@@ -7,14 +7,14 @@ use crate::hub::address::in_url;
 use crate::hub::record::PageFiles;
 use crate::hub::renewal::{PAGE_CERTIFICATE, page_copy};
 
-/// Lower ports need a capability.
+/// Listening on a lower port needs a capability.
 const FIRST_FREE_PORT: u16 = 1024;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Https {
     Hub,
     Files(PageFiles),
-    /// `trusted` has the addresses of proxies on other machines.
+    /// A reverse proxy terminates TLS. `trusted` lists the addresses of proxies on other hosts.
     Proxy {
         trusted: Option<String>,
     },
@@ -25,10 +25,10 @@ pub(super) struct Page {
     pub(super) address: String,
     pub(super) https: Https,
     pub(super) port: u16,
-    /// Where the server listens now.
+    /// The address on which the web server listened before this setup.
     pub(super) former: SocketAddr,
     pub(super) relay: bool,
-    /// The names that the server accepts already, with commas.
+    /// The comma-separated host names that the web server already accepts.
     pub(super) allowed_hosts: Option<String>,
     pub(super) base_path: Option<String>,
 }
@@ -51,12 +51,13 @@ impl Page {
         format!("https://{}{port}/{path}{end}", in_url(&self.address))
     }
 
-    /// Whether only a proxy on this machine is to reach the server.
+    /// Whether only a reverse proxy on this host should reach the web server.
     pub(super) fn is_local(&self) -> bool {
         self.https == Https::Proxy { trusted: None }
     }
 
-    /// An address that the operator chose stays, such as that of a VPN.
+    /// The address to listen on. A specific address that the operator chose, such as a VPN's, is
+    /// kept.
     pub(super) fn listen(&self) -> SocketAddr {
         let address = match self.former.ip() {
             _ if self.is_local() => IpAddr::from(Ipv4Addr::LOCALHOST),
@@ -67,8 +68,8 @@ impl Page {
         SocketAddr::new(address, self.port)
     }
 
-    /// The variables of the web server; `None` for those that it must not have. Without a
-    /// `broker_port` the broker is the operator's, and so is the target of the relay.
+    /// The web server's environment variables. A value of `None` removes the variable. Without
+    /// `broker_port` the operator manages the broker, and so also sets the relay's target.
     pub(super) fn variables(
         &self,
         certificates: &Path,
@@ -90,8 +91,8 @@ impl Page {
         variables
     }
 
-    /// The variables that the package and Compose share. A server that `needs_names` accepts only
-    /// those in its list, even if that is empty.
+    /// The variables that the package and Compose have in common. `needs_names` is for a server
+    /// that accepts only listed host names, even if there was no list before.
     pub(super) fn access_variables(
         &self,
         certificates: &Path,
@@ -112,7 +113,7 @@ impl Page {
         ]
     }
 
-    /// The hub's address comes first, as the server takes that name for its URL.
+    /// Lists the hub's address first, because the web server uses the first name in its own URL.
     fn allowed_hosts(&self, needs_names: bool) -> Option<String> {
         let own = in_url(&self.address);
         let Some(before) = &self.allowed_hosts else { return needs_names.then_some(own) };
@@ -120,7 +121,8 @@ impl Page {
         Some([own.as_str()].into_iter().chain(others).collect::<Vec<_>>().join(","))
     }
 
-    /// What the unit of the web server needs in addition.
+    /// The systemd drop-in that lets the web server read its key and, if necessary, bind a low
+    /// port.
     pub(super) fn drop_in(&self, group: &str) -> String {
         let low_port = "AmbientCapabilities=CAP_NET_BIND_SERVICE\n\
                         CapabilityBoundingSet=CAP_NET_BIND_SERVICE\n\

@@ -1,4 +1,5 @@
-//! Takes each answer from its flag, else from the person at the terminal, else from the last setup.
+//! Collects the settings for `resources setup`. Each comes from its flag, or else from a prompt in
+//! the terminal, or else from the previous setup.
 
 use std::io::IsTerminal as _;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -36,7 +37,7 @@ Is this hub on an SD card or similar flash storage?";
 
 pub(super) struct Questions<'a> {
     args: &'a SetupArgs,
-    /// `None` in a script.
+    /// `None` if standard input is not a terminal.
     terminal: Option<Input<'a>>,
     has_asked: bool,
 }
@@ -68,7 +69,7 @@ impl<'a> Questions<'a> {
 
     async fn address(&mut self, record: &Record) -> Result<String, Failure> {
         let question = "Name by which others reach this hub, such as hub.example.com";
-        // A guess needs a person to confirm it.
+        // Guess the address only if a person can confirm it.
         let guess = self.terminal.as_ref().and_then(|_| address::own()).map(|own| own.to_string());
         let address = match &self.args.address {
             Some(address) => address.clone(),
@@ -130,11 +131,11 @@ impl<'a> Questions<'a> {
                 self.ask(question, flag, default, existing).await?
             }
         };
-        // Links stay links: Let's Encrypt points them at each renewed file.
+        // Do not resolve links, because Let's Encrypt points them at each renewed file.
         std::path::absolute(path).map_err(Failure::settings)
     }
 
-    /// The name of the admin that is to be added, if any.
+    /// The name of the admin to create, or `None` if none is needed.
     pub(super) async fn admin(&mut self, users: &Users) -> Result<Option<String>, Failure> {
         let accounts = users.accounts(resources_core::service::now_ms()).map_err(unusable)?;
         let mut users = accounts.iter().filter(|account| account.kind == AccountKind::User);
@@ -151,7 +152,8 @@ impl<'a> Questions<'a> {
         if self.args.flash_storage || self.args.no_flash_storage {
             return Ok(self.args.flash_storage);
         }
-        // A script on a terminal that gives all other answers must not wait for this one.
+        // Ask only after another question, so that a script that runs in a terminal and gives all
+        // other flags does not block.
         if !self.has_asked || Owned::read()? == Owned::No {
             return Ok(former);
         }
@@ -160,7 +162,7 @@ impl<'a> Questions<'a> {
         self.ask(FLASH_STORAGE, "--flash-storage", default, parse).await
     }
 
-    /// Asks until the answer can be used. Without a terminal, `default` is the answer.
+    /// Prompts until the answer is valid. Without a terminal it uses `default`.
     async fn ask<T>(
         &mut self,
         question: &str,
@@ -187,7 +189,8 @@ impl<'a> Questions<'a> {
     }
 }
 
-/// Where the page has its certificate from now, by an earlier setup or by hand.
+/// The present source of the dashboard's certificate, whether it was set by an earlier setup or by
+/// hand.
 fn former_source(record: &Record, unit: &Unit) -> (Source, Option<PageFiles>) {
     let files = unit.path("RESOURCES_TLS_CERTIFICATE").zip(unit.path("RESOURCES_TLS_KEY"));
     let files = files.map(|(certificate, key)| PageFiles { certificate, key });

@@ -1,4 +1,5 @@
-//! Planned episodes of simulated hosts, to test alerts: a host is busy, or away, from when until when.
+//! Plans the incidents of simulated hosts for testing alerts. In each episode a host is either busy
+//! or offline.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -10,37 +11,37 @@ use serde::Serialize;
 
 use crate::output::json_line;
 
-/// One in this many episodes is an absence.
+/// One in this many episodes is an outage.
 const AWAY_EVERY: u32 = 3;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum EpisodeKind {
-    /// The CPU is at 95 % at least.
+    /// The CPU usage is at least 95 %.
     Busy,
-    /// Nothing is sampled.
+    /// The host is offline, and takes no samples.
     Away,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct Episode {
     pub(crate) kind: EpisodeKind,
-    /// The first moment, milliseconds since the Unix epoch.
+    /// The start, in milliseconds since the Unix epoch.
     pub(crate) from_ms: u64,
-    /// The first moment after it.
+    /// The end, which is not part of the episode.
     pub(crate) until_ms: u64,
 }
 
-/// The episodes of one host, in order, with calm between them.
+/// One host's episodes, in order, with calm periods between them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Episodes(Vec<Episode>);
 
 impl Episodes {
-    /// The episodes of host `number` (from 1) in a simulation that starts at `start_ms` and is calm
-    /// after `time`. The same seed and number give the same episodes.
+    /// Plans the episodes of host `number`, counted from 1, within `time` from `start_ms`. The same
+    /// seed and number give the same episodes.
     ///
-    /// A host is calm for a twelfth to a sixth of the time, then busy for an eighth to a fifth of it
-    /// or away for a fifth to a quarter, and so on.
+    /// Calm periods take 1/12 to 1/6 of `time`. They alternate with busy episodes of 1/8 to 1/5, or
+    /// outages of 1/5 to 1/4.
     pub(crate) fn new(seed: u64, number: u32, start_ms: u64, time: Duration) -> Self {
         let mut rng = Rng::with_seed(!seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let time_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
@@ -63,7 +64,7 @@ impl Episodes {
         }
     }
 
-    /// The episode at `at_ms`; `None` while the host is calm.
+    /// The episode at `at_ms`, or `None` while the host is calm.
     pub(crate) fn at(&self, at_ms: u64) -> Option<EpisodeKind> {
         let next = self.0.partition_point(|episode| episode.until_ms <= at_ms);
         self.0.get(next).filter(|episode| episode.from_ms <= at_ms).map(|episode| episode.kind)

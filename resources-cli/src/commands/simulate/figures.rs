@@ -1,4 +1,4 @@
-//! Plausible figures of a simulated host.
+//! Generates plausible metrics for one simulated host.
 
 mod machine;
 mod profile;
@@ -32,10 +32,10 @@ const DAY_SECONDS: f64 = 600.0;
 /// From this CPU usage on, a tracker lists the busiest processes with every sample.
 const PROCESSES_ABOVE: f64 = 75.0;
 
-/// Below it, a tracker lists them so often.
+/// Below that usage, a tracker lists them at this interval.
 const PROCESSES_PERIOD_MS: u64 = 10_000;
 
-/// A file system has an inode for so many bytes.
+/// A simulated file system has one inode for this many bytes.
 const BYTES_PER_INODE: u64 = 16_384;
 
 const MOUNT_POINTS: [&str; 4] = ["/", "/home", "/var/lib/docker", "/srv/data"];
@@ -44,11 +44,11 @@ const INTERFACES: [&str; 4] = ["eth0", "eth1", "docker0", "wg0"];
 /// How an episode changes the CPU usage of a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CpuLoad {
-    /// Not at all.
+    /// The usage is unchanged.
     Normal,
-    /// To at most 60 %.
+    /// The usage is at most 60 %.
     Calm,
-    /// To at least 95 %.
+    /// The usage is at least 95 %.
     Busy,
 }
 
@@ -62,7 +62,7 @@ impl CpuLoad {
     }
 }
 
-/// A simulated host. The same seed and number give the same figures.
+/// A simulated host. The same seed and number give the same metrics.
 #[derive(Debug)]
 pub(crate) struct SimulatedHost {
     rng: Rng,
@@ -85,7 +85,7 @@ pub(crate) struct SimulatedHost {
 }
 
 impl SimulatedHost {
-    /// Host `number` (from 1) of a simulation.
+    /// Creates host `number`, counted from 1.
     pub(crate) fn new(
         name: HostName,
         run: &str,
@@ -93,7 +93,7 @@ impl SimulatedHost {
         seed: u64,
         number: u32,
     ) -> Self {
-        // Multiplied, so that hosts with successive numbers differ.
+        // The multiplication scatters the seeds of hosts with consecutive numbers.
         let mut rng = Rng::with_seed(seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let profile = Profile::of(number);
         let disk_count = rng.usize(2..=MOUNT_POINTS.len());
@@ -129,7 +129,7 @@ impl SimulatedHost {
         }
     }
 
-    /// The same host, which publishes quiet samples together; see [`SendSchedule::new`].
+    /// Makes the host batch uneventful samples. See [`SendSchedule::new`].
     pub(super) fn sending_every(self, period: SendEvery, phase: u32) -> Self {
         Self { send_schedule: SendSchedule::new(self.interval_ms, period, phase), ..self }
     }
@@ -143,8 +143,8 @@ impl SimulatedHost {
         &self.name
     }
 
-    /// The measure of a tracker on this host at `timestamp_ms`, whose link is up since `up_since_ms`,
-    /// or down.
+    /// Takes the sample at `timestamp_ms`. `up_since_ms` is when the tracker's link came up, or
+    /// `None` while it is down.
     pub(crate) fn sample(
         &mut self,
         timestamp_ms: u64,
@@ -214,13 +214,14 @@ impl SimulatedHost {
 struct DailyWave {
     mean: f64,
     swing: f64,
-    /// Where in the day it starts, 0–1.
+    /// The fraction of the day at which the wave starts, from 0 to 1.
     phase: f64,
     noise: RandomWalk,
 }
 
 impl DailyWave {
-    /// Stays within `range`: the shares of mean, swing and noise add up to at most its width.
+    /// The wave stays within the range, because the shares of mean, swing and noise add up to at
+    /// most its width.
     fn new((low, high): Range, rng: &mut Rng) -> Self {
         let width = high - low;
         let noise = 0.15 * width;
@@ -239,7 +240,7 @@ impl DailyWave {
     }
 }
 
-/// A figure that changes a little with every sample, within a range.
+/// A value that changes a little with every sample, within a range.
 #[derive(Debug)]
 struct RandomWalk {
     at: f64,
@@ -260,14 +261,14 @@ impl RandomWalk {
     }
 }
 
-/// The parts of a CPU usage, and a little waiting for disks.
+/// Splits a CPU usage into modes, and adds a little I/O wait.
 fn modes(cpu: f64) -> CpuModes {
     let [user, system, iowait, steal] =
         [cpu * 0.7, cpu * 0.28, (100.0 - cpu) * 0.02, cpu * 0.02].map(round);
     CpuModes { user, system, iowait, steal }
 }
 
-/// Most of what is not in use is cache.
+/// Most of the unused memory is reported as cache.
 fn memory(total_bytes: u64, used_percentage: f64) -> Memory {
     let used_bytes = share(total_bytes, used_percentage);
     let free_bytes = (total_bytes - used_bytes) / 4;
@@ -280,7 +281,7 @@ fn memory(total_bytes: u64, used_percentage: f64) -> Memory {
     }
 }
 
-/// It has far more inodes than files.
+/// The disk has far more inodes than files.
 fn disk(mount_point: &str, total_bytes: u64, used_percentage: f64) -> Disk {
     let total = total_bytes / BYTES_PER_INODE;
     Disk {
@@ -291,7 +292,7 @@ fn disk(mount_point: &str, total_bytes: u64, used_percentage: f64) -> Disk {
     }
 }
 
-/// A disk that has more to do while the CPU has.
+/// A block device whose activity rises with the CPU usage.
 fn block_device(cpu: f64) -> BlockDevice {
     let [reads, writes] = [1.5 * cpu, 20.0 + 4.0 * cpu];
     BlockDevice {
@@ -312,7 +313,7 @@ fn temperatures(cpu: f64) -> Vec<Temperature> {
 
 /// `percentage` of `total`.
 fn share(total: u64, percentage: f64) -> u64 {
-    // In hundredths of a percent, so that no float holds bytes.
+    // Calculate in hundredths of a percent, so that byte counts stay integers.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "0–10,000")]
     let parts = (percentage * 100.0) as u64;
     total / 10_000 * parts.min(10_000)

@@ -1,4 +1,4 @@
-//! Simulated hosts and their sampling schedule.
+//! Schedules the samples of a fleet of simulated hosts, and passes them to the outbox.
 
 use std::time::Duration;
 
@@ -16,30 +16,30 @@ use super::figures::{CpuLoad, SimulatedHost};
 use super::lists::{ListPlan, SimulatedLists};
 use crate::ledger::LedgerWriter;
 
-/// Measures that wait for their confirm at a time.
+/// How many measures may await confirmation at once.
 const WINDOW: usize = 512;
 
-/// Measures held per host while the bus does not accept them.
+/// How many measures are buffered per host while the bus does not accept them.
 const HELD_PER_HOST: usize = 10;
 
 /// Which hosts to simulate.
 #[derive(Debug)]
 pub(crate) struct FleetPlan<'a> {
-    /// Their number, at least 1.
+    /// The number of hosts, at least 1.
     pub(crate) hosts: u32,
     /// Time between two samples of one host.
     pub(crate) interval: Duration,
     /// Longest time between two messages of one host.
     pub(crate) send_every: SendEvery,
-    /// Whether all sample at the same moment, instead of evenly spread.
+    /// Whether all hosts sample at the same moment, instead of spread evenly over the interval.
     pub(crate) is_aligned: bool,
-    /// Their names are this prefix and a number from 0001.
+    /// A host's name is this prefix followed by a number from 0001.
     pub(crate) name_prefix: &'a str,
-    /// The same number gives the same figures.
+    /// The same seed gives the same metrics.
     pub(crate) seed: u64,
-    /// For how long hosts have planned episodes; `None` for no episodes.
+    /// The period in which hosts have planned episodes, or `None` for no episodes.
     pub(crate) episodes: Option<Duration>,
-    /// Their lists.
+    /// Which hosts report containers, services and other collector data.
     pub(crate) lists: ListPlan,
 }
 
@@ -47,7 +47,7 @@ pub(crate) struct FleetPlan<'a> {
 #[derive(Debug)]
 pub(crate) struct SimulatedFleet {
     hosts: Vec<SimulatedHost>,
-    /// Those of each host; empty without planned episodes.
+    /// Each host's episodes. This is empty if none are planned.
     episodes: Vec<Episodes>,
     lists: SimulatedLists,
     /// Time between two samples of the fleet, in seconds.
@@ -57,19 +57,16 @@ pub(crate) struct SimulatedFleet {
     start: Instant,
     /// Samples that were due and handled.
     handled: u64,
-    /// Of those, samples that were skipped because the host was away.
+    /// Handled samples that were skipped because the host was offline.
     skipped: u64,
     link: watch::Receiver<Link>,
-    /// Where each sample is written before it is published.
+    /// The ledger to which each sample is written before it is published.
     pub(crate) ledger: Option<LedgerWriter>,
 }
 
 impl SimulatedFleet {
-    /// Hosts whose samples start now. As trackers do, they send their system again whenever `link` is
-    /// up again.
-    ///
-    /// # Errors
-    /// When the prefix cannot begin a host name.
+    /// Creates a fleet whose first sample is due now. Like trackers, its hosts resend their system
+    /// information whenever `link` comes up. Fails if the prefix does not give valid host names.
     pub(crate) fn new(plan: &FleetPlan<'_>, link: watch::Receiver<Link>) -> Result<Self, Failure> {
         let run = format!("{:016x}", fastrand::u64(..));
         let host = |number| {
@@ -109,8 +106,8 @@ impl SimulatedFleet {
         self.handled - self.skipped
     }
 
-    /// When the next sample is due: the n-th is due n spacings after the start, however late the
-    /// samples before it were. Samples that are taken together are due with the first of them.
+    /// When the next sample is due. Sample n is due n spacings after the start, however late the
+    /// earlier ones were. Aligned samples are all due with the first of their group.
     fn next_due(&self) -> Instant {
         #[expect(clippy::cast_precision_loss, reason = "far below 2^53")]
         let handled = (self.handled - self.handled % self.together) as f64;
@@ -124,13 +121,12 @@ impl SimulatedFleet {
         (due + 1).next_multiple_of(self.together).saturating_sub(self.skipped)
     }
 
-    /// Publishes each sample when it is due, and ends only with an error. Safe to drop and call
-    /// again.
+    /// Publishes each sample when it is due, and returns only with an error. It is cancel-safe.
     pub(crate) async fn publish(&mut self, outbox: &mut Outbox) -> Result<(), Failure> {
         loop {
             tokio::select! {
                 biased;
-                // Before sampling: with too many hosts a sample is always due.
+                // Drive the outbox first, because with too many hosts a sample is always due.
                 closed = outbox.drive() => return Err(Failure::failed(closed)),
                 () = tokio::time::sleep_until(self.next_due()) => {
                     if let Some(sample) = self.sample(outbox.confirm_delay())? {
@@ -141,7 +137,7 @@ impl SimulatedFleet {
         }
     }
 
-    /// The next sample; `None` when its host is away.
+    /// Takes the next sample. Returns `None` if its host is offline.
     fn sample(&mut self, confirm_delay: Option<Duration>) -> Result<Option<Sample>, Failure> {
         let up_since_ms = self.link.borrow().up_since_ms();
         let index = usize::try_from(self.handled % self.hosts.len() as u64).unwrap_or_default();
@@ -176,10 +172,7 @@ impl SimulatedFleet {
     }
 }
 
-/// Samples `fleet` and publishes over `bus` until `stop`.
-///
-/// # Errors
-/// When the bus is closed before `stop`.
+/// Samples `fleet` and publishes over `bus` until `stop`. Fails if the bus is closed first.
 pub(crate) async fn run(
     mut fleet: SimulatedFleet,
     bus: Bus,
@@ -267,7 +260,7 @@ mod tests {
     async fn a_simulation_that_falls_behind_still_publishes() {
         let bus = open_bus("memory:", "resources");
         let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
-        // More than any machine can sample.
+        // No host can sample this fast.
         let interval = Duration::from_micros(1);
         let fleet = SimulatedFleet::new(&plan(interval, false), bus.link()).unwrap();
         let stop = CancellationToken::new();

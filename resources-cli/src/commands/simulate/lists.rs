@@ -1,6 +1,7 @@
-//! Plausible lists of simulated hosts, made from the descriptions of the tracker's collectors.
+//! Generates plausible collector data, such as containers and drives, from the descriptions of the
+//! tracker's collectors.
 //!
-//! A list is a function of host and time, so a host needs no memory for it.
+//! Each list is a pure function of the host and the time, so no state is kept per host.
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -15,18 +16,19 @@ const WAVE_MS: u32 = 600_000;
 /// An item keeps its state for this time.
 const STATE_MS: u64 = 120_000;
 
-/// Kinds that are sent only on request, so that the load of a simulation stays comparable.
+/// Kinds that are sent only with `--all-lists`, so that the load of a default simulation stays
+/// comparable.
 const ON_REQUEST: [&str; 10] =
     ["btrfs", "check", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
 
-/// The groups of the items of a list that has `group_by`.
+/// The groups for the items of a list that has `group_by`.
 const GROUPS: [&str; 3] = ["blog", "mail", "shop"];
 
 /// How many hosts have lists, and how many of their items are not `ok`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ListPlan {
     pub(crate) hosts_percentage: f64,
-    /// Whether they also have those of [`ON_REQUEST`].
+    /// Whether the hosts also report the kinds in [`ON_REQUEST`].
     pub(crate) has_all_kinds: bool,
     pub(crate) failing_percentage: f64,
 }
@@ -37,10 +39,10 @@ impl ListPlan {
         Self { hosts_percentage: 20.0, has_all_kinds: false, failing_percentage: 0.0 };
 }
 
-/// The lists of a whole fleet.
+/// Generates the lists for a whole fleet.
 #[derive(Debug)]
 pub(super) struct SimulatedLists {
-    /// Each with its list without items.
+    /// Each collector's description, with an empty list as a template.
     descriptions: Vec<(Description, List)>,
     plan: ListPlan,
     seed: u64,
@@ -55,21 +57,21 @@ impl SimulatedLists {
         Self { descriptions: sent.collect(), plan, seed, interval_ms }
     }
 
-    /// The lists in sample `sequence` of host `number` (from 1).
+    /// The lists in sample `sequence` of host `number`, counted from 1.
     pub(super) fn of(&self, number: u32, sequence: u64) -> Vec<List> {
         let count = |hosts: u32| (f64::from(hosts) * self.plan.hosts_percentage / 100.0).ceil();
         if count(number) <= count(number - 1) {
             return Vec::new();
         }
         let host = self.seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        // Trackers did not start together, so their lists are not due together.
+        // Real trackers start at different times, so their lists are not due together.
         let shifted = sequence + u64::from(Rng::with_seed(host).u16(..));
         let elapsed_ms = sequence.saturating_mul(self.interval_ms);
         let list = |((description, outline), index): (&(Description, List), u64)| {
             let samples = milliseconds(description.period).div_ceil(self.interval_ms).max(1);
             (sequence == 0 || shifted.is_multiple_of(samples)).then(|| {
                 let mut list = outline.clone();
-                // It is about a machine that was never read.
+                // The template's hint describes a host on which the collector has not run.
                 list.hint = None;
                 list.every_ms =
                     samples.saturating_mul(self.interval_ms).min(List::LONGEST_PERIOD_MS);
@@ -85,7 +87,7 @@ impl SimulatedLists {
         self.descriptions.iter().zip(1..).filter_map(list).collect()
     }
 
-    /// `rng` gives the same numbers in every sample.
+    /// Generates one item. `rng` must yield the same numbers in every sample.
     fn item(&self, description: &Description, name: &str, elapsed_ms: u64, rng: &mut Rng) -> Item {
         let mut item = Item::new(name);
         let in_wave = u32::try_from(elapsed_ms % u64::from(WAVE_MS)).unwrap_or_default();

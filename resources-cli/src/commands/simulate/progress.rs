@@ -1,4 +1,4 @@
-//! Progress of a simulation, on standard error.
+//! Shows a simulation's progress on standard error.
 
 use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
@@ -7,7 +7,7 @@ use resources_core::text::number;
 use resources_tracker::{Outbox, OutboxCounts};
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 
-/// One line that is updated every second on a terminal, otherwise a new line every 10 s.
+/// Updates one line every second in a terminal, and otherwise prints a new line every 10 s.
 #[derive(Debug)]
 pub(crate) struct Progress {
     hosts: usize,
@@ -32,7 +32,7 @@ impl Progress {
         ticks
     }
 
-    /// Shows the counts. By now `sampled` measures were sampled, and `due` should have been.
+    /// Shows the counts. `sampled` measures have been taken so far, and `due` should have been.
     pub(crate) fn show(&mut self, sampled: u64, due: u64, outbox: &Outbox) {
         let OutboxCounts { confirmed, dropped, .. } = outbox.counts();
         let now = Instant::now();
@@ -42,7 +42,7 @@ impl Progress {
         let dropped = if dropped > 0 { format!("  dropped {dropped}") } else { String::new() };
         let line =
             format!("sampled {sampled}  confirmed {confirmed}  {rate}/s  behind {behind}{dropped}");
-        // The spaces cover the end of a longer line before.
+        // The spaces overwrite the end of a longer previous line.
         let (start, end) = if self.terminal { ("\r", "      ") } else { ("", "\n") };
         write(&format!("{start}{line}{end}"));
     }
@@ -69,6 +69,6 @@ fn rate(count: u64, time: Duration) -> String {
 
 fn write(text: &str) {
     let mut output = std::io::stderr().lock();
-    // A simulation goes on without standard error.
+    // The simulation continues even if standard error is closed.
     let _shown = output.write_all(text.as_bytes()).and_then(|()| output.flush());
 }

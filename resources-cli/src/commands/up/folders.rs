@@ -1,5 +1,5 @@
-//! The folders of `resources up`: for the settings that are made on the page, and for the results of
-//! checks.
+//! Chooses the directories in which `resources up` keeps the dashboard's settings and the check
+//! results.
 
 use std::path::{Path, PathBuf};
 
@@ -8,19 +8,20 @@ use resources_core::service::Failure;
 use resources_web::WebArgs;
 use tempfile::TempDir;
 
-/// The name of the folder for settings, beside the file of history or in the temporary folder.
+/// The name of the settings directory, next to the history file or inside the temporary directory.
 const SETTINGS: &str = "settings";
 
 #[derive(Debug)]
 pub(super) struct Folders {
-    /// The folder for settings, if it outlasts the program.
+    /// The settings directory, if it outlasts the program.
     lasting: Option<PathBuf>,
-    /// Is deleted when this is dropped. Without it, as on a disk that is read-only, the other parts run.
+    /// Deleted on drop. If it cannot be created, as on a read-only disk, the parts that do not need
+    /// it still run.
     temporary: Result<TempDir, String>,
 }
 
 impl Folders {
-    /// Settings last when history does, as users do.
+    /// Settings are persistent whenever history is, just like users.
     pub(super) fn new(web: &WebArgs) -> Result<Self, Failure> {
         let beside_history = web.history.file()?.map(|file| file.with_file_name(SETTINGS));
         let lasting = web.edit.folder.settings_dir.clone().or(beside_history);
@@ -36,12 +37,12 @@ impl Folders {
         SettingsDir { settings_dir: self.lasting.clone().or_else(temporary) }
     }
 
-    /// Whether the settings are lost when the program ends.
+    /// Whether the settings are lost when the program exits.
     pub(super) const fn is_temporary(&self) -> bool {
         self.lasting.is_none()
     }
 
-    /// The folder in which the checker leaves its results for the tracker.
+    /// The directory in which the checker writes its results for the tracker.
     pub(super) fn results(&self) -> Result<&Path, Failure> {
         self.temporary.as_ref().map(TempDir::path).map_err(|error| {
             Failure::failed(format_args!(
@@ -50,7 +51,7 @@ impl Folders {
         })
     }
 
-    /// The line that says whether settings last.
+    /// The line that tells the user whether settings are persistent.
     pub(super) fn note(&self) -> String {
         match (&self.lasting, &self.temporary) {
             (Some(folder), _) => {

@@ -1,4 +1,4 @@
-//! Reads a new password: from a terminal, from standard input, or from a file.
+//! Reads a new password from a terminal, from standard input or from a file.
 
 use std::io::{IsTerminal as _, Write as _};
 use std::path::PathBuf;
@@ -8,7 +8,7 @@ use resources_core::service::{Failure, read_text};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, BufReader, Lines, Stdin, Take};
 use tokio_util::sync::CancellationToken;
 
-/// No password is longer.
+/// The limit for input, which is above the length of any valid password.
 const MAX_INPUT_BYTES: u64 = 8 * 1024;
 
 /// Where the password comes from. It is never an argument, which others on this machine could see.
@@ -16,13 +16,14 @@ const MAX_INPUT_BYTES: u64 = 8 * 1024;
 pub(crate) struct PasswordArgs {
     /// Read the password from the first line of this file.
     ///
-    /// Otherwise the command prompts for it, or reads it from standard input if that is not a terminal.
+    /// Otherwise the command prompts for it, or reads it from standard input if that is not a
+    /// terminal.
     #[arg(long, value_name = "PATH")]
     password_file: Option<PathBuf>,
 }
 
 impl PasswordArgs {
-    /// The new password for `name`.
+    /// Reads the new password for the user `name`.
     pub(crate) async fn read(
         &self,
         name: &str,
@@ -38,10 +39,10 @@ impl PasswordArgs {
         if !std::io::stdin().is_terminal() {
             let line = input.line().await?;
             let line = line.ok_or_else(|| Failure::settings("standard input has no password"))?;
-            // PowerShell begins what it pipes with a byte-order mark.
+            // PowerShell prefixes piped text with a byte-order mark.
             return Ok(line.trim_start_matches('\u{feff}').to_owned());
         }
-        // Shown again when it is dropped, also after Ctrl-C.
+        // Dropping the guard restores the echo, also after Ctrl-C.
         let _hidden = HiddenInput::begin()?;
         let password = input.ask(&format!("New password for {name}: ")).await?;
         let repeated = input.ask("Repeat it: ").await?;
@@ -52,7 +53,7 @@ impl PasswordArgs {
     }
 }
 
-/// Lines of standard input.
+/// Reads lines from standard input, until `stop` is signalled.
 pub(crate) struct Input<'a> {
     lines: Lines<BufReader<Take<Stdin>>>,
     stop: &'a CancellationToken,
@@ -78,7 +79,7 @@ impl<'a> Input<'a> {
     }
 }
 
-/// While it exists, the terminal does not show what is typed.
+/// A guard that turns off the terminal's echo until it is dropped.
 #[cfg(unix)]
 struct HiddenInput(rustix::termios::Termios);
 
@@ -95,7 +96,7 @@ impl HiddenInput {
         let before = tcgetattr(std::io::stdin()).map_err(failed)?;
         let mut hidden = before.clone();
         hidden.local_modes.remove(LocalModes::ECHO);
-        // The end of the line is still shown.
+        // Still echo the newline.
         hidden.local_modes.insert(LocalModes::ECHONL);
         tcsetattr(std::io::stdin(), OptionalActions::Flush, &hidden).map_err(failed)?;
         Ok(Self(before))

@@ -1,4 +1,5 @@
-//! The processes of the hub in one container, with their users and settings. The image has the users.
+//! Describes the processes of the all-in-one image: their commands, users and environment
+//! variables. The `Dockerfile` creates the users.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -10,13 +11,14 @@ use tokio::process::Command;
 use crate::hub::place::{CHECKER, HUB, NATS_UNIT, PAGE_SETTINGS};
 use crate::hub::prepare::NATS_PORT;
 
-/// Every container has a tmpfs there, so health files and check results do not wear a disk.
+/// The directory for health files and check results. Every container has a tmpfs there, so these
+/// frequent writes do not wear a disk.
 pub(super) const RUNTIME: &str = "/dev/shm/resources";
 
 pub(super) const WEB_PORT: u16 = 8888;
 
-/// The prefixes of the container's environment variables that every part gets. Others may be secrets
-/// that the rules or checks name.
+/// Prefixes of the container's environment variables that every part inherits. Other variables may
+/// be secrets for the rules or checks, so only the observer and the checker get them.
 const SHARED: [&str; 10] = [
     "RESOURCES_",
     "OTEL_",
@@ -30,18 +32,20 @@ const SHARED: [&str; 10] = [
     "MIMALLOC_",
 ];
 
-/// The prefixes of variables that would disconnect the parts, or make them share a file or port.
+/// Prefixes of environment variables that no part inherits. They would disconnect the parts from
+/// the broker, or make them share a file or port.
 const IGNORED: [&str; 3] = ["RESOURCES_BROKER_", "RESOURCES_HEALTH_", "RESOURCES_METRICS_LISTEN"];
 
 #[derive(Debug)]
 pub(crate) struct Part {
-    /// That of its unit in the package, and of its directory in `/var/lib`.
+    /// The name of the part's systemd unit in the package, and of its directory in `/var/lib`.
     pub(crate) name: &'static str,
     pub(super) user: &'static str,
     command: &'static [&'static str],
-    /// The container's environment overrides these.
+    /// Default environment variables, which the container's environment overrides.
     defaults: &'static [(&'static str, &'static str)],
-    /// How long after a stop signal the next part is stopped at the latest. Docker kills at 10 s.
+    /// How long after the stop signal the supervisor gives up on this part and stops the next one.
+    /// Docker kills the container after 10 s.
     pub(super) stop_deadline: Duration,
 }
 
@@ -49,7 +53,7 @@ pub(super) const NATS: Part = Part {
     name: NATS_UNIT,
     user: "nats",
     command: &["nats-server", "-c", "/etc/resources/nats/server.conf"],
-    // A third less heap than with Go's default.
+    // This uses a third less heap than Go's default.
     defaults: &[("GOGC", "30")],
     stop_deadline: Duration::from_secs(9),
 };
@@ -89,7 +93,8 @@ const TRACKER: Part = Part::service(
     &[("RESOURCES_SPOOL_DIR", "/var/lib/resources-tracker")],
 );
 
-/// In the order of their start. They stop in reverse, so each finishes the work of those before it.
+/// All parts, in start order. They stop in reverse order, so each can finish processing the output
+/// of the parts that stopped before it.
 pub(crate) const PARTS: [&Part; 7] = [
     &NATS,
     &WEB,
@@ -127,21 +132,21 @@ impl Part {
         has_one.then(|| self.runtime_directory().join("health"))
     }
 
-    /// Its copy of the broker's URL, if it uses the broker.
+    /// The file with this part's copy of the broker URL, or `None` if it does not use the broker.
     pub(super) fn url_file(&self) -> Option<PathBuf> {
         let has_one = ![NATS.name, CHECKER].contains(&self.name);
         has_one.then(|| self.runtime_directory().join("broker-url"))
     }
 
     pub(super) fn command(&self) -> Command {
-        // The standard library cannot set supplementary groups.
+        // Use `setpriv`, because the standard library cannot set supplementary groups.
         let mut command = Command::new("setpriv");
         command.args(["--reuid", self.user, "--regid", self.user, "--init-groups"]);
         command.arg("--no-new-privs").args(self.command).env_clear();
         command.envs([
-            // So the URL and the first admin's code stay at the end of the log.
+            // A quiet log keeps the URL and the first admin's code visible at its end.
             ("RESOURCES_LOG", "warn".into()),
-            // Returns freed memory at once, which an idle process would otherwise keep.
+            // Return freed memory immediately. An idle process would otherwise keep it.
             ("MIMALLOC_PURGE_DELAY", "0".into()),
             ("RESOURCES_SETTINGS_DIR", PAGE_SETTINGS.into()),
             ("RESOURCES_RELAY", format!("127.0.0.1:{NATS_PORT}")),
@@ -156,7 +161,8 @@ impl Part {
             ("RESOURCES_BROKER_URL_FILE", self.url_file()),
         ];
         command.envs(files.into_iter().filter_map(|(name, path)| Some((name, path?))));
-        // Ctrl-C in a terminal must not reach all parts at once.
+        // Use a separate process group, so that Ctrl-C in a terminal does not stop all parts at
+        // once.
         command.process_group(0).stdin(Stdio::null());
         command
     }

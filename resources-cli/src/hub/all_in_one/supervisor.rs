@@ -1,4 +1,5 @@
-//! Keeps processes running, and stops them in order. The image's init reaps orphans.
+//! Restarts the container's processes when they exit, and stops them in order. The image's init
+//! process reaps orphans.
 
 use std::fs;
 use std::io;
@@ -17,13 +18,13 @@ use crate::hub::files::{delete, write};
 
 const FIRST_DELAY: Duration = Duration::from_millis(500);
 
-/// A process that ran for longer than this starts again after the first delay.
+/// The longest restart delay. After a process has run for longer than this, its delay is reset.
 const MAX_DELAY: Duration = Duration::from_secs(30);
 
-/// Longer than any service takes to finish its work.
+/// How long a pause waits for a process to exit. It is longer than any service needs to shut down.
 const PAUSE_LIMIT: Duration = Duration::from_secs(15);
 
-/// Another process's child has no event for its end.
+/// A pause polls for the exit, because only the parent of a process can wait for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub(super) struct Supervisor {
@@ -43,7 +44,7 @@ impl Supervisor {
         Self { control, parts: Vec::new() }
     }
 
-    /// Calls `spawn` now, and again whenever its process has ended.
+    /// Calls `spawn` now, and again whenever the process exits.
     pub(super) fn start(
         &mut self,
         name: &'static str,
@@ -55,8 +56,8 @@ impl Supervisor {
         self.parts.push(Supervised { name, deadline, stop, task });
     }
 
-    /// Stops the parts in the reverse order of their start. A part that misses its deadline, which counts
-    /// from now, holds up no other, and ends with the container.
+    /// Stops the parts in reverse start order. All deadlines count from now. A part that misses its
+    /// deadline does not delay the others, and is killed with the container.
     pub(super) async fn stop(self) {
         let begun = Instant::now();
         for Supervised { name, deadline, stop, task } in self.parts.into_iter().rev() {
@@ -118,7 +119,8 @@ fn parse_pid(text: &str) -> Option<Pid> {
     Pid::from_raw(text.parse().ok()?)
 }
 
-/// The files through which other commands see and pause the supervisor's processes.
+/// Lets other commands see and pause the supervised processes, through `NAME.pid` and `NAME.paused`
+/// files in one directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Control(PathBuf);
 
@@ -145,11 +147,12 @@ impl Control {
         test_kill_process(pid).ok().map(|()| pid)
     }
 
-    /// Stops these parts one by one, until they are resumed or the container starts again.
+    /// Stops these parts one by one. They stay stopped until they are resumed or the container
+    /// restarts.
     pub(crate) async fn pause(&self, names: &[&str]) -> Result<(), Failure> {
         for name in names {
             write(&self.file(name, "paused"), "", 0o644)?;
-            // It may have ended by itself.
+            // Ignore errors, as the process may have exited already.
             self.process(name).map(|pid| kill_process(pid, Signal::TERM));
             let ended = async {
                 while self.process(name).is_some() {

@@ -1,4 +1,5 @@
-//! The container's one volume. The image links the package's directories into it.
+//! Prepares the all-in-one container's only volume, `/data`. The image has symbolic links from the
+//! package's directories into it.
 
 use std::fs::{self, File, Permissions, TryLockError};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
@@ -25,13 +26,14 @@ pub(super) const LOCAL_NAMES: [&str; 2] = ["localhost", "127.0.0.1"];
 
 pub(super) const HOST: &str = "RESOURCES_HOST";
 
-/// Keeps the hub's name, as in the package. A container's hostname changes when it is replaced.
+/// Stores the hub's host name, as in the package. The container's own hostname is unsuitable
+/// because it changes whenever the container is replaced.
 const TRACKER_SETTINGS: &str = "/etc/resources/tracker.env";
 
-/// The directories of the dashboard's settings, with their groups.
+/// The package's list of directories for the dashboard's settings, with their groups.
 const SHARED_DIRECTORIES: &str = include_str!("../../../../deploy/packages/resources.tmpfiles");
 
-/// The settings files, with the package's modes.
+/// The example settings files, with the same modes as in the package.
 const EXAMPLES: [(&str, u32, &str); 4] = [
     ("checks.toml", 0o640, include_str!("../../../../deploy/packages/checks.toml")),
     ("hosts.toml", 0o644, include_str!("../../../../deploy/packages/hosts.toml")),
@@ -39,7 +41,7 @@ const EXAMPLES: [(&str, u32, &str); 4] = [
     ("status.toml", 0o644, include_str!("../../../../deploy/packages/status.toml")),
 ];
 
-/// Keeps other containers from running a hub on this volume.
+/// Takes a lock that prevents other containers from running a hub on this volume.
 pub(crate) fn lock() -> Result<File, Failure> {
     let path = Path::new(PATH).join("lock");
     let file = File::create(&path).map_err(|error| cannot_write(&path, &error))?;
@@ -52,13 +54,14 @@ pub(crate) fn lock() -> Result<File, Failure> {
     })
 }
 
-/// The name of the hub in its dashboard.
+/// The name under which the hub appears in its own dashboard.
 pub(crate) fn host_name() -> String {
     let settings = read(Path::new(TRACKER_SETTINGS)).ok().flatten().unwrap_or_default();
     value_in(&settings, HOST).unwrap_or("hub").to_owned()
 }
 
-/// Gives each part its directory, also on a volume that was copied without its owners.
+/// Creates each part's state directory, and corrects its owner if the volume was copied without
+/// owners.
 pub(crate) async fn make_directories() -> Result<(), Failure> {
     let volume = Path::new(PATH);
     let directories = PARTS.iter().filter_map(|part| part.state_directory().read_link().ok());
@@ -66,7 +69,7 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
         check_unused(directories)?;
     }
     let mode = volume.metadata().map_err(|error| cannot_write(volume, &error))?.mode();
-    // The services must pass through it, and must not replace each other's directories.
+    // Services must be able to traverse the volume, but not to replace each other's directories.
     set_mode(volume, (mode | 0o001) & !0o002)?;
     make_folder(&volume.join("config"))?;
     for part in PARTS {
@@ -82,7 +85,8 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
     Ok(())
 }
 
-/// A share may have a directory such as `web` for something else, whose owner must not be changed.
+/// Rejects a new volume that already has files in these directories. A network share may use a name
+/// such as `web` for something else, whose owner must not be changed.
 fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Failure> {
     let has_files = |directory: &PathBuf| list(directory).is_ok_and(|files| !files.is_empty());
     directories.find(has_files).map_or(Ok(()), |directory| {
@@ -93,14 +97,14 @@ fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Fa
     })
 }
 
-/// Everything that the parts need to start. `address` is that of the dashboard, if it is known.
+/// Creates all files that the parts need to start. `address` is the dashboard's, if it is known.
 pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     let is_flash = has_flash_storage()?;
     if is_flash {
         flash::check_tmpfs()?;
     }
     make_directories().await?;
-    // An interrupted backup or restore leaves a copy of the databases.
+    // Delete the copy of the databases that an interrupted backup or restore has left.
     for path in list(Path::new(PATH))? {
         if name(&path).starts_with(".resources-") && name(&path).ends_with(".new") {
             delete(&path)?;
@@ -113,20 +117,21 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
     agree(certificates, &bus_in(BROKER_URL)?).await?;
-    // Not the hostname: each new container would change the certificate that browsers have accepted.
-    // After a move from the package, hosts use its address.
+    // Leave out the container's hostname, or each new container would change the certificate that
+    // browsers have accepted. Include the recorded address, which hosts still use after a move from
+    // the package.
     let former = Record::read(certificates)?.address;
     let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
     match certify_dashboard(certificates, names) {
-        // The hub must start on a full disk.
+        // A hub that is already set up must start even on a full disk.
         Err(failure) if is_set_up => tracing::warn!("the certificate was not renewed: {failure}"),
         Err(failure) => return Err(failure),
         Ok(_) => {}
     }
     let mut editor = Editor::open(certificates)?;
-    // For `resources setup`, after a move to the package.
+    // The container always has the relay. `resources setup` reads this after a move to the package.
     editor.record.relay = true;
-    // After a move from the package, these files are on another server.
+    // After a move from the package, the operator's certificate files are on the old server.
     editor.record.page_files = None;
     editor.store()?;
     prepare_runtime()
@@ -146,7 +151,7 @@ fn prepare_settings() -> Result<(), Failure> {
             write(&file, text, mode)?;
         }
     }
-    // It fails for a file that is mounted read-only.
+    // This fails if the file is mounted read-only.
     chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER)?)).ok();
     let host = HostName::new(variable(HOST, &host_name()).trim())
         .map_err(|error| Failure::settings(format_args!("{HOST}: {error}")))?;

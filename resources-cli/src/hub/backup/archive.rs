@@ -1,5 +1,5 @@
-//! Writes and reads the file of a backup. The checksum of gzip shows damage, and the manifest shows
-//! that a file is missing.
+//! Writes and reads backup archives. The gzip checksum detects damage, and the manifest detects a
+//! missing file.
 
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -21,7 +21,7 @@ const MANIFEST: &str = "resources-backup.json";
 
 const MAX_MANIFEST_BYTES: u64 = 16 << 20;
 
-/// Every format begins so.
+/// The fields that the manifest has in every version of the format.
 #[derive(Serialize, Deserialize)]
 struct Head<T> {
     format: u32,
@@ -30,7 +30,7 @@ struct Head<T> {
     rest: T,
 }
 
-/// Writes a backup of the copies in `folder`, and counts the bytes that it has read of them.
+/// Archives the copies in `folder`, and adds the bytes that it reads to `counter`.
 pub(crate) fn write(
     manifest: &Manifest,
     folder: &Path,
@@ -67,7 +67,8 @@ pub(super) fn write_as(
     archive.into_inner()?.finish()?.flush()
 }
 
-/// Reads a whole backup, and puts its files into `folder`. `accept` may refuse it by its manifest.
+/// Unpacks a whole backup into `folder`. `accept` sees the manifest first, and can reject the
+/// backup.
 pub(crate) fn read(
     input: impl Read,
     folder: &Path,
@@ -94,7 +95,7 @@ pub(crate) fn read(
             return Err(missing());
         }
     }
-    // The checksum is at the very end.
+    // Read to the very end, where gzip verifies its checksum.
     io::copy(&mut archive.into_inner(), &mut io::sink()).map_err(damaged)?;
     Ok(manifest)
 }
@@ -120,12 +121,13 @@ fn parse(text: &[u8]) -> Result<Manifest, Failure> {
     }
 }
 
-/// The numbers of a version such as `1.10.2-rc.1`, without those of its pre-release.
+/// The three numbers of a version such as `1.10.2-rc.1`, ignoring any pre-release part.
 fn numbers(version: &str) -> Vec<u64> {
     version.split(['.', '-', '+']).take(3).map(|part| part.parse().unwrap_or(0)).collect()
 }
 
-/// Copies `content` to `path`, and returns its length. A full disk is not taken for a damaged backup.
+/// Copies `content` to `path`, and returns its length. Unlike `io::copy`, it distinguishes a full
+/// disk from a damaged backup.
 fn unpack(content: &mut impl Read, path: &Path) -> Result<u64, Failure> {
     let unwritable = |error| cannot_write(path, &error);
     let mut file = File::create(path).map_err(unwritable)?;

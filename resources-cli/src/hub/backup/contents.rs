@@ -1,4 +1,4 @@
-//! Finds the files that make up a hub, and copies them while it runs.
+//! Finds the files that make up a hub, and copies them while the hub is running.
 
 use std::ffi::OsString;
 use std::fs::{self, Metadata};
@@ -16,13 +16,14 @@ use crate::hub::place::{CHECKER, OBSERVER_STATE, PROJECT, Place, SERVICES, SETTI
 use crate::hub::system::Names;
 use crate::output::printable;
 
-/// A container has no use for the drop-ins of systemd.
+/// The directory of systemd drop-ins, which a restore in a container skips.
 pub(super) const DROP_INS: &str = "/etc/systemd";
 
-/// The group of the checker in Compose. A file of this group keeps it, or the checker could not read it.
+/// The checker's group in Compose. A file with this group keeps its owner, so that the checker can
+/// still read it after a restore.
 const CHECKER_GROUP: u32 = 10003;
 
-/// The variables that name files of settings, which may be anywhere.
+/// The environment variables that name settings files, which may be anywhere.
 const SETTING_FILES: [&str; 11] = [
     "RESOURCES_CHECKS",
     "RESOURCES_HOSTS_FILE",
@@ -37,34 +38,36 @@ const SETTING_FILES: [&str; 11] = [
     "RESOURCES_BROKER_KEY_FILE",
 ];
 
-/// The variables that name databases. Files whose names begin with theirs belong to them.
+/// The environment variables that name databases. A neighbouring file whose name starts with a
+/// database's name belongs to that database.
 const DATABASES: [&str; 3] = ["RESOURCES_OBSERVER_STATE", "RESOURCES_USERS", "RESOURCES_HISTORY"];
 
-/// The ends of the names of SQLite's logs, which a copy of their database includes.
+/// The suffixes of SQLite's log files. They are not backed up, as a database's copy includes their
+/// content.
 pub(super) const LOGS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
-/// What a restore brings and what it replaces: a folder in each root, or the end of the name of a file
-/// elsewhere.
+/// The suffixes for files that a restore has staged, and for those that it has replaced. Inside a
+/// [`Root`] each is the name of a subdirectory. Elsewhere it is appended to the file's name.
 pub(super) const NEW: &str = ".restoring";
 pub(crate) const OLD: &str = ".replaced";
 
-/// The ends of the names of files that only a running hub needs.
+/// The suffixes of files that only a running hub needs.
 const TRANSIENT: [&str; 5] = [".lock", ".new", ".reserve", NEW, OLD];
 
-/// A folder that belongs to the hub alone.
+/// A directory that contains only the hub's files, and is backed up and replaced as a whole.
 #[derive(Debug, Clone)]
 pub(crate) struct Root {
     pub(crate) path: PathBuf,
-    /// Whether its files belong to the service that owns it.
+    /// Whether it is a service's state directory, whose files all belong to the directory's owner.
     pub(crate) is_state: bool,
 }
 
-/// The folders of a hub. The observer comes before the web server, which then has every alert that
-/// the observer will not publish again.
+/// The hub's directories, in the order in which they are copied. The observer's state comes before
+/// the web server's, so that history has every alert that the observer will not publish again.
 pub(crate) fn roots(place: Place) -> Vec<Root> {
     let settings = match place {
         Place::Package | Place::Container => vec![SETTINGS.into()],
-        // Each is a volume.
+        // Each of these directories is a separate volume.
         Place::Compose => {
             let of_page = Part::ALL.map(|part| Path::new(page_files::FOLDER).join(part.name()));
             let names = ["hub", "nats", "tls"].map(PathBuf::from).into_iter().chain(of_page);
@@ -76,7 +79,8 @@ pub(crate) fn roots(place: Place) -> Vec<Root> {
     settings.chain(state).collect()
 }
 
-/// Checks that a hub at `place` can use a backup. The package and the all-in-one image share their layout.
+/// Checks that this hub can restore the backup. Backups move only between the package and the
+/// all-in-one image, which have the same paths.
 pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failure> {
     let roots = roots(place);
     let is_kept = |path: &Path| {
@@ -106,7 +110,7 @@ pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failu
     )))
 }
 
-/// The files that the settings of the hub name, wherever they are.
+/// The files that the hub's settings refer to, wherever they are.
 pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
     if place == Place::Compose {
         return files_of_project(Path::new(PROJECT), |variable| std::env::var_os(variable));
@@ -114,7 +118,7 @@ pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
     let mut files = Vec::new();
     for service in SERVICES {
         let Some(unit) = Unit::read(service)? else { continue };
-        // The new machine has the units of its package.
+        // Skip the units themselves, which the package installs on the new host.
         let is_unit = |file: &Path| file.extension().is_some_and(|end| end == "service");
         let is_own = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
         files.extend(unit.files().iter().filter(is_own).cloned());
@@ -129,7 +133,7 @@ pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
             let named = ChecksFile.named_files(&read_text(&checks).unwrap_or_default());
             secrets.extend(named.iter().filter_map(|file| Some(checks.parent()?.join(file))));
         }
-        // Credentials of systemd are made again from their sources.
+        // systemd recreates its credentials in `/run` from their source files.
         files.extend(secrets.into_iter().filter(|file| !file.starts_with("/run")));
         for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
             let Some(folder) = database.parent().filter(|_| database.is_file()) else { continue };
@@ -170,18 +174,19 @@ pub(super) fn files_of_project(
     Ok(files.into_iter().chain(settings).chain(list(&project.join("tls"))?).collect())
 }
 
-/// The entries for all files in `roots`, and for those of `named` that are elsewhere.
+/// Lists all files in `roots`, and the `named` files that lie outside of them.
 pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, Failure> {
     let mut finder = Finder { users: Names::users(), groups: Names::groups(), found: Vec::new() };
     for root in roots {
         finder.add_children(&root.path, root.is_state)?;
     }
-    // The folders of the services are links.
+    // The services' state directories are symbolic links.
     let real_roots: Vec<_> =
         roots.iter().filter_map(|root| root.path.canonicalize().ok()).collect();
     for path in named.iter().filter(|path| path.is_absolute() && is_wanted(path)) {
         let Ok(real) = path.canonicalize() else { continue };
-        // A link in a root stays a link, so its target is needed. Elsewhere the content replaces it.
+        // A link inside a root is backed up as a link, so its target needs an entry too. A link
+        // elsewhere is backed up as a regular file with the target's content.
         let is_link_in_root = roots.iter().any(|root| path.starts_with(&root.path));
         let is_as_written = !is_link_in_root && !path.iter().any(|part| part == "..");
         let path = if is_as_written { path } else { &real };
@@ -189,7 +194,7 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
             || finder.found.iter().any(|entry| entry.path == *path);
         let metadata = real.metadata().map_err(|error| cannot_read(path, &error))?;
         if metadata.is_file() && !is_known {
-            // The operator of Compose may have another number on the new machine.
+            // With Compose, the operator may have another user id on the new host.
             let folder = path.parent().and_then(|folder| folder.metadata().ok());
             let is_of_folder = path.starts_with(PROJECT)
                 && folder.is_some_and(|folder| folder.uid() == metadata.uid())
@@ -203,7 +208,7 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
 
 fn is_wanted(path: &Path) -> bool {
     let name = name(path);
-    // `resources repair` keeps such files.
+    // `resources repair` keeps damaged databases under such names.
     !name.contains(".damaged-")
         && !["lock", "closed"].contains(&&*name)
         && !LOGS.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
@@ -218,7 +223,8 @@ struct Finder {
 impl Finder {
     fn add_children(&mut self, folder: &Path, is_state: bool) -> Result<(), Failure> {
         for path in list(folder)?.iter().filter(|path| is_wanted(path)) {
-            // Before it is looked at, as a request may be gone by now.
+            // Filter by name before reading the metadata, because a request file may be gone by
+            // now.
             if page_files::is_shared(path) && !page_files::is_lasting(path) {
                 continue;
             }
@@ -243,7 +249,8 @@ impl Finder {
         Ok(())
     }
 
-    /// The file gets the owner of its `folder`, as its service has another user on the next machine.
+    /// Adds a file of the dashboard's settings. It gets the owner of its `folder`, because the
+    /// service that wrote it has another user on the next host.
     fn add_of_page(&mut self, path: &Path, found: &Metadata, folder: &Path) -> Result<(), Failure> {
         if found.is_file() {
             let folder = folder.metadata().map_err(|error| cannot_read(folder, &error))?;
@@ -260,19 +267,20 @@ impl Finder {
     }
 
     fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, is_of_folder: bool) {
-        // A file of a service must not become a program that runs as another user.
+        // Drop the setuid and setgid bits of files, so that a service's file cannot become a
+        // program that runs as another user.
         let mode = metadata.mode() & if kind == Kind::Folder { 0o7777 } else { 0o777 };
         let owner = (!is_of_folder).then(|| self.owner(metadata));
         self.found.push(Entry { path: path.to_owned(), kind, mode, owner });
     }
 }
 
-/// The bytes of the files of `manifest`, as they are now.
+/// The present total size of the manifest's files.
 pub(crate) fn bytes(manifest: &Manifest) -> u64 {
     manifest.files().filter_map(|(entry, _)| entry.path.metadata().ok()).map(|one| one.len()).sum()
 }
 
-/// Copies the files of `manifest` into `folder`; a database as it was at one moment.
+/// Copies the manifest's files into `folder`. Each database is copied as a consistent snapshot.
 pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
     for (Entry { path, .. }, copy) in manifest.files() {
         let copy = folder.join(copy);
@@ -294,7 +302,7 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// An empty file is a database that was never written.
+/// Whether `path` should be a database. An empty file is a valid one that was never written.
 fn is_named_as_database(path: &Path) -> bool {
     name(path).ends_with(".sqlite") && path.metadata().is_ok_and(|file| file.len() > 0)
 }

@@ -1,7 +1,7 @@
-//! Puts the files of a backup in the place of a hub's own.
+//! Replaces a hub's files with those of a backup, in two steps.
 //!
-//! First every file is put beside its place, which may fail and changes nothing. Then renames swap them
-//! in. The hub's former files stay until the next restore.
+//! First every file is staged next to its destination. This step may fail, and changes nothing.
+//! Then renames swap the staged files in. The replaced files are kept until the next restore.
 
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -17,16 +17,18 @@ use crate::hub::files::{cannot_write, delete, list, make_folder, name};
 use crate::hub::place::Place;
 use crate::hub::system::Names;
 
-/// Files that wait beside their places. They are deleted unless they are swapped in.
+/// Files that are staged next to their destinations. Dropping this deletes them, unless they have
+/// been swapped in.
 #[derive(Debug)]
 pub(crate) struct Placed {
     roots: Vec<PathBuf>,
-    /// The places of the files outside of the roots.
+    /// The destinations of the files that lie outside of the roots.
     others: Vec<PathBuf>,
 }
 
 impl Placed {
-    /// Moves the unpacked files out of `folder`, and gives them their owners.
+    /// Moves the unpacked files from `folder` next to their destinations, and sets their owners and
+    /// modes.
     pub(crate) fn new(
         manifest: &Manifest,
         folder: &Path,
@@ -50,7 +52,7 @@ impl Placed {
                 Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
             };
             let found = placed.roots.iter().find_map(in_root);
-            // Another program keeps such a link up to date, as certbot does.
+            // Keep a link that another program, such as certbot, maintains.
             if found.is_none() && entry.path.is_symlink() && entry.path.exists() {
                 tracing::warn!("{} is a link to a file here, and stays so", entry.path.display());
                 continue;
@@ -74,7 +76,7 @@ impl Placed {
         Ok(placed)
     }
 
-    /// The services must have stopped.
+    /// Renames the staged files to their destinations. The services must be stopped.
     pub(crate) fn swap_in(self) -> Result<(), Failure> {
         for root in &self.roots {
             let (new, old) = (root.join(NEW), root.join(OLD));
@@ -87,7 +89,8 @@ impl Placed {
             }
         }
         for path in &self.others {
-            // SQLite would apply the log of the former database to the new one.
+            // Move the old database's logs away too, or SQLite would apply them to the restored
+            // one.
             for end in LOGS.into_iter().chain([""]) {
                 let former = with_end(path, end);
                 if former.symlink_metadata().is_ok() {
@@ -105,13 +108,14 @@ impl Drop for Placed {
     fn drop(&mut self) {
         let others = self.others.iter().map(|path| with_end(path, NEW));
         for waiting in self.roots.iter().map(|root| root.join(NEW)).chain(others) {
-            // The next restore tries again.
+            // If this fails, the next restore deletes it.
             delete(&waiting).ok();
         }
     }
 }
 
-/// A mount point cannot be renamed, which would stop the swap half way.
+/// Rejects a mount point directly inside `root`. It cannot be renamed, so the swap would stop
+/// halfway.
 pub(super) fn check_unmounted(root: &Path, mounts: &str) -> Result<(), Failure> {
     let root = root.canonicalize().map_err(|error| cannot_write(root, &error))?;
     let mut points = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(Path::new);
@@ -128,10 +132,10 @@ fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -
         Kind::Folder => fs::create_dir(path)?,
         Kind::Link(target) => return symlink(target, path),
         Kind::File => {
-            // Nobody else may read it before it has its own mode.
+            // Keep the file private until it gets its final mode.
             fs::set_permissions(unpacked, Permissions::from_mode(0o600))?;
             if fs::rename(unpacked, path).is_err() {
-                // It is on another disk.
+                // The destination is on another file system.
                 fs::copy(unpacked, path)?;
                 File::open(path)?.sync_all()?;
                 fs::remove_file(unpacked)?;
@@ -142,7 +146,7 @@ fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -
     fs::set_permissions(path, Permissions::from_mode(entry.mode))
 }
 
-/// Makes an empty folder that only its owner may enter.
+/// Creates an empty directory that only its owner can enter.
 fn make_private(folder: &Path) -> Result<(), Failure> {
     delete(folder)?;
     let made = fs::create_dir(folder);

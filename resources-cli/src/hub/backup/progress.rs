@@ -1,4 +1,4 @@
-//! Shows on standard error how far a long step is.
+//! Shows the progress of a long backup or restore step on standard error.
 
 use std::io::{self, IsTerminal as _, Read, Write as _};
 use std::sync::Arc;
@@ -33,13 +33,13 @@ impl<R: Read> Read for Counting<R> {
     }
 }
 
-/// Runs `work` on another thread, and shows `step` with the bytes that are `done` of about `total`.
+/// Runs `work` on another thread, and meanwhile shows how many bytes of roughly `total` are `done`.
 pub(crate) async fn show<T: Send + 'static>(
     step: &str,
     (done, total): (impl Fn() -> u64, Option<u64>),
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
-    // A terminal shows one line that changes; a log gets few lines.
+    // A terminal gets one line that is updated in place. A log gets a new line at long intervals.
     let is_terminal = io::stderr().is_terminal();
     let (every_ms, end) = if is_terminal { (250, "\x1b[K\r") } else { (10_000, "\n") };
     let every = Duration::from_millis(every_ms);
@@ -58,8 +58,8 @@ pub(crate) async fn show<T: Send + 'static>(
     }
 }
 
-/// Standard output may be the backup itself.
+/// Prints to standard error, for commands whose standard output carries data such as a backup.
 pub(crate) fn say(text: &str) {
-    // Nobody may be reading.
+    // Standard error may be closed.
     io::stderr().write_all(text.as_bytes()).ok();
 }

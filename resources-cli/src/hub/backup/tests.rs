@@ -11,7 +11,7 @@ use super::progress::Counter;
 use super::*;
 use crate::hub::files::{list, name};
 
-/// A hub in a folder, with rules that a link names outside of its settings.
+/// A hub in a temporary directory. Its rules file is a link to a file outside of its settings.
 struct Hub(TempDir);
 
 impl Hub {
@@ -172,7 +172,7 @@ fn files_that_are_not_swapped_in_leave_no_trace() {
 
 #[test]
 fn a_backup_with_any_byte_changed_or_missing_is_refused() {
-    // The head of gzip has bytes without a meaning for the content, such as a time.
+    // The gzip header has bytes that do not affect the content, such as a timestamp.
     const HEAD_BYTES: usize = 10;
     let hub = Hub::new();
     let (file, work) = (hub.backup(OWN), tempfile::tempdir().unwrap());
@@ -184,7 +184,7 @@ fn a_backup_with_any_byte_changed_or_missing_is_refused() {
         assert!(read(&file[..at]).is_err(), "cut at {at}");
         let mut changed = file.clone();
         changed[at] ^= random.u8(1..);
-        // Another spelling of the same content, as in the padding of a block, is no damage.
+        // Some changes, such as in a block's padding, leave the content intact.
         if let Ok(manifest) = read(&changed) {
             let is_same = |(entry, copy): (&Entry, String)| {
                 fs::read(&entry.path).unwrap() == fs::read(work.path().join(copy)).unwrap()

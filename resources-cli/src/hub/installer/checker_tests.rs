@@ -1,4 +1,4 @@
-//! What a whole installer does about the checker.
+//! Tests how the assembled installer installs and keeps the checker.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

@@ -1,4 +1,4 @@
-//! What a whole installer does about the inspector.
+//! Tests how the assembled installer enables and declines the inspector.
 
 use std::fs;
 

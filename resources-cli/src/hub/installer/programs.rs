@@ -1,4 +1,4 @@
-//! The programs that an installer carries.
+//! Reads and packs the programs that are embedded in an installer.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -11,18 +11,18 @@ use resources_core::service::Failure;
 
 use crate::hub::image;
 
-/// Each is compressed and in Base64, or empty if the installer lacks it.
+/// Each field is compressed and Base64-encoded, or empty if the installer does not include it.
 #[derive(Default)]
 pub(crate) struct Programs {
     pub(super) tracker: String,
     pub(super) inspector: String,
     pub(super) checker: String,
-    /// What the programs need in a container.
+    /// The shared libraries that the programs need in a container.
     pub(super) libraries: String,
 }
 
 impl Programs {
-    /// Reads `tracker` and the inspector beside it, and on request the checker and the libraries.
+    /// Reads `tracker` and the inspector next to it. The checker and the libraries are optional.
     pub(crate) async fn read(
         tracker: &Path,
         with_checker: bool,
@@ -43,7 +43,7 @@ impl Programs {
         })
     }
 
-    /// Checks that `tracker` can be read, and that it has a checker beside it if one is needed.
+    /// Checks that `tracker` is a file and, if a checker is needed, that one lies next to it.
     pub(crate) fn check(tracker: &Path, needs_checker: bool) -> Result<(), String> {
         let path = tracker.canonicalize().ok().filter(|path| path.is_file()).ok_or_else(|| {
             format!(

@@ -1,4 +1,5 @@
-//! The parts of an installer share their variables and functions, so ShellCheck reads whole scripts.
+//! Runs ShellCheck on the assembled scripts. The parts cannot be checked separately, because they
+//! share variables and functions.
 
 use std::process::Command;
 
@@ -24,7 +25,7 @@ fn shellcheck_accepts_each_assembled_script() {
         let installer = Installer { task, runner, authority: "", programs, relay: None, reports };
         let file = directory.path().join(name);
         std::fs::write(&file, installer.script()).unwrap();
-        // Messages have commands in backticks, which SC2016 takes for ones that should run.
+        // Messages quote commands in backticks, which SC2016 mistakes for command substitution.
         let output = Command::new(&shellcheck).arg("--exclude=SC2016").arg(file).output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
     }

@@ -1,4 +1,4 @@
-//! A machine that is a folder, for tests of a whole installer.
+//! Simulates a host in a temporary directory, on which tests run the assembled installer.
 
 use std::fs;
 use std::path::PathBuf;
@@ -8,8 +8,8 @@ use tempfile::TempDir;
 
 use super::*;
 
-/// A unit that is enabled and a container that exists are files of their names. A service runs while its
-/// program does not say `crash`.
+/// Shell functions that replace system commands. An enabled unit or an existing container is a file
+/// with its name. A service counts as running unless its program contains the word `crash`.
 const STAND_INS: &str = r#"
 id() { echo 0; }
 chown() { :; }
@@ -66,7 +66,7 @@ impl Machine {
         self.path(path).exists()
     }
 
-    /// Runs an installer with these `variables`, and returns what it prints.
+    /// Runs an installer with these shell `variables`, and returns its output.
     pub(super) fn install_with(
         &self,
         runner: Runner,
@@ -100,7 +100,7 @@ impl Machine {
         self.run(task, runner, &programs, variables).unwrap()
     }
 
-    /// Scripts that print this `version`, after they have run `first`.
+    /// Fake programs: scripts that run the command `first` and then print `version`.
     pub(super) fn programs(&self, version: &str, first: &str) -> Programs {
         let own = self.path("program");
         let script =
@@ -110,7 +110,8 @@ impl Machine {
         Programs { tracker, inspector, checker, ..Programs::default() }
     }
 
-    /// Runs a script with `more` before its last line. Returns what it prints, as an error if it fails.
+    /// Runs a script with the code `more` inserted before it starts. Returns its output, as `Err`
+    /// if it fails.
     pub(super) fn run(
         &self,
         task: Task<'_>,

@@ -1,4 +1,5 @@
-//! The uninstaller, on a machine that is a folder. Its programs only record their calls.
+//! Tests the uninstaller on a host that is simulated in a directory. The system's programs are
+//! fakes that only record their calls.
 
 use std::fs;
 use std::process::Command;
@@ -12,8 +13,8 @@ const FILES: [&str; 4] = [
     "etc/resources/uninstall-tracker",
 ];
 
-/// Uninstalls on a machine with `files`, whose `programs` end with these exit codes. Returns the
-/// machine, whether it worked, and the calls.
+/// Runs the uninstaller on a host that has `files`, and `programs` with these exit codes. Returns
+/// the host's directory, whether the script succeeded, and the recorded calls.
 fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String) {
     let machine = TempDir::new().unwrap();
     let root = machine.path().to_str().unwrap();
@@ -32,7 +33,7 @@ fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String)
     let below_root = |text: String, top| text.replace(top, &format!("${{root}}{top}"));
     let own = include_str!("uninstall.sh").to_owned();
     script += &["/Library/", "/etc/", "/run/", "/usr/", "/var/"].into_iter().fold(own, below_root);
-    // No program of the real machine is in this path.
+    // This `PATH` hides the programs of the real host.
     let variables = [("PATH", format!("{root}/bin")), ("root", root.to_owned())];
     let output = Command::new("/bin/sh").args(["-c", &script]).envs(variables).output().unwrap();
     let calls = fs::read_to_string(machine.path().join("calls")).unwrap_or_default();

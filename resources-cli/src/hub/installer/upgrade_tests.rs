@@ -1,4 +1,4 @@
-//! What the upgrade script does to a host with services.
+//! Tests the upgrade script on a host that runs the programs as services.
 
 use std::fs;
 
@@ -18,7 +18,7 @@ fn upgrade(machine: &Machine, programs: &Programs, hub: &str) -> Result<String, 
     machine.run(Task::Upgrade, Runner::Linux, programs, hub)
 }
 
-/// The versions with which a service was started.
+/// The versions with which a service was started, in order.
 fn starts(machine: &Machine, name: &str) -> String {
     let starts = fs::read_to_string(machine.path(&format!("{name}.service.starts"))).unwrap();
     starts.replace("x ", "").replace('\n', " ")

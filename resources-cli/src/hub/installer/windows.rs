@@ -1,5 +1,7 @@
-//! The PowerShell script for Windows. Its first line is a comment with all its data, each field as
-//! `name=BASE64`; the rest is the same for all hosts.
+//! Assembles the PowerShell installer for Windows.
+//!
+//! The script's first line is a comment that holds all data, as `name=BASE64` fields. The rest is
+//! the same for all hosts.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -9,11 +11,11 @@ use super::{HEADERS_PATH, Installer, Relay, Task};
 const INSTALLER: &str = include_str!("windows/installer.ps1");
 const SERVICE: &str = include_str!("windows/service.ps1");
 
-// A script has one of these. Each defines `Invoke-Task`.
+// A script includes exactly one of these two. Each defines `Invoke-Task`.
 const INSTALL: &str = include_str!("windows/install.ps1");
 const UPGRADE: &str = include_str!("windows/upgrade.ps1");
 
-/// Removes the tracker again.
+/// The command that uninstalls the tracker on Windows.
 pub(crate) const UNINSTALL_COMMAND: &str = r#"powershell -ExecutionPolicy Bypass -File "C:\Program Files\resources-tracker\uninstall.ps1""#;
 
 pub(super) fn script(installer: &Installer<'_>) -> String {
@@ -22,7 +24,7 @@ pub(super) fn script(installer: &Installer<'_>) -> String {
     let mut field = |name, value: &str| line += &format!(" {name}={}", STANDARD.encode(value));
     field("authority", authority);
     if let Task::Install { host, broker_url, .. } = task {
-        // The service runs in the directory of its settings.
+        // The headers file gets a relative path, as the service runs in its settings directory.
         let query = relay.map(Relay::query).unwrap_or_default();
         field(
             "broker_url",
@@ -47,12 +49,13 @@ pub(super) fn script(installer: &Installer<'_>) -> String {
     format!("{line}\n{}", INSTALLER.replace("@SERVICE@", SERVICE).replace("@TASK@", task))
 }
 
-/// A script without data that only fails. `exit` would close the user's window.
+/// A script that only fails with `reason`. It throws, because `exit` would close the user's window.
 pub(super) fn refusal(reason: &str) -> String {
     format!("#\nthrow {}\n", quoted(&format!("resources: {reason}")))
 }
 
-/// `text` as a string of PowerShell, in ASCII: typographic quotes would end it, too.
+/// Quotes `text` as a PowerShell string. Other characters than ASCII become `?`, because
+/// typographic quotes would also end the string.
 pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace(|c| !matches!(c, ' '..='~'), "?").replace('\'', "''"))
 }
@@ -85,7 +88,8 @@ mod tests {
         assert!(data.contains(&format!(" broker_url={} ", STANDARD.encode(url))), "{data}");
         assert!(data.ends_with(&STANDARD.encode(&relay.headers[0])), "{data}");
         assert!(!relayed.contains(" headers=") && relayed.ends_with(code));
-        // PowerShell decodes it with the console's code page, and joins its lines again.
+        // PowerShell decodes the script with the console's code page, splits it into lines and
+        // rejoins them.
         assert!(printed.is_ascii() && !printed.contains('\r') && printed.ends_with("}\n"));
     }
 

@@ -1,10 +1,12 @@
-//! The trackers' accounts at NATS: lines in a file that its configuration includes.
+//! Manages the trackers' accounts on NATS, which are lines in a file that the server's
+//! configuration includes.
 //!
-//! The server reads the file, and its certificate, when the login of its system account asks it to.
-//! `prepare/nats` makes both, in the folder `nats` beside that of the certificates.
+//! The server reloads that file and its certificate when the system account requests it.
+//! `prepare/nats` creates the file and the system account, in the directory `nats` next to the
+//! certificates.
 //!
-//! A reload refuses every connection that is logging in at that moment. So commands take one lock, both
-//! to reload and to connect.
+//! A reload rejects every client that is authenticating at that moment. Commands therefore take the
+//! same lock to reload and to connect.
 
 mod trackers;
 
@@ -26,11 +28,11 @@ const TRACKERS: &str = "trackers.conf";
 const SYSTEM_URL: &str = "system-url";
 const LOCK: &str = "lock";
 
-/// The lowest cost of bcrypt. Passwords are 256 random bits, and the server checks those of all
-/// connections again at each reload.
+/// The lowest bcrypt cost. That is safe because passwords are 256 random bits, and it matters
+/// because the server verifies every connection's password again at each reload.
 const HASH_COST: u32 = 4;
 
-/// Where the remedy is for a server that was not set up by the package or by Compose.
+/// Points to the instructions for a server that neither the package nor Compose has set up.
 const MANUAL: &str = "see docs/internals/brokers.md";
 
 #[derive(Debug)]
@@ -90,17 +92,18 @@ impl Accounts {
         reload(&server).await
     }
 
-    /// Keeps other commands from reloading. `None` on a machine without these files, where none does.
+    /// Takes the lock that prevents other commands from reloading the server. Returns `None` on a
+    /// host without the hub's NATS files, where no command reloads it.
     pub(super) fn lock(&self) -> Option<File> {
         lock(&self.folder.join(LOCK)).ok()
     }
 
-    /// NATS has one port, with and without TLS.
+    /// NATS uses one port for connections with and without TLS.
     pub(super) fn port(&self) -> u16 {
         self.services.url.port().unwrap_or_default()
     }
 
-    /// Changes the file, and has the server follow.
+    /// Changes the accounts file, and makes the running server load it.
     pub(super) async fn apply(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
         let (server, _lock) = self.system().await?;
         if let Some(cluster) = server.cluster() {
@@ -112,7 +115,8 @@ impl Accounts {
         self.replace(Some(&server), wanted).await
     }
 
-    /// The same before the server starts, or while it runs. A cluster is left to its operator.
+    /// Like [`apply`](Self::apply), but also works before the server has started. A NATS cluster is
+    /// left unchanged, as its operator manages the accounts.
     pub(super) async fn apply_if_running(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
         let config = system_config(&self.folder, self.services.tls.clone())?;
         let _lock = lock(&self.folder.join(LOCK))?;
@@ -138,16 +142,17 @@ impl Accounts {
         let (path, before) = (self.folder.join(TRACKERS), self.read(TRACKERS)?);
         write(&path, &trackers::changed(&before, &logins), 0o640)?;
         let Some(server) = server else { return Ok(()) };
-        // Also when the text is the same: an earlier command may have been stopped at this point.
+        // Reload even if the text is unchanged, because an earlier command may have been
+        // interrupted here.
         if let Err(failure) = self.follow(server, &logins).await {
-            // The server would not start again with a file that it refuses.
+            // Restore the old file, because the server would not restart with one that it rejects.
             write(&path, &before, 0o640)?;
             return Err(failure);
         }
         Ok(())
     }
 
-    /// Has the server read the file, and checks that it then has the accounts of `logins` or not.
+    /// Reloads the server, and verifies that it has added or removed each account in `logins`.
     async fn follow(
         &self,
         server: &NatsServer,
@@ -155,7 +160,8 @@ impl Accounts {
     ) -> Result<(), Failure> {
         reload(server).await?;
         if logins.values().any(Option::is_some) {
-            // The imports of a new account work only after the next reload (seen with 2.10 and 2.15).
+            // The imports of a new account work only after the next reload (seen with 2.10 and
+            // 2.15).
             reload(server).await?;
         }
         let accounts = server.accounts().await.map_err(|error| {
@@ -172,7 +178,7 @@ impl Accounts {
         )))
     }
 
-    /// Takes the lock, and connects with the login of the system account.
+    /// Takes the reload lock, and connects as the system account.
     async fn system(&self) -> Result<(NatsServer, File), Failure> {
         let config = system_config(&self.folder, self.services.tls.clone())?;
         let lock = lock(&self.folder.join(LOCK))?;
@@ -186,13 +192,13 @@ impl Accounts {
     }
 }
 
-/// The hash of a random `password`, for the configuration of the server.
+/// Hashes a random `password` for the server's configuration.
 pub(crate) fn hash(password: &str) -> Result<String, Failure> {
     bcrypt::hash(password, HASH_COST).map_err(Failure::failed)
 }
 
-/// Has the NATS of this hub, if there is one, read its certificate again. It does not by itself.
-/// Returns why it cannot be reached, if so.
+/// Makes the hub's NATS server, if it has one, reload its certificate, which NATS does not do by
+/// itself. Returns `Some(reason)` if the server is unreachable.
 pub(crate) async fn reload_nats(certificates: &Path) -> Result<Option<String>, Failure> {
     let folder = certificates.with_file_name(FOLDER);
     if !folder.join(SYSTEM_URL).exists() {

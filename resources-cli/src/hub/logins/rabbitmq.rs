@@ -1,4 +1,4 @@
-//! The trackers' users at RabbitMQ, through `rabbitmqctl`.
+//! Manages the trackers' users on RabbitMQ through `rabbitmqctl`.
 
 mod control;
 mod definitions;
@@ -19,10 +19,11 @@ use self::definitions::Definitions;
 use super::{Connections, Held, Stored, Wanted, has, user};
 use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
 
-/// Where RabbitMQ listens for TLS.
+/// The port on which RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
 
-/// An argument of a program may have 128 KiB, and a login with the longest name takes 2 KiB.
+/// How many users one `rabbitmqctl` call handles. A program argument is limited to 128 KiB, and a
+/// user with the longest name takes 2 KiB.
 const USERS_AT_ONCE: usize = 50;
 
 #[derive(Debug)]
@@ -62,7 +63,7 @@ impl fmt::Display for PeerHost {
     }
 }
 
-/// The disk of the broker, in bytes.
+/// The broker's free disk space and its alarm threshold, in bytes.
 #[derive(Debug, Deserialize)]
 struct Disk {
     disk_free: u64,
@@ -106,7 +107,7 @@ impl Users {
                         replaced.push(user(host));
                     }
                 }
-                // The broker has it, or it is a login for NATS.
+                // The broker already has this credential, or it is one for NATS.
                 Some(_) => {}
                 None => removed.push(user(host)),
             }
@@ -124,7 +125,7 @@ impl Users {
         delete(&removed).await
     }
 
-    /// The end of a tracker's URL.
+    /// The path of a tracker's broker URL, which names the virtual host.
     pub(super) fn url_path(&self) -> String {
         format!("/{}", encoded(&self.virtual_host))
     }
@@ -153,10 +154,11 @@ async fn export() -> Result<Definitions, Failure> {
     parse("export_definitions", &run(&["export_definitions", "-"]).await?)
 }
 
-/// Imports `definitions` as an argument, which has hashes but no password. `import_definitions` reads no
-/// standard input in RabbitMQ 4, and could not read a file of root.
+/// Imports `definitions` by passing them as a command-line argument, which exposes hashes but no
+/// password. `import_definitions` is unsuitable: it cannot read standard input in RabbitMQ 4, nor a
+/// file that belongs to root.
 async fn import(mut definitions: Definitions) -> Result<(), Failure> {
-    // The topics first: without them a user could publish to all.
+    // Import the topic permissions first, because a user without them could publish with any key.
     let permissions = std::mem::take(&mut definitions.permissions);
     let mut calls = Vec::new();
     for part in [definitions, Definitions { permissions, ..Definitions::default() }] {
@@ -166,11 +168,11 @@ async fn import(mut definitions: Definitions) -> Result<(), Failure> {
     run(&["eval", &format!("{}.", calls.join(", "))]).await.map(drop)
 }
 
-/// Deletes those of `users` that exist, which ends their connections. One run of `rabbitmqctl` for
-/// each would take a second.
+/// Deletes those `users` that exist, which closes their connections. They are deleted in batches,
+/// because each `rabbitmqctl` call takes a second.
 async fn delete(users: &[String]) -> Result<(), Failure> {
     for users in users.chunks(USERS_AT_ONCE) {
-        // As numbers, so that no name is read as code.
+        // Write names as byte values, so that none can be interpreted as Erlang code.
         let bytes = |user: &String| user.bytes().map(|byte| byte.to_string()).collect::<Vec<_>>();
         let names = users.iter().map(|user| format!("<<{}>>", bytes(user).join(",")));
         let code = format!(
@@ -198,7 +200,7 @@ fn by_user(connections: Vec<Connection>) -> Connections {
     connections.into_iter().map(|one| (one.user, one.peer_host.to_string())).collect()
 }
 
-/// `text` as a part of a URL that may stand in quotes of a shell.
+/// Percent-encodes `text` so that it is safe both in a URL and inside shell quotes.
 fn encoded(text: &str) -> String {
     let mut encoded = String::new();
     for byte in text.bytes() {
@@ -211,17 +213,17 @@ fn encoded(text: &str) -> String {
     encoded
 }
 
-/// A pattern that matches this name and nothing else.
+/// A regular expression that matches exactly `name`.
 fn only(name: &str) -> String {
     format!("^{}$", name.replace('.', "\\."))
 }
 
-/// Has the broker read renewed certificates at once, not within two minutes.
+/// Makes the broker load renewed certificates immediately, instead of within two minutes.
 pub(super) async fn use_new_certificates() -> Result<(), Failure> {
     run(&["eval", "ssl:clear_pem_cache()."]).await.map(drop)
 }
 
-/// How much more of its disk the broker may use before it holds messages back.
+/// How much more disk space the broker can use before it blocks publishers.
 pub(crate) async fn free_bytes() -> Result<u64, Failure> {
     let disk: Disk = run_json(&["status"]).await?;
     Ok(disk.disk_free.saturating_sub(disk.disk_free_limit))

@@ -1,5 +1,5 @@
-//! The secret in the line for a machine, and what both sides derive from it. The scripts do the same
-//! with `sha256sum`.
+//! Holds the install command's secret key, and derives proofs and passwords from it. The scripts
+//! derive the same values with `sha256sum`.
 
 use std::fmt::Write as _;
 
@@ -19,8 +19,9 @@ impl Key {
         self.0.reveal()
     }
 
-    /// A value that only holders of the key can make, and that does not reveal the key. `data` must
-    /// be printable: then a hash that somebody extends is of no valid text.
+    /// Derives a value that only holders of the key can compute, and that does not reveal the key.
+    /// `data` must be printable, so that a length-extension attack cannot produce the hash of a
+    /// valid text.
     pub(crate) fn derive(&self, purpose: &str, data: &str) -> String {
         checksum(&format!("{}:{purpose}:{data}", self.reveal()))
     }
@@ -36,7 +37,7 @@ pub(super) fn checksum(text: &str) -> String {
     digits
 }
 
-/// Compared by hash, so that the time it takes says nothing about the secret.
+/// Compares the hashes, so that the timing reveals nothing about the secret.
 pub(super) fn is_same_secret(one: &str, other: &str) -> bool {
     checksum(one) == checksum(other)
 }

@@ -1,4 +1,4 @@
-//! The install command for Windows PowerShell 5.1.
+//! Builds the install command for Windows PowerShell 5.1.
 
 use super::insecure;
 use super::key::checksum;
@@ -7,10 +7,11 @@ use crate::hub::installer::windows::quoted;
 
 const FETCH: &str = include_str!("fetch.ps1");
 
-/// The query that asks the relay for [`fetch_script`].
+/// The query string that requests [`fetch_script`] through the relay.
 pub(super) const START: &str = "start=windows";
 
-/// `url` ends with the key. A curl that is too old to check a pin on Windows refuses the first option.
+/// The command for a direct connection to `url`, which ends with the key. A curl that is too old to
+/// verify a pin on Windows rejects the option `--no-progress-meter`, so it cannot run unverified.
 pub(super) fn direct(url: &str, pin: &str) -> String {
     format!(
         "& {{ $resources, $s = curl.exe --no-progress-meter -k --noproxy '*' --pinnedpubkey '{pin}' \
@@ -19,8 +20,9 @@ pub(super) fn direct(url: &str, pin: &str) -> String {
     )
 }
 
-/// Headers go through curl's input, as PowerShell would drop the quotes in an argument. It may put a
-/// byte-order mark before the first line, so that line is empty.
+/// The command for the relay. Headers are passed on curl's standard input, because PowerShell would
+/// drop the quotes in an argument. The first input line is empty, as PowerShell may prefix it with
+/// a byte-order mark.
 pub(super) fn relayed(relay: &Relay, key: &str) -> String {
     let headers: String = relay.headers.iter().map(|line| format!(", {}", quoted(line))).collect();
     format!(

@@ -1,4 +1,5 @@
-//! Serves the requests of machines, with a limit for connections and for their time.
+//! Accepts the HTTP connections of hosts that run an install command, and limits their number and
+//! duration.
 
 use std::convert::Infallible;
 use std::net::{Ipv6Addr, SocketAddr};
@@ -26,17 +27,18 @@ use tokio_rustls::TlsAcceptor;
 
 use super::Service;
 
-/// Connections at a time; others are closed.
+/// The limit for concurrent connections. Further ones are closed.
 pub(super) const MAX_CONNECTIONS: usize = 16;
 
-/// How long a client may take for the handshake, and then for the head of its request.
+/// How long a client may take for the TLS handshake, and again for its request headers.
 const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 
-/// How long a connection may last: the installer has a few megabytes, and `sudo` may ask for a password
-/// before it is read.
+/// How long a connection may last. The installer has a few megabytes, and `sudo` may prompt for a
+/// password before it reads the script.
 const LIFETIME: Duration = Duration::from_secs(600);
 
-/// TLS with a new key, and the hash of that key as curl takes it.
+/// Generates a TLS key. Returns the acceptor, and the key's hash in the form that curl's
+/// `--pinnedpubkey` takes.
 pub(super) fn pinned_tls() -> Result<(TlsAcceptor, String), Failure> {
     let key = KeyPair::generate().map_err(Failure::failed)?;
     let certificate = CertificateParams::new(Vec::new())
@@ -56,10 +58,10 @@ pub(super) fn pinned_tls() -> Result<(TlsAcceptor, String), Failure> {
 }
 
 pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
-    // Takes connections over IPv4, too.
+    // This socket also accepts IPv4 connections.
     let listener = match TcpListener::bind(SocketAddr::from((Ipv6Addr::UNSPECIFIED, port))).await {
         Ok(listener) => Ok(listener),
-        // A machine without IPv6.
+        // This host has no IPv6.
         Err(_) => TcpListener::bind(("0.0.0.0", port)).await,
     };
     listener.map_err(|error| {
@@ -81,7 +83,7 @@ pub(super) async fn serve(listener: TcpListener, tls: Option<TlsAcceptor>, servi
         let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else { continue };
         let (tls, service) = (tls.clone(), Arc::clone(&service));
         tokio::spawn(async move {
-            // A client that breaks off can ask again.
+            // A client that times out can repeat its request.
             timeout(LIFETIME, accept(stream, tls, service)).await.ok();
             drop(permit);
         });

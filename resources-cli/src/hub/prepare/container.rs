@@ -1,4 +1,4 @@
-//! The start of a broker's container in Docker Compose.
+//! Starts and maintains the broker's container in Docker Compose.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
@@ -25,30 +25,31 @@ use crate::hub::system::{Names, run};
 
 const NATS_PORT: u16 = 4222;
 
-/// A volume that the containers of the services read, with this group.
+/// A volume through which the services' containers get the NATS URL. `SERVICES_GROUP` can read its
+/// files.
 const SHARED: &str = "/etc/resources/broker";
 const SERVICES_GROUP: &str = "resources";
 
-/// As in docker-compose.yml.
+/// The tracker's user id in `docker-compose.yml`.
 const TRACKER_USER: u32 = 2;
 
 const DEFINITIONS: &str = "/etc/rabbitmq/resources-login.json";
 
-/// RabbitMQ listens here when it has started.
+/// RabbitMQ accepts connections at this address once it has started.
 const RABBITMQ: &str = "127.0.0.1:5672";
 
-/// Time between two attempts while RabbitMQ starts. It has no event for that.
+/// How often to check whether RabbitMQ has started, which it does not signal.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// The same after RabbitMQ refused the logins.
+/// The delay before another attempt after RabbitMQ has rejected the credentials.
 const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 
-/// Time before `resources hub serve` starts again, as with systemd.
+/// The delay before `resources hub serve` is restarted, as under systemd.
 const RESTART: Duration = Duration::from_secs(5);
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// Why the RabbitMQ of Compose is closed to other machines, and what to do.
+/// Explains why the RabbitMQ of Compose is closed to other hosts, and what to do.
 pub(super) fn why_closed() -> &'static str {
     if !has_default_password() {
         return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
@@ -67,12 +68,12 @@ fn has_default_password() -> bool {
     variable("RABBITMQ_DEFAULT_PASS", GUEST) == GUEST
 }
 
-/// Replaces this process by `program`. If that is a broker, it is prepared first, and another process
-/// [maintains](maintain) it.
+/// Replaces this process with `program`. If that is a broker, it is first prepared, and a second
+/// process is started to [`maintain`] it.
 pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Failure> {
     let mut command = Command::new(program);
     command.args(arguments);
-    // The image of RabbitMQ starts it through a script.
+    // The RabbitMQ image starts the broker through a script, so its name may be the first argument.
     let is = |broker: &str| program == broker || arguments.first().is_some_and(|one| one == broker);
     let is_root = rustix::process::geteuid().is_root();
     let is_flash = has_flash_storage()?;
@@ -80,7 +81,7 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
         prepare_nats().await?;
         flash::prepare_volume(is_flash, nats::GROUP)?;
         flash::configure_nats(is_flash)?;
-        // Root keeps the key of the authority.
+        // Drop root, so that the broker cannot read the CA's key.
         command.uid(Names::users().id(nats::GROUP)?).gid(Names::groups().id(nats::GROUP)?);
         true
     } else if is("rabbitmq-server") && is_root {
@@ -102,9 +103,11 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     Err(Failure::failed(format_args!("cannot start {program}: {}", command.exec())))
 }
 
-/// Does for the other containers what they lack the privileges for. The broker starts in any case.
+/// Does the steps for which the other containers lack the privileges. Failures are only logged, so
+/// the broker always starts.
 async fn prepare_services() {
-    // Also after `down -v`, which keeps the settings that name this certificate.
+    // This also recreates the certificate after `docker compose down -v`, which keeps the settings
+    // that refer to it.
     let address = address::parse(variable("RESOURCES_HUB_ADDRESS", "").trim());
     if let Ok(Err(failure)) = address.map(|it| certify_dashboard(Path::new(FOLDER), [it])) {
         tracing::warn!("the dashboard's certificate was not renewed: {failure}");
@@ -125,12 +128,13 @@ async fn prepare_nats() -> Result<(), Failure> {
     agree(Path::new(FOLDER), &bus_in(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
     let login = url.rsplit_once('@').map_or("", |(login, _)| login);
-    // The tracker has the network of the machine.
+    // The tracker uses the host's network, so it needs the published address.
     let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
     for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
         let file = Path::new(SHARED).join(name);
         update(&file, &format!("{login}@{address}\n"), 0o440)?;
-        // Also for an unchanged file, which an older version gave to one user.
+        // Set the group even if the text is unchanged, because an older version gave the file to a
+        // single user.
         chown(&file, None, Some(Names::groups().id(SERVICES_GROUP)?))
             .and_then(|()| fs::set_permissions(&file, Permissions::from_mode(0o440)))
             .map_err(|error| cannot_write(&file, &error))?;
@@ -138,7 +142,8 @@ async fn prepare_nats() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Other machines may connect only when the password is not the default.
+/// Writes RabbitMQ's configuration. TLS for other hosts is enabled only if the password is not the
+/// default.
 fn prepare_rabbitmq() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     rabbitmq::configure(rabbitmq::DISK)?;
@@ -151,7 +156,8 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
         tracing::warn!("other hosts cannot connect until ./open-hub.sh sets RABBITMQ_PASSWORD");
         return Ok(());
     }
-    // A volume that was made with another password, such as the default one, would still accept that.
+    // Load the password at each start. A volume that was created with another password, such as the
+    // default, would otherwise still accept that one.
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
     let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
     rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
@@ -164,11 +170,11 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Gives RabbitMQ the logins of the machines once it runs. Then it serves the page's requests about
-/// machines, and renews the certificates each day.
+/// Waits for RabbitMQ to start, and gives it the hosts' credentials. With either broker, it then
+/// serves the dashboard's requests about hosts, and renews the certificates daily.
 pub(crate) async fn maintain(config: &BusConfig) {
     if config.url.protocol() == Some(Protocol::Amqp) {
-        // Earlier, `rabbitmqctl` would make a cookie that only root may read.
+        // If `rabbitmqctl` ran earlier, it would create an Erlang cookie that only root can read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
@@ -177,7 +183,8 @@ pub(crate) async fn maintain(config: &BusConfig) {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
         }
-        // With the default password, the dashboard can still remove hosts, and learns why it cannot add one.
+        // Skip this with the default password, so that the dashboard can still remove hosts and
+        // explain why it cannot add one.
         while !has_default_password()
             && let Err(failure) = agree(Path::new(FOLDER), config).await
         {
@@ -188,9 +195,9 @@ pub(crate) async fn maintain(config: &BusConfig) {
     tokio::join!(keep_serving(), keep_renewing());
 }
 
-/// Runs `resources hub serve`, and starts it again when it ends. A container has no systemd for that.
+/// Runs `resources hub serve`, and restarts it when it exits, as the container has no systemd.
 async fn keep_serving() {
-    // A docker-compose.yml of an older release has no volume for the requests.
+    // The `docker-compose.yml` of an older release has no volume for the requests.
     if variable("RESOURCES_SETTINGS_DIR", "").is_empty() {
         return;
     }

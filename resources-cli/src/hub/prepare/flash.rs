@@ -1,7 +1,9 @@
-//! The setting for flash storage: the broker keeps its messages on a tmpfs, within small limits.
+//! Implements the flash storage setting, with which the broker keeps its messages on a size-limited
+//! tmpfs.
 //!
-//! Its credentials and permissions stay on disk, as does everything that the services store. The
-//! setting belongs to the machine, so a backup of the package does not carry it to another one.
+//! The broker's credentials and permissions stay on disk, as does everything that the services
+//! store. The setting belongs to the host, so a backup of the package does not carry it to another
+//! host.
 
 use std::os::unix::fs::{PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
@@ -21,18 +23,18 @@ const UNITS: &str = "/etc/systemd/system";
 const MOUNT_UNIT: &str = "run-resources-broker.mount";
 const RABBITMQ_UNIT: &str = "rabbitmq-server";
 
-/// Has a directory for each RabbitMQ node.
+/// RabbitMQ's data directory, which has a subdirectory for each node.
 const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 
-/// The directories of a node that hold messages, with the environment variables that move them.
+/// A node's directories that hold messages, with the environment variables that relocate them.
 const RABBITMQ_MESSAGES: [(&str, &str); 2] =
     [("quorum", "RABBITMQ_QUORUM_DIR"), ("stream", "RABBITMQ_STREAM_DIR")];
 
-/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so a limit of
-/// one segment would empty the stream of analyses whenever a segment is full.
+/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so a limit
+/// of one segment would empty the stream of analyses whenever a segment is full.
 pub(super) const QUEUE_BYTES: u64 = 96 << 20;
 
-/// Whether the package on this machine has the setting.
+/// Whether the setting is on for the package on this host.
 pub(crate) fn is_on() -> bool {
     Path::new(UNITS).join(MOUNT_UNIT).exists()
 }
@@ -54,8 +56,8 @@ pub(crate) async fn check() -> Result<(), Failure> {
     }
 }
 
-/// Turns the package's setting on or off, and restarts the broker without its messages. The hub must
-/// be [prepared](super::package) afterwards.
+/// Turns the package's setting on or off, and restarts the broker without its messages. The hub
+/// must be [prepared](super::package) afterwards.
 pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
     let is_nats = Owned::read()? == Owned::Nats;
     let (unit, user) =
@@ -72,7 +74,7 @@ pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
         }
         systemctl("daemon-reload", &[]).await
     };
-    // The broker starts again after an error, too.
+    // Restart the broker even after an error.
     configured.await.and(systemctl("start", &[unit]).await)
 }
 
@@ -100,7 +102,7 @@ fn write_units(broker_unit: &str, user: &str) -> Result<(), Failure> {
 pub(super) fn delete_units() -> Result<(), Failure> {
     for file in [RABBITMQ_UNIT, NATS_UNIT].map(drop_in) {
         delete(&file)?;
-        // It stays if it has files of the operator.
+        // This fails, as intended, if the directory contains the operator's own drop-ins.
         file.parent().map(std::fs::remove_dir);
     }
     delete(&Path::new(UNITS).join(MOUNT_UNIT))
@@ -136,23 +138,23 @@ pub(super) fn rabbitmq_environment() -> [(&'static str, String); 2] {
     RABBITMQ_MESSAGES.map(|(name, variable)| (variable, format!("{DIRECTORY}/{name}")))
 }
 
-/// To be called while RabbitMQ is stopped.
+/// Writes or removes RabbitMQ's configuration for the setting. RabbitMQ must be stopped.
 pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
     if !is_on {
         return rabbitmq::remove(rabbitmq::FLASH);
     }
     rabbitmq::configure(rabbitmq::FLASH)?;
-    // Old messages would be delivered again once the setting is turned off.
+    // Delete the messages on disk, which would be delivered again once the setting is turned off.
     for node in list(Path::new(RABBITMQ_DATA))?.iter().filter(|path| path.is_dir()) {
         RABBITMQ_MESSAGES.iter().try_for_each(|(name, _)| delete(&node.join(name)))?;
     }
     Ok(())
 }
 
-/// Takes effect at the next start of NATS.
+/// Writes the NATS configuration for the setting. It takes effect when NATS next starts.
 pub(in crate::hub) fn configure_nats(is_on: bool) -> Result<(), Failure> {
     edit_nats_files(&Path::new(SETTINGS).join("nats"), is_on)?;
-    // As for RabbitMQ.
+    // Delete the messages on disk, which would be delivered again once the setting is turned off.
     if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }
 }
 

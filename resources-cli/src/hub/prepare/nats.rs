@@ -1,4 +1,5 @@
-//! The files that make a NATS server that of a hub. Files that exist stay.
+//! Creates the configuration files that a NATS server needs to serve a hub. Existing files are
+//! kept.
 
 use std::path::Path;
 
@@ -13,10 +14,10 @@ use crate::hub::place::SETTINGS;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, has_program};
 
-/// The user and the group of the server.
+/// The name of both the user and the group that the server runs as.
 pub(crate) const GROUP: &str = "nats";
 
-/// Where `server.conf` has the server store its streams.
+/// The directory in which `server.conf` tells the server to store its streams.
 pub(crate) const STORE: &str = "/var/lib/resources-nats";
 
 pub(super) const SERVER: &str = include_str!("../../../../deploy/nats/server.conf");
@@ -24,7 +25,8 @@ pub(super) const SERVER: &str = include_str!("../../../../deploy/nats/server.con
 const NO_TRACKERS: &str =
     "# One account for each host, on one line. `resources host` changes this file.\n";
 
-/// Makes the certificate and the accounts of a server on `port` that `group` runs, in `settings`.
+/// Creates the certificate and the accounts below `settings`, for a server that listens on `port`
+/// and runs as `group`.
 pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failure> {
     let (folder, certificates) = (settings.join("nats"), settings.join("tls"));
     let is_new = settings == Path::new(SETTINGS) && !folder.is_dir();
@@ -40,7 +42,7 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
         if !folder.join("accounts.conf").exists() {
             return Err(failure);
         }
-        // A hub that is set up must start, as on a full disk.
+        // A hub that is already set up must start even on a full disk.
         tracing::warn!("the certificates were not renewed: {failure}");
     }
     if !folder.join("trackers.conf").exists() {
@@ -63,11 +65,11 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
         write(&folder.join(format!("{name}-url")), &url, 0o600)?;
         nats::hash(&password)
     };
-    // Last: with it, the others count as made.
+    // Write this file last, because its presence means that the others are complete.
     write(&folder.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
 }
 
-/// Makes the configuration of a server for Resources alone.
+/// Creates `server.conf` for a server that only Resources uses.
 pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
     let file = settings.join("nats/server.conf");
     if file.exists() {
@@ -76,7 +78,7 @@ pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
     write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640)
 }
 
-/// The accounts, with these hashes of passwords.
+/// The text of `accounts.conf`, with the password hashes of the two users.
 pub(super) fn accounts(system: &str, services: &str) -> String {
     format!(
         r#"system_account: SYS

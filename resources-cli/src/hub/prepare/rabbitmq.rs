@@ -1,4 +1,4 @@
-//! The configuration that opens RabbitMQ to other machines over TLS.
+//! Writes the configuration that opens RabbitMQ to other hosts over TLS.
 
 pub(crate) mod erlang_ports;
 
@@ -18,10 +18,10 @@ pub(super) const GROUP: &str = "rabbitmq";
 const SETTINGS: &str = "/etc/rabbitmq";
 const CONFIGURATION: &str = "/etc/rabbitmq/conf.d";
 
-/// How the names of our files there begin.
+/// The prefix of the hub's files in `conf.d`.
 const PREFIX: &str = "15-resources-";
 
-/// The end of a file's name, and its text.
+/// A file for `conf.d`: its name without the prefix, and its text.
 pub(super) type Part<'a> = (&'a str, &'a str);
 
 pub(super) const TLS: Part<'_> =
@@ -37,9 +37,9 @@ const GUEST: Part<'_> =
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Opening {
-    /// Only if no other program uses RabbitMQ. Its port for plain text is then closed to others.
+    /// Open RabbitMQ only if no other program uses it, and bind its plain-text port to loopback.
     IfAlone,
-    /// In any case. Its other ports stay as they are.
+    /// Open RabbitMQ in any case, and leave its other ports unchanged.
     Always,
 }
 
@@ -51,7 +51,7 @@ fn has_part((name, _): Part<'_>) -> bool {
     Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")).exists()
 }
 
-/// Has the RabbitMQ of this machine accept others over TLS, which restarts it.
+/// Makes this host's RabbitMQ accept TLS connections from other hosts. This restarts it.
 pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     if is_open() {
         return Ok(());
@@ -77,7 +77,7 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
             parts.push(LOOPBACK);
         }
     }
-    // A limit of others stays.
+    // Keep a disk limit that the operator has configured.
     parts.extend((!has(&["disk_free_limit"])).then_some(DISK));
     make_certificate()?;
     parts.iter().copied().try_for_each(configure)?;
@@ -90,7 +90,8 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     Ok(())
 }
 
-/// RabbitMQ does not start while its configuration names a certificate that it cannot read.
+/// Issues the broker's certificate and lets RabbitMQ read it. RabbitMQ does not start if its
+/// configuration names an unreadable certificate.
 pub(super) fn make_certificate() -> Result<(), Failure> {
     let certificates = Path::new(FOLDER);
     share_folder(&certificates.join(BROKER), Names::groups().id(GROUP)?)?;
@@ -107,14 +108,14 @@ pub(super) fn remove((name, _): Part<'_>) -> Result<(), Failure> {
     delete(&Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")))
 }
 
-/// Deletes our configuration, which RabbitMQ follows when it restarts.
+/// Deletes the hub's configuration files. This takes effect when RabbitMQ restarts.
 pub(crate) fn unconfigure() -> Result<(), Failure> {
     let files = list(Path::new(CONFIGURATION))?;
     files.iter().filter(|file| name(file).starts_with(PREFIX)).try_for_each(|file| delete(file))
 }
 
-/// Checks that the relay would not open RabbitMQ to everybody. It accepts the login `guest` from this
-/// machine, and the relay connects from there.
+/// Checks that the relay would not open RabbitMQ to everybody. RabbitMQ accepts `guest` from local
+/// connections, and the relay's connections are local.
 pub(crate) fn check_guest(contents: &Contents) -> Result<(), Failure> {
     if contents.has_guest() && contents.is_shared() {
         return Err(Failure::failed(
@@ -133,7 +134,8 @@ pub(super) async fn shut_out_guest(contents: &Contents) -> Result<(), Failure> {
     if contents.is_shared() { Ok(()) } else { configure(GUEST) }
 }
 
-/// Whether a configuration file in or below `path` has one of `words`, apart from comments and our settings.
+/// Whether a configuration file at or below `path` contains one of `words`. Comments and the hub's
+/// own settings are ignored.
 fn is_configured(path: &Path, words: &[&str]) -> bool {
     if path.is_dir() {
         let is_foreign = |path: &PathBuf| !name(path).starts_with(PREFIX);

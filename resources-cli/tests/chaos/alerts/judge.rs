@@ -1,4 +1,5 @@
-//! Compares alerts with what happened: levels with the analyses, silence with the planned absences.
+//! Compares the alerts with what happened: threshold alerts with the analyses, and offline alerts
+//! with the planned outages.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,14 +16,14 @@ use crate::settings::LONG_RUN;
 /// As in [`RULES`](super::RULES).
 const SILENT_AFTER_MS: u64 = 8_000;
 
-/// After this long without a fault an absence must have its alert: links are back within 5 s, older
-/// samples may arrive after them, and the observer looks for silent hosts once a second.
+/// After this long without a fault, an outage must have its alert. Links reconnect within 5 s,
+/// older samples may arrive after that, and the observer checks for offline hosts once a second.
 const NOTICED_AFTER_MS: u64 = SILENT_AFTER_MS + 12_000;
 
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
 
-/// A fault has effects for this much longer: links come back, and waiting messages are read.
+/// A fault's effects last this much longer, while links reconnect and waiting messages are read.
 const AFTERMATH_MS: u64 = 30_000;
 
 /// In a long run one in this many planned episodes must have an alert.
@@ -40,13 +41,13 @@ struct Planned {
 /// The result of a run.
 #[derive(Debug)]
 pub(crate) struct Verdict {
-    /// How often one alert was raised for all hosts.
+    /// How often the pipeline alert, which covers all hosts, was raised.
     pub(crate) pipeline: usize,
 }
 
-/// Panics unless the alerts match what happened. `plan` is the list of planned episodes, if there is
-/// one; `faults` are the times at which analyses may not have reached the observer; at `ended_ms` the
-/// trackers were stopped.
+/// Panics unless the alerts match what happened. `plan` lists the planned episodes, if any.
+/// `faults` are the times at which analyses may not have reached the observer. The trackers were
+/// stopped at `ended_ms`.
 pub(crate) fn judge(
     alerts: &Alerts,
     levels: &Levels,
@@ -74,8 +75,8 @@ pub(crate) fn judge(
     Verdict { pipeline }
 }
 
-/// Each busy time must have one alert, which is cleared no earlier than the busy time ends. No other
-/// alert of a level may exist.
+/// Each busy time must have one alert, which is cleared no earlier than the busy time ends. No
+/// other threshold alert may exist.
 fn judge_levels(
     alerts: &Alerts,
     levels: &Levels,
@@ -102,13 +103,13 @@ fn judge_levels(
     let busy: Vec<&Planned> = planned.iter().filter(|planned| planned.kind == "busy").collect();
     let mut seen = 0;
     for planned in &busy {
-        // Its beginning may be counted from before a gap in the samples.
+        // The alert's start may be counted from before a gap in the samples.
         let is_within =
             |busy: &&BusyTime| (planned.from_ms..planned.until_ms).contains(&busy.raised_ms);
         let alert_count = levels.busy_times(&planned.host).iter().filter(is_within).count();
         let all = alerts.of(&planned.host, AlertKind::Level);
         assert!(alert_count <= 1, "{planned:?} has {alert_count} alerts");
-        // An earlier alert stays active when no sample of the calm time arrived.
+        // An earlier alert stays active if no sample from the calm period arrived.
         let is_still_active = |episode: &AlertEpisode| {
             let cleared_ms = episode.cleared.as_ref().map(|alert| alert.timestamp_ms);
             episode.raised.since_ms < planned.from_ms
@@ -124,7 +125,7 @@ fn judge_levels(
     format!("{seen} of {} busy times have one alert each, the others arrived too late", busy.len())
 }
 
-/// Each absence must have one alert, unless faults hid it. No other host may be silent.
+/// Each outage must have one alert, unless faults hid it. No other host may be reported offline.
 fn judge_silence(
     alerts: &Alerts,
     planned: &[Planned],
@@ -132,7 +133,8 @@ fn judge_silence(
     send_every: Duration,
     ended_ms: u64,
 ) -> String {
-    // The last samples before an absence wait for a period, and the observer for the next one.
+    // The last samples before an outage wait for one send period, and the observer waits for
+    // another.
     let noticed_after_ms = NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
@@ -155,9 +157,10 @@ fn judge_silence(
             if at_ms >= ended_ms {
                 continue;
             }
-            // A fault that delays the samples before an absence makes the host silent earlier.
+            // A fault that delays the samples before an outage makes the host appear offline
+            // earlier.
             let soonest_ms = if is_after_a_fault(at_ms) { 0 } else { SILENT_AFTER_MS };
-            // An observer that is behind raises the alert after the absence.
+            // An observer that is behind raises the alert after the outage has ended.
             let index = absences.iter().rposition(|absence| {
                 absence.from_ms + soonest_ms <= at_ms
                     && episode.raised.since_ms < absence.until_ms
@@ -166,15 +169,15 @@ fn judge_silence(
             let cleared =
                 episode.cleared.as_ref().unwrap_or_else(|| panic!("not cleared: {episode:?}"));
             let Some(index) = index else {
-                // All hosts share a connection. When it is too slow, the newest samples go first,
-                // which are always those of the same hosts: no samples of the others arrive.
+                // All hosts share one connection. When it is too slow, the newest samples go first.
+                // These always come from the same hosts, so the others' samples do not arrive.
                 let starved = faults
                     .iter()
                     .any(|fault| fault.starves && fault.touches(episode.raised.since_ms, at_ms));
                 assert!(starved, "{host} was not away: {episode:?}; {absences:?}; {faults:?}");
                 continue;
             };
-            // Samples from before the absence that a fault delayed do not end the silence.
+            // Samples from before the outage that a fault delayed do not clear the alert.
             let is_back = cleared.timestamp_ms >= absences[index].until_ms;
             assert!(is_back, "cleared too early: {episode:?} {absences:?}; faults {faults:?}");
             alert_counts[index] += 1;
@@ -215,7 +218,7 @@ fn longest_time_without_fault(planned: &Planned, faults: &[Span]) -> u64 {
     longest.max(planned.until_ms.saturating_sub(at_ms))
 }
 
-/// One alert for all hosts needs a fault between all of them and the observer.
+/// A pipeline alert is justified only by a fault between all hosts and the observer.
 fn judge_pipeline(alerts: &Alerts, faults: &[Span], ended_ms: u64) -> usize {
     let all = alerts.episodes.values().flatten();
     let episodes: Vec<_> = all

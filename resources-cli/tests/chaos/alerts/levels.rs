@@ -1,5 +1,5 @@
-//! When the CPU of each host was above its limit, calculated from the stream of analyses without the
-//! observer's code.
+//! Calculates when each host's CPU usage was above its threshold, from the stream of analyses and
+//! without the observer's code.
 
 use std::collections::BTreeMap;
 
@@ -18,21 +18,21 @@ pub(crate) struct Levels(BTreeMap<String, HostLevel>);
 
 #[derive(Debug, Default)]
 struct HostLevel {
-    /// The sequence and the time of its newest sample.
+    /// The sequence number and the time of the host's newest sample.
     newest: Option<(u64, u64)>,
     is_above: bool,
     since_ms: u64,
-    /// Each must have an alert; only the last may have no end.
+    /// Each must have an alert. Only the last may still be open.
     busy_times: Vec<BusyTime>,
 }
 
-/// A time above the limit, by the clock of the host.
+/// A period above the threshold, by the host's clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct BusyTime {
     pub(super) since_ms: u64,
-    /// When it had been above the limit for long enough.
+    /// When the CPU usage had been above the threshold for the hold time.
     pub(super) raised_ms: u64,
-    /// When the CPU had been below the limit for long enough.
+    /// When the CPU usage had been below the threshold for the hold time.
     pub(super) ended_ms: Option<u64>,
 }
 

@@ -1,4 +1,4 @@
-//! A NATS server, and its faults.
+//! Runs a NATS server, and causes its faults.
 
 use std::time::Duration;
 
@@ -12,10 +12,10 @@ use crate::pass;
 /// The account of the programs. Its only user has this name and password, too.
 const PROGRAMS: &str = "programs";
 
-/// The same for the system account, which may close connections.
+/// The name and password of the system account, which may close connections.
 const OPERATOR: &str = "operator";
 
-/// The limit of an account's store that leaves it to the server.
+/// The value for an account's storage limit that defers to the server's limit.
 const UNLIMITED: i64 = -1;
 
 #[derive(Debug)]
@@ -36,23 +36,25 @@ impl Server {
         self.port
     }
 
-    /// `kill -9`, and after `time` a start with the same data.
+    /// Kills the server with SIGKILL, and restarts it with the same data after `time`.
     pub(crate) async fn be_down_for(&mut self, time: Duration) {
         self.interrupt(Nats::kill, time, Nats::start_again).await;
         self.kills += 1;
     }
 
-    /// A clean stop, as for an upgrade, and after `time` a start with the same data.
+    /// Stops the server cleanly, as for an upgrade, and restarts it with the same data after
+    /// `time`.
     pub(crate) async fn be_stopped_for(&mut self, time: Duration) {
         self.interrupt(Nats::stop, time, Nats::start_again).await;
     }
 
-    /// Its connections stay open and silent, and afterwards all its timers expire at once.
+    /// Freezes the server. Its connections stay open but silent, and afterwards all its timers
+    /// expire at once.
     pub(crate) async fn be_frozen_for(&mut self, time: Duration) {
         self.interrupt(|nats| nats.freeze(), time, |nats| nats.thaw()).await;
     }
 
-    /// Every stream refuses new messages, as the store is above its limit.
+    /// Lowers the storage limit, so that every stream refuses new messages.
     pub(crate) async fn be_full_for(&mut self, time: Duration) {
         let limit = |bytes| move |nats: &mut Nats| nats.reload(&accounts(bytes));
         self.interrupt(limit(1), time, limit(UNLIMITED)).await;
@@ -66,7 +68,7 @@ impl Server {
         let subject = format!("$SYS.REQ.SERVER.{server}.KICK");
         for connection in list["data"]["connections"].as_array().expect("a list of connections") {
             let answer = ask(&operator, &subject, &json!({"cid": connection["cid"]})).await;
-            // Another fault may have ended it meanwhile.
+            // Another fault may have closed the connection meanwhile.
             let error = answer["error"]["description"].as_str();
             assert!(error.is_none_or(|error| error.starts_with("no such client")), "{answer}");
         }
@@ -79,7 +81,7 @@ impl Server {
         info["state"]["messages"].as_u64().unwrap_or_else(|| panic!("no stream {stream}: {info}"))
     }
 
-    /// Does `begin`, and after `time` `end`, each in a thread, as they block.
+    /// Runs `begin`, and `end` after `time`. Both block, so each runs in a thread.
     async fn interrupt(
         &mut self,
         begin: impl FnOnce(&mut Nats) + Send + 'static,
@@ -100,7 +102,7 @@ impl Server {
         self.nats = Some(done.await);
     }
 
-    /// A client without time limits of its own, which a machine that stalls would exceed.
+    /// Connects a client without timeouts, which a stalled test host would exceed.
     async fn log_in(&self, user: &str) -> Client {
         let options = ConnectOptions::with_user_and_password(user.to_owned(), user.to_owned());
         let options = options.request_timeout(None).retry_on_initial_connect();
@@ -109,13 +111,13 @@ impl Server {
     }
 }
 
-/// URL of the programs, for a server or a proxy at `port`.
+/// The programs' broker URL, for a server or a proxy at `port`.
 pub(super) fn url_at(port: u16) -> String {
     format!("nats://{PROGRAMS}:{PROGRAMS}@127.0.0.1:{port}")
 }
 
-/// The accounts of the server. The limit of an account's store can change while the server runs, that
-/// of the server's cannot.
+/// The server's accounts. An account's storage limit can change while the server runs, unlike the
+/// server's own.
 fn accounts(store_bytes: i64) -> String {
     let users = |name: &str| format!("users: [{{ user: {name}, password: {name} }}]");
     format!(

@@ -1,4 +1,4 @@
-//! RabbitMQ, one node or a cluster, and its faults.
+//! Runs RabbitMQ as one node or as a cluster, and causes its faults.
 
 use std::time::Duration;
 
@@ -12,12 +12,12 @@ use crate::pass;
 const REPLICATED: [&str; 4] =
     ["resources.measures", "resources.analyses", "resources.alerts", "resources.rejected"];
 
-/// Pause between two looks at the replicas, each of which costs about a second of CPU.
+/// The interval for polling the replicas. Each poll costs about a second of CPU.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct Nodes {
-    /// One is `None` only while a thread uses it.
+    /// A node is `None` only while a thread uses it.
     nodes: Vec<Option<RabbitMq>>,
     /// Names and ports of the nodes.
     names: Vec<String>,
@@ -48,7 +48,7 @@ impl Nodes {
         format!("amqp://guest:guest@{}/%2f", hosts.join(","))
     }
 
-    /// Numbers of all nodes, that of the leader of the measures first.
+    /// The numbers of all nodes, starting with the leader of the measures queue.
     pub(crate) async fn leader_first(&mut self) -> Vec<usize> {
         let leaders = self.list("leader").await;
         let line = leaders.lines().find(|line| line.starts_with("resources.measures"));
@@ -60,18 +60,18 @@ impl Nodes {
         numbers
     }
 
-    /// Waits until its declarations are on disk, so that it may be killed.
+    /// Waits until the broker's declarations are on disk, so that it can be killed.
     pub(crate) async fn settle(&mut self) {
         self.on_all(|node| node.settle()).await;
     }
 
-    /// `kill -9` of every node, and after `time` a start with the same data.
+    /// Kills every node with SIGKILL, and restarts it with the same data after `time`.
     pub(crate) async fn be_down_for(&mut self, time: Duration) {
         let all: Vec<usize> = (0..self.nodes.len()).collect();
         self.lose(&all, time).await;
     }
 
-    /// `kill -9` of these nodes, and after `time` a start with the same data.
+    /// Kills these nodes with SIGKILL, and restarts them with the same data after `time`.
     pub(crate) async fn lose(&mut self, numbers: &[usize], time: Duration) {
         self.on(numbers, RabbitMq::kill).await;
         self.kills += 1;
@@ -102,14 +102,14 @@ impl Nodes {
         self.on_all(|node| node.close_connections("chaos")).await;
     }
 
-    /// Makes it hold messages back for a while, as when its memory is low.
+    /// Makes the broker block publishers for a while, as when its memory is low.
     pub(crate) async fn raise_memory_alarm(&mut self, time: Duration) {
         self.on_all(|node| node.set_memory_alarm(true)).await;
         pass(time).await;
         self.on_all(|node| node.set_memory_alarm(false)).await;
     }
 
-    /// Messages in `queue`, also those that are delivered and not acknowledged.
+    /// The number of messages in `queue`, including delivered but unacknowledged ones.
     pub(crate) async fn messages(&mut self, queue: &str) -> u64 {
         let list = self.list("messages").await;
         let line = list.lines().find_map(|line| line.strip_prefix(queue));
@@ -129,7 +129,7 @@ impl Nodes {
         self.on(&all, work).await;
     }
 
-    /// Uses these nodes, each in a thread, as their tools block.
+    /// Runs an action on these nodes. Their tools block, so each gets a thread.
     async fn on<T: Send + 'static>(
         &mut self,
         numbers: &[usize],

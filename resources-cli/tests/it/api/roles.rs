@@ -1,4 +1,4 @@
-//! What each role may see and change.
+//! Tests what each role may see and change.
 
 use axum::Router;
 use futures_util::StreamExt as _;

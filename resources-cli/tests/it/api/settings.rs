@@ -1,4 +1,4 @@
-//! Changes of settings: conflicts, the lock, secrets, and who reads them afterwards.
+//! Tests changes of settings: conflicts, the lock, secrets, and the services that read the result.
 
 use std::time::{Duration, Instant};
 

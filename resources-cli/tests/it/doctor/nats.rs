@@ -1,4 +1,4 @@
-//! What `resources doctor` finds of a server of NATS that is set up wrongly.
+//! Tests the findings of `resources doctor` for a misconfigured NATS server.
 
 use std::num::NonZeroU16;
 
@@ -12,7 +12,8 @@ use tokio::net::TcpListener;
 use super::{diagnose, diagnose_with, finding};
 use crate::support::Broker;
 
-/// The report has a `wrong` finding of `check` with all `words`, which hold its cause and its remedy.
+/// Asserts that `check` has a `wrong` finding that contains all `words`, which cover its cause and
+/// its remedy.
 async fn is_wrong(broker: &Broker, check: &str, words: &[&str]) {
     let (code, report) = diagnose(broker).await;
     let (status, text) = finding(&report, check);
@@ -50,7 +51,7 @@ async fn edit_stream(broker: &Broker, name: &str, setting: &str, value: Value) {
     request(broker, &format!("STREAM.UPDATE.{name}"), &found["config"]).await;
 }
 
-/// A server whose store has room for this much.
+/// A server whose store has this capacity.
 fn with_store(size: &str) -> Broker {
     let config = format!("jetstream {{ store_dir: data, max_file_store: {size} }}");
     Broker::over(Nats::start_plain(&config))
@@ -64,7 +65,7 @@ async fn a_server_without_jetstream_is_wrong() {
 
 #[tokio::test]
 async fn an_old_server_is_named_with_its_version() {
-    // Greets as 2.9 does, and accepts the login.
+    // A fake server that greets like NATS 2.9, and accepts the credentials.
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let url = format!("nats://{}", listener.local_addr().expect("a bound socket"));
     tokio::spawn(async move {
@@ -179,7 +180,7 @@ async fn a_subject_that_no_stream_takes_is_wrong() {
     is_wrong(&broker, "topology", &["the stream `archive` takes", "another --exchange"]).await;
 }
 
-/// A login that may publish the measures of `web`, and subscribe to `inbox`.
+/// A NATS user that may publish the measures of `web`, and subscribe to `inbox`.
 fn tracker_login(inbox: &str) -> String {
     format!(
         r#"authorization {{ users: [{{ user: tracker-web, password: secret, permissions: {{

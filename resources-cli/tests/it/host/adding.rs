@@ -1,4 +1,4 @@
-//! The pasted line through the relay, and lines that do not come to their end.
+//! Tests install commands that use the relay, and installations that do not finish.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -34,7 +34,7 @@ impl Hub<Server> {
         stop.drop_guard()
     }
 
-    /// The URL of a page with a certificate of the hub's authority.
+    /// Starts a dashboard with a certificate from the hub's CA, and returns its URL.
     async fn page(&self, more: &[&str]) -> (String, DropGuard) {
         let [chain, key] =
             ["certificate", "key"].map(|name| self.path(&format!("tls/broker/{name}.pem")));
@@ -49,7 +49,8 @@ impl Hub<Server> {
         (url, stop.drop_guard())
     }
 
-    /// A page with a relay, and the `--port` at which that looks for installers.
+    /// Starts a dashboard with a relay. Also returns the `--port` at which the relay looks for
+    /// installers.
     pub(super) async fn relay(&self) -> (String, String, DropGuard) {
         let broker = Url::parse(&self.broker.services_url()).expect("a URL");
         let broker = format!("127.0.0.1:{}", broker.port().expect("a port"));
@@ -65,7 +66,8 @@ impl Hub<Server> {
     }
 }
 
-/// What `line` gives to `sudo sh` on a machine with an outgoing proxy. `curl` is a stand-in, or empty.
+/// Returns the script that `line` passes to `sudo sh` on a host with an outgoing proxy. `curl` is a
+/// stand-in for that program, or empty.
 pub(super) async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> (String, String) {
     let line = line.strip_suffix(" | sudo sh").expect("it is piped to a shell");
     let (machine, path) = (Machine::new(), std::env::var("PATH").expect("a path"));
@@ -171,7 +173,7 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     let before = state();
     let replace = ["add", "web-01", "--replace"];
 
-    // The whole installer arrives, but its last check fails. The line still works then.
+    // The whole installer arrives, but its last check fails. The install command remains valid.
     fs::write(hub.path("tracker"), "#!/bin/sh\n").expect("written");
     let (add, line) = hub.offer(&replace).await;
     let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
@@ -187,7 +189,8 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     assert!(!add.ended().await.0.success());
     assert_eq!(state(), before);
 
-    // The hub's command is stopped before the machine is live, also for a name without a login.
+    // The hub's command is stopped before the host is live, also for a name that has no credentials
+    // yet.
     for (arguments, host) in [(replace, "web-01"), (["rename", "web-01", "db-01"], "db-01")] {
         let (add, line) = hub.offer(&arguments).await;
         let installer = machine.install(&fetched(&line, "web-01").await).await;

@@ -1,4 +1,5 @@
-//! A machine in a folder, on which the real installer runs with stand-ins for systemd and Docker.
+//! Simulates a host in a directory, on which the real installer runs with stand-ins for systemd and
+//! Docker.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,7 +10,7 @@ use resources_core::test_support::{bus_config, eventually};
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
-/// Every folder that an installer uses. Each is moved into the machine's own.
+/// Every directory that an installer uses. Each is redirected into the simulated host's directory.
 const FOLDERS: [&str; 6] = [
     "/etc/resources",
     "/etc/systemd/system",
@@ -49,13 +50,14 @@ impl Machine {
         self.0.path().join(path.trim_start_matches('/'))
     }
 
-    /// A file of `/etc/resources`.
+    /// Reads a file in the host's `/etc/resources`.
     pub(super) fn setting(&self, name: &str) -> String {
         fs::read_to_string(self.path("etc/resources").join(name)).expect("a file")
     }
 
     pub(super) fn set_program(&self, name: &str, body: &str) {
-        // By another process: a child of another test could inherit the open file, which then cannot run.
+        // Write it from another process. Another test's child could inherit the open file, which
+        // could then not be executed.
         let write = r#"printf '#!/bin/sh\n%s\n' "$0" >"$1" && chmod 755 "$1""#;
         let mut shell = std::process::Command::new("sh");
         shell.args(["-c", write, body]).arg(self.path("bin").join(name));
@@ -96,7 +98,7 @@ impl Machine {
         installer
     }
 
-    /// A bus with the settings of its tracker.
+    /// Connects with the settings of the host's tracker.
     pub(super) fn tracker(&self) -> Bus {
         let mut config = bus_config(&self.setting("tracker-broker-url"), "resources");
         config.tls = TlsFiles { authorities: Some(self.setting("hub-ca.pem")), identity: None };

@@ -1,4 +1,5 @@
-//! A hub with NATS, set up by the command and the configuration that the package and Compose use.
+//! Tests a hub with NATS, set up with the same command and configuration as in the package and
+//! Compose.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
@@ -17,7 +18,7 @@ use crate::support::{errors, must_fit_nats, run};
 
 const DEPLOY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/nats");
 
-/// A login beside that of the services, confined by permissions alone.
+/// A user in the services' account that is confined by permissions alone.
 const PLAIN_LOGIN: &str = r#"users: [{user: plain, password: plain, permissions: {
     publish: ["resources.measure.web-1.eu"], subscribe: ["_INBOX_plain.>"]}}, {user: resources-services"#;
 
@@ -71,7 +72,7 @@ impl Hub<Server> {
         self.installer(&["add", host, "--print"], &self.path("tls")).await
     }
 
-    /// A client without the checks of the bus, which has the login in `url`.
+    /// A raw NATS client, without the bus's checks, that uses the credentials in `url`.
     async fn client(&self, url: &str) -> Client {
         let url = Url::parse(url).expect("a URL");
         let (user, password) = (url.username(), url.password().expect("a password"));
@@ -140,7 +141,7 @@ async fn a_tracker_cannot_direct_acknowledgements_to_subjects_of_others() {
     hub.make_streams().await;
     let services = hub.client(&hub.broker.services_url).await;
     let mut all = services.subscribe(">").await.expect("a subscription");
-    // The server has the subscription when it answers what follows it.
+    // Once the server has acknowledged this later message, it also has the subscription.
     measure(&services, "hub").await;
     let mut reached_by = async |client: &Client| {
         for reply in OTHERS {
@@ -161,7 +162,7 @@ async fn a_tracker_cannot_direct_acknowledgements_to_subjects_of_others() {
         }
     };
     assert_eq!(reached_by(&tracker).await, [""; 0]);
-    // What the account of its own prevents.
+    // Without an account of its own, a user does reach those subjects.
     assert_eq!(reached_by(&hub.client("nats://plain:plain@hub").await).await, OTHERS);
 }
 
@@ -215,7 +216,7 @@ async fn a_login_that_cannot_work_is_not_made() {
     refused(&[], "elsewhere/tls", "elsewhere/nats/system-url").await;
     let other = Nats::start();
     refused(&["--broker-url", &other.url()], "tls", "is another server").await;
-    // The account of the services exports no subject that begins so.
+    // The services' account exports no subject with this prefix.
     refused(&["--exchange", "other"], "tls", "did not reload its configuration").await;
     edit(hub.path("nats/accounts.conf"), r#"include "trackers.conf""#, "");
     refused(&[], "tls", "include that file among its accounts").await;

@@ -1,4 +1,4 @@
-//! The hub's own file is the list of logins.
+//! Tests that the hub's record is the authoritative list of credentials.
 
 use std::fs;
 
@@ -16,7 +16,7 @@ impl<B: Broker> Hub<B> {
         printed(command).await;
     }
 
-    /// Whether the broker takes a sample of `host` with the login in `installer`.
+    /// Whether the broker accepts a sample of `host` with the credentials in `installer`.
     async fn accepts(&self, host: &str, installer: &str) -> bool {
         let bus = self.login(installer).await;
         let publisher = bus.publisher();
@@ -33,7 +33,7 @@ impl<B: Broker> Hub<B> {
 }
 
 pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
-    // Its link makes the queue of measures.
+    // The services' connection declares the measures queue.
     let services = open_bus(&hub.broker.services_url(), "resources");
     in_time("a confirm", publish(&services.publisher(), "hub", 0)).await.expect("it is stored");
     services.close().await;
@@ -49,11 +49,11 @@ pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
     hub.act("prepare").await;
     assert!(!hub.accepts("later", &later).await);
 
-    // The broker's copy is the only one then, and must be stored before the next step.
+    // The broker now has the only copy, which must be imported before the next step.
     fs::remove_file(&file).expect("it is there");
     hub.act("prepare").await;
 
-    // The broker then has no login, as after the loss of its data.
+    // The broker then has no credentials, as after the loss of its data.
     hub.act("close").await;
     assert!(!hub.accepts("kept.eu", &kept).await);
     hub.act("prepare").await;

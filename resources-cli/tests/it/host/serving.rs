@@ -1,4 +1,4 @@
-//! `resources hub serve` behind a real web server: machines are added, renamed and removed by its routes.
+//! Tests `resources hub serve` behind a real web server, whose API adds, renames and removes hosts.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -27,7 +27,7 @@ struct Web {
     args: WebArgs,
 }
 
-/// The routes of machines, as an admin asks them.
+/// An admin's client for the API routes about hosts.
 struct Routes {
     url: String,
     client: Client,
@@ -54,7 +54,7 @@ impl Routes {
         serde_json::from_str(&body).expect("JSON")
     }
 
-    /// Follows the offer until it is at `stage`.
+    /// Waits until the install command has reached `stage`.
     async fn until(&self, stage: &str) -> Value {
         let following = async {
             let mut machines = self.get("").await;
@@ -68,14 +68,14 @@ impl Routes {
         in_time(stage, following).await
     }
 
-    /// Begins an offer, and returns its line.
+    /// Requests an install command, and returns its text.
     async fn line(&self, path: &str, body: Value) -> String {
         let (status, offer) = self.post(path, body).await;
         assert_eq!(status, 201, "{offer}");
         self.until("ready").await["lines"]["systemd"].as_str().expect("a line").to_owned()
     }
 
-    /// Runs the `line` on `machine`, which calls itself `name`, until that is live as `host`.
+    /// Runs `line` on `machine`, whose hostname is `name`, until it is live as `host`.
     async fn install(&self, machine: &Machine, line: &str, name: &str, host: &str) {
         let script = fetched(line, name).await;
         assert_eq!(self.until("fetched").await["host"], host);
@@ -90,7 +90,8 @@ impl Routes {
     }
 }
 
-/// A removal frees a name only of samples that were taken before it.
+/// Sends samples with current timestamps. A removal frees a name only from the samples that were
+/// taken before it.
 async fn keep_sending_now(bus: &Bus, host: &str) {
     let publisher = bus.publisher();
     for sequence in 0.. {
@@ -136,14 +137,15 @@ impl<B: Broker> Hub<B> {
         let server = Server::bind(settings, bus).await.expect("a free port");
         let url = format!("http://{}/api/v1/machines", server.address());
         tokio::spawn(server.run(stop.clone()));
-        // It fails when there is a provider already.
+        // This fails only if a provider is already installed.
         rustls::crypto::ring::default_provider().install_default().ok();
         let client = Client::builder().no_proxy().timeout(Duration::from_secs(120));
         Routes { url, client: client.build().expect("a client") }
     }
 }
 
-/// A removal and an offer use the broker and the record at once. Needs the queue or stream of measures.
+/// A removal and an install command use the broker and the record at the same time. The measures
+/// queue or stream must exist.
 pub(super) async fn a_machine_is_added_and_removed_while_an_offer_waits(hub: &Hub<impl Broker>) {
     let (stop, serving) = (CancellationToken::new(), hub.serve().await);
     let (routes, machine) = (hub.routes(&stop).await, Machine::new());

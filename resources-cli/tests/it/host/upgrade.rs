@@ -1,4 +1,4 @@
-//! `resources host upgrade`, and the script that it hands out.
+//! Tests `resources host upgrade`, and the script that it serves.
 
 use std::fs;
 use std::future::ready;
@@ -16,7 +16,8 @@ fn tracker_of(version: &str) -> String {
     format!("#!/bin/sh\necho resources-tracker {version}\n")
 }
 
-/// After the restart, sends a few samples without a version, as from a spool, and then those with one.
+/// After the restart, sends a few samples without a version, as if from a spool, and then samples
+/// with one.
 async fn send_old_then_new(machine: &Machine, bus: &Bus, host: &str) {
     let mut measure = full_measure(host, 0);
     measure.system = None;

@@ -1,4 +1,4 @@
-//! Tracker, analyzer, observer and web in this process, over one real broker.
+//! Runs the tracker, analyzer, observer and web server in this process, with one real broker.
 
 use clap::Parser;
 use resources_core::bus::{Bus, BusConfig, Message};
@@ -13,7 +13,7 @@ use crate::support::body;
 
 pub(super) const HOST: &str = "traced";
 
-/// Every sample is HIGH, and the first one of a host an alert.
+/// Every sample is HIGH, so each host's first sample raises an alert.
 const RULES: &str = "[default]\ncpu = { raise = \"HIGH\", hold = \"0s\" }\n\
     [reaction.say]\ntype = \"log\"\n[[route]]\nto = [\"say\"]\ngroup = \"0s\"\n";
 
@@ -74,7 +74,7 @@ impl Installation {
         installation
     }
 
-    /// Web replays the analyses from before its subscription, and those have no span.
+    /// Waits for the web server's subscription. Earlier analyses are replayed, and get no span.
     async fn until_web_receives(&self) {
         let probe = Message {
             topic: Topic::new("probe.analysis").expect("a key"),
@@ -93,9 +93,9 @@ impl Installation {
         body(&self.address.to_string(), "/metrics").await.expect("metrics")
     }
 
-    /// The same, once every part has worked on a message.
+    /// Like `metrics`, once every part has processed a message.
     pub(super) async fn all_metrics(&self) -> String {
-        // Metrics of the library, too.
+        // Include the library's metrics, too.
         let library =
             resources_observer::Observer::over(self.bus.clone()).on("no.event", async |_| {});
         let library = tokio::spawn(library.run_until(std::future::pending()));

@@ -1,4 +1,4 @@
-//! Names of metrics: served, documented, and used by the deployment.
+//! Collects the names of the metrics that are served, documented, and used in the deployment files.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -63,8 +63,9 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// Services of docker-compose.yml that Prometheus scrapes on a port of their own, and whether they
-/// serve metrics there. The web server serves them on its usual port, and a tracker on request.
+/// The services in `docker-compose.yml` that Prometheus scrapes on a separate port, and whether
+/// they serve metrics there. The web server serves them on its usual port, and a tracker only on
+/// request.
 pub(super) fn scraped_in_compose() -> Vec<(String, bool)> {
     let scrape = read(&in_repository("deploy/observability/prometheus.yml"));
     let compose = read(&in_repository("docker-compose.yml"));

@@ -14,7 +14,7 @@ use super::names;
 /// The values of these labels depend on the settings, or on what has happened.
 const OPEN_LABELS: [&str; 3] = ["handler", "link", "reaction"];
 
-/// Each section with how its names begin. The first that fits counts.
+/// Each section with the prefixes of its metric names. The first match counts.
 const SECTIONS: [(&str, &[&str]); 5] = [
     ("Tracker", &["resources_outbox_"]),
     (
@@ -28,7 +28,7 @@ const SECTIONS: [(&str, &[&str]); 5] = [
 
 #[tokio::test]
 async fn generated_telemetry_is_current() {
-    // The bus inside a process has no link. One that waits for an answer has all metrics of a link.
+    // The in-process bus has no link. A link that waits for a response provides all link metrics.
     let silent = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let url = format!("amqp://{}", silent.local_addr().expect("an address"));
     let waiting = Bus::open(bus_config(&url, "resources"));

@@ -1,4 +1,4 @@
-//! A collector that keeps the spans it receives.
+//! Runs an OpenTelemetry collector that keeps the spans that it receives.
 
 use std::sync::{Arc, Mutex};
 
@@ -57,7 +57,7 @@ async fn take(State(spans): State<Spans>, body: Bytes) -> StatusCode {
     StatusCode::OK
 }
 
-/// An attribute that is text.
+/// The value of a span's string attribute.
 pub(super) fn text<'a>(span: &'a Span, key: &str) -> Option<&'a str> {
     let attribute = span.attributes.iter().find(|attribute| attribute.key == key)?;
     match attribute.value.as_ref()?.value.as_ref()? {

@@ -6,8 +6,8 @@ use super::*;
 const NOW_MS: u64 = 1_800_000_000_000;
 const HOUR_MS: u64 = 3_600_000;
 
-/// A host that sent its last sample this long ago, of a machine that started `up_seconds` before.
-/// After an hour the observer calls it silent.
+/// A host that sent its last sample `ago_ms` ago, with this uptime. After an hour the observer
+/// marks it as offline.
 fn host(name: &str, ago_ms: u64, up_seconds: u64) -> Value {
     json!({
         "host": name, "timestamp_ms": NOW_MS - ago_ms, "received_ms": NOW_MS - ago_ms,
@@ -36,7 +36,7 @@ fn judged_on_a_hub(
 fn each_silent_host_is_listed_with_the_reason() {
     let mut stopped = host("stopped", HOUR_MS, 1);
     stopped["stopping"] = true.into();
-    // Both started at the same time.
+    // Both have the same boot time.
     let (before, now) = (host("old-name", HOUR_MS, 10_000), host("new-name", 500, 13_600));
     let found = judged(&[now, host("lost", HOUR_MS, 50), before, stopped]);
     let expected = [

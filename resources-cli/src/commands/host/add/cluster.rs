@@ -1,4 +1,5 @@
-//! `--kubernetes`: one login for all nodes of a cluster, as the Secret of `deploy/kubernetes`.
+//! Implements `resources host add --kubernetes`, which creates one credential for all nodes of a
+//! cluster and prints it as the Secret that `deploy/kubernetes` expects.
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
@@ -11,7 +12,7 @@ use crate::hub::installer::Relay;
 use crate::output::print;
 
 impl Hub<'_> {
-    /// Prints the Secret with a new login for the hosts `<cluster>.<node>`.
+    /// Prints the Secret with a new credential for the hosts `<cluster>.<node>`.
     pub(in crate::commands::host) async fn print_secret(
         &self,
         cluster: &HostName,
@@ -29,13 +30,14 @@ impl Hub<'_> {
         let (name, relay) = (self.broker_name(&hub), self.relay()?);
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
         let (url, authority) = (self.logins.url(&login, &address), self.authority(name).await?);
-        // Late, as it ends the login that the cluster may have.
+        // Do this last, as it revokes the cluster's previous credentials.
         self.logins.keep(&login).await?;
         print(&secret(cluster, &url, &authority, relay.as_ref()))
     }
 }
 
-/// As JSON, which `kubectl` reads like YAML. Its keys are the files of `/etc/resources`.
+/// Formats the Secret as JSON, which `kubectl` accepts like YAML. Its keys become the files in
+/// `/etc/resources`.
 fn secret(cluster: &HostName, url: &str, authority: &str, relay: Option<&Relay>) -> String {
     let secret = json!({
         "apiVersion": "v1",

@@ -1,7 +1,8 @@
-//! The exchange with the machine that runs the printed line.
+//! Conducts the hub's side of the handshake with the installer on a new host.
 //!
-//! The broker gets the new login only when the installer has passed its checks. The hub keeps the login
-//! only when the machine is live; on every other end both sides return to the former one.
+//! The broker gets the new credentials only after the installer has passed its checks. The hub
+//! stores them only once the host is live. After any other outcome, both sides return to the
+//! previous credentials.
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -20,25 +21,28 @@ use crate::hub::installer::{Reports, refusal};
 use crate::hub::logins::Draft;
 use crate::hub::offer::{Asked, Offer, Reply, Request, Step, USED};
 
-/// Installers that were handed out and may still report; the oldest is forgotten.
+/// How many served installers are remembered until they report. Beyond that, the oldest is
+/// forgotten.
 const MAX_HANDED_OUT: usize = 16;
 
-/// How long a machine may be without its former login before it is live.
+/// How long a host may take to become live after its previous credentials were revoked.
 const LIVE_LIMIT: Duration = Duration::from_secs(120);
 
-/// An installer repeats its request after this time, before a proxy gives up on it.
+/// How long a response is delayed before the installer is told to ask again. It must be shorter
+/// than a proxy's timeout.
 const HOLD_LIMIT: Duration = Duration::from_secs(20);
 
-/// A machine that was handed an installer.
+/// A host that has downloaded an installer, and is not yet live.
 pub(super) struct Machine {
     pub(super) host: HostName,
     pub(super) login: Draft,
-    /// Differs for each installer, and so does the password.
+    /// Unique to each installer. The password is derived from it.
     pub(super) nonce: String,
 }
 
 impl Hub<'_> {
-    /// Hands out installers until one reports that it is ready. Changes no login.
+    /// Serves installers until one of them reports that it is ready. No credentials change
+    /// meanwhile.
     pub(super) async fn wait_until_ready(
         &self,
         wanted: &Wanted,
@@ -111,8 +115,8 @@ impl Hub<'_> {
 }
 
 impl Machine {
-    /// Lets the installer go on, and waits until it has started the tracker and an analysis arrives.
-    /// Returns the request with which the installer waits for that.
+    /// Lets the installer continue, and waits until it has started the tracker and an analysis has
+    /// arrived. Returns the installer's pending request, to which the caller responds.
     pub(super) async fn wait_until_live(
         &self,
         ready: Reply,
@@ -121,7 +125,8 @@ impl Machine {
         wanted: &Wanted,
     ) -> Result<Reply, Failure> {
         let Self { host, nonce, .. } = self;
-        // Not earlier: a tracker that the machine has already could send until its login was replaced.
+        // Subscribe only now, because a tracker that was already on the host could send until its
+        // credentials were replaced.
         let mut analyses = analyses(broker, host).await?;
         ready.send(offer.consent(Step::Ready, nonce));
         let given_up = Instant::now() + LIVE_LIMIT;

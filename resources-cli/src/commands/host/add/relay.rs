@@ -19,14 +19,15 @@ const RELOAD_LIMIT: Duration = Duration::from_secs(10);
 const RETRY: Duration = Duration::from_millis(200);
 
 impl Hub<'_> {
-    /// The relay of `--via`, with its headers.
+    /// The relay that `--via` names, with its headers.
     pub(super) fn relay(&self) -> Result<Option<Relay>, Failure> {
         let Some(via) = self.args.via.clone() else { return Ok(None) };
         let headers = self.args.via_headers.as_deref().map(Via::read_headers).transpose();
         Ok(Some(Relay { via, headers: headers.map_err(Failure::settings)?.unwrap_or_default() }))
     }
 
-    /// Reaches the broker as a machine will, if that is through the relay.
+    /// With `--via`, connects to the broker through the relay as a host would, and explains a
+    /// failure.
     pub(super) async fn check_relay(&self) -> Result<(), Failure> {
         let Some(via) = &self.args.via else { return Ok(()) };
         let name = self.broker_name(via.host());
@@ -60,7 +61,8 @@ impl Hub<'_> {
                 Err(error) => break error,
             }
         };
-        // The surer cause, as a proxy in front may answer anything.
+        // Check the unit first. That is more reliable than the error, as a reverse proxy may
+        // respond with anything.
         let web = Unit::read("resources-web").ok().flatten();
         if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
             return Err(Failure::failed(
@@ -75,7 +77,7 @@ impl Hub<'_> {
                 remedy_in_container(place, &reason, has_url)
             )));
         }
-        // A hub often cannot reach its own public address.
+        // Only warn, because a hub often cannot reach its own public address.
         let once = match place {
             Some(Place::Container) => "",
             Some(Place::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
@@ -85,7 +87,8 @@ impl Hub<'_> {
         Ok(())
     }
 
-    /// A container learns its URL from a host that has reached it there.
+    /// In the all-in-one image, stores the dashboard's URL once a host has reached the hub through
+    /// it.
     pub(super) fn remember_relay(&self) {
         let via = self.args.via.as_ref().filter(|_| Place::find() == Some(Place::Container));
         if let Some(Err(failure)) = via.map(all_in_one::remember_url) {
@@ -93,16 +96,17 @@ impl Hub<'_> {
         }
     }
 
-    /// The name in the broker's certificate, for a machine that reaches the hub by `hub`. Behind a
-    /// relay it need not lead anywhere, so `--address` may name that of the operator's certificate.
+    /// The name that the broker's certificate needs for a host that reaches the hub at `hub`.
+    /// Through the relay this name need not resolve, so `--address` can choose one from the
+    /// operator's certificate.
     pub(super) fn broker_name<'a>(&'a self, hub: &'a str) -> &'a str {
         self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub)
     }
 }
 
-/// What a hub in containers must do about a relay that responded, and failed for this `reason`.
+/// The advice for a hub in containers whose relay responded, but failed with `reason`.
 fn remedy_in_container(place: Option<Place>, reason: &str, has_url: bool) -> &'static str {
-    // The name of an error of rustls.
+    // This is the name of an error variant of rustls.
     let has_private_certificate = reason.contains("UnknownIssuer");
     match place {
         Some(Place::Container | Place::Compose) if has_private_certificate => {

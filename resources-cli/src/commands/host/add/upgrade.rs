@@ -1,6 +1,7 @@
-//! Hands the upgrade script to every host that asks for it, and tells each whether its new tracker sends.
+//! Implements `resources host upgrade`, which serves the upgrade script to every host that requests
+//! it, and tells each whether its new tracker's samples arrive.
 //!
-//! The hub only responds: an upgrade begins with a command on the host.
+//! The hub only responds. An upgrade always begins with a command on the host.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -19,17 +20,17 @@ use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal}
 use crate::hub::offer::{Asked, Offer, Purpose, Request, Step};
 use crate::output::printable;
 
-/// Upgrades at a time; further hosts are refused before they change anything.
+/// The limit for concurrent upgrades. Further hosts are refused before they change anything.
 const MAX_UPGRADES: usize = 256;
 
-/// Longer than the script waits before it rolls back.
+/// How long to wait for a new tracker's sample. The script rolls back sooner than this.
 const LIVE_LIMIT: Duration = Duration::from_secs(180);
 
-/// For the time between the request and the start of the wait.
+/// Allows for the delay between a host's request and the start of the wait.
 const SLACK: Duration = Duration::from_secs(2);
 
 impl Hub<'_> {
-    /// Reports the upgrade command, and serves it for an hour or until `stopped`.
+    /// Shows the upgrade command, and serves it for an hour or until `stopped`.
     pub(in crate::commands::host) async fn upgrade(
         &self,
         stopped: impl Future<Output = ()>,
@@ -48,7 +49,7 @@ impl Hub<'_> {
         self.logins.between_reloads(broker.reach()).await?;
         let mut offer = self.open_offer(Purpose::Upgrade, None).await?;
         let mut waits = FuturesUnordered::new();
-        // The nonces of the newest upgrades whose tracker has sent.
+        // The nonces of the most recent upgrades whose new tracker has sent a sample.
         let mut live = VecDeque::new();
         loop {
             let (request, reply) = tokio::select! {
@@ -74,7 +75,8 @@ impl Hub<'_> {
                     reply.send("too many hosts are being upgraded; run the command again");
                 }
                 Some((Step::Ready, upgrade)) => {
-                    // Before the swap: after its first sample, a tracker names its version only once a minute.
+                    // Subscribe before the programs are swapped. After its first sample, a tracker
+                    // reports its version only once a minute.
                     let analyses = analyses(broker, &upgrade.host).await?;
                     reply.send(offer.consent(Step::Ready, &upgrade.nonce));
                     waits.push(upgrade.wait(analyses));
@@ -88,7 +90,7 @@ impl Hub<'_> {
         }
     }
 
-    /// The script for this host, or one that says why it gets none.
+    /// The upgrade script for this host, or a script that prints why there is none.
     async fn upgrade_script(&self, asked: &Asked, offer: &Offer) -> Result<String, Failure> {
         let tracker = match self.tracker(&asked.platform(), false) {
             Ok(tracker) => tracker,
@@ -98,7 +100,8 @@ impl Hub<'_> {
                 return Ok(refusal(asked.runner, &reason));
             }
         };
-        // The script finds out whether its host runs a checker or containers.
+        // Include everything, because only the script can tell whether its host runs a checker or
+        // containers.
         let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
         let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
         let authority = Authority::open(self.certificates)?.pem;
@@ -114,16 +117,17 @@ impl Hub<'_> {
     }
 }
 
-/// One run of the script.
+/// One run of the upgrade script.
 struct Upgrade {
     host: HostName,
-    /// What the new tracker prints.
+    /// The version that the new tracker reports.
     version: String,
     nonce: String,
 }
 
 impl Upgrade {
-    /// `text` is `PROOF/HOST/VERSION/RUN`. All after the proof is the nonce.
+    /// Parses and verifies `text`, which is `PROOF/HOST/VERSION/RUN`. Everything after the proof is
+    /// the nonce.
     fn read(text: &str, offer: &Offer) -> Option<(Step, Self)> {
         let (proof, nonce) = text.split_once('/')?;
         let step = offer.step(proof, nonce)?;
@@ -132,12 +136,13 @@ impl Upgrade {
         Some((step, Self { host, version, nonce: nonce.to_owned() }))
     }
 
-    /// Returns itself if a tracker of this version is started from now on, and sends in time.
+    /// Returns `self` if a newly started tracker of this version sends a sample in time.
     async fn wait(self, mut analyses: Subscription) -> Option<Self> {
         let began = Instant::now();
         let sent = async {
             while let Some(delivery) = analyses.next().await {
-                // The old tracker's samples come first, and the next one only after this.
+                // The old tracker's samples arrive first, and the next message comes only after
+                // this acknowledgement.
                 analyses.acknowledge_through(delivery.receipt).await;
                 let Ok(message) = AnalysisMessage::decode(&delivery.topic, &delivery.body) else {
                     continue;
@@ -152,7 +157,8 @@ impl Upgrade {
         timeout(LIVE_LIMIT, sent).await.unwrap_or(false).then_some(self)
     }
 
-    /// The old tracker may have the same version, but it has been running for longer than `elapsed`.
+    /// The old tracker may have the same version, so also require that the tracker started within
+    /// `elapsed`.
     fn is_from_new_tracker(&self, sample: &AnalysedSample, elapsed: Duration) -> bool {
         let version = sample.analysis.system.as_ref().and_then(|it| it.tracker_version.as_deref());
         let age_ms = sample

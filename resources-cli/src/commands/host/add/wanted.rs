@@ -1,27 +1,29 @@
-//! The machine that is to be added or renamed, and the names that it may not have.
+//! Describes the host that is to be added or renamed, and checks that its name does not conflict
+//! with another host's.
 
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 
 use crate::commands::host::in_use::NamesInUse;
 
-/// The machine that is to be added.
+/// A request to add or rename a host.
 #[derive(Debug)]
 pub(in crate::commands::host) struct Wanted {
-    /// Its name; `None` for what it calls itself.
+    /// The new name. `None` uses the hostname that the host reports.
     pub(in crate::commands::host) host: Option<HostName>,
-    /// The name it had before.
+    /// The previous name, for a rename.
     pub(in crate::commands::host) before: Option<HostName>,
-    /// Whether it sends under its new name already, so that only its history is missing there.
+    /// Whether the host already sends under its new name, so that only its history remains to be
+    /// moved.
     pub(in crate::commands::host) is_live: bool,
-    /// Whether it may take a name that is in use.
+    /// Whether the host may take a name that is in use.
     pub(in crate::commands::host) replaces: bool,
-    /// Whether the page asked for it. Remedies then name no flag and no command.
+    /// Whether the request comes from the dashboard. Advice then mentions no flags or commands.
     pub(in crate::commands::host) is_from_page: bool,
 }
 
 impl Wanted {
-    /// One of two ways to say what to do.
+    /// Chooses the advice for a terminal or for the dashboard.
     pub(super) fn remedy<'a>(&self, in_terminal: &'a str, on_page: &'a str) -> &'a str {
         if self.is_from_page { on_page } else { in_terminal }
     }
@@ -31,10 +33,7 @@ impl Wanted {
         format!("take another name, or {replace} if it is that host")
     }
 
-    /// Checks that the name does not mix two machines.
-    ///
-    /// # Errors
-    /// Says what to do.
+    /// Checks that the name would not be shared by two hosts. The error includes advice.
     pub(super) fn check(&self, names: &NamesInUse) -> Result<(), String> {
         let Some(host) = &self.host else { return Ok(()) };
         let Some(before) = &self.before else {
@@ -45,7 +44,8 @@ impl Wanted {
                 ))
             });
         };
-        // A machine that has its new name already, or gets another case of it, uses that name itself.
+        // The name is the host's own if it already sends under it, or if the rename only changes
+        // the case.
         let is_own = self.is_live || before.as_str().eq_ignore_ascii_case(host.as_str());
         if let Some(user) = names.other_user(host).filter(|_| !is_own || names.is_hub(host)) {
             let remove = self.remedy("run `resources host remove`", "use Remove");
@@ -71,10 +71,8 @@ impl Wanted {
         Ok(())
     }
 
-    /// Checks that no machine that is connected now would lose its login by accident.
-    ///
-    /// # Errors
-    /// Says what to do.
+    /// Checks that no connected host would lose its credentials by accident. The error includes
+    /// advice.
     pub(super) fn check_connected(&self, names: &NamesInUse) -> Result<(), String> {
         let host = self.host.as_ref().filter(|_| self.before.is_none() && !self.replaces);
         let Some(host) = host else { return Ok(()) };
@@ -86,7 +84,7 @@ impl Wanted {
         })
     }
 
-    /// The failure of a command that ended too early, for this `reason`. Says how to go on.
+    /// The error for a command that ended early for this `reason`. It explains how to continue.
     pub(super) fn unfinished(&self, reason: &str) -> Failure {
         let merge = match (&self.before, &self.host) {
             (Some(_), Some(_)) if self.is_from_page => {
@@ -102,10 +100,8 @@ impl Wanted {
         Failure::failed(format_args!("{reason}; {again}{merge}"))
     }
 
-    /// The name of a machine that calls itself `name`, beside the `names` in use.
-    ///
-    /// # Errors
-    /// When it is probably another machine; says what to do.
+    /// Chooses the name for a host that reports the hostname `name`. Fails with advice if it is
+    /// probably not the intended host.
     pub(super) fn judge(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
         let Some(host) = &self.host else {
             let other_name = self.remedy(
@@ -113,7 +109,8 @@ impl Wanted {
                 "get an install command with another name in the dashboard",
             );
             let host = HostName::new(name).map_err(|error| format!("{error}; {other_name}"))?;
-            // It would take the login of that machine away, as many are called `localhost` or `debian`.
+            // Many hosts are called `localhost` or `debian`, and this one would take over the
+            // other's credentials.
             let added = || format!("a host called {name} was added before");
             if let Some(user) =
                 names.has_login(&host).then(added).or_else(|| names.other_user(&host))

@@ -1,4 +1,5 @@
-//! Answers the requests of the page. There is one offer at a time, as all use the same port.
+//! Handles the dashboard's requests about hosts. Only one install command is valid at a time, as
+//! all use the same port.
 
 use std::sync::Arc;
 
@@ -22,7 +23,8 @@ use crate::commands::host::offer_args::OfferArgs;
 use crate::commands::host::page_limits::check_open;
 use crate::hub::record::Record;
 
-/// Used by one thread, so nothing happens between a look at the board and the next `await`.
+/// The request handler. It runs on one thread, so the board cannot change through another request
+/// between a read and the next `await`.
 #[derive(Debug)]
 pub(super) struct Service {
     pub(super) site: Site,
@@ -87,7 +89,8 @@ impl Service {
         Ok(Machines { revision, is_served: true, hub, logins, offer, ..Machines::default() })
     }
 
-    /// The offer `id` when its stage is as `wanted`, or as it is when that takes too long.
+    /// Waits until the stage of the install command `id` is as `wanted`, and returns the command.
+    /// After a timeout it returns the command as it is.
     async fn offer_once(
         &self,
         id: u64,
@@ -100,7 +103,7 @@ impl Service {
         offer.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
     }
 
-    /// Begins an offer, unless the same one is open. Returns its id.
+    /// Creates an install command, unless the same request is already open. Returns its id.
     fn begin(
         self: &Arc<Self>,
         by: String,
@@ -119,7 +122,8 @@ impl Service {
         let plan = Plan::new(&asked, via, addresses, &self.args)?;
         let shown = self.board.now();
         match shown.open_offer() {
-            // Two admins with one line would not know whose machine arrives.
+            // Only for the same admin, as two admins with one command could not tell whose host
+            // arrives.
             Some(open) if open.asked == asked && open.by == by => return Ok(open.id),
             Some(open) => return Err(conflict(open)),
             None => {}
@@ -170,7 +174,7 @@ impl Service {
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
         check_open(&self.site.certificates)?;
-        // The web server waits for this limit and for that of the removal, and no longer.
+        // The web server waits only for this timeout plus the removal's own.
         let _alone =
             timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
                 Failure::failed("nothing was removed, as the hub is busy with a host; try again")
@@ -182,7 +186,8 @@ impl Service {
         Ok(had_login)
     }
 
-    /// Waits for other removals, and ends an offer for `host`, which would give it a login again.
+    /// Waits for other removals to finish, and cancels an install command for `host`, which would
+    /// give it credentials again.
     async fn turn_of(&self, host: &HostName) -> MutexGuard<'_, ()> {
         let alone = self.removing.lock().await;
         let shown = self.board.now();

@@ -1,4 +1,5 @@
-//! The newest offer as the page sees it, and how each step changes it.
+//! Holds the state of the newest install command as the dashboard sees it, and updates it for each
+//! progress event.
 
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{MachineRequest, Offer, OfferStage};
@@ -12,13 +13,13 @@ use crate::commands::host::progress::Progress;
 pub(super) struct Shown {
     pub(super) revision: u64,
     pub(super) offer: Option<Offer>,
-    /// Cancels that offer.
+    /// Cancels the install command.
     pub(super) cancel: CancellationToken,
-    /// The stage at which the offer ends, once its cause is known.
+    /// The final stage that the install command will get, once the reason for its end is known.
     ending: Option<OfferStage>,
 }
 
-/// Shared by the desk and the thread of the offer.
+/// The state that the request handler shares with the install command's thread.
 #[derive(Debug, Clone)]
 pub(super) struct Board(watch::Sender<Shown>);
 
@@ -30,7 +31,7 @@ impl Shown {
 
 impl Board {
     pub(super) fn new() -> Self {
-        // So that no revision comes again after a restart.
+        // Start at the current time, so that no revision is reused after a restart.
         let (revision, cancel) = (now_ms(), CancellationToken::new());
         Self(watch::Sender::new(Shown { revision, offer: None, cancel, ending: None }))
     }
@@ -39,18 +40,18 @@ impl Board {
         self.0.borrow().clone()
     }
 
-    /// Waits for `condition`, but no longer than an answer may be held back.
+    /// Waits for `condition`, but no longer than a response may be delayed.
     pub(super) async fn hold(&self, condition: impl FnMut(&Shown) -> bool) -> Shown {
         timeout(MachineRequest::HOLD_LIMIT, self.0.subscribe().wait_for(condition)).await.ok();
         self.now()
     }
 
-    /// Waits until no offer is open.
+    /// Waits until no install command is open.
     pub(super) async fn closed(&self) {
         self.0.subscribe().wait_for(|shown| shown.open_offer().is_none()).await.ok();
     }
 
-    /// Wakes those who wait for a change.
+    /// Increments the revision, which wakes the requests that wait for a change.
     pub(super) fn touch(&self) {
         self.0.send_modify(|shown| shown.revision += 1);
     }
@@ -86,7 +87,7 @@ impl Board {
                 }
                 Progress::NameRefused => shown.ending = Some(OfferStage::NameRefused),
                 Progress::Expired => shown.ending = Some(OfferStage::Expired),
-                // Shown by `end`, when the port is free for the next offer.
+                // `end` shows this stage, once the port is free for the next install command.
                 Progress::Live(_) => {}
             }
         });
@@ -96,7 +97,7 @@ impl Board {
         self.0.send_modify(|shown| {
             let Some(offer) = &mut shown.offer else { return };
             shown.revision += 1;
-            // A machine that was stopped halfway needs the advice of the failure.
+            // If the host was interrupted halfway, show the failure with its advice instead.
             let is_cancelled = shown.cancel.is_cancelled() && offer.stage != OfferStage::Starting;
             (offer.stage, offer.problem) = match outcome {
                 Ok(()) if offer.asked.upgrade == Some(true) => {

@@ -1,7 +1,7 @@
-//! Turns a request of the page into the arguments of `host add`.
+//! Validates a request from the dashboard, and turns it into the arguments of `host add`.
 //!
-//! The web server may be in the hands of an attacker. So a request sets names, switches and an address,
-//! and never a file, a port of the hub or a header.
+//! The web server may be compromised. A request can therefore set only names, switches and an
+//! address, and never a file, a port on the hub or a header.
 
 use resources_core::bus::Via;
 use resources_web::protocol::{MachineRefusal, NewOffer};
@@ -13,18 +13,18 @@ use crate::hub::address;
 const MAX_BY_CHARACTERS: usize = 200;
 const MAX_VIA_BYTES: usize = 512;
 
-/// What `host add` is run with.
+/// The arguments with which `host add` is run.
 #[derive(Debug)]
 pub(super) struct Plan {
     pub(super) wanted: Wanted,
     /// Whether `host upgrade` is run instead.
     pub(super) is_upgrade: bool,
     pub(super) args: OfferArgs,
-    /// A name of the hub that comes from the page. The broker's certificate gets it.
+    /// A name for the hub that the dashboard supplied. It is added to the broker's certificate.
     pub(super) name_from_page: Option<String>,
 }
 
-/// The addresses of the hub for a request that names none, the best first.
+/// The candidates for the hub's address when a request gives none, best first.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Addresses<'a> {
     pub(super) is_known_to_hub: bool,
@@ -33,7 +33,7 @@ pub(super) struct Addresses<'a> {
 }
 
 impl Plan {
-    /// `own` has the operator's flags. Its relay and its switches hold for every request.
+    /// `own` holds the operator's flags, whose relay and switches apply to every request.
     pub(super) fn new(
         asked: &NewOffer,
         via: Option<&str>,
@@ -124,7 +124,7 @@ fn strict_via(text: &str) -> Result<Via, MachineRefusal> {
     strict_address(via.host()).map(|_| via)
 }
 
-/// Checks the name of who asks, as it goes into logs.
+/// Validates the requesting user's name, because it is written to logs.
 pub(super) fn check_by(by: &str) -> Result<(), MachineRefusal> {
     if (1..=MAX_BY_CHARACTERS).contains(&by.chars().count()) && !by.contains(char::is_control) {
         return Ok(());

@@ -1,7 +1,8 @@
-//! Runs the code of `host add` and `host remove` for the page.
+//! Runs `host add`, `host upgrade` and `host remove` for the dashboard.
 //!
-//! Each job has a thread of its own, as a command has a process: it waits for locks of files, and
-//! compresses programs. On one thread a removal and an offer would wait for each other.
+//! Each job gets its own thread, just as a terminal command has its own process. Jobs block on file
+//! locks and compress programs, so on one thread a removal and an install command would stall each
+//! other.
 
 use std::path::PathBuf;
 
@@ -21,7 +22,7 @@ use crate::commands::host::progress::Progress;
 use crate::commands::host::removal::remove;
 use crate::hub::logins::Logins;
 
-/// Where the hub has its broker and its certificates.
+/// The settings with which a job finds the hub's broker and certificates.
 #[derive(Debug, Clone)]
 pub(super) struct Site {
     pub(super) bus: BusArgs,
@@ -29,7 +30,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// Adds, renames or upgrades machines, and shows each step on the `board`.
+    /// Adds, renames or upgrades hosts, and shows each step on the `board`.
     pub(super) async fn offer(
         self,
         mut plan: Plan,
@@ -40,7 +41,7 @@ impl Site {
             if let Some(name) = &plan.name_from_page {
                 check_hub_name(&self.certificates, name)?;
             }
-            // Without a URL, the dashboard asks for the hub's address.
+            // If the URL is unknown, the dashboard asks for the hub's address.
             plan.args.default_to_relay();
             let (config, certificates) = (&broker::config(&self.bus)?, &*self.certificates);
             let logins = &Logins::beside(certificates, config);
@@ -57,7 +58,7 @@ impl Site {
         .await
     }
 
-    /// Removes a machine. Returns whether it had a login.
+    /// Removes a host. Returns whether it had credentials.
     pub(super) async fn remove(
         self,
         host: HostName,
@@ -84,7 +85,7 @@ where
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(Failure::failed)?;
         let outcome = runtime.block_on(job());
-        // Closes the port of an offer, and does not wait for a slow look-up of a name.
+        // This closes the installer's port without waiting for a slow DNS lookup.
         runtime.shutdown_background();
         outcome
     };

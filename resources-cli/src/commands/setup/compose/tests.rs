@@ -9,7 +9,7 @@ struct CommandLine {
     args: SetupArgs,
 }
 
-/// The `.env` of a hub with RabbitMQ after a setup with these `flags`.
+/// The `.env` of a hub with RabbitMQ after running setup with these `flags`.
 fn set_up(before: &str, flags: &[&str]) -> Result<String, Failure> {
     let settings = |name: &str| match name {
         "RABBITMQ_DEFAULT_PASS" => Some(value_in(before, PASSWORD).unwrap_or(GUEST).to_owned()),

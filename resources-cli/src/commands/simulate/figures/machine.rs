@@ -1,9 +1,9 @@
-//! The labels, the system and the processes of a simulated host.
+//! Generates the labels, system information and processes of a simulated host.
 
 use fastrand::Rng;
 use resources_core::contract::{Labels, Process, System};
 
-/// The name of a role, and the programs that use most CPU on its hosts.
+/// A role's name, and the programs that use the most CPU on its hosts.
 type Role = (&'static str, [&'static str; 5]);
 
 const ROLES: [Role; 6] = [
@@ -27,7 +27,7 @@ const SYSTEMS: [(&str, &str); 4] = [
     ("Fedora Linux 43", "6.17.8-300.fc43.x86_64"),
 ];
 
-/// Logical cores, and a CPU that has as many.
+/// Numbers of logical cores, each with a matching CPU model.
 const CPUS: [(u64, &str); 4] = [
     (4, "Intel(R) Xeon(R) E-2224 CPU @ 3.40GHz"),
     (8, "Intel(R) Xeon(R) E-2378 CPU @ 2.60GHz"),
@@ -35,7 +35,7 @@ const CPUS: [(u64, &str); 4] = [
     (16, "AMD Ryzen 9 5950X 16-Core Processor"),
 ];
 
-/// The share of each program in the CPU usage, and its memory in MiB.
+/// Each program's share of the CPU usage, and its memory in MiB.
 const SHARES: [(f64, u64); 5] =
     [(0.55, 512), (0.18, 2_048), (0.09, 128), (0.05, 1_024), (0.02, 64)];
 
@@ -60,7 +60,7 @@ impl Machine {
             .map(|(name, value)| format!("{name}={value}"));
         Self {
             role,
-            // All of them are valid labels.
+            // This cannot fail, as all these labels are valid.
             labels: Labels::parse(labels.iter().map(String::as_str)).unwrap_or_default(),
             system: SYSTEMS[rng.usize(..SYSTEMS.len())],
             cpu: CPUS[rng.usize(..CPUS.len())],
@@ -76,7 +76,7 @@ impl Machine {
         &self.labels
     }
 
-    /// What a tracker sends once a minute.
+    /// The system information that a tracker sends once a minute.
     pub(super) fn system(&self) -> System {
         System {
             os: Some(self.system.0.into()),
@@ -87,7 +87,7 @@ impl Machine {
         }
     }
 
-    /// The programs that use most CPU and memory, of `cpu` percent in all.
+    /// The busiest processes, which together use about `cpu` percent.
     pub(super) fn processes(&self, cpu: f64, rng: &mut Rng) -> Vec<Process> {
         self.role
             .1

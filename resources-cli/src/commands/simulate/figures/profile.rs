@@ -1,23 +1,23 @@
 //! How busy and how full a simulated host is.
 
-/// The lowest and the highest value of a figure, in percent.
+/// The lowest and the highest value of a metric.
 pub(super) type Range = (f64, f64);
 
-/// The ranges in which the figures of a host stay, whatever the time of day.
+/// The ranges, in percent, within which a host's metrics stay all day.
 #[derive(Debug)]
 pub(super) struct Profile {
     pub(super) cpu: Range,
     pub(super) memory: Range,
-    /// Of the first disk; the others are never full.
+    /// The first disk's usage. The other disks are never full.
     pub(super) disk: Range,
 }
 
 impl Profile {
-    /// LOW with the default thresholds of the analyzer.
+    /// A host whose level is LOW with the analyzer's default thresholds.
     const LOW: Self = Self { cpu: (2.0, 24.0), memory: (20.0, 76.0), disk: (5.0, 76.0) };
 
-    /// The profile of host `number`. Of 50 hosts 43 are LOW, 5 MEDIUM and 2 HIGH, as in a fleet that
-    /// is looked after.
+    /// The profile of host `number`. Of every 50 hosts, 43 are LOW, 5 MEDIUM and 2 HIGH, as in a
+    /// well-maintained fleet.
     pub(super) const fn of(number: u32) -> Self {
         match number % 50 {
             25 => Self { cpu: (76.0, 100.0), ..Self::LOW },

@@ -5,7 +5,7 @@ use super::*;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A part that logs its start, and runs `on_stop` at the signal.
+/// Starts a part that logs its start, and runs `on_stop` when it gets SIGTERM.
 fn start(supervisor: &mut Supervisor, name: &'static str, deadline: Duration, on_stop: &str) {
     let script =
         format!("trap '{on_stop}' TERM; echo +{name} >>log; while [ -e log ]; do sleep 0.05; done");

@@ -1,12 +1,9 @@
-//! The text of `trackers.conf`, which NATS includes among its accounts: one line for each tracker.
+//! Reads and edits `trackers.conf`, which defines one NATS account per tracker, each on one line.
 //!
-//! Permissions alone do not confine a login. A publisher chooses the subject of its acknowledgement, and
-//! JetStream publishes there without checking rights. So each tracker has an account of its own, which
-//! imports one subject: whatever it chooses stays in that account.
-//!
-//! Each tracker has an account of its own. JetStream confirms on any subject that a publisher
-//! names, without checking rights: on 2.10 a tracker could purge a stream that way. The account
-//! imports one subject, and confirms stay inside it.
+//! Permissions alone cannot confine a tracker. A publisher chooses the subject of its
+//! acknowledgement, and JetStream publishes there without checking permissions. On NATS 2.10 a
+//! tracker could purge a stream that way. Each tracker therefore has its own account, which imports
+//! a single subject, and every acknowledgement stays inside that account.
 
 use std::collections::BTreeMap;
 
@@ -15,21 +12,22 @@ use resources_core::bus::inbox_prefix;
 use crate::hub::logins::{Found, Held, PREFIX, Stored};
 use crate::hub::stored_login::NatsLogin;
 
-/// Ends the lines that the hub's record decides about.
+/// The comment that marks a line as managed by the hub's record.
 const MARK: &str = " # from hub.json";
 
-/// The account that has the streams, and exports the subjects of measures.
+/// The account that owns the streams, and exports the subjects of measures.
 const HUB_ACCOUNT: &str = "RESOURCES";
 
-/// The new login of each of some users, if any.
+/// The new credential of each listed user. `None` removes the user.
 pub(super) type Changes<'a> = BTreeMap<String, Option<&'a NatsLogin>>;
 
-/// The name of the account of `user`. NATS puts it into subjects, where a dot would split it.
+/// The account name for `user`. Dots are replaced, because NATS uses the name in subjects, where a
+/// dot is a separator.
 pub(super) fn account(user: &str) -> String {
     user.replace('.', "~")
 }
 
-/// The line of `user`, who may publish measures and receive the acknowledgements.
+/// The account line for `user`, who can publish measures and receive their acknowledgements.
 fn line(user: &str, NatsLogin { password_hash, subject }: &NatsLogin) -> String {
     let (account, inbox) = (account(user), inbox_prefix(user));
     let permissions = format!(r#"{{publish: ["{subject}"], subscribe: ["{inbox}.>"]}}"#);
@@ -44,14 +42,14 @@ pub(super) fn users(text: &str) -> Vec<String> {
     text.lines().filter_map(user_of).collect()
 }
 
-/// The logins in `text`. Lines that an operator wrote differently are left out.
+/// Parses the credentials in `text`. Lines that an operator wrote in another form are ignored.
 pub(super) fn held(text: &str) -> Held {
     let found = |text: &str| {
         let (user, unmarked) = (user_of(text)?, text.strip_suffix(MARK));
         let value = |key: &str| Some(text.split_once(key)?.1.split_once('"')?.0.to_owned());
         let login =
             NatsLogin { password_hash: value("password: \"")?, subject: value("subject: \"")? };
-        // Anything else is a password in plain text.
+        // Without bcrypt's prefix, the value is a plain-text password.
         let is_hashed = login.password_hash.starts_with("$2");
         let is_ours = is_hashed && line(&user, &login) == unmarked.unwrap_or(text);
         let found = Found { login: Some(Stored::Nats(login)), is_marked: unmarked.is_some() };
@@ -60,7 +58,7 @@ pub(super) fn held(text: &str) -> Held {
     text.lines().filter_map(found).collect()
 }
 
-/// `text` with other lines for the users in `changes`.
+/// Returns `text` with the lines of the users in `changes` replaced or removed.
 pub(super) fn changed(text: &str, changes: &Changes<'_>) -> String {
     let stays = |line: &&str| user_of(line).is_none_or(|user| !changes.contains_key(&user));
     let new = changes.iter().filter_map(|(user, login)| Some(line(user, (*login)?) + MARK));

@@ -1,4 +1,4 @@
-//! Runs `rabbitmqctl`.
+//! Runs `rabbitmqctl`, and turns its output into values or errors.
 
 use std::process::Stdio;
 use std::time::Duration;
@@ -9,14 +9,15 @@ use serde::Deserialize;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-/// Runs instead of `rabbitmqctl`, as in `docker compose exec -T rabbitmq rabbitmqctl`.
+/// The environment variable that replaces the command, for example with `docker compose exec -T
+/// rabbitmq rabbitmqctl`.
 const COMMAND: &str = "RABBITMQCTL";
 
-/// Time limit for each run of it, which takes about a second, and longer on a busy machine.
+/// The timeout of one call. A call takes about a second, and longer on a busy host.
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// Flags of Erlang: threads without work sleep at once. By default they spin and yield, which makes
-/// each run several times slower on a busy machine.
+/// Erlang flags that make idle threads sleep immediately. By default they spin, which makes each
+/// call several times slower on a busy host.
 const NO_BUSY_WAIT: &str = "+sbwt none +sbwtdcpu none +sbwtdio none";
 
 pub(super) async fn run_json<T: for<'de> Deserialize<'de>>(
@@ -26,7 +27,8 @@ pub(super) async fn run_json<T: for<'de> Deserialize<'de>>(
     parse(arguments[0], &text)
 }
 
-/// Reads the JSON that `command` printed. The error quotes none of it, as it may have hashes.
+/// Parses the JSON that `command` printed. The error does not quote it, as it may contain password
+/// hashes.
 pub(super) fn parse<T: for<'de> Deserialize<'de>>(command: &str, text: &str) -> Result<T, Failure> {
     serde_json::from_str(text).map_err(|error| {
         Failure::failed(format_args!(
@@ -52,7 +54,7 @@ pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
         .args(words)
         .arg("--quiet")
         .args(arguments)
-        // Erlang would leave a file in this folder when it is interrupted.
+        // Otherwise an interrupted Erlang would write a crash dump into the working directory.
         .env("ERL_CRASH_DUMP_BYTES", "0")
         .env("ERL_AFLAGS", std::env::var_os("ERL_AFLAGS").unwrap_or_else(|| NO_BUSY_WAIT.into()))
         .stdin(Stdio::null())
@@ -70,7 +72,7 @@ pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
     }
     let text = [output.stderr, output.stdout].concat();
     let text = String::from_utf8_lossy(&text);
-    // Warnings, such as one of a missing locale, come before it.
+    // Skip warnings that precede the error, such as one about a missing locale.
     let text = text.split_once("Error:").map_or(&*text, |(_, reason)| reason);
     let reason = text.lines().map(str::trim).find(|line| !line.is_empty());
     Err(failed(reason.unwrap_or("it gives no reason").to_owned()))

@@ -1,4 +1,5 @@
-//! Users and their rights, as RabbitMQ exports and imports them.
+//! Models RabbitMQ's definitions, the JSON format in which it exports and imports users and
+//! permissions.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,7 +12,7 @@ use serde_json::{Value, json};
 use crate::hub::logins::{Found, Held, PREFIX, Stored};
 use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
 
-/// The tag of the users that the hub's file decides about.
+/// The tag that marks a user as managed by the hub's record.
 const TAG: &str = "resources-hub";
 
 const SALTED_SHA256: &str = "rabbit_password_hashing_sha256";
@@ -43,7 +44,7 @@ pub(super) struct User {
     pub(super) name: String,
     #[serde(flatten)]
     pub(super) password: Password,
-    /// A list, or in older versions a text with commas.
+    /// A list, or in older versions a comma-separated string.
     pub(super) tags: Value,
 }
 
@@ -70,7 +71,8 @@ impl Password {
         }
     }
 
-    /// Whether this is the hash of `password`; `None` for another algorithm than RabbitMQ's default.
+    /// Whether this is the hash of `password`. Returns `None` if the algorithm is not RabbitMQ's
+    /// default.
     pub(super) fn is_of(&self, password: &str) -> Option<bool> {
         let bytes = STANDARD.decode(&self.password_hash).unwrap_or_default();
         let is_same = |salt| Self::salted(salt, password) == *self;
@@ -99,7 +101,8 @@ impl Definitions {
         found.map(|granted| &granted.rights)
     }
 
-    /// The logins of trackers on `vhost`. Users with tags or virtual hosts of others are left out.
+    /// The trackers' credentials on `vhost`. Users that have other tags, or permissions only on
+    /// other virtual hosts, are ignored.
     pub(super) fn trackers(&self, vhost: &str) -> Held {
         let found = |user: &User| {
             let host = user.name.strip_prefix(PREFIX)?;
@@ -124,7 +127,7 @@ impl Definitions {
         self.users.iter().filter_map(found).collect()
     }
 
-    /// Adds the user of a tracker, with the tag of the hub.
+    /// Adds a tracker's user, tagged as managed by the hub.
     pub(super) fn add_tracker(&mut self, user: &str, vhost: &str, login: &RabbitMqLogin) {
         self.add(user, vhost, login, &[TAG]);
     }

@@ -1,4 +1,5 @@
-//! The login of the hub's own services at RabbitMQ, and the other users that a hub must know of.
+//! Manages the RabbitMQ user, virtual host and queues of the hub's own services, and detects
+//! whether other programs use the same RabbitMQ.
 
 use resources_core::service::Failure;
 use serde::Deserialize;
@@ -12,13 +13,13 @@ use crate::hub::stored_login::{Password, RabbitMqLogin, Rights};
 pub(crate) const USER: &str = "resources-services";
 pub(crate) const VIRTUAL_HOST: &str = "resources";
 
-/// The package recognises its virtual host by this when it is purged.
+/// When the package is purged, it recognises its virtual host by this description.
 const DESCRIPTION: &str = "made by the package resources";
 
-/// The user and the password of a new RabbitMQ.
+/// Both the user name and the password that a new RabbitMQ has by default.
 pub(crate) const GUEST: &str = "guest";
 
-/// What the RabbitMQ of this machine has.
+/// The users, virtual hosts and queues of this host's RabbitMQ.
 #[derive(Debug)]
 pub(crate) struct Contents(Definitions);
 
@@ -40,7 +41,7 @@ impl Contents {
         self.0.queues.iter().any(|queue| queue.vhost != VIRTUAL_HOST)
     }
 
-    /// Whether the login that everybody knows may still work.
+    /// Whether the well-known `guest` credentials may still work.
     pub(crate) fn has_guest(&self) -> bool {
         self.0.user(GUEST).is_some_and(|user| user.password.is_of(GUEST) != Some(false))
     }
@@ -49,7 +50,7 @@ impl Contents {
         delete(&[GUEST.to_owned()]).await
     }
 
-    /// Gives the services a login with `password`, and a virtual host that holds nothing else.
+    /// Creates the services' user with `password`, and a virtual host for them alone.
     pub(crate) async fn make_login(&self, password: &str) -> Result<(), Failure> {
         if !self.has_virtual_host() {
             run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION]).await?;
@@ -86,13 +87,15 @@ impl Contents {
     }
 }
 
-/// Limits each queue and stream of `virtual_host` to `max_bytes`, or lifts that limit. Also revives the
-/// quorum queues whose files are gone: they come back empty, but elect no leader by themselves.
+/// Limits each queue and stream of `virtual_host` to `max_bytes`, or removes that limit.
+///
+/// It also revives quorum queues whose files are gone. They come back empty, but do not elect a
+/// leader by themselves.
 pub(crate) async fn prepare_queues(
     virtual_host: &'static str,
     max_bytes: Option<u64>,
 ) -> Result<(), Failure> {
-    // An operator policy leaves ordinary policies in effect.
+    // Use an operator policy, which leaves ordinary policies in effect.
     let policy = match max_bytes {
         Some(bytes) => format!(
             r#"ok = rabbit_policy:set_op(V, P, <<".">>, [{{<<"max-length-bytes">>, {bytes}}}], 0, <<"queues">>, P)"#
@@ -106,7 +109,7 @@ pub(crate) async fn prepare_queues(
          ra_leaderboard:lookup_leader(Name) == undefined], {policy}, ok."
     );
     match run(&["eval", &code]).await {
-        // A hub without the limit normally has nothing to do here.
+        // Without the limit there is normally nothing to change, so the failure is not fatal.
         Err(failure) if max_bytes.is_none() => {
             tracing::warn!("the broker's queues were not checked: {failure}");
             Ok(())
@@ -115,7 +118,8 @@ pub(crate) async fn prepare_queues(
     }
 }
 
-/// Whether RabbitMQ is in no cluster, and no other Erlang program shares this host's port mapper.
+/// Whether RabbitMQ is not in a cluster, and no other Erlang program shares this host's port
+/// mapper.
 pub(crate) async fn is_only_node() -> Result<bool, Failure> {
     #[derive(Deserialize)]
     struct Cluster {
@@ -129,7 +133,7 @@ pub(crate) async fn is_only_node() -> Result<bool, Failure> {
     Ok(disk_nodes.len() + ram_nodes.len() == 1 && run(&["eval", LOCAL_NODES]).await?.trim() == "1")
 }
 
-/// Definitions for RabbitMQ's start, which make `user` its administrator.
+/// The definitions that RabbitMQ loads at startup to make `user` its administrator.
 pub(crate) fn administrator(user: &str, password: &str) -> Result<String, Failure> {
     let all = || ".*".to_owned();
     let rights = Rights { configure: all(), write: all(), read: all() };

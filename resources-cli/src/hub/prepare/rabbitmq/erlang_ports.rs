@@ -1,6 +1,7 @@
-//! Keeps Erlang's ports 4369 and 25672 on loopback, for a RabbitMQ that the package has set up.
+//! Binds Erlang's ports 4369 and 25672 to loopback, for a RabbitMQ that the package has set up.
 //!
-//! With the Erlang cookie, they allow running any code as RabbitMQ. Only a cluster needs them.
+//! Anybody who has the Erlang cookie can run arbitrary code as RabbitMQ through these ports. Only a
+//! cluster needs them.
 
 use std::path::Path;
 
@@ -29,14 +30,15 @@ const DROP_INS: [(&str, &str); 2] = [
     ),
 ];
 
-/// `rabbitmqctl` takes its environment only from this file, which has no directory for drop-ins.
+/// `rabbitmqctl` takes its environment only from this file, which does not support drop-ins.
 const ENVIRONMENT: &str = "/etc/rabbitmq/rabbitmq-env.conf";
 
-/// Our line in it. The port mapper reads the second variable where Erlang starts it instead of systemd.
+/// The line that the hub adds to that file. The port mapper reads the second variable when Erlang
+/// starts it instead of systemd.
 pub(super) const VARIABLES: &str =
     "export ERL_INETRC=/run/resources-rabbitmq.inetrc ERL_EPMD_ADDRESS=127.0.0.1 # for Resources";
 
-/// With any of these in its settings, the operator has decided how RabbitMQ's node is reached.
+/// If RabbitMQ's settings contain any of these, the operator has decided how its node is reached.
 const OPERATORS_SETTINGS: [&str; 9] = [
     "distribution",
     "inet_dist",
@@ -53,7 +55,8 @@ fn are_closed() -> bool {
     Path::new(DROP_INS[0].0).exists()
 }
 
-/// Closes the ports, or opens them for an operator who has configured them since. That restarts RabbitMQ.
+/// Closes the ports, or reopens them if the operator has configured them since. Either change
+/// restarts RabbitMQ.
 pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
     if !has_part(LOOPBACK) || !Path::new("/run/systemd/system").is_dir() {
         return Ok(());
@@ -80,7 +83,8 @@ pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Restarts a running RabbitMQ, which `rabbitmqctl` could no longer reach otherwise.
+/// Reopens the ports. A running RabbitMQ is restarted, because `rabbitmqctl` could otherwise no
+/// longer reach it.
 pub(crate) async fn withdraw() -> Result<(), Failure> {
     if !are_closed() {
         return Ok(());
@@ -90,7 +94,7 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
 
 async fn switch(closes: bool, restarts: bool) -> Result<(), Failure> {
     if restarts {
-        // First, as systemd stops it with `rabbitmqctl`.
+        // Stop it before the files change, because systemd stops it with `rabbitmqctl`.
         systemctl("stop", &[UNIT]).await?;
     }
     write_files(closes)?;
@@ -99,7 +103,7 @@ async fn switch(closes: bool, restarts: bool) -> Result<(), Failure> {
     systemctl("stop", &["epmd.service"]).await.ok();
     systemctl("try-restart", &["epmd.socket"]).await.ok();
     if restarts {
-        // Without the unit that RabbitMQ wants, which would prepare the hub once more.
+        // Skip the dependency that would prepare the hub a second time.
         systemctl("start", &["--job-mode=ignore-requirements", UNIT]).await?;
     }
     Ok(())
@@ -120,7 +124,7 @@ fn write_files(closes: bool) -> Result<(), Failure> {
             update(file, text, 0o644)?;
         } else {
             delete(file)?;
-            // It stays if it has other files.
+            // This fails, as intended, if the directory contains other files.
             std::fs::remove_dir(directory).ok();
         }
     }
