@@ -35,7 +35,7 @@ pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
     let config = args.config(crate::NAME).map_err(Failure::settings)?;
     match config.url.protocol() {
         Some(_) => Ok(config),
-        None => Err(Failure::settings(
+        None => Err(settings_failure!(
             "the broker memory: exists only inside one process; name a broker with --broker-url \
              amqp://… or nats://…",
         )),
@@ -70,14 +70,14 @@ impl Broker {
     /// reason.
     pub(crate) async fn refused(&self) -> Failure {
         let reason = self.bus.refused().await;
-        Failure::failed(format_args!("the broker at {} refused: {reason}", self.url))
+        failure!("the broker at {} refused: {reason}", self.url)
     }
 
     /// The error for a broker that was not reached within `limit`.
     pub(crate) fn unreachable(&self, limit: Duration) -> Failure {
         let reason = self.problem().unwrap_or_else(|| "it does not respond".to_owned());
         let url = &self.url;
-        Failure::failed(format_args!("cannot reach the broker at {url} within {limit:?}: {reason}"))
+        failure!("cannot reach the broker at {url} within {limit:?}: {reason}")
     }
 
     /// The message for a routing key that no queue, stream or subscriber receives.

@@ -96,9 +96,8 @@ impl ApiClient {
     /// Makes this client send the token from `--token-file`. Fails if the file cannot be read.
     pub(crate) fn sending(self, args: &TokenArgs) -> Result<Self, Failure> {
         let Some(path) = &args.token_file else { return Ok(self) };
-        let token = read_text(path).map_err(|error| {
-            Failure::settings(format_args!("--token-file {}: {error}", path.display()))
-        })?;
+        let token = read_text(path)
+            .map_err(|error| settings_failure!("--token-file {}: {error}", path.display()))?;
         Ok(Self { token: Some(clean(&token).to_owned()), ..self })
     }
 

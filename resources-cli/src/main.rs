@@ -3,6 +3,10 @@
 //!
 //! This file parses the command line and calls one module of [`commands`].
 
+// This comes first, so that all other modules can use its macros.
+#[macro_use]
+mod failure;
+
 mod broker;
 mod commands;
 mod help;

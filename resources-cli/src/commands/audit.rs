@@ -61,13 +61,13 @@ pub(crate) async fn run(args: AuditArgs, stop: CancellationToken) -> Result<(), 
         ledger.read(path).map_err(Failure::settings)?;
     }
     if ledger.hosts.is_empty() {
-        return Err(Failure::settings("the ledger is empty: it has no sample to look for"));
+        return Err(settings_failure!("the ledger is empty: it has no sample to look for"));
     }
     let web = ApiClient::with_token(args.web, &args.token)?;
     let report = tokio::select! {
         report = audit(&ledger, &web, args.within) => report.map_err(Failure::failed)?,
         () = stop.cancelled() => {
-            return Err(Failure::failed("stopped before the audit was done"));
+            return Err(failure!("stopped before the audit was done"));
         }
     };
     print(&if args.json { json_line(&report) } else { report.table() })?;

@@ -58,7 +58,7 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
         }
         save(manifest(place)?, &target).await
     };
-    let stopped = || Err(Failure::failed("stopped; no backup was made"));
+    let stopped = || Err(failure!("stopped; no backup was made"));
     let saved = stop.run_until_cancelled(work).await.unwrap_or_else(stopped);
     if args.moves && place != Place::Compose {
         match saved {
@@ -87,14 +87,14 @@ impl Target {
         let file = file.transpose().map_err(Failure::settings)?;
         let folder = match &file {
             Some(file) if file.symlink_metadata().is_ok_and(|found| !found.is_file()) => {
-                return Err(Failure::settings(format_args!(
+                return Err(settings_failure!(
                     "{} is not a regular file; name one, or `-` for standard output",
                     file.display()
-                )));
+                ));
             }
             Some(file) => file.parent().unwrap_or(file).to_owned(),
             None if io::stdout().is_terminal() => {
-                return Err(Failure::settings("standard output is a terminal; name a file"));
+                return Err(settings_failure!("standard output is a terminal; name a file"));
             }
             None => std::env::var_os("TMPDIR").map_or_else(|| spacious.into(), PathBuf::from),
         };
@@ -113,12 +113,12 @@ impl Target {
             return Ok(());
         }
         let remedy = if self.file.is_some() { "name a file" } else { "set TMPDIR to a directory" };
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "the backup needs {} in {}, which has {}; {remedy} on another disk",
             size(needed),
             folder.display(),
             size(free)
-        )))
+        ))
     }
 
     fn open(&self, partial: &Path) -> io::Result<File> {
@@ -220,7 +220,7 @@ async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
         stop_services(place, &[HUB, "resources-observer", "resources-tracker"]).await?;
         closure::begin(Path::new(FOLDER), &config).await?;
     } else if !closure::is_closed(Path::new(FOLDER)) {
-        return Err(Failure::failed(
+        return Err(failure!(
             "the broker still accepts hosts; first run `resources hub close` in its container",
         ));
     }

@@ -75,10 +75,10 @@ pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), 
         })?;
     }
     match (not_passed, checks.len()) {
-        _ if stop.is_cancelled() => Err(Failure::failed("stopped before all checks had a result")),
+        _ if stop.is_cancelled() => Err(failure!("stopped before all checks had a result")),
         (0, _) => Ok(()),
-        (_, 1) => Err(Failure::failed("the check did not pass")),
-        (_, all) => Err(Failure::failed(format_args!("{not_passed} of {all} checks did not pass"))),
+        (_, 1) => Err(failure!("the check did not pass")),
+        (_, all) => Err(failure!("{not_passed} of {all} checks did not pass")),
     }
 }
 
@@ -90,11 +90,11 @@ fn select(
     } else if target != DEFAULT_FILE && Path::new(target).try_exists().is_ok_and(|exists| !exists) {
         // Do not print the target if it may be a URL without a scheme that contains a secret.
         let file = target.split(['?', '@']).next().filter(|file| file == target);
-        return Err(Failure::settings(format_args!(
+        return Err(settings_failure!(
             "{} does not exist; name a checks file, or a URL with its scheme, such as \
              https://shop.example.com/",
             file.map_or_else(|| "this file".to_owned(), printable)
-        )));
+        ));
     } else {
         // Use the service's environment, because the checks file may refer to secrets in it.
         let unit = Unit::adopt("resources-checker.service", true)?;
@@ -109,16 +109,16 @@ fn select(
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);
     if let Some(name) = names.iter().find(|name| !is_known(name)) {
-        return Err(Failure::settings(format_args!(
+        return Err(settings_failure!(
             "no enabled check is called {name:?}; leave out the name to run all"
-        )));
+        ));
     }
     checks.retain(|check| names.is_empty() || names.iter().any(|name| **name == *check.name));
     if checks.is_empty() {
-        return Err(Failure::settings(format_args!(
+        return Err(settings_failure!(
             "{} has no check; add the two lines [check.shop] and url = \"https://shop.example.com/\"",
             printable(target)
-        )));
+        ));
     }
     Ok(checks)
 }

@@ -111,12 +111,12 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
     };
     let findings = tokio::select! {
         findings = checks => findings?,
-        () = stop.cancelled() => return Err(Failure::failed("stopped before every check was done")),
+        () = stop.cancelled() => return Err(failure!("stopped before every check was done")),
     };
     print(&if args.json { findings.json() } else { findings.lines() })?;
     match findings.count_wrong() {
         0 => Ok(()),
-        1 => Err(Failure::failed("found 1 problem")),
-        count => Err(Failure::failed(format_args!("found {count} problems"))),
+        1 => Err(failure!("found 1 problem")),
+        count => Err(failure!("found {count} problems")),
     }
 }

@@ -152,7 +152,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
     | Action::Rename { offer, merge: false, .. } = &mut args.action
         && !offer.default_to_relay()
     {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "this container does not know its dashboard's URL; set RESOURCES_HUB_URL, or give it \
              with --via, such as https://192.0.2.1:8888",
         ));
@@ -186,7 +186,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             }
         }
         Action::Upgrade { offer } if offer.checker || offer.no_inspector || offer.failure_logs => {
-            Err(Failure::settings(
+            Err(settings_failure!(
                 "an upgrade keeps the programs and settings of each host; change them with \
                  `resources host add HOST --replace`",
             ))
@@ -197,7 +197,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             print(&if *json { all.iter().map(json_line).collect() } else { table(&all) })
         }
         Action::Rename { from, to, .. } if from == to => {
-            Err(Failure::settings("the new name is the old one"))
+            Err(settings_failure!("the new name is the old one"))
         }
         Action::Rename { from, to, merge, offer } => {
             let (host, before) = (Some(to.clone()), Some(from.clone()));

@@ -129,7 +129,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
     if matches!(args.action, Action::Serve(_) | Action::Run { program: None, .. }) {
         return work.await;
     }
-    stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(Failure::failed("stopped")))
+    stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(failure!("stopped")))
 }
 
 /// Checks that this hub was installed from the package, and takes the lock that prevents other
@@ -137,7 +137,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
 fn in_package() -> Result<std::fs::File, Failure> {
     match hub_for_root()? {
         Place::Package => prepare::alone(),
-        Place::Compose => Err(Failure::failed("with Docker Compose, .env configures the broker")),
-        Place::Container => Err(Failure::failed("this hub has NATS, and no RabbitMQ")),
+        Place::Compose => Err(failure!("with Docker Compose, .env configures the broker")),
+        Place::Container => Err(failure!("this hub has NATS, and no RabbitMQ")),
     }
 }

@@ -129,9 +129,9 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
         () = tokio::time::sleep(duration), if args.duration.is_some() => match args.count {
             _ if !listening => Err(broker.unreachable(duration)),
             None => Ok(()),
-            Some(count) => Err(Failure::failed(format_args!(
+            Some(count) => Err(failure!(
                 "{passed} of {count} messages came within {duration:?}"
-            ))),
+            )),
         },
         failure = broker.refused() => Err(failure),
         () = stop.cancelled() => Ok(()),
@@ -141,7 +141,7 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
 }
 
 fn closed() -> Failure {
-    Failure::failed("the link to the broker was closed")
+    failure!("the link to the broker was closed")
 }
 
 /// Processes up to `count` messages, and ends early if the output is closed. Each message is
@@ -157,7 +157,7 @@ async fn process(
         match action.process(&delivery).await {
             Ok(Outcome::Processed) => *passed += 1,
             Ok(Outcome::ReaderGone) => break,
-            Err(error) => return Err(Failure::failed(format_args!("cannot print: {error}"))),
+            Err(error) => return Err(failure!("cannot print: {error}")),
         }
         incoming.acknowledge(&delivery).await;
     }

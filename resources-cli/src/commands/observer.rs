@@ -109,7 +109,7 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
     let Checked { rules, reactions, heading, is_of_service, .. } =
         read_rules(rules.as_deref(), folder)?;
     let labels = Labels::parse(labels.iter().map(String::as_str))
-        .map_err(|error| Failure::settings(format_args!("--label: {error}")))?;
+        .map_err(|error| settings_failure!("--label: {error}"))?;
     if is_of_service {
         print(&heading)?;
     }
@@ -124,7 +124,7 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
 async fn test(args: &TestArgs) -> Result<(), Failure> {
     let Checked { reactions, is_of_service, .. } = read_rules(args.rules.as_deref(), &args.folder)?;
     if args.rules.is_none() && args.folder.settings_dir.is_none() && !is_of_service {
-        return Err(Failure::settings("name the rules file with --rules <FILE>"));
+        return Err(settings_failure!("name the rules file with --rules <FILE>"));
     }
     let config = if reactions.needs_broker(&args.name) {
         broker::config(&args.bus)?
@@ -138,7 +138,7 @@ async fn test(args: &TestArgs) -> Result<(), Failure> {
     let result = outcome.unwrap_or_else(|_| {
         let problem = broker::problem(&publisher.link().borrow().state);
         let problem = problem.unwrap_or_else(|| "it takes too long".to_owned());
-        Err(Failure::failed(format_args!("not sent within {limit:?}: {problem}")))
+        Err(failure!("not sent within {limit:?}: {problem}"))
     });
     broker.close().await;
     print(&format!("{}: {}\n", args.name, result?))

@@ -84,11 +84,11 @@ struct Selection {
 
 pub(crate) async fn run(args: RejectedArgs, stop: CancellationToken) -> Result<(), Failure> {
     if let Action::Drop { selection: Selection { all: true, .. }, yes: false } = &args.action {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "drop --all deletes every message permanently; add --yes to do it",
         ));
     }
-    let stopped = || Failure::failed("stopped; the other messages stay");
+    let stopped = || failure!("stopped; the other messages stay");
     let opened = stop.run_until_cancelled(RejectedQueue::open(&args.bus)).await;
     let mut queue = opened.ok_or_else(stopped)??;
     let work = async {
@@ -117,10 +117,10 @@ async fn show(queue: &mut RejectedQueue, selector: &MessageSelector) -> Result<(
     let messages = queue.receive(usize::MAX).await?;
     match messages.iter().zip(1..).find(|(message, number)| selector.matches(message, *number)) {
         Some((message, _)) => print(&table::whole(message)),
-        None => Err(Failure::failed(format_args!(
+        None => Err(failure!(
             "none of the {} rejected messages is {selector}; see `resources rejected list`",
             messages.len()
-        ))),
+        )),
     }
 }
 
@@ -175,9 +175,7 @@ async fn select(
     if !selection.all {
         let known: Vec<MessageId> = messages.iter().map(MessageId::of).collect();
         if let Some(missing) = selection.ids.iter().find(|id| !known.contains(id)) {
-            return Err(Failure::failed(format_args!(
-                "no rejected message has the id {missing}; nothing was done"
-            )));
+            return Err(failure!("no rejected message has the id {missing}; nothing was done"));
         }
         messages.retain(|message| selection.ids.contains(&MessageId::of(message)));
     }
@@ -224,8 +222,6 @@ fn all_done(problems: &[String]) -> Result<(), Failure> {
     match problems {
         [] => Ok(()),
         [one] => Err(Failure::failed(one)),
-        [first, rest @ ..] => {
-            Err(Failure::failed(format_args!("{first}; and {} more like it", rest.len())))
-        }
+        [first, rest @ ..] => Err(failure!("{first}; and {} more like it", rest.len())),
     }
 }

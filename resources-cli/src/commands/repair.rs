@@ -52,7 +52,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
         args.files.iter().map(|file| named(file, &known)).collect::<Result<_, _>>()?
     };
     if databases.is_empty() {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "no service of this host has a database; name the file, as in `resources repair \
              history.sqlite`",
         ));
@@ -70,9 +70,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     }
     match left {
         0 => Ok(()),
-        _ => {
-            Err(Failure::failed(format_args!("{left} of {} files have problems", databases.len())))
-        }
+        _ => Err(failure!("{left} of {} files have problems", databases.len())),
     }
 }
 
@@ -95,7 +93,7 @@ fn mend(database: &Database, name: &str, only_check: bool) -> Result<bool, Failu
     let started = systemctl("start");
     let Repaired { kept, report } = repaired.map_err(|error| match error {
         OpenError::InUse { program, .. } => {
-            Failure::failed(format_args!("the {program} uses it; stop that, and run this again"))
+            failure!("the {program} uses it; stop that, and run this again")
         }
         error => Failure::failed(error),
     })?;
@@ -121,10 +119,10 @@ fn resolve(path: &Path) -> Result<PathBuf, Failure> {
         };
         let link = owner(path.symlink_metadata())?;
         if link != 0 && link != owner(file.metadata())? {
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "it is a link to {}, which belongs to another user; name that file",
                 file.display()
-            )));
+            ));
         }
     }
     Ok(file)
@@ -133,9 +131,7 @@ fn resolve(path: &Path) -> Result<PathBuf, Failure> {
 fn systemctl(action: &str, service: &str) -> Result<(), Failure> {
     match Command::new("systemctl").args([action, service]).status() {
         Ok(status) if status.success() => Ok(()),
-        _ => Err(Failure::failed(format_args!(
-            "`systemctl {action} {service}` failed; run this as root"
-        ))),
+        _ => Err(failure!("`systemctl {action} {service}` failed; run this as root")),
     }
 }
 
@@ -158,9 +154,7 @@ fn of_services() -> Result<Vec<Database>, Failure> {
             .filter(is_file)
             .unwrap_or(default);
         let path = Path::new("/var/lib").join(service).join(format!("{file}{ending}"));
-        let denied = |error| {
-            Failure::settings(format_args!("{}: {error}; run this as root", path.display()))
-        };
+        let denied = |error| settings_failure!("{}: {error}; run this as root", path.display());
         if path.try_exists().map_err(denied)? {
             all.push(Database { path, kind, service: unit.map(|_| service) });
         }
@@ -177,7 +171,7 @@ fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
         } else {
             ""
         };
-        Failure::settings(format_args!("{}: {error}{remedy}", file.display()))
+        settings_failure!("{}: {error}{remedy}", file.display())
     })?;
     if let Some(known) =
         known.iter().find(|one| one.path.canonicalize().is_ok_and(|path| path == real))
@@ -198,11 +192,11 @@ fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
     };
     let kind = kinds.into_iter().find(|kind| kind.is_kind_of(&real)).or_else(by_neighbours);
     let kind = kind.ok_or_else(|| {
-        Failure::settings(format_args!(
+        settings_failure!(
             "{}: this is not a Resources database; name the history file, the users file or the \
              observer's state file",
             file.display()
-        ))
+        )
     })?;
     Ok(Database { path: file.to_owned(), kind, service: None })
 }

@@ -54,25 +54,22 @@ pub(crate) struct RestoreArgs {
 pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<(), Failure> {
     let place = hub_for_root()?;
     if place == Place::Package && Unit::read("resources-web")?.is_none() {
-        return Err(Failure::failed("systemd does not run here; run this when it does"));
+        return Err(failure!("systemd does not run here; run this when it does"));
     }
     let _stopped = if place == Place::Compose { lock_databases()? } else { Vec::new() };
     // A running container holds the lock itself.
     let is_alone = place == Place::Container && !all_in_one::control().exists();
     let _volume = is_alone.then(volume::lock).transpose()?;
-    let unchanged = |failure| Failure::failed(format_args!("{failure}. Nothing was changed"));
+    let unchanged = |failure| failure!("{failure}. Nothing was changed");
     let unpacked = stop.run_until_cancelled(unpack(&args, place)).await;
-    let (manifest, placed) =
-        unpacked.unwrap_or(Err(Failure::failed("stopped"))).map_err(unchanged)?;
+    let (manifest, placed) = unpacked.unwrap_or(Err(failure!("stopped"))).map_err(unchanged)?;
 
     // From here on, a stop signal is ignored, so that the restore cannot end halfway.
     let next = match place {
         Place::Package => {
             let before = replace_files(&manifest, placed).await?;
             start(&manifest, &before).await.map_err(|failure| {
-                Failure::failed(format_args!(
-                    "{failure}. The files are restored: correct that, then restart this host"
-                ))
+                failure!("{failure}. The files are restored: correct that, then restart this host")
             })?
         }
         Place::Container => {
@@ -114,7 +111,7 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
         let bytes = file.metadata().ok().map(|found| found.len());
         (Box::new(file), bytes)
     } else if io::stdin().is_terminal() {
-        return Err(Failure::settings("standard input is a terminal; name a file"));
+        return Err(settings_failure!("standard input is a terminal; name a file"));
     } else {
         (Box::new(io::stdin()), None)
     };
@@ -129,14 +126,14 @@ async fn unpack(args: &RestoreArgs, place: Place) -> Result<(Manifest, Placed), 
     let read = move || archive::read(input, &folder, |manifest| check_fit(manifest, place));
     let manifest = progress::show("checked", (|| counter.bytes(), total), read).await?;
     if !args.replace && is_in_use() {
-        return Err(Failure::failed(
+        return Err(failure!(
             "this hub already has hosts or users; add --replace to overwrite them with the backup",
         ));
     }
     if prepare::flash::is_on()
         && (manifest.broker == Some(BrokerKind::Nats)) != (Owned::read()? == Owned::Nats)
     {
-        return Err(Failure::failed(
+        return Err(failure!(
             "the flash storage setting is for another kind of broker than this backup has; first run \
              `resources setup --no-flash-storage`",
         ));
@@ -160,9 +157,9 @@ fn check_fit(manifest: &Manifest, place: Place) -> Result<(), Failure> {
         None => return Ok(()),
     };
     has_program(program).then_some(()).ok_or_else(|| {
-        Failure::failed(format_args!(
+        failure!(
             "the hosts of this backup need its kind of broker; first run `apt install {package}`"
-        ))
+        )
     })
 }
 
@@ -180,7 +177,7 @@ fn lock_databases() -> Result<Vec<FileLock>, Failure> {
     let take = |file: &PathBuf| {
         FileLock::take(file).map_err(|error| match error {
             TryLockError::WouldBlock => {
-                Failure::failed("the hub is running; first run `docker compose down`")
+                failure!("the hub is running; first run `docker compose down`")
             }
             TryLockError::Error(error) => cannot_read(file, &error),
         })

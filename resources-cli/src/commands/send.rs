@@ -77,22 +77,22 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     let publisher = broker.bus.publisher();
     let outcome = tokio::select! {
         outcome = publisher.publish_until_confirmed(&message) => outcome.map_err(|error| match error {
-            PublishError::Unroutable(topic) => Failure::failed(format_args!(
+            PublishError::Unroutable(topic) => failure!(
                 "{}, so the message was dropped; start {} first",
                 broker.unroutable(&topic),
                 if Kind::of_key(topic.as_str()).is_some() { "an analyzer" } else { "a listener" }
-            )),
+            ),
             error => Failure::failed(error),
         }),
         failure = broker.refused() => Err(failure),
         () = tokio::time::sleep(timeout) => Err(match broker.problem() {
             Some(_) => broker.unreachable(timeout),
-            None => Failure::failed(format_args!(
+            None => failure!(
                 "the broker at {} did not confirm within {:?}; the message may have arrived or not",
                 broker.url, timeout
-            )),
+            ),
         }),
-        () = stop.cancelled() => Err(Failure::failed("stopped before the broker confirmed")),
+        () = stop.cancelled() => Err(failure!("stopped before the broker confirmed")),
     };
     broker.close().await;
     outcome
@@ -157,7 +157,7 @@ fn check(key: &str, body: &str) -> Result<(), String> {
 /// Reads the body from `input`, up to the size limit of a message.
 fn from_input(input: impl std::io::Read) -> Result<String, Failure> {
     let unreadable = |error: &dyn Display| {
-        Failure::settings(format_args!("the body on standard input cannot be read: {error}"))
+        settings_failure!("the body on standard input cannot be read: {error}")
     };
     let mut bytes = Vec::new();
     let mut input = input.take(MAX_BODY_BYTES as u64 + 1);
@@ -171,7 +171,7 @@ fn from_input(input: impl std::io::Read) -> Result<String, Failure> {
 }
 
 fn too_large() -> Failure {
-    Failure::settings(format_args!("the body is larger than {MAX_BODY_BYTES} bytes"))
+    settings_failure!("the body is larger than {MAX_BODY_BYTES} bytes")
 }
 
 /// Returns `text` unchanged if it is JSON, and otherwise as a JSON string.

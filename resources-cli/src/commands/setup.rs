@@ -125,7 +125,7 @@ impl SetupArgs {
             (self.trusted_proxy.is_some(), "--trusted-proxy", Source::Proxy, "proxy"),
         ] {
             if is_given && *source.get_or_insert(needed) != needed {
-                return Err(Failure::settings(format_args!("{flag} needs --certificate {name}")));
+                return Err(settings_failure!("{flag} needs --certificate {name}"));
             }
         }
         Ok(source)
@@ -154,13 +154,12 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
         Place::Package => Unit::read(WEB)?,
         Place::Compose => return compose::run(&args),
         Place::Container => {
-            return Err(Failure::failed(
+            return Err(failure!(
                 "the container's environment variables configure this hub: see docs/docker.md",
             ));
         }
     };
-    let unit =
-        unit.ok_or_else(|| Failure::failed("systemd does not run here; run this when it does"))?;
+    let unit = unit.ok_or_else(|| failure!("systemd does not run here; run this when it does"))?;
     prepare::package().await?;
     // Starting the web server creates the directory for the users file.
     systemctl("start", &[WEB]).await?;
@@ -194,7 +193,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
 /// Detects settings that would fail, before anything is changed.
 async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
     if args.trusted_proxy.as_deref() == Some(Network::LOCAL_SUBNETS) {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "outside of a container, local-subnets would trust your whole network; give \
              --trusted-proxy the proxy's address",
         ));
@@ -202,27 +201,27 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
     if let Https::Files(files) = &page.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;
         if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &page.address) {
-            return Err(Failure::settings(format_args!(
+            return Err(settings_failure!(
                 "{} is not a certificate for {}; use one of its names as the address",
                 files.certificate.display(),
                 page.address
-            )));
+            ));
         }
     }
     if page.port != page.former.port() && TcpStream::connect(("127.0.0.1", page.port)).await.is_ok()
     {
-        return Err(Failure::settings(format_args!(
+        return Err(settings_failure!(
             "another program has port {}; choose another one with --port",
             page.port
-        )));
+        ));
     }
     match Owned::read()? {
         Owned::RabbitMq(_) if page.relay => {
             prepare::rabbitmq::check_guest(&Contents::read().await?)
         }
-        Owned::No if args.relay => Err(Failure::settings(format_args!(
+        Owned::No if args.relay => Err(settings_failure!(
             "{BROKER_URL} names your own broker; set RESOURCES_RELAY in web.env by hand"
-        ))),
+        )),
         _ => Ok(()),
     }
 }
@@ -278,10 +277,10 @@ fn check_in_force(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
     let unit = Unit::read(WEB)?.unwrap_or_default();
     let differs = |(name, value): &&(&str, Option<String>)| unit.variable(name) != value.as_deref();
     variables.iter().find(differs).map_or(Ok(()), |(name, _)| {
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "{name} is also set outside of web.env; remove it where `systemctl cat {WEB}` shows it, \
              then run this again"
-        )))
+        ))
     })
 }
 
@@ -293,11 +292,9 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
             sleep(Duration::from_millis(100)).await;
         }
     };
-    timeout(START_LIMIT, listening).await.map_err(|_| {
-        Failure::failed(format_args!(
-            "the dashboard does not start; `journalctl -u {WEB}` says why"
-        ))
-    })
+    timeout(START_LIMIT, listening)
+        .await
+        .map_err(|_| failure!("the dashboard does not start; `journalctl -u {WEB}` says why"))
 }
 
 fn summary(page: &Page, fingerprint: &str) -> String {

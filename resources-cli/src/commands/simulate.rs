@@ -163,14 +163,14 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     };
     let mut fleet = SimulatedFleet::new(&plan, broker.bus.link())?;
     if let Some(path) = &args.episode_list {
-        episodes::write(path, fleet.episodes()).map_err(|error| {
-            Failure::settings(format_args!("--episode-list {}: {error}", path.display()))
-        })?;
+        episodes::write(path, fleet.episodes())
+            .map_err(|error| settings_failure!("--episode-list {}: {error}", path.display()))?;
     }
     if let Some(path) = &args.ledger {
-        fleet.ledger = Some(LedgerWriter::append(path).map_err(|error| {
-            Failure::settings(format_args!("--ledger {}: {error}", path.display()))
-        })?);
+        fleet.ledger = Some(
+            LedgerWriter::append(path)
+                .map_err(|error| settings_failure!("--ledger {}: {error}", path.display()))?,
+        );
     }
     let mut progress = Progress::new(fleet.len());
     let mut outbox =
@@ -186,11 +186,11 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     outcome?;
     match (counts.held + counts.dropped, problem) {
         (0, _) => Ok(()),
-        (count, None) => Err(Failure::failed(format_args!("{count} measures were not confirmed"))),
-        (count, Some(reason)) => Err(Failure::failed(format_args!(
+        (count, None) => Err(failure!("{count} measures were not confirmed")),
+        (count, Some(reason)) => Err(failure!(
             "{count} measures were not confirmed; the broker at {}: {reason}",
             broker.url
-        ))),
+        )),
     }
 }
 

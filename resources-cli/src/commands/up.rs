@@ -158,7 +158,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let config = args.bus.config(crate::NAME).map_err(Failure::settings)?;
     let is_alone = matches!(config.url, BrokerUrl::Memory);
     if args.simulate_hosts.is_some() && !is_alone {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "--simulate-hosts cannot be combined with --broker-url; to send simulated measures to \
              a broker, use `resources simulate`",
         ));
@@ -240,7 +240,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         Some(ended) = parts.join_next() => match ended {
             _ if stop.is_cancelled() => Ok(()),
             Ok((_, Err(failure))) => Err(failure),
-            Ok((name, Ok(()))) => Err(Failure::failed(format_args!("the {name} stopped unexpectedly"))),
+            Ok((name, Ok(()))) => Err(failure!("the {name} stopped unexpectedly")),
             Err(panic) => Err(Failure::failed(panic)),
         },
         failure = broker.refused() => Err(failure),

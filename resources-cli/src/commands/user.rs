@@ -171,17 +171,16 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
             ErrorKind::PermissionDenied => "; run this as root",
             _ => "",
         };
-        Failure::settings(format_args!("--users {}: {error}{remedy}", path.display()))
+        settings_failure!("--users {}: {error}{remedy}", path.display())
     })?;
     if !exists && !matches!(args.action, Action::Add { .. }) {
-        return Err(Failure::failed(format_args!(
+        return Err(failure!(
             "there are no users in {}; add one with `resources user add`, or name another file \
              with --users",
             path.display()
-        )));
+        ));
     }
-    let open =
-        || Users::open(&path).map_err(|error| Failure::settings(format_args!("--users {error}")));
+    let open = || Users::open(&path).map_err(|error| settings_failure!("--users {error}"));
     let edit = |name: &str, change: Edit<'_>| edit(&mut open()?, name, change);
     match args.action {
         Action::Add { name, role, password } => {
@@ -276,7 +275,7 @@ pub(super) fn hash(password: &str) -> Result<HashedPassword, Failure> {
 }
 
 pub(super) fn unusable(error: impl std::fmt::Display) -> Failure {
-    Failure::failed(format_args!("the users file cannot be used: {error}"))
+    failure!("the users file cannot be used: {error}")
 }
 
 /// Formats the accounts as a table.

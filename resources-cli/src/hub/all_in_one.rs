@@ -47,7 +47,7 @@ const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 /// Runs all parts until `stop`.
 pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
     if hub_for_root()? != Place::Container {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "only the image `all-in-one` runs a whole hub; name a program",
         ));
     }
@@ -136,7 +136,7 @@ fn configured_url() -> Result<Option<Via>, Failure> {
     const NAME: &str = "RESOURCES_HUB_URL";
     let url = Some(variable(NAME, "")).filter(|url| !url.is_empty());
     let url = url.map(|url| Via::parse(url.trim())).transpose();
-    url.map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
+    url.map_err(|error| settings_failure!("{NAME}: {error}"))
 }
 
 /// The dashboard's URL for when none is configured: the URL with which the last host was added.

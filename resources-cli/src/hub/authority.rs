@@ -129,9 +129,8 @@ impl Authority {
 
     /// The SHA-256 fingerprint of the CA's certificate, formatted as browsers show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
-        let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes()).map_err(|_| {
-            Failure::failed(format_args!("{} is damaged", self.folder.join(AUTHORITY).display()))
-        })?;
+        let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes())
+            .map_err(|_| failure!("{} is damaged", self.folder.join(AUTHORITY).display()))?;
         let hash = digest(&SHA256, &certificate);
         Ok(hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":"))
     }
@@ -196,9 +195,8 @@ pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
 
 /// The parameters that the CA's certificate and server certificates have in common.
 fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Failure> {
-    let mut params = CertificateParams::new(names).map_err(|error| {
-        Failure::settings(format_args!("a certificate cannot have these names: {error}"))
-    })?;
+    let mut params = CertificateParams::new(names)
+        .map_err(|error| settings_failure!("a certificate cannot have these names: {error}"))?;
     params.distinguished_name = DistinguishedName::new();
     let now = SystemTime::now();
     params.not_before = (now - BEGUN_BEFORE).into();
@@ -211,9 +209,8 @@ fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Fai
 fn key(path: &Path, mode: u32) -> Result<KeyPair, Failure> {
     if let Some(pem) = read(path)? {
         // Discard the parser's error, which could quote the key.
-        return KeyPair::from_pem(&pem).map_err(|_| {
-            Failure::failed(format_args!("{} has no private key that can be read", path.display()))
-        });
+        return KeyPair::from_pem(&pem)
+            .map_err(|_| failure!("{} has no private key that can be read", path.display()));
     }
     let key = KeyPair::generate().map_err(Failure::failed)?;
     write(path, &key.serialize_pem(), mode)?;

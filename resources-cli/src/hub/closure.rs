@@ -56,7 +56,7 @@ pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Fail
         Ok(())
     };
     timeout(LIMIT, drained).await.unwrap_or_else(|_| {
-        Err(Failure::failed(
+        Err(failure!(
             "samples still wait at the broker after ten minutes; `resources doctor` says why",
         ))
     })
@@ -64,9 +64,8 @@ pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Fail
 
 /// Waits until the queue of measures is empty, and returns the offset of the newest analysis.
 async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
-    let unusable = |error: InspectError| {
-        Failure::failed(format_args!("cannot use the broker at {}: {error}", config.url))
-    };
+    let unusable =
+        |error: InspectError| failure!("cannot use the broker at {}: {error}", config.url);
     let mut inspector = Inspector::connect(config).await.map_err(unusable)?;
     while inspector.backlog().await.map_err(unusable)?.is_some_and(|queue| queue.measures > 0)
         || matches!(inspector.flow().await.map_err(unusable)?, Flow::HeldBack(_))
@@ -78,8 +77,6 @@ async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
     inspector.close().await;
     match glimpse {
         Glimpse::Seen(last) => Ok(last.iter().filter_map(|(_, delivery)| delivery.offset).max()),
-        Glimpse::Denied(reason) => {
-            Err(Failure::failed(format_args!("cannot read the stream of analyses: {reason}")))
-        }
+        Glimpse::Denied(reason) => Err(failure!("cannot read the stream of analyses: {reason}")),
     }
 }

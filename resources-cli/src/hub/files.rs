@@ -33,11 +33,11 @@ pub(crate) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
 }
 
 pub(crate) fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot read {}: {error}", path.display()))
+    failure!("cannot read {}: {error}", path.display())
 }
 
 pub(crate) fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot write {}: {error}", path.display()))
+    failure!("cannot write {}: {error}", path.display())
 }
 
 /// Like [`write()`], but skips a file that already has this text, so that a hub with a full disk

@@ -31,7 +31,7 @@ pub(super) async fn libraries(
     let output = run("tar", &options.into_iter().chain(names).collect::<Vec<_>>()).await?;
     if !output.status.success() {
         let reason = String::from_utf8_lossy(&output.stderr);
-        return Err(Failure::failed(format_args!("tar failed: {}", reason.trim())));
+        return Err(failure!("tar failed: {}", reason.trim()));
     }
     Ok(output.stdout)
 }
@@ -50,7 +50,7 @@ fn paths(listed: &[u8]) -> Vec<PathBuf> {
 
 async fn run(program: &str, arguments: &[&str]) -> Result<Output, Failure> {
     let output = Command::new(program).args(arguments).output().await;
-    output.map_err(|error| Failure::failed(format_args!("cannot run {program}: {error}")))
+    output.map_err(|error| failure!("cannot run {program}: {error}"))
 }
 
 #[cfg(test)]

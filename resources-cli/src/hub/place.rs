@@ -46,7 +46,7 @@ pub(crate) const SERVICES: [&str; 6] = [
 /// The hub that a command of root is about to read or change.
 pub(crate) fn hub_for_root() -> Result<Place, Failure> {
     let place = Place::find().ok_or_else(|| {
-        Failure::failed(
+        failure!(
             "this host is not a hub; install the package `resources` first, or see \
              docs/compose.md for Docker Compose",
         )
@@ -67,6 +67,6 @@ pub(crate) fn bus_in(file: impl AsRef<Path>) -> Result<BusConfig, Failure> {
     let file = file.as_ref();
     let text = read_text(file).map_err(|error| cannot_read(file, &error))?;
     let url = BrokerUrl::parse(&text)
-        .map_err(|error| Failure::failed(format_args!("the URL in {}: {error}", file.display())))?;
+        .map_err(|error| failure!("the URL in {}: {error}", file.display()))?;
     Ok(BusConfig { url, ..BusConfig::in_memory(crate::NAME) })
 }

@@ -59,18 +59,18 @@ impl Record {
         let path = path.display();
         // Report only the line number, because the parser's error could quote a password hash.
         let damaged = |error: serde_json::Error| {
-            Failure::failed(format_args!(
+            failure!(
                 "{path} is damaged in line {}; correct it, or delete it to import the credentials \
                  from the broker",
                 error.line()
-            ))
+            )
         };
         let head: Versioned<BTreeMap<String, serde_json::Value>> =
             serde_json::from_str(&text).map_err(damaged)?;
         if head.format > FORMAT {
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "{path} was written by a newer version of Resources; upgrade this one"
-            )));
+            ));
         }
         serde_json::from_str(&text).map_err(damaged)
     }

@@ -19,7 +19,7 @@ pub(crate) async fn run(program: &str, arguments: &[&str]) -> Result<(), Failure
         }
         Err(error) => error.to_string(),
     };
-    Err(Failure::failed(format_args!("`{program} {}` failed: {reason}", arguments.join(" "))))
+    Err(failure!("`{program} {}` failed: {reason}", arguments.join(" ")))
 }
 
 pub(crate) async fn systemctl(action: &str, units: &[&str]) -> Result<(), Failure> {
@@ -71,9 +71,9 @@ impl Names {
     pub(crate) fn id(&self, name: &str) -> Result<u32, Failure> {
         let found = self.0.iter().find(|(known, _)| known == name).map(|(_, id)| *id);
         found.or_else(|| name.parse().ok()).ok_or_else(|| {
-            Failure::failed(format_args!(
+            failure!(
                 "this host has no user or group {name}; install the program that it belongs to"
-            ))
+            )
         })
     }
 }

@@ -84,10 +84,10 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
     // A failure here loses nothing, as the files contain the same notes.
     io::stderr().write_all(lines.as_bytes()).ok();
     if checks == 0 && jobs_file.is_none() {
-        return Err(Failure::failed(format_args!(
+        return Err(failure!(
             "{} has no check that can be converted, so nothing was written",
             args.file.display()
-        )));
+        ));
     }
     Ok(())
 }
@@ -106,9 +106,9 @@ fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     let name = path.display();
     let cannot = |error: io::Error| match error.kind() {
         ErrorKind::AlreadyExists => {
-            Failure::failed(format_args!("{name} exists and is not replaced; name a new file"))
+            failure!("{name} exists and is not replaced; name a new file")
         }
-        _ => Failure::failed(format_args!("cannot write {name}: {error}")),
+        _ => failure!("cannot write {name}: {error}"),
     };
     let mut file = options.write(true).create_new(true).open(path).map_err(cannot)?;
     file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(|error| {

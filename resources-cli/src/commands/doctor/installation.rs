@@ -34,7 +34,7 @@ impl Installation {
             .is_err_and(|error| error.kind() == ErrorKind::PermissionDenied);
         let has_unit = units.iter().any(|it| matches!(it, Ok(Some(_)) | Err(Failure::Settings(_))));
         if (is_denied || has_unit) && !is_root() {
-            return Err(Failure::settings("run as root: sudo resources doctor"));
+            return Err(settings_failure!("run as root: sudo resources doctor"));
         }
         let units = units.into_iter().filter_map(Result::transpose);
         Ok(Self { units: units.collect::<Result<_, _>>()? })

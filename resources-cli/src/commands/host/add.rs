@@ -292,7 +292,7 @@ impl Hub<'_> {
     /// unknown address.
     fn required_address(&self) -> Result<String, Failure> {
         self.address_for_machine().ok_or_else(|| {
-            Failure::settings(
+            settings_failure!(
                 "this host does not know its address for others; give it with --address",
             )
         })
@@ -313,11 +313,11 @@ impl Hub<'_> {
             way = self.way_to_broker().await;
         }
         let (host, port) = way.ok_or_else(|| {
-            Failure::failed(format_args!(
+            failure!(
                 "other hosts cannot reach this hub's broker: nothing listens for TLS on port {}; \
                  if it uses another port, name that with --broker-port",
                 self.broker_port()
-            ))
+            )
         })?;
         let url = format!("{}://{}:{port}", self.logins.tls_scheme(), address::in_url(&host));
         let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
@@ -325,11 +325,11 @@ impl Hub<'_> {
         let config = BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) };
         let shown = self.logins.between_reloads(Inspector::certificate(&config)).await;
         shown.map(drop).map_err(|error| {
-            Failure::failed(format_args!(
+            failure!(
                 "other hosts could not use the broker at {host}:{port}: {error}; if it uses your \
                  own certificate, give the name in it with --address, and its CA certificate with \
                  --broker-ca-file"
-            ))
+            )
         })
     }
 
@@ -382,5 +382,5 @@ async fn analyses(broker: &Broker, host: &HostName) -> Result<Subscription, Fail
 }
 
 fn closed() -> Failure {
-    Failure::failed("the link to the broker was closed")
+    failure!("the link to the broker was closed")
 }

@@ -57,7 +57,7 @@ impl Log {
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
         serde_json::from_str(&text).map_err(|error| {
             let path = path.display();
-            Failure::failed(format_args!("{path} is damaged: {error}; correct it, or delete it"))
+            failure!("{path} is damaged: {error}; correct it, or delete it")
         })
     }
 

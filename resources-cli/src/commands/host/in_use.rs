@@ -66,7 +66,7 @@ impl NamesInUse {
         config: &BusConfig,
         logins: &Logins,
     ) -> Result<(), Failure> {
-        let unknown = |error| Failure::failed(format_args!("cannot see which hosts send: {error}"));
+        let unknown = |error| failure!("cannot see which hosts send: {error}");
         // Inspect the stream first, because a subscription would create it. If there is no stream,
         // no host has sent anything.
         let glimpse = logins.between_reloads(async {

@@ -15,7 +15,7 @@ pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
     if !closure::is_closed(certificates) {
         return Ok(());
     }
-    Err(Failure::failed(
+    Err(failure!(
         "this hub is closed for a move; use the new hub, or open this one with `resources hub prepare`",
     ))
 }
@@ -27,18 +27,18 @@ pub(super) fn check_hub_name(certificates: &Path, name: &str) -> Result<(), Fail
         return Ok(());
     }
     if address::strict(name).is_none() {
-        return Err(Failure::failed(format_args!(
+        return Err(failure!(
             "{name} is not a valid name or address for the hub; use one such as hub.example.com"
-        )));
+        ));
     }
     if names.len() < MAX_CERTIFICATE_NAMES {
         return Ok(());
     }
-    Err(Failure::failed(format_args!(
+    Err(failure!(
         "the broker's certificate has {} names, and {name} is not among them; use one of them, or add \
          it on the hub with `resources certificate`",
         names.len()
-    )))
+    ))
 }
 
 #[cfg(test)]

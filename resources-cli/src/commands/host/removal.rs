@@ -31,7 +31,7 @@ pub(super) async fn remove(
     };
     let removed = tokio::select! {
         removed = work => removed,
-        () = stop.cancelled() => Err(Failure::failed("stopped; run this again to finish")),
+        () = stop.cancelled() => Err(failure!("stopped; run this again to finish")),
     };
     broker.close().await;
     removed
@@ -51,7 +51,7 @@ pub(super) async fn announce(
     let publisher = broker.bus.publisher();
     tokio::select! {
         published = publisher.publish_until_confirmed(&message) => published.map_err(|error| {
-            Failure::failed(format_args!("the services do not know that {host} is gone: {error}"))
+            failure!("the services do not know that {host} is gone: {error}")
         }),
         failure = broker.refused() => Err(failure),
     }

@@ -50,7 +50,7 @@ pub(crate) async fn run(
     stop: CancellationToken,
 ) -> Result<(), Failure> {
     let folder = args.folder.of(MachineRequest::FOLDER).ok_or_else(|| {
-        Failure::settings("--settings-dir is missing; name the directory that the web server has")
+        settings_failure!("--settings-dir is missing; name the directory that the web server has")
     })?;
     // Watch the change log, because terminal commands also write it.
     let log_folder = certificates.with_file_name(record::FOLDER);

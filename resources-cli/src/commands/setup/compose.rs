@@ -39,13 +39,13 @@ type Variables = Vec<(&'static str, Option<String>)>;
 pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     let (project, certificates) = (Path::new(PROJECT), Path::new(FOLDER));
     if !project.is_dir() {
-        return Err(Failure::failed(
+        return Err(failure!(
             "with Docker Compose, run `./open-hub.sh ADDRESS` in the directory of docker-compose.yml",
         ));
     }
     let settings = |name: &str| Some(variable(name, "")).filter(|value| !value.is_empty());
     let address = args.address.clone().or(Record::read(certificates)?.address);
-    let page = page(args, address.ok_or_else(|| Failure::settings("give --address"))?, &settings)?;
+    let page = page(args, address.ok_or_else(|| settings_failure!("give --address"))?, &settings)?;
     warn_of_bare_address(&page.address);
     let variables = variables(args, &page, &settings)?;
 
@@ -64,7 +64,7 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
 /// Takes each setting from its flag, or else keeps its current value.
 fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Page, Failure> {
     if args.admin.is_some() {
-        return Err(Failure::settings(
+        return Err(settings_failure!(
             "with Docker Compose, leave out --admin: the hub prints a code, with which you create the \
              first admin in the dashboard",
         ));
@@ -87,7 +87,7 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
             Https::Proxy { trusted: trusted.filter(|proxy| proxy != Network::LOCAL_SUBNETS) }
         }
         Source::Files => {
-            return Err(Failure::settings(
+            return Err(settings_failure!(
                 "with Docker Compose, leave out the certificate files here, and mount them in \
                  docker-compose.override.yml: see docs/users.md",
             ));

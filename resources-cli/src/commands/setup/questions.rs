@@ -171,8 +171,7 @@ impl<'a> Questions<'a> {
         parse: impl Fn(&str) -> Result<T, &'static str>,
     ) -> Result<T, Failure> {
         let Some(terminal) = &mut self.terminal else {
-            let missing =
-                || Failure::settings(format_args!("give {flag}, or run this on a terminal"));
+            let missing = || settings_failure!("give {flag}, or run this on a terminal");
             return parse(&default.ok_or_else(missing)?).map_err(|_| missing());
         };
         self.has_asked = true;

@@ -71,7 +71,7 @@ impl SimulatedFleet {
         let run = format!("{:016x}", fastrand::u64(..));
         let host = |number| {
             let name = HostName::new(&format!("{}{number:04}", plan.name_prefix))
-                .map_err(|error| Failure::settings(format_args!("--name-prefix: {error}")))?;
+                .map_err(|error| settings_failure!("--name-prefix: {error}"))?;
             let host = SimulatedHost::new(name, &run, plan.interval, plan.seed, number);
             Ok(host.sending_every(plan.send_every, number))
         };
@@ -141,7 +141,7 @@ impl SimulatedFleet {
     fn sample(&mut self, confirm_delay: Option<Duration>) -> Result<Option<Sample>, Failure> {
         let up_since_ms = self.link.borrow().up_since_ms();
         let index = usize::try_from(self.handled % self.hosts.len() as u64).unwrap_or_default();
-        let host = self.hosts.get_mut(index).ok_or_else(|| Failure::failed("no host"))?;
+        let host = self.hosts.get_mut(index).ok_or_else(|| failure!("no host"))?;
         self.handled += 1;
         let at_ms = now_ms();
         let load = match self.episodes.get(index).map(|episodes| episodes.at(at_ms)) {
@@ -156,9 +156,7 @@ impl SimulatedFleet {
         host.adapt(confirm_delay);
         let measure = host.sample(at_ms, up_since_ms, load);
         if let Some(ledger) = &mut self.ledger {
-            ledger.write(&measure).map_err(|error| {
-                Failure::failed(format_args!("cannot write the ledger: {error}"))
-            })?;
+            ledger.write(&measure).map_err(|error| failure!("cannot write the ledger: {error}"))?;
         }
         let topic = Topic::from(RoutingKey::new(measure.host.clone(), Kind::Measure));
         let mut whole = MeasureMessage::new(measure, Coverage::default());

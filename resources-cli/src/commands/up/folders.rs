@@ -45,9 +45,7 @@ impl Folders {
     /// The directory in which the checker writes its results for the tracker.
     pub(super) fn results(&self) -> Result<&Path, Failure> {
         self.temporary.as_ref().map(TempDir::path).map_err(|error| {
-            Failure::failed(format_args!(
-                "no directory for the results of checks: {error}; set TMPDIR"
-            ))
+            failure!("no directory for the results of checks: {error}; set TMPDIR")
         })
     }
 

@@ -31,14 +31,14 @@ impl PasswordArgs {
     ) -> Result<String, Failure> {
         if let Some(path) = &self.password_file {
             let text = read_text(path).map_err(|error| {
-                Failure::settings(format_args!("--password-file {}: {error}", path.display()))
+                settings_failure!("--password-file {}: {error}", path.display())
             })?;
             return Ok(text.lines().next().unwrap_or_default().to_owned());
         }
         let mut input = Input::new(stop);
         if !std::io::stdin().is_terminal() {
             let line = input.line().await?;
-            let line = line.ok_or_else(|| Failure::settings("standard input has no password"))?;
+            let line = line.ok_or_else(|| settings_failure!("standard input has no password"))?;
             // PowerShell prefixes piped text with a byte-order mark.
             return Ok(line.trim_start_matches('\u{feff}').to_owned());
         }
@@ -47,7 +47,7 @@ impl PasswordArgs {
         let password = input.ask(&format!("New password for {name}: ")).await?;
         let repeated = input.ask("Repeat it: ").await?;
         if password != repeated {
-            return Err(Failure::failed("the passwords differ; nothing was changed"));
+            return Err(failure!("the passwords differ; nothing was changed"));
         }
         Ok(password)
     }
@@ -68,14 +68,14 @@ impl<'a> Input<'a> {
         let mut terminal = std::io::stderr();
         let asked = terminal.write_all(question.as_bytes()).and_then(|()| terminal.flush());
         asked.map_err(Failure::failed)?;
-        let ended = || Failure::settings("there was no answer; nothing was changed");
+        let ended = || settings_failure!("there was no answer; nothing was changed");
         self.line().await?.ok_or_else(ended)
     }
 
     async fn line(&mut self) -> Result<Option<String>, Failure> {
         let line = self.stop.run_until_cancelled(self.lines.next_line()).await;
-        let line = line.ok_or_else(|| Failure::failed("stopped; nothing was changed"))?;
-        line.map_err(|error| Failure::failed(format_args!("cannot read standard input: {error}")))
+        let line = line.ok_or_else(|| failure!("stopped; nothing was changed"))?;
+        line.map_err(|error| failure!("cannot read standard input: {error}"))
     }
 }
 
@@ -89,9 +89,7 @@ impl HiddenInput {
         use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 
         let failed = |error: rustix::io::Errno| {
-            Failure::failed(format_args!(
-                "the terminal cannot hide a password ({error}); give --password-file"
-            ))
+            failure!("the terminal cannot hide a password ({error}); give --password-file")
         };
         let before = tcgetattr(std::io::stdin()).map_err(failed)?;
         let mut hidden = before.clone();
@@ -119,6 +117,6 @@ struct HiddenInput;
 #[cfg(not(unix))]
 impl HiddenInput {
     fn begin() -> Result<Self, Failure> {
-        Err(Failure::settings("give --password-file: a terminal would show the password"))
+        Err(settings_failure!("give --password-file: a terminal would show the password"))
     }
 }

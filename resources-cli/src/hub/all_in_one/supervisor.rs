@@ -159,9 +159,9 @@ impl Control {
                     sleep(POLL_INTERVAL).await;
                 }
             };
-            timeout(PAUSE_LIMIT, ended).await.map_err(|_| {
-                Failure::failed(format_args!("{name} does not stop; restart the container"))
-            })?;
+            timeout(PAUSE_LIMIT, ended)
+                .await
+                .map_err(|_| failure!("{name} does not stop; restart the container"))?;
         }
         Ok(())
     }

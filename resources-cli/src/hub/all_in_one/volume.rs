@@ -48,7 +48,7 @@ pub(crate) fn lock() -> Result<File, Failure> {
     set_mode(&path, 0o600)?;
     file.try_lock().map(|()| file).map_err(|error| match error {
         TryLockError::WouldBlock => {
-            Failure::failed("another container runs a hub on this volume; stop it first")
+            failure!("another container runs a hub on this volume; stop it first")
         }
         TryLockError::Error(error) => cannot_write(&path, &error),
     })
@@ -90,10 +90,10 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
 fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Failure> {
     let has_files = |directory: &PathBuf| list(directory).is_ok_and(|files| !files.is_empty());
     directories.find(has_files).map_or(Ok(()), |directory| {
-        Err(Failure::settings(format_args!(
+        Err(settings_failure!(
             "{} has files that are not of a hub; mount a new, empty directory at {PATH}",
             directory.display()
-        )))
+        ))
     })
 }
 
@@ -154,7 +154,7 @@ fn prepare_settings() -> Result<(), Failure> {
     // This fails if the file is mounted read-only.
     chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER)?)).ok();
     let host = HostName::new(variable(HOST, &host_name()).trim())
-        .map_err(|error| Failure::settings(format_args!("{HOST}: {error}")))?;
+        .map_err(|error| settings_failure!("{HOST}: {error}"))?;
     set_variables(Path::new(TRACKER_SETTINGS), &[(HOST, Some(host.to_string()))])
 }
 

@@ -77,10 +77,9 @@ pub(crate) fn read(
     let mut archive = Archive::new(GzDecoder::new(input));
     let mut members = archive.entries().map_err(damaged)?;
     let first = members.next().and_then(Result::ok);
-    let first =
-        first.filter(|first| *first.path_bytes() == *MANIFEST.as_bytes()).ok_or_else(|| {
-            Failure::failed("this is not a Resources backup, or its beginning is damaged")
-        })?;
+    let first = first
+        .filter(|first| *first.path_bytes() == *MANIFEST.as_bytes())
+        .ok_or_else(|| failure!("this is not a Resources backup, or its beginning is damaged"))?;
     let mut text = Vec::new();
     first.take(MAX_MANIFEST_BYTES).read_to_end(&mut text).map_err(damaged)?;
     let manifest = parse(&text)?;
@@ -104,10 +103,10 @@ fn parse(text: &[u8]) -> Result<Manifest, Failure> {
     let unreadable = |_| damaged("its list of files cannot be read");
     let head: Head<serde_json::Value> = serde_json::from_slice(text).map_err(unreadable)?;
     if head.format > FORMAT || numbers(&head.version) > numbers(VERSION) {
-        return Err(Failure::failed(format_args!(
+        return Err(failure!(
             "this backup is of Resources {}, which is newer than this {VERSION}; upgrade this hub first",
             printable(&head.version)
-        )));
+        ));
     }
     let manifest: Manifest = serde_json::from_value(head.rest).map_err(unreadable)?;
     let is_plain = |entry: &Entry| {
@@ -149,5 +148,5 @@ fn member(entry: &Entry) -> &Path {
 
 fn damaged(reason: impl std::fmt::Display) -> Failure {
     let reason = printable(&reason.to_string());
-    Failure::failed(format_args!("this backup is damaged ({reason}); use another one"))
+    failure!("this backup is damaged ({reason}); use another one")
 }

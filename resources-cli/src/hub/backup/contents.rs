@@ -95,19 +95,17 @@ pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failu
             let Some(lost) = manifest.entries.iter().find(|entry| !is_kept(&entry.path)) else {
                 return Ok(());
             };
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "{} would be outside of the container's volume; on the old hub, move it into \
                  {SETTINGS} and make a new backup",
                 printable(&lost.path.to_string_lossy())
-            )));
+            ));
         }
         (Place::Container, Place::Package) => return Ok(()),
         (from, to) if from == to => return Ok(()),
         _ => format!("this one has {}", place.name()),
     };
-    Err(Failure::failed(format_args!(
-        "this backup is of a hub with {made}, and {reason}; restore it with {made}"
-    )))
+    Err(failure!("this backup is of a hub with {made}, and {reason}; restore it with {made}"))
 }
 
 /// The files that the hub's settings refer to, wherever they are.
@@ -292,11 +290,11 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
             false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
         };
         copied.map_err(|reason| {
-            Failure::failed(format_args!(
+            failure!(
                 "cannot copy {} into {}: {reason}; `resources doctor` finds a damaged file or a full disk",
                 path.display(),
                 folder.display()
-            ))
+            )
         })?;
     }
     Ok(())

@@ -120,10 +120,10 @@ pub(super) fn check_unmounted(root: &Path, mounts: &str) -> Result<(), Failure> 
     let root = root.canonicalize().map_err(|error| cannot_write(root, &error))?;
     let mut points = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(Path::new);
     points.find(|point| point.parent() == Some(&root)).map_or(Ok(()), |point| {
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "{} is a mount, which a restore cannot replace; restore without that mount",
             point.display()
-        )))
+        ))
     })
 }
 

@@ -71,5 +71,5 @@ pub(super) fn packed(path: &Path) -> Result<String, Failure> {
 }
 
 fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    Failure::failed(format_args!("cannot read {}: {error}", path.display()))
+    failure!("cannot read {}: {error}", path.display())
 }

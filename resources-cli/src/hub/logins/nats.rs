@@ -50,8 +50,7 @@ impl Accounts {
     pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<NatsLogin, Failure> {
         let key = RoutingKey::new(host.clone(), Kind::Measure).to_string();
         let subject = self.services.names.subject(&key);
-        let subject = subject
-            .ok_or_else(|| Failure::failed(format_args!("NATS has no subject for {key}")))?;
+        let subject = subject.ok_or_else(|| failure!("NATS has no subject for {key}"))?;
         Ok(NatsLogin { password_hash: hash(password)?, subject })
     }
 
@@ -66,25 +65,23 @@ impl Accounts {
     pub(super) async fn connections(&self) -> Result<Connections, Failure> {
         let (server, _lock) = self.system().await?;
         let connections = server.connections().await;
-        connections.map_err(|error| {
-            Failure::failed(format_args!("NATS does not list its connections: {error}"))
-        })
+        connections.map_err(|error| failure!("NATS does not list its connections: {error}"))
     }
 
     /// Checks that the services use this server.
     pub(super) async fn check(&self) -> Result<(), Failure> {
         let (own, _lock) = self.system().await?;
         let url = &self.services.url;
-        let used = NatsServer::connect(&self.services).await.map_err(|error| {
-            Failure::failed(format_args!("cannot use the broker at {url}: {error}"))
-        })?;
+        let used = NatsServer::connect(&self.services)
+            .await
+            .map_err(|error| failure!("cannot use the broker at {url}: {error}"))?;
         if own.id() == used.id() {
             return Ok(());
         }
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "{url} is another server than that of {}; run this beside it",
             self.folder.join(SYSTEM_URL).display()
-        )))
+        ))
     }
 
     pub(super) async fn reload(&self) -> Result<(), Failure> {
@@ -107,10 +104,10 @@ impl Accounts {
     pub(super) async fn apply(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
         let (server, _lock) = self.system().await?;
         if let Some(cluster) = server.cluster() {
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "NATS is a node of the cluster {cluster}, whose other nodes would not get the change; \
                  change the accounts on all of them by hand: {MANUAL}"
-            )));
+            ));
         }
         self.replace(Some(&server), wanted).await
     }
@@ -164,18 +161,19 @@ impl Accounts {
             // 2.15).
             reload(server).await?;
         }
-        let accounts = server.accounts().await.map_err(|error| {
-            Failure::failed(format_args!("NATS does not show its accounts: {error}"))
-        })?;
+        let accounts = server
+            .accounts()
+            .await
+            .map_err(|error| failure!("NATS does not show its accounts: {error}"))?;
         let differs = |(user, login): &(&String, &Option<&NatsLogin>)| {
             accounts.contains(&trackers::account(user)) != login.is_some()
         };
         let Some((user, _)) = logins.iter().find(differs) else { return Ok(()) };
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "NATS does not take the account of {user} from {}; include that file among its \
              accounts: {MANUAL}",
             self.folder.join(TRACKERS).display()
-        )))
+        ))
     }
 
     /// Takes the reload lock, and connects as the system account.
@@ -215,25 +213,26 @@ pub(crate) async fn reload_nats(certificates: &Path) -> Result<Option<String>, F
 }
 
 async fn reload(server: &NatsServer) -> Result<(), Failure> {
-    server.reload().await.map_err(|error| {
-        Failure::failed(format_args!("NATS did not reload its configuration: {error}; {MANUAL}"))
-    })
+    server
+        .reload()
+        .await
+        .map_err(|error| failure!("NATS did not reload its configuration: {error}; {MANUAL}"))
 }
 
 fn system_config(folder: &Path, tls: TlsFiles) -> Result<BusConfig, Failure> {
     let path = folder.join(SYSTEM_URL);
     let text = read_text(&path).map_err(|error| not_a_hub(&path, &error))?;
     let url = BrokerUrl::parse(&text)
-        .map_err(|error| Failure::failed(format_args!("the URL in {}: {error}", path.display())))?;
+        .map_err(|error| failure!("the URL in {}: {error}", path.display()))?;
     Ok(BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) })
 }
 
 fn not_a_hub(path: &Path, error: &std::io::Error) -> Failure {
     let problem = cannot_read(path, error);
-    Failure::failed(format_args!("{problem}; run this as root beside the broker, and {MANUAL}"))
+    failure!("{problem}; run this as root beside the broker, and {MANUAL}")
 }
 
 fn unusable(folder: &Path, error: &InspectError) -> Failure {
     let path = folder.join(SYSTEM_URL);
-    Failure::failed(format_args!("cannot use NATS with the URL in {}: {error}", path.display()))
+    failure!("cannot use NATS with the URL in {}: {error}", path.display())
 }

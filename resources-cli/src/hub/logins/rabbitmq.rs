@@ -137,10 +137,10 @@ impl Users {
         if users().await?.iter().any(|known| known == user) {
             return Ok(());
         }
-        Err(Failure::failed(format_args!(
+        Err(failure!(
             "RabbitMQ on this host has no user {user}, so {url} is another broker; add hosts \
              there, as docs/internals/brokers.md describes"
-        )))
+        ))
     }
 }
 

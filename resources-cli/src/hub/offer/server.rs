@@ -65,11 +65,11 @@ pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
         Err(_) => TcpListener::bind(("0.0.0.0", port)).await,
     };
     listener.map_err(|error| {
-        Failure::failed(format_args!(
+        failure!(
             "cannot listen on port {port}: {error}; another `resources host` may be waiting \
              there, or an install command from the dashboard, which you can cancel under Settings \
              > Hosts"
-        ))
+        )
     })
 }
 

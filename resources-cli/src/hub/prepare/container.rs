@@ -60,8 +60,7 @@ pub(super) fn why_closed() -> &'static str {
 
 pub(in crate::hub) fn has_flash_storage() -> Result<bool, Failure> {
     const NAME: &str = "RESOURCES_FLASH_STORAGE";
-    parse_switch(&variable(NAME, "false"))
-        .map_err(|error| Failure::settings(format_args!("{NAME}: {error}")))
+    parse_switch(&variable(NAME, "false")).map_err(|error| settings_failure!("{NAME}: {error}"))
 }
 
 fn has_default_password() -> bool {
@@ -100,7 +99,7 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
         let own = std::env::current_exe().map_err(Failure::failed)?;
         Command::new(own).args(["hub", "maintain"]).spawn().map_err(Failure::failed)?;
     }
-    Err(Failure::failed(format_args!("cannot start {program}: {}", command.exec())))
+    Err(failure!("cannot start {program}: {}", command.exec()))
 }
 
 /// Does the steps for which the other containers lack the privileges. Failures are only logged, so

@@ -42,12 +42,12 @@ pub(crate) fn is_on() -> bool {
 /// Checks that the package's broker holds no messages of other programs.
 pub(crate) async fn check() -> Result<(), Failure> {
     match Owned::read()? {
-        Owned::No => Err(Failure::settings(format_args!(
+        Owned::No => Err(settings_failure!(
             "{BROKER_URL} names your own broker, which --flash-storage cannot configure; see \
              docs/flash-storage.md"
-        ))),
+        )),
         Owned::RabbitMq(_) if Contents::read().await?.has_foreign_queues() => {
-            Err(Failure::settings(
+            Err(settings_failure!(
                 "RabbitMQ has queues of other programs, whose messages a change of the flash storage \
              setting would delete; move them to another broker first",
             ))
@@ -118,9 +118,9 @@ pub(in crate::hub) fn check_tmpfs() -> Result<(), Failure> {
     if mounts.contains(&format!(" {DIRECTORY} tmpfs ")) {
         return Ok(());
     }
-    Err(Failure::settings(format_args!(
+    Err(settings_failure!(
         "RESOURCES_FLASH_STORAGE needs a tmpfs; start the container with --tmpfs {DIRECTORY}:size=768m"
-    )))
+    ))
 }
 
 /// Gives a container's tmpfs to the broker's `user`, or empties it when the setting is off.
@@ -172,10 +172,10 @@ fn edit_nats_files(directory: &Path, is_on: bool) -> Result<(), Failure> {
         if text.contains(&old) {
             edits.push((file, text.replace(&old, &new)));
         } else if is_on && !text.contains(&new) {
-            return Err(Failure::settings(format_args!(
+            return Err(settings_failure!(
                 "the flash storage setting needs the line `{old}` in {}; put it back",
                 file.display()
-            )));
+            ));
         }
     }
     edits.iter().try_for_each(|(file, text)| update(file, text, 0o640).map(drop))

@@ -31,7 +31,7 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     let (folder, certificates) = (settings.join("nats"), settings.join("tls"));
     let is_new = settings == Path::new(SETTINGS) && !folder.is_dir();
     if is_new && has_program("rabbitmqctl") && rabbitmq::is_open() {
-        return Err(Failure::failed(
+        return Err(failure!(
             "RabbitMQ would lose the key of the hub's certificate; first run `resources hub withdraw`",
         ));
     }

@@ -60,9 +60,9 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     let mut parts = vec![TLS];
     match opening {
         Opening::Always if has(&["ssl"]) => {
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "RabbitMQ already has TLS settings, in {SETTINGS}; see docs/internals/brokers.md"
-            )));
+            ));
         }
         Opening::Always => {}
         Opening::IfAlone => {
@@ -118,7 +118,7 @@ pub(crate) fn unconfigure() -> Result<(), Failure> {
 /// connections, and the relay's connections are local.
 pub(crate) fn check_guest(contents: &Contents) -> Result<(), Failure> {
     if contents.has_guest() && contents.is_shared() {
-        return Err(Failure::failed(
+        return Err(failure!(
             "the relay would let everybody use RabbitMQ as `guest`, and other programs may need that \
              user; run `rabbitmqctl change_password guest` or `rabbitmqctl delete_user guest` first",
         ));

@@ -65,17 +65,17 @@ impl Hub<'_> {
         // respond with anything.
         let web = Unit::read("resources-web").ok().flatten();
         if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
-            return Err(Failure::failed(
+            return Err(failure!(
                 "the relay of this hub is off; turn it on with `sudo resources setup --relay`",
             ));
         }
         let reason = error.to_string();
         if !reason.contains(Via::UNREACHABLE) {
             let has_url = std::env::var_os("RESOURCES_HUB_URL").is_some_and(|url| !url.is_empty());
-            return Err(Failure::failed(format_args!(
+            return Err(failure!(
                 "hosts could not use {via}: {reason}{}",
                 remedy_in_container(place, &reason, has_url)
-            )));
+            ));
         }
         // Only warn, because a hub often cannot reach its own public address.
         let once = match place {

@@ -97,7 +97,7 @@ impl Wanted {
             _ => String::new(),
         };
         let again = self.remedy("run this again", "get a new install command");
-        Failure::failed(format_args!("{reason}; {again}{merge}"))
+        failure!("{reason}; {again}{merge}")
     }
 
     /// Chooses the name for a host that reports the hostname `name`. Fails with advice if it is

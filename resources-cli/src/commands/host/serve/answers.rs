@@ -177,7 +177,7 @@ impl Service {
         // The web server waits only for this timeout plus the removal's own.
         let _alone =
             timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
-                Failure::failed("nothing was removed, as the hub is busy with a host; try again")
+                failure!("nothing was removed, as the hub is busy with a host; try again")
             })?;
         let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
         let summary = Log::append(&self.site.certificates, by, host, Action::Removed, None);

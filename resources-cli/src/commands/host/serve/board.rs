@@ -151,7 +151,7 @@ mod tests {
         assert_eq!(ready.open_offer().unwrap().ports, Some([1, 2]));
         assert!(!format!("{ready:?}").contains("hidden"));
         board.note(Progress::Expired);
-        board.end(Err(Failure::failed("an hour is over")));
+        board.end(Err(failure!("an hour is over")));
         let Shown { revision, offer, .. } = board.now();
         let offer = offer.unwrap();
         assert_eq!((offer.stage, offer.lines), (OfferStage::Expired, None));

@@ -68,7 +68,7 @@ impl Site {
             let config = broker::config(&self.bus)?;
             let logins = Logins::beside(&self.certificates, &config);
             let removing = remove(&config, &logins, &host, &stop);
-            let late = |_| Failure::failed("the broker did not respond in time; remove it again");
+            let late = |_| failure!("the broker did not respond in time; remove it again");
             let removed = timeout(MachineRequest::REMOVAL_LIMIT, removing).await.map_err(late)?;
             removed.map(|removed| removed.had_login)
         })

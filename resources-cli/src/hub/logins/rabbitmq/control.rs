@@ -31,11 +31,11 @@ pub(super) async fn run_json<T: for<'de> Deserialize<'de>>(
 /// hashes.
 pub(super) fn parse<T: for<'de> Deserialize<'de>>(command: &str, text: &str) -> Result<T, Failure> {
     serde_json::from_str(text).map_err(|error| {
-        Failure::failed(format_args!(
+        failure!(
             "cannot read what `rabbitmqctl {command}` says, in line {}, column {}",
             error.line(),
             error.column()
-        ))
+        )
     })
 }
 
@@ -45,10 +45,10 @@ pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
     let mut words = clean(&text).split_whitespace();
     let program = words.next().unwrap_or("rabbitmqctl");
     let failed = |reason: String| {
-        Failure::failed(format_args!(
+        failure!(
             "`{program} {}` failed: {reason}; run this as root beside the broker",
             arguments[0]
-        ))
+        )
     };
     let child = Command::new(program)
         .args(words)

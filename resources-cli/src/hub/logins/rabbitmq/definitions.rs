@@ -59,7 +59,7 @@ pub(super) struct Granted<T> {
 impl Password {
     pub(super) fn hash(password: &str) -> Result<Self, Failure> {
         let salt = generate::<[u8; SALT_BYTES]>(&SystemRandom::new());
-        let salt = salt.map_err(|_| Failure::failed("this host has no random numbers"))?;
+        let salt = salt.map_err(|_| failure!("this host has no random numbers"))?;
         Ok(Self::salted(&salt.expose(), password))
     }
 
