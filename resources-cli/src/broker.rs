@@ -42,6 +42,11 @@ pub(crate) fn config(args: &BusArgs) -> Result<BusConfig, Failure> {
     }
 }
 
+/// The error for a subscription that ended because the bus was closed.
+pub(crate) fn closed() -> Failure {
+    failure!("the link to the broker was closed")
+}
+
 /// An open bus together with its URL, which error messages quote.
 #[derive(Debug)]
 pub(crate) struct Broker {

@@ -19,6 +19,12 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
     }
 }
 
+/// Prints to standard error, for commands whose standard output carries data such as a backup.
+pub(crate) fn say(text: &str) {
+    // Standard error may be closed.
+    std::io::stderr().write_all(text.as_bytes()).ok();
+}
+
 /// Serializes `value` as one line of JSON, including the newline.
 pub(crate) fn json_line(value: &impl Serialize) -> String {
     // Serialization could fail only for a map whose keys are not strings.

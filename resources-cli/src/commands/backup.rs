@@ -17,13 +17,14 @@ use tokio_util::sync::CancellationToken;
 use crate::broker;
 use crate::hub::all_in_one::volume;
 use crate::hub::authority::{AUTHORITY, FOLDER};
-use crate::hub::backup::progress::{self, Counter, say};
+use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::files::{cannot_write, list, read};
 use crate::hub::place::{BROKER_URL, HUB, Place, SERVICES, WEB_STATE, bus_in, hub_for_root};
 use crate::hub::prepare::{self, Owned};
 use crate::hub::system::{enabled, systemctl};
 use crate::hub::{all_in_one, closure};
+use crate::output::say;
 
 /// Back up this hub to one file.
 ///

@@ -21,7 +21,7 @@ use self::action::{Action, Outcome};
 use self::format::Format;
 use self::incoming::{Incoming, PREFETCH, PREFETCH_FOR_PROGRAM, sources};
 use self::key_pattern::{KeyPattern, kind_of_all};
-use crate::broker::{self, Broker};
+use crate::broker::{self, Broker, closed};
 
 /// Print messages as they arrive, or run a program for each.
 ///
@@ -138,10 +138,6 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
     };
     broker.close().await;
     outcome.and_then(|()| action.finish().map_err(Failure::failed))
-}
-
-fn closed() -> Failure {
-    failure!("the link to the broker was closed")
 }
 
 /// Processes up to `count` messages, and ends early if the output is closed. Each message is

@@ -27,13 +27,13 @@ pub(crate) use self::parts::{PARTS, Part};
 use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
 use super::authority::{Authority, FOLDER};
-use super::backup::progress::say;
 use super::place::{Place, hub_for_root};
 use super::prepare::NATS_PORT;
-use super::prepare::container::{keep_renewing, variable};
 use super::record::{Editor, Record};
-use super::renewal::{PAGE_CERTIFICATE, certify_dashboard};
+use super::renewal::{PAGE_CERTIFICATE, certify_dashboard, keep_renewing};
+use super::variables::variable;
 use crate::http::{ApiClient, parse_base};
+use crate::output::say;
 
 /// How long to wait for NATS to load its streams, and again for all parts to become ready.
 const START_LIMIT: Duration = Duration::from_secs(30);

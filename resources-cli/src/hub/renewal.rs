@@ -2,12 +2,15 @@
 //! address.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use resources_core::service::{Failure, read_text};
+use tokio::time::sleep;
 
 use super::address;
-use super::authority::{Authority, BROKER, Certificate, certificates};
+use super::authority::{Authority, BROKER, Certificate, FOLDER, certificates};
 use super::files::{cannot_read, share_folder, update};
+use super::logins::reload_nats;
 use super::record::{PageFiles, Record};
 use super::system::Names;
 
@@ -16,6 +19,9 @@ pub(crate) const PAGE_CERTIFICATE: &str = "page";
 
 /// The group that can read the dashboard's private key. The web server is a member.
 pub(crate) const PAGE_GROUP: &str = "resources-page";
+
+/// How often a container checks whether certificates are due.
+const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
 
 /// Which certificates are renewed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,6 +59,21 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
     // Update the list even if nothing was renewed, for certificates from an older version or a
     // backup.
     authority.list_issued().map(|()| renewed)
+}
+
+/// Renews the due certificates once a day, in a container, which has no systemd timer for that.
+pub(super) async fn keep_renewing() {
+    let certificates = Path::new(FOLDER);
+    loop {
+        sleep(RENEWAL_INTERVAL).await;
+        let renewed = async {
+            renew(certificates, Renew::Due)?;
+            reload_nats(certificates).await
+        };
+        if let Err(failure) = renewed.await {
+            tracing::warn!("the certificates were not renewed: {failure}");
+        }
+    }
 }
 
 /// Ensures that the dashboard has a certificate from the hub's CA that includes `names`. Returns

@@ -1,11 +1,14 @@
 //! Runs this host's system programs, and looks up its users and groups.
 
 use std::fs;
+use std::os::unix::fs::chown;
 use std::path::Path;
 use std::process::Stdio;
 
 use resources_core::service::Failure;
 use tokio::process::Command;
+
+use super::files::{cannot_write, update};
 
 /// Runs a program and waits for it. If it fails, the error quotes the first line of its standard
 /// error.
@@ -40,6 +43,12 @@ pub(crate) fn has_program(name: &str) -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
     folders.any(|folder| folder.join(name).is_file())
+}
+
+/// Writes a file that only `user` may read.
+pub(super) fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
+    update(path, text, 0o400)?;
+    chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
 }
 
 /// The entries of `/etc/passwd` or `/etc/group`. Other sources, such as LDAP, are not consulted.

@@ -7,6 +7,11 @@ use resources_core::service::Failure;
 
 use super::files::{read, update_own};
 
+/// Reads an environment variable of this process. If it is unset or empty, returns `default`.
+pub(crate) fn variable(name: &str, default: &str) -> String {
+    std::env::var(name).ok().filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
+}
+
 /// Sets or removes `variables` in `file`.
 pub(crate) fn set_variables(
     file: &Path,

@@ -26,7 +26,7 @@ use super::page_limits::{check_hub_name, check_open};
 use super::progress::{Progress, Report};
 use super::removal::announce;
 use super::terminal::name_advice;
-use crate::broker::Broker;
+use crate::broker::{Broker, closed};
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER};
 use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Reports, Runner, Task};
@@ -379,8 +379,4 @@ async fn analyses(broker: &Broker, host: &HostName) -> Result<Subscription, Fail
     let patterns = vec![pattern.parse().map_err(Failure::failed)?];
     let mut analyses = broker.bus.subscribe(Source::Patterns(patterns), NonZeroU16::MIN);
     if analyses.ready().await { Ok(analyses) } else { Err(closed()) }
-}
-
-fn closed() -> Failure {
-    failure!("the link to the broker was closed")
 }

@@ -15,14 +15,12 @@ use super::questions::DEFAULT_LISTEN;
 use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
 use crate::hub::address::in_url;
 use crate::hub::authority::FOLDER;
-use crate::hub::backup::progress::say;
 use crate::hub::files::{cannot_write, write};
 use crate::hub::logins::rabbitmq::services::GUEST;
 use crate::hub::place::PROJECT;
-use crate::hub::prepare::container::variable;
 use crate::hub::record::{Editor, Record};
-use crate::hub::variables::set_variables;
-use crate::output::print;
+use crate::hub::variables::{set_variables, variable};
+use crate::output::{print, say};
 
 const PASSWORD: &str = "RABBITMQ_PASSWORD";
 

@@ -12,12 +12,11 @@ use super::parts::{PARTS, RUNTIME};
 use crate::hub::authority::FOLDER;
 use crate::hub::files::{cannot_write, delete, list, make_folder, name, read, share_folder, write};
 use crate::hub::place::{BROKER_URL, CHECKER, SETTINGS, bus_in};
-use crate::hub::prepare::container::{has_flash_storage, variable, write_for};
 use crate::hub::prepare::{agree, flash, nats, use_own_nats};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::certify_dashboard;
-use crate::hub::system::{Names, run};
-use crate::hub::variables::{set_variables, value_in};
+use crate::hub::system::{Names, run, write_for};
+use crate::hub::variables::{set_variables, value_in, variable};
 
 pub(crate) const PATH: &str = "/data";
 
@@ -99,7 +98,7 @@ fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Fa
 
 /// Creates all files that the parts need to start. `address` is the dashboard's, if it is known.
 pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
-    let is_flash = has_flash_storage()?;
+    let is_flash = flash::is_on_in_container()?;
     if is_flash {
         flash::check_tmpfs()?;
     }

@@ -1,6 +1,6 @@
 //! Shows the progress of a long backup or restore step on standard error.
 
-use std::io::{self, IsTerminal as _, Read, Write as _};
+use std::io::{self, IsTerminal as _, Read};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -8,6 +8,8 @@ use std::time::Duration;
 use resources_core::service::Failure;
 use resources_model::quantity::size;
 use tokio::time::{Instant, interval_at};
+
+use crate::output::say;
 
 /// Counts the bytes that another thread reads.
 #[derive(Debug, Clone, Default)]
@@ -56,10 +58,4 @@ pub(crate) async fn show<T: Send + 'static>(
             _ = ticks.tick() => say(&format!("{step}: {}{of}{end}", size(done()))),
         }
     }
-}
-
-/// Prints to standard error, for commands whose standard output carries data such as a backup.
-pub(crate) fn say(text: &str) {
-    // Standard error may be closed.
-    io::stderr().write_all(text.as_bytes()).ok();
 }

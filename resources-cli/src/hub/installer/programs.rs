@@ -1,6 +1,6 @@
 //! Reads and packs the programs that are embedded in an installer.
 
-use std::io::{self, Write as _};
+use std::io::Write as _;
 use std::path::Path;
 
 use base64::Engine as _;
@@ -9,6 +9,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use resources_core::service::Failure;
 
+use crate::hub::files::cannot_read;
 use crate::hub::image;
 
 /// Each field is compressed and Base64-encoded, or empty if the installer does not include it.
@@ -68,8 +69,4 @@ pub(super) fn packed(path: &Path) -> Result<String, Failure> {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     let compressed = encoder.write_all(&program).and_then(|()| encoder.finish());
     Ok(STANDARD.encode(compressed.map_err(Failure::failed)?))
-}
-
-fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    failure!("cannot read {}: {error}", path.display())
 }

@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
-use resources_core::text::parse_switch;
 use tokio::net::TcpStream;
 use tokio::time::sleep;
 
@@ -18,10 +17,10 @@ use crate::hub::address;
 use crate::hub::authority::{BROKER, FOLDER};
 use crate::hub::files::{cannot_write, read, update};
 use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
-use crate::hub::logins::reload_nats;
 use crate::hub::place::{SETTINGS, TRACKER_SPOOL, bus_in};
-use crate::hub::renewal::{Renew, certify_dashboard, renew};
-use crate::hub::system::{Names, run};
+use crate::hub::renewal::{certify_dashboard, keep_renewing};
+use crate::hub::system::{Names, run, write_for};
+use crate::hub::variables::variable;
 
 const NATS_PORT: u16 = 4222;
 
@@ -47,8 +46,6 @@ const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 /// The delay before `resources hub serve` is restarted, as under systemd.
 const RESTART: Duration = Duration::from_secs(5);
 
-const DAY: Duration = Duration::from_secs(24 * 3_600);
-
 /// Explains why the RabbitMQ of Compose is closed to other hosts, and what to do.
 pub(super) fn why_closed() -> &'static str {
     if !has_default_password() {
@@ -56,11 +53,6 @@ pub(super) fn why_closed() -> &'static str {
     }
     "the broker still has the default password, so it is closed to other hosts; in the directory \
      of docker-compose.yml, run `./open-hub.sh ADDRESS` with the hub's name or address"
-}
-
-pub(in crate::hub) fn has_flash_storage() -> Result<bool, Failure> {
-    const NAME: &str = "RESOURCES_FLASH_STORAGE";
-    parse_switch(&variable(NAME, "false")).map_err(|error| settings_failure!("{NAME}: {error}"))
 }
 
 fn has_default_password() -> bool {
@@ -75,7 +67,7 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     // The RabbitMQ image starts the broker through a script, so its name may be the first argument.
     let is = |broker: &str| program == broker || arguments.first().is_some_and(|one| one == broker);
     let is_root = rustix::process::geteuid().is_root();
-    let is_flash = has_flash_storage()?;
+    let is_flash = flash::is_on_in_container()?;
     let is_broker = if is("nats-server") {
         prepare_nats().await?;
         flash::prepare_volume(is_flash, nats::GROUP)?;
@@ -177,7 +169,7 @@ pub(crate) async fn maintain(config: &BusConfig) {
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
-        let max_bytes = has_flash_storage().unwrap_or(false).then_some(flash::QUEUE_BYTES);
+        let max_bytes = flash::is_on_in_container().unwrap_or(false).then_some(flash::QUEUE_BYTES);
         while let Err(failure) = prepare_queues("/", max_bytes).await {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
@@ -210,28 +202,4 @@ async fn keep_serving() {
         tracing::warn!("`resources hub serve` ended ({reason}); it starts again in {RESTART:?}");
         sleep(RESTART).await;
     }
-}
-
-pub(in crate::hub) async fn keep_renewing() {
-    let certificates = Path::new(FOLDER);
-    loop {
-        sleep(DAY).await;
-        let renewed = async {
-            renew(certificates, Renew::Due)?;
-            reload_nats(certificates).await
-        };
-        if let Err(failure) = renewed.await {
-            tracing::warn!("the certificates were not renewed: {failure}");
-        }
-    }
-}
-
-/// Writes a file that only `user` may read.
-pub(in crate::hub) fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
-    update(path, text, 0o400)?;
-    chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
-}
-
-pub(crate) fn variable(name: &str, default: &str) -> String {
-    std::env::var(name).ok().filter(|text| !text.is_empty()).unwrap_or_else(|| default.to_owned())
 }

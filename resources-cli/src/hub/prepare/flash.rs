@@ -9,12 +9,14 @@ use std::os::unix::fs::{PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
+use resources_core::text::parse_switch;
 
 use super::{Owned, nats, rabbitmq};
 use crate::hub::files::{cannot_write, delete, empty, list, make_folder, read, update};
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::place::{BROKER_URL, NATS_UNIT, SETTINGS};
 use crate::hub::system::{Names, systemctl};
+use crate::hub::variables::variable;
 
 /// Where the package and Compose mount the tmpfs.
 pub(crate) const DIRECTORY: &str = "/run/resources/broker";
@@ -37,6 +39,12 @@ pub(super) const QUEUE_BYTES: u64 = 96 << 20;
 /// Whether the setting is on for the package on this host.
 pub(crate) fn is_on() -> bool {
     Path::new(UNITS).join(MOUNT_UNIT).exists()
+}
+
+/// Whether the setting is on for a container, where an environment variable controls it.
+pub(in crate::hub) fn is_on_in_container() -> Result<bool, Failure> {
+    const NAME: &str = "RESOURCES_FLASH_STORAGE";
+    parse_switch(&variable(NAME, "false")).map_err(|error| settings_failure!("{NAME}: {error}"))
 }
 
 /// Checks that the package's broker holds no messages of other programs.

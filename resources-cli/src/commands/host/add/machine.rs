@@ -13,8 +13,8 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio::time::{Instant, sleep_until};
 
-use super::{Hub, LOG_ADVICE, Wanted, analyses, closed};
-use crate::broker::Broker;
+use super::{Hub, LOG_ADVICE, Wanted, analyses};
+use crate::broker::{Broker, closed};
 use crate::commands::host::in_use::NamesInUse;
 use crate::commands::host::progress::Progress;
 use crate::hub::installer::{Reports, refusal};
