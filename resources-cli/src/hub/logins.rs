@@ -265,15 +265,6 @@ impl Logins {
     }
 }
 
-impl Stored {
-    fn has_password_of(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::RabbitMq(one), Self::RabbitMq(other)) => one.has_password_of(other),
-            (one, other) => one == other,
-        }
-    }
-}
-
 /// Imports unmarked credentials into `record`, or all of them with `takes_all`. It also imports
 /// permissions that an operator has changed on a recorded credential.
 fn take_over(record: &mut Record, held: &Held, takes_all: bool) {

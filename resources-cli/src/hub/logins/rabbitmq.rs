@@ -144,12 +144,6 @@ impl Users {
     }
 }
 
-impl RabbitMqLogin {
-    pub(super) fn has_password_of(&self, other: &Self) -> bool {
-        self.password == other.password
-    }
-}
-
 async fn export() -> Result<Definitions, Failure> {
     parse("export_definitions", &run(&["export_definitions", "-"]).await?)
 }

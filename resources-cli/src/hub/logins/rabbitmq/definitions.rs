@@ -1,11 +1,6 @@
 //! Models RabbitMQ's definitions, the JSON format in which it exports and imports users and
 //! permissions.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use resources_core::service::Failure;
-use ring::digest::{SHA256, digest};
-use ring::rand::{SystemRandom, generate};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -14,9 +9,6 @@ use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
 
 /// The tag that marks a user as managed by the hub's record.
 const TAG: &str = "resources-hub";
-
-const SALTED_SHA256: &str = "rabbit_password_hashing_sha256";
-const SALT_BYTES: usize = 4;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -54,31 +46,6 @@ pub(super) struct Granted<T> {
     pub(super) vhost: String,
     #[serde(flatten)]
     pub(super) rights: T,
-}
-
-impl Password {
-    pub(super) fn hash(password: &str) -> Result<Self, Failure> {
-        let salt = generate::<[u8; SALT_BYTES]>(&SystemRandom::new());
-        let salt = salt.map_err(|_| failure!("this host has no random numbers"))?;
-        Ok(Self::salted(&salt.expose(), password))
-    }
-
-    fn salted(salt: &[u8], password: &str) -> Self {
-        let hash = digest(&SHA256, &[salt, password.as_bytes()].concat());
-        Self {
-            password_hash: STANDARD.encode([salt, hash.as_ref()].concat()),
-            hashing_algorithm: Some(SALTED_SHA256.to_owned()),
-        }
-    }
-
-    /// Whether this is the hash of `password`. Returns `None` if the algorithm is not RabbitMQ's
-    /// default.
-    pub(super) fn is_of(&self, password: &str) -> Option<bool> {
-        let bytes = STANDARD.decode(&self.password_hash).unwrap_or_default();
-        let is_same = |salt| Self::salted(salt, password) == *self;
-        let is_known = self.hashing_algorithm.as_deref() == Some(SALTED_SHA256);
-        is_known.then(|| bytes.get(..SALT_BYTES).is_some_and(is_same))
-    }
 }
 
 impl User {
@@ -146,15 +113,6 @@ impl Definitions {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_hash_is_recognised_by_its_password_alone() {
-        let hash = Password::hash("guest").unwrap();
-        assert_eq!((hash.is_of("guest"), hash.is_of("Guest")), (Some(true), Some(false)));
-        assert_ne!(hash, Password::hash("guest").unwrap(), "each has its own salt");
-        let other = Password { hashing_algorithm: Some("md5".to_owned()), ..hash };
-        assert_eq!(other.is_of("guest"), None);
-    }
 
     #[test]
     fn users_of_others_are_not_taken_for_trackers() {
