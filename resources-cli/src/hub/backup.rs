@@ -6,7 +6,6 @@
 
 pub(crate) mod archive;
 pub(crate) mod contents;
-mod page_files;
 pub(crate) mod placing;
 pub(crate) mod progress;
 

@@ -1,7 +1,6 @@
 //! Generates plausible metrics for one simulated host.
 
 mod machine;
-mod profile;
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -14,7 +13,6 @@ use resources_core::contract::{
 use resources_tracker::{SendEvery, SendSchedule, SystemSchedule};
 
 use self::machine::Machine;
-use self::profile::{Profile, Range};
 
 const GIB: u64 = 1 << 30;
 
@@ -206,6 +204,36 @@ impl SimulatedHost {
         };
         self.sequence += 1;
         measure
+    }
+}
+
+/// The lowest and the highest value of a metric.
+type Range = (f64, f64);
+
+/// The ranges, in percent, within which a host's metrics stay all day.
+#[derive(Debug)]
+struct Profile {
+    cpu: Range,
+    memory: Range,
+    /// The first disk's usage. The other disks are never full.
+    disk: Range,
+}
+
+impl Profile {
+    /// A host whose level is LOW with the analyzer's default thresholds.
+    const LOW: Self = Self { cpu: (2.0, 24.0), memory: (20.0, 76.0), disk: (5.0, 76.0) };
+
+    /// The profile of host `number`. Of every 50 hosts, 43 are LOW, 5 MEDIUM and 2 HIGH, as in a
+    /// well-maintained fleet.
+    const fn of(number: u32) -> Self {
+        match number % 50 {
+            25 => Self { cpu: (76.0, 100.0), ..Self::LOW },
+            41 => Self { disk: (91.0, 98.0), ..Self::LOW },
+            8 | 32 => Self { cpu: (28.0, 70.0), ..Self::LOW },
+            14 | 46 => Self { memory: (81.0, 89.0), ..Self::LOW },
+            37 => Self { disk: (81.0, 89.0), ..Self::LOW },
+            _ => Self::LOW,
+        }
     }
 }
 

@@ -2,15 +2,17 @@
 
 use std::ffi::OsString;
 use std::fs::{self, Metadata};
+use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use resources_checker::{ChecksFile, DEFAULT_FILE};
-use resources_core::editing::Part;
+use resources_core::editing::{LOG_FILE, Part, read_shared};
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
+use resources_web::protocol::MachineRequest;
 
-use super::{BrokerKind, Entry, Kind, Manifest, Owner, page_files};
+use super::{BrokerKind, Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
 use crate::hub::place::{CHECKER, OBSERVER_STATE, PROJECT, Place, SERVICES, SETTINGS, WEB_STATE};
 use crate::hub::system::Names;
@@ -18,6 +20,9 @@ use crate::output::printable;
 
 /// The directory of systemd drop-ins, which a restore in a container skips.
 pub(super) const DROP_INS: &str = "/etc/systemd";
+
+/// The subdirectory of `/etc/resources` that holds the settings made in the dashboard.
+const DASHBOARD_SETTINGS: &str = "settings";
 
 /// The checker's group in Compose. A file with this group keeps its owner, so that the checker can
 /// still read it after a restore.
@@ -69,7 +74,7 @@ pub(crate) fn roots(place: Place) -> Vec<Root> {
         Place::Package | Place::Container => vec![SETTINGS.into()],
         // Each of these directories is a separate volume.
         Place::Compose => {
-            let of_page = Part::ALL.map(|part| Path::new(page_files::FOLDER).join(part.name()));
+            let of_page = Part::ALL.map(|part| Path::new(DASHBOARD_SETTINGS).join(part.name()));
             let names = ["hub", "nats", "tls"].map(PathBuf::from).into_iter().chain(of_page);
             names.map(|name| Path::new(SETTINGS).join(name)).collect()
         }
@@ -223,12 +228,12 @@ impl Finder {
         for path in list(folder)?.iter().filter(|path| is_wanted(path)) {
             // Filter by name before reading the metadata, because a request file may be gone by
             // now.
-            if page_files::is_shared(path) && !page_files::is_lasting(path) {
+            if is_in_shared_dir(path) && !is_persistent(path) {
                 continue;
             }
             let unreadable = |error| cannot_read(path, &error);
             let metadata = path.symlink_metadata().map_err(unreadable)?;
-            if page_files::is_shared(path) {
+            if is_in_shared_dir(path) {
                 self.add_of_page(path, &metadata, folder)?;
             } else if metadata.is_dir() {
                 self.add(path, Kind::Folder, &metadata, is_state);
@@ -282,10 +287,10 @@ pub(crate) fn bytes(manifest: &Manifest) -> u64 {
 pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
     for (Entry { path, .. }, copy) in manifest.files() {
         let copy = folder.join(copy);
-        let is_of_page = page_files::is_shared(path);
+        let is_of_page = is_in_shared_dir(path);
         let copied = match !is_of_page && resources_store::is_database(path) {
             true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
-            false if is_of_page => page_files::copy(path, &copy).map_err(|error| error.to_string()),
+            false if is_of_page => copy_shared(path, &copy).map_err(|error| error.to_string()),
             false if is_named_as_database(path) => Err("its first page is damaged".to_owned()),
             false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
         };
@@ -303,4 +308,28 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
 /// Whether `path` should be a database. An empty file is a valid one that was never written.
 fn is_named_as_database(path: &Path) -> bool {
     name(path).ends_with(".sqlite") && path.metadata().is_ok_and(|file| file.len() > 0)
+}
+
+/// Whether `path` is in a directory that the web server shares with a service. Services can write
+/// there, so root copies only regular files with known names from it.
+fn is_in_shared_dir(path: &Path) -> bool {
+    let mut names = Part::ALL.map(Part::name).into_iter().chain([MachineRequest::FOLDER]);
+    let folder = path.parent().unwrap_or(path);
+    names.any(|name| folder.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
+}
+
+/// Whether `path`, in a shared directory, holds settings or their change log. Requests, locks and
+/// the published state matter only to the running services.
+fn is_persistent(path: &Path) -> bool {
+    let is_of = |part: &Part| {
+        path.parent().is_some_and(|folder| folder.ends_with(part.name()))
+            && [&*part.file_name(), LOG_FILE].contains(&&*name(path))
+    };
+    Part::ALL.iter().any(is_of)
+}
+
+/// Copies a file from a shared directory without following a link, which a service may have put in
+/// its place since it was listed.
+fn copy_shared(path: &Path, copy: &Path) -> io::Result<()> {
+    fs::write(copy, read_shared(path)?.ok_or(io::ErrorKind::NotFound)?)
 }
