@@ -1,12 +1,15 @@
-//! The hub: the machine with the broker, from where others are added.
+//! Sets up and manages a hub: the host that runs the broker and the services, and from which other
+//! hosts are added. The commands in `crate::commands` are built from these modules.
 //!
-//! - `prepare` makes a broker that of a hub, at each start. `record` is the hub's own file.
-//! - `authority` signs certificates and `renewal` keeps them valid; `logins` manages the trackers'
-//!   users.
-//! - `address` finds out how others reach this machine, `installer` makes the script that installs
-//!   or upgrades a tracker, `platform` finds the programs for it, and `offer` hands it out.
-//! - `all_in_one` runs a whole hub in one container.
-//! - `backup` saves and restores a hub; `closure` ends its flow of samples before a move.
+//! - `layout` has the operations that differ between the package, Docker Compose and the all-in-one
+//!   image, and `paths` names what they have in common. `all_in_one` runs that image's processes.
+//! - `prepare` configures the broker at each start.
+//! - `record` is the hub's list of hosts, and `logins` keeps the broker's users in step with it.
+//! - `authority` issues certificates, and `renewal` keeps them valid for the hub's `address`.
+//! - `offer` creates an install command and serves its script, which `installer` assembles
+//!   with the programs that `platform` finds.
+//! - `backup` defines, writes and reads a backup, and `closure` stops the flow of samples before a
+//!   move.
 
 pub(crate) mod address;
 pub(crate) mod all_in_one;
@@ -16,9 +19,10 @@ pub(crate) mod closure;
 pub(crate) mod files;
 mod image;
 pub(crate) mod installer;
+pub(crate) mod layout;
 pub(crate) mod logins;
 pub(crate) mod offer;
-pub(crate) mod place;
+pub(crate) mod paths;
 pub(crate) mod platform;
 pub(crate) mod prepare;
 pub(crate) mod record;
@@ -26,3 +30,5 @@ pub(crate) mod renewal;
 mod stored_login;
 pub(crate) mod system;
 pub(crate) mod variables;
+
+pub(crate) use resources_service::hub_kind::Place as HubLayout;

@@ -8,22 +8,21 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use resources_core::bus::BusArgs;
-use resources_core::service::{Failure, Unit, now_ms};
+use resources_core::service::{Failure, now_ms};
 use resources_model::quantity::size;
 use resources_service::atomic_file;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker;
-use crate::hub::all_in_one::volume;
 use crate::hub::authority::{AUTHORITY, FOLDER};
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
+use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
-use crate::hub::place::{BROKER_URL, HUB, Place, SERVICES, WEB_STATE, bus_in, hub_for_root};
-use crate::hub::prepare::{self, Owned};
-use crate::hub::system::{enabled, systemctl};
-use crate::hub::{all_in_one, closure};
+use crate::hub::layout::LocalHub;
+use crate::hub::paths::SERVICES;
+use crate::hub::prepare::Owned;
 use crate::output::say;
 
 /// Back up this hub to one file.
@@ -49,22 +48,22 @@ pub(crate) struct BackupArgs {
 }
 
 pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let place = hub_for_root()?;
-    let target = Target::new(&args.file, place)?;
+    let hub = LocalHub::find()?;
+    let target = Target::new(&args.file, hub)?;
     let work = async {
         if args.moves {
             // Check this before closing the hub, too, so that a full disk causes no outage.
-            target.check_room(&manifest(place)?)?;
-            close(place, &args.bus).await?;
+            target.check_room(&manifest(hub)?)?;
+            shut_down_for_move(hub, &args.bus).await?;
         }
-        save(manifest(place)?, &target).await
+        save(manifest(hub)?, &target).await
     };
     let stopped = || Err(failure!("stopped; no backup was made"));
     let saved = stop.run_until_cancelled(work).await.unwrap_or_else(stopped);
-    if args.moves && place != Place::Compose {
+    if args.moves && hub.controls_services() {
         match saved {
             Ok(()) => say("This hub is stopped and refuses its hosts until it is restarted.\n"),
-            Err(_) => reopen(place).await.unwrap_or_else(|failure| {
+            Err(_) => hub.reopen().await.unwrap_or_else(|failure| {
                 tracing::error!("this hub stays closed until it is restarted: {failure}");
             }),
         }
@@ -81,9 +80,7 @@ struct Target {
 }
 
 impl Target {
-    fn new(file: &Path, place: Place) -> Result<Self, Failure> {
-        // `/tmp` is often in memory, and a container may have room only in its volume.
-        let spacious = if place == Place::Container { volume::PATH } else { "/var/tmp" };
+    fn new(file: &Path, hub: LocalHub) -> Result<Self, Failure> {
         let file = (file != Path::new("-")).then(|| std::path::absolute(file));
         let file = file.transpose().map_err(Failure::settings)?;
         let folder = match &file {
@@ -97,7 +94,8 @@ impl Target {
             None if io::stdout().is_terminal() => {
                 return Err(settings_failure!("standard output is a terminal; name a file"));
             }
-            None => std::env::var_os("TMPDIR").map_or_else(|| spacious.into(), PathBuf::from),
+            None => std::env::var_os("TMPDIR")
+                .map_or_else(|| hub.backup_work_dir().into(), PathBuf::from),
         };
         Ok(Self { file, work: work_folder(&folder)? })
     }
@@ -122,6 +120,7 @@ impl Target {
         ))
     }
 
+    /// Opens the output: the temporary file `partial`, or standard output.
     fn open(&self, partial: &Path) -> io::Result<File> {
         if self.file.is_some() {
             return File::options().write(true).create_new(true).mode(0o600).open(partial);
@@ -144,7 +143,8 @@ pub(super) fn work_folder(parent: &Path) -> Result<TempDir, Failure> {
     builder.tempdir_in(parent).map_err(|error| cannot_write(parent, &error.kind().into()))
 }
 
-fn manifest(place: Place) -> Result<Manifest, Failure> {
+/// Describes the hub as it is now, and lists its files.
+fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
     let broker = match Owned::read()? {
         Owned::RabbitMq(_) => Some(BrokerKind::RabbitMq),
         Owned::Nats => Some(BrokerKind::Nats),
@@ -152,24 +152,15 @@ fn manifest(place: Place) -> Result<Manifest, Failure> {
     };
     Ok(Manifest {
         made_ms: now_ms(),
-        place,
+        place: hub.layout,
         broker,
-        host: if place == Place::Compose { None } else { own_host()? },
+        host: hub.host_name()?,
         authority: read(&Path::new(FOLDER).join(AUTHORITY))?,
-        entries: contents::entries(&contents::roots(place), &contents::named_files(place)?)?,
+        entries: contents::entries(&hub.roots(), &hub.named_files()?)?,
     })
 }
 
-/// The name under which the tracker of this machine sends.
-pub(super) fn own_host() -> Result<Option<String>, Failure> {
-    if Place::find() == Some(Place::Container) {
-        return Ok(Some(volume::host_name()));
-    }
-    let unit = Unit::read("resources-tracker")?;
-    let named = unit.and_then(|unit| unit.variable("RESOURCES_HOST").map(str::to_owned));
-    Ok(named.or_else(|| sysinfo::System::host_name().ok()))
-}
-
+/// Copies the hub's files into the work directory, and packs the copies into the backup.
 async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
     target.check_room(&manifest)?;
     let work = target.work.path();
@@ -210,42 +201,13 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
 }
 
 /// Stops the flow of samples, waits until history has the last one, and stops the services.
-async fn close(place: Place, bus: &BusArgs) -> Result<(), Failure> {
+async fn shut_down_for_move(hub: LocalHub, bus: &BusArgs) -> Result<(), Failure> {
     let config = broker::config(bus)?;
-    let mut history = Path::new(WEB_STATE).join("history.sqlite");
-    if place != Place::Compose {
-        let unit = Unit::read("resources-web")?;
-        history = unit.and_then(|unit| unit.path("RESOURCES_HISTORY")).unwrap_or(history);
-        // The observer would notify people of every machine that falls silent, and a machine that
-        // the page adds would open the broker again.
-        stop_services(place, &[HUB, "resources-observer", "resources-tracker"]).await?;
-        closure::begin(Path::new(FOLDER), &config).await?;
-    } else if !closure::is_closed(Path::new(FOLDER)) {
-        return Err(failure!(
-            "the broker still accepts hosts; first run `resources hub close` in its container",
-        ));
-    }
+    let history = hub.history_file()?;
+    hub.close(&config).await?;
     say("Hosts keep their samples from now on. Waiting for history …\n");
     if history.is_file() {
         closure::drain(&config, &history).await?;
     }
-    stop_services(place, &SERVICES).await
-}
-
-/// With Compose, the operator stops them.
-pub(super) async fn stop_services(place: Place, services: &[&str]) -> Result<(), Failure> {
-    match place {
-        Place::Package => systemctl("stop", services).await,
-        Place::Container => all_in_one::control().pause(services).await,
-        Place::Compose => Ok(()),
-    }
-}
-
-async fn reopen(place: Place) -> Result<(), Failure> {
-    if place == Place::Container {
-        let agreed = prepare::agree(Path::new(FOLDER), &bus_in(BROKER_URL)?).await;
-        return all_in_one::control().resume(&SERVICES).and(agreed);
-    }
-    let prepared = prepare::package().await;
-    systemctl("start", &enabled(&SERVICES).await).await.and(prepared)
+    hub.stop_services(&SERVICES).await
 }

@@ -16,7 +16,8 @@ use resources_core::text::number;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
-use crate::hub::place::{PAGE_SETTINGS, Place};
+use crate::hub::layout::is_all_in_one;
+use crate::hub::paths::PAGE_SETTINGS;
 use crate::output::{json_line, print, printable};
 
 /// How many checks run concurrently. More would delay each other and inflate the response times.
@@ -102,7 +103,7 @@ fn select(
         source.is_optional = target == DEFAULT_FILE;
         let of_unit =
             unit.filter(|_| source.is_optional).and_then(|it| it.path("RESOURCES_SETTINGS_DIR"));
-        let is_container = source.is_optional && Place::find() == Some(Place::Container);
+        let is_container = source.is_optional && is_all_in_one();
         let of_hub = of_unit.or_else(|| is_container.then(|| PAGE_SETTINGS.into()));
         let page = SettingsDir { settings_dir: settings_dir.clone().or(of_hub) };
         editing::read(&ChecksFile, Some(&source), &page)?

@@ -10,8 +10,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::host::serve::{self, ServeArgs};
 use crate::broker;
+use crate::hub::HubLayout;
 use crate::hub::authority::FOLDER;
-use crate::hub::place::{Place, SETTINGS, hub_for_root};
+use crate::hub::layout::LocalHub;
+use crate::hub::paths::SETTINGS;
 use crate::hub::prepare::rabbitmq::{self, Opening};
 use crate::hub::prepare::{self, container, nats};
 use crate::hub::{all_in_one, closure};
@@ -89,17 +91,18 @@ enum Action {
 
 pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = || broker::config(&args.bus);
-    let (certificates, is_package) = (&args.certificates, Place::find() == Some(Place::Package));
+    let (certificates, is_package) =
+        (&args.certificates, HubLayout::find() == Some(HubLayout::Package));
     let work = async {
         match &args.action {
             Action::Prepare if is_package && certificates == Path::new(FOLDER) => {
-                hub_for_root()?;
+                LocalHub::find()?;
                 prepare::package().await
             }
             Action::Prepare => prepare::agree(certificates, &config()?).await,
             Action::Serve(own) => serve::run(own, &args.bus, certificates, stop.clone()).await,
             Action::Open => {
-                let _alone = in_package()?;
+                let _alone = LocalHub::find()?.lock_rabbitmq()?;
                 rabbitmq::open(Opening::Always).await
             }
             Action::Close => {
@@ -110,14 +113,21 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 )
             }
             Action::Withdraw => {
-                let _alone = in_package()?;
+                let _alone = LocalHub::find()?.lock_rabbitmq()?;
                 prepare::withdraw().await
             }
             Action::Nats { port, folder, group } => nats::make(folder, *port, group),
             Action::Run { program: Some(program), arguments } => {
                 container::start(program, arguments).await
             }
-            Action::Run { program: None, .. } => all_in_one::run(stop.clone()).await,
+            Action::Run { program: None, .. } => {
+                if LocalHub::find()?.layout != HubLayout::Container {
+                    return Err(settings_failure!(
+                        "only the image `all-in-one` runs a whole hub; name a program",
+                    ));
+                }
+                all_in_one::run(stop.clone()).await
+            }
             Action::Health => all_in_one::health().await,
             Action::Maintain => {
                 container::maintain(&config()?).await;
@@ -130,14 +140,4 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
         return work.await;
     }
     stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(failure!("stopped")))
-}
-
-/// Checks that this hub was installed from the package, and takes the lock that prevents other
-/// commands from preparing it.
-fn in_package() -> Result<std::fs::File, Failure> {
-    match hub_for_root()? {
-        Place::Package => prepare::alone(),
-        Place::Compose => Err(failure!("with Docker Compose, .env configures the broker")),
-        Place::Container => Err(failure!("this hub has NATS, and no RabbitMQ")),
-    }
 }

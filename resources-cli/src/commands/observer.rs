@@ -14,7 +14,8 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
-use crate::hub::place::{PAGE_SETTINGS, Place, SETTINGS};
+use crate::hub::layout::is_all_in_one;
+use crate::hub::paths::{PAGE_SETTINGS, SETTINGS};
 use crate::output::print;
 
 /// The timeout for testing a channel that has no timeout of its own.
@@ -94,7 +95,7 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
 /// Reads the rules from `named`, or else those of this hub's observer. The all-in-one image has no
 /// systemd unit that names the file, so its fixed paths are used.
 fn read_rules(named: Option<&Path>, folder: &SettingsDir) -> Result<Checked, Failure> {
-    if named.is_some() || Place::find() != Some(Place::Container) {
+    if named.is_some() || !is_all_in_one() {
         return check_rules_with_page(named, None, folder);
     }
     let settings_dir = folder.settings_dir.clone().or_else(|| Some(PAGE_SETTINGS.into()));

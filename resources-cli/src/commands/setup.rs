@@ -24,12 +24,14 @@ use self::page::{Https, Page};
 use self::questions::Questions;
 use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
+use crate::hub::HubLayout;
 use crate::hub::address;
 use crate::hub::authority::{AUTHORITY, Authority, FOLDER, is_for};
 use crate::hub::files::{delete, make_folder, read, share_folder, update};
+use crate::hub::layout::LocalHub;
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::place::{BROKER_URL, Place, SETTINGS, WEB_STATE, bus_in, hub_for_root};
+use crate::hub::paths::{BROKER_URL, SETTINGS, WEB_STATE, bus_in};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::{PAGE_GROUP, certify_dashboard, copy_for_page, page_copy};
@@ -150,10 +152,10 @@ fn parse_network(text: &str) -> Result<String, String> {
 }
 
 pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), Failure> {
-    let unit = match hub_for_root()? {
-        Place::Package => Unit::read(WEB)?,
-        Place::Compose => return compose::run(&args),
-        Place::Container => {
+    let unit = match LocalHub::find()?.layout {
+        HubLayout::Package => Unit::read(WEB)?,
+        HubLayout::Compose => return compose::run(&args),
+        HubLayout::Container => {
             return Err(failure!(
                 "the container's environment variables configure this hub: see docs/docker.md",
             ));

@@ -27,7 +27,6 @@ pub(crate) use self::parts::{PARTS, Part};
 use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
 use super::authority::{Authority, FOLDER};
-use super::place::{Place, hub_for_root};
 use super::prepare::NATS_PORT;
 use super::record::{Editor, Record};
 use super::renewal::{PAGE_CERTIFICATE, certify_dashboard, keep_renewing};
@@ -46,11 +45,6 @@ const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 
 /// Runs all parts until `stop`.
 pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
-    if hub_for_root()? != Place::Container {
-        return Err(settings_failure!(
-            "only the image `all-in-one` runs a whole hub; name a program",
-        ));
-    }
     let url = configured_url()?;
     let _lock = volume::lock()?;
     volume::prepare(url.as_ref().map(Via::host)).await?;

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::place::Place;
+use super::HubLayout;
 
 /// The version of the format. Increase it when an older program would misread a backup.
 const FORMAT: u32 = 1;
@@ -23,7 +23,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Manifest {
     pub(crate) made_ms: u64,
-    pub(crate) place: Place,
+    pub(crate) place: HubLayout,
     /// The broker that the package ran, if any.
     pub(crate) broker: Option<BrokerKind>,
     /// The name under which the hub appears in its own dashboard.

@@ -10,7 +10,7 @@ use resources_core::bus::{RELAY_PATH, Via};
 use resources_core::contract::HostName;
 
 pub(crate) use self::programs::Programs;
-use super::place::Place;
+use super::HubLayout;
 use super::platform::static_trackers_advice;
 
 const COMMON: &str = include_str!("installer/common.sh");
@@ -192,7 +192,7 @@ impl Installer<'_> {
             .replace("@HAS_INSPECTOR@", has(inspector))
             .replace("@HAS_CHECKER@", has(checker))
             .replace("@HAS_LIBRARIES@", has(libraries))
-            .replace("@STATIC_TRACKERS_ADVICE@", &quoted(static_trackers_advice(Place::find())))
+            .replace("@STATIC_TRACKERS_ADVICE@", &quoted(static_trackers_advice(HubLayout::find())))
             // Replace this last, because a header may contain text that looks like another
             // placeholder.
             .replacen("@VARIABLES@", &self.variables(), 1);

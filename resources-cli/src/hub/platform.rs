@@ -4,7 +4,7 @@ use std::env::consts::ARCH;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use super::place::Place;
+use super::HubLayout;
 
 /// Where packages and images install the programs for hosts. A release archive has them next to
 /// this program instead.
@@ -85,14 +85,14 @@ impl Platform {
                 "the hub has no tracker for {self}; build one, and name it with --tracker on the hub"
             );
         }
-        let place = Place::find();
+        let place = HubLayout::find();
         if self.system() == "linux" {
             return format!("the hub has no tracker for {self}; {}", static_trackers_advice(place));
         }
         let (directory, then) = match place {
-            None | Some(Place::Package) => (TRACKERS, ""),
-            Some(Place::Compose) => ("deploy/trackers", ""),
-            Some(Place::Container) => ("deploy/trackers", ", and build the image again"),
+            None | Some(HubLayout::Package) => (TRACKERS, ""),
+            Some(HubLayout::Compose) => ("deploy/trackers", ""),
+            Some(HubLayout::Container) => ("deploy/trackers", ", and build the image again"),
         };
         format!(
             "the hub has no tracker for {self}; build one on such a host, or take it from a release, \
@@ -103,16 +103,16 @@ impl Platform {
 }
 
 /// Explains how a hub that was built from source gets the static trackers for all Linux platforms.
-pub(crate) fn static_trackers_advice(place: Option<Place>) -> &'static str {
+pub(crate) fn static_trackers_advice(place: Option<HubLayout>) -> &'static str {
     match place {
-        Some(Place::Compose) => {
+        Some(HubLayout::Compose) => {
             "in the hub's clone, run `docker compose run --rm --build trackers`, and try again"
         }
-        Some(Place::Container) => {
+        Some(HubLayout::Container) => {
             "in the hub's clone, run `docker compose run --rm --build trackers`, then build the image \
              and replace the container"
         }
-        Some(Place::Package) => "install the hub's package again, which has one",
+        Some(HubLayout::Package) => "install the hub's package again, which has one",
         None => "in the hub's clone, run `make trackers`, and try again",
     }
 }
@@ -149,12 +149,12 @@ mod tests {
     #[test]
     fn a_missing_tracker_for_linux_is_built_by_a_documented_command() {
         let guide = include_str!("../../../docs/systems.md");
-        for place in [None, Some(Place::Compose), Some(Place::Container)] {
+        for place in [None, Some(HubLayout::Compose), Some(HubLayout::Container)] {
             let command = static_trackers_advice(place).split('`').nth(1).unwrap();
             assert!(guide.contains(command), "{command}");
         }
         let advice = Platform::released("linux-armv6").advice(Path::new("resources"));
-        assert!(advice.ends_with(static_trackers_advice(Place::find())), "{advice}");
+        assert!(advice.ends_with(static_trackers_advice(HubLayout::find())), "{advice}");
     }
 
     #[test]

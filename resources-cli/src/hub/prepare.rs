@@ -23,7 +23,7 @@ use super::authority::FOLDER;
 use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
 use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
 use super::logins::{Logins, reload_nats};
-use super::place::{BROKER_URL, CHECKER, HUB, Place, SERVICES, SETTINGS, bus_in};
+use super::paths::{BROKER_URL, CHECKER, HUB, SERVICES, SETTINGS, bus_in};
 use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
@@ -119,18 +119,6 @@ pub(crate) async fn package() -> Result<(), Failure> {
         Err(failure) => tracing::warn!("the certificates were not renewed: {failure}"),
     }
     Ok(())
-}
-
-/// Opens the hub's RabbitMQ to other hosts, unless that would disturb other programs that use it.
-pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
-    match Place::find().filter(|_| certificates == Path::new(FOLDER)) {
-        Some(Place::Package) => {
-            let _alone = alone()?;
-            rabbitmq::open(Opening::IfAlone).await
-        }
-        Some(Place::Compose) => Err(Failure::failed(container::why_closed())),
-        Some(Place::Container) | None => Ok(()),
-    }
 }
 
 async fn choose_broker() -> Result<(), Failure> {

@@ -8,12 +8,15 @@ use super::finding::Findings;
 use super::{list_writers, settings_files};
 use crate::http::ApiClient;
 use crate::hub::all_in_one::{self, PARTS};
-use crate::hub::place::{CHECKER, Place};
+use crate::hub::layout::is_all_in_one;
+use crate::hub::paths::CHECKER;
 
 /// Checks the parts of the all-in-one container, which has no systemd to ask, and returns a client
 /// for its web server. Does nothing on other hosts.
 pub(super) async fn check(findings: &mut Findings) -> Option<ApiClient> {
-    Place::find().filter(|place| *place == Place::Container)?;
+    if !is_all_in_one() {
+        return None;
+    }
     for part in PARTS {
         match all_in_one::check(part).await {
             Ok(()) => findings.ok("service", format!("{} runs", part.name)),

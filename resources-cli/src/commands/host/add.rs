@@ -309,7 +309,7 @@ impl Hub<'_> {
         self.logins.check_broker().await?;
         let mut way = self.way_to_broker().await;
         if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
-            crate::hub::prepare::open_rabbitmq(self.certificates).await?;
+            crate::hub::layout::open_rabbitmq(self.certificates).await?;
             way = self.way_to_broker().await;
         }
         let (host, port) = way.ok_or_else(|| {

@@ -6,7 +6,7 @@ use clap::Args;
 use resources_core::bus::Via;
 use resources_web::INSTALLER_PORT;
 
-use crate::hub::place::Place;
+use crate::hub::layout::is_all_in_one;
 use crate::hub::record::Record;
 use crate::hub::{address, all_in_one};
 
@@ -71,10 +71,7 @@ impl OfferArgs {
     /// In the all-in-one image, uses the relay unless the broker's port is published. Returns
     /// `false` if the relay is needed but the dashboard's URL is unknown.
     pub(super) fn default_to_relay(&mut self) -> bool {
-        if self.via.is_some()
-            || self.broker_port.is_some()
-            || Place::find() != Some(Place::Container)
-        {
+        if self.via.is_some() || self.broker_port.is_some() || !is_all_in_one() {
             return true;
         }
         self.via = all_in_one::dashboard_url(self.address.as_deref());

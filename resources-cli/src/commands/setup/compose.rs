@@ -17,7 +17,7 @@ use crate::hub::address::in_url;
 use crate::hub::authority::FOLDER;
 use crate::hub::files::{cannot_write, write};
 use crate::hub::logins::rabbitmq::services::GUEST;
-use crate::hub::place::PROJECT;
+use crate::hub::paths::PROJECT;
 use crate::hub::record::{Editor, Record};
 use crate::hub::variables::{set_variables, variable};
 use crate::output::{print, say};

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tokio::process::Command;
 
-use crate::hub::place::{CHECKER, HUB, NATS_UNIT, PAGE_SETTINGS};
+use crate::hub::paths::{CHECKER, HUB, NATS_UNIT, PAGE_SETTINGS};
 use crate::hub::prepare::NATS_PORT;
 
 /// The directory for health files and check results. Every container has a tmpfs there, so these

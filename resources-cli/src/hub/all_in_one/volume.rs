@@ -11,7 +11,7 @@ use resources_core::service::Failure;
 use super::parts::{PARTS, RUNTIME};
 use crate::hub::authority::FOLDER;
 use crate::hub::files::{cannot_write, delete, list, make_folder, name, read, share_folder, write};
-use crate::hub::place::{BROKER_URL, CHECKER, SETTINGS, bus_in};
+use crate::hub::paths::{BROKER_URL, CHECKER, SETTINGS, bus_in};
 use crate::hub::prepare::{agree, flash, nats, use_own_nats};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::certify_dashboard;

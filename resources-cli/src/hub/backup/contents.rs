@@ -12,14 +12,13 @@ use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
 use resources_web::protocol::MachineRequest;
 
-use super::{BrokerKind, Entry, Kind, Manifest, Owner};
+use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
-use crate::hub::place::{CHECKER, OBSERVER_STATE, PROJECT, Place, SERVICES, SETTINGS, WEB_STATE};
+use crate::hub::paths::{CHECKER, PROJECT, SERVICES};
 use crate::hub::system::Names;
-use crate::output::printable;
 
 /// The directory of systemd drop-ins, which a restore in a container skips.
-pub(super) const DROP_INS: &str = "/etc/systemd";
+pub(crate) const DROP_INS: &str = "/etc/systemd";
 
 /// The subdirectory of `/etc/resources` that holds the settings made in the dashboard.
 const DASHBOARD_SETTINGS: &str = "settings";
@@ -67,57 +66,8 @@ pub(crate) struct Root {
     pub(crate) is_state: bool,
 }
 
-/// The hub's directories, in the order in which they are copied. The observer's state comes before
-/// the web server's, so that history has every alert that the observer will not publish again.
-pub(crate) fn roots(place: Place) -> Vec<Root> {
-    let settings = match place {
-        Place::Package | Place::Container => vec![SETTINGS.into()],
-        // Each of these directories is a separate volume.
-        Place::Compose => {
-            let of_page = Part::ALL.map(|part| Path::new(DASHBOARD_SETTINGS).join(part.name()));
-            let names = ["hub", "nats", "tls"].map(PathBuf::from).into_iter().chain(of_page);
-            names.map(|name| Path::new(SETTINGS).join(name)).collect()
-        }
-    };
-    let settings = settings.into_iter().map(|path| Root { path, is_state: false });
-    let state = [OBSERVER_STATE, WEB_STATE].map(|path| Root { path: path.into(), is_state: true });
-    settings.chain(state).collect()
-}
-
-/// Checks that this hub can restore the backup. Backups move only between the package and the
-/// all-in-one image, which have the same paths.
-pub(crate) fn check_place(manifest: &Manifest, place: Place) -> Result<(), Failure> {
-    let roots = roots(place);
-    let is_kept = |path: &Path| {
-        path.starts_with(DROP_INS) || roots.iter().any(|root| path.starts_with(&root.path))
-    };
-    let made = manifest.place.name();
-    let reason = match (manifest.place, place) {
-        (Place::Package, Place::Container) if manifest.broker != Some(BrokerKind::Nats) => {
-            "its hosts use another broker than the container's NATS".to_owned()
-        }
-        (Place::Package, Place::Container) => {
-            let Some(lost) = manifest.entries.iter().find(|entry| !is_kept(&entry.path)) else {
-                return Ok(());
-            };
-            return Err(failure!(
-                "{} would be outside of the container's volume; on the old hub, move it into \
-                 {SETTINGS} and make a new backup",
-                printable(&lost.path.to_string_lossy())
-            ));
-        }
-        (Place::Container, Place::Package) => return Ok(()),
-        (from, to) if from == to => return Ok(()),
-        _ => format!("this one has {}", place.name()),
-    };
-    Err(failure!("this backup is of a hub with {made}, and {reason}; restore it with {made}"))
-}
-
-/// The files that the hub's settings refer to, wherever they are.
-pub(crate) fn named_files(place: Place) -> Result<Vec<PathBuf>, Failure> {
-    if place == Place::Compose {
-        return files_of_project(Path::new(PROJECT), |variable| std::env::var_os(variable));
-    }
+/// The files that the services' systemd units and settings refer to, wherever they are.
+pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
     let mut files = Vec::new();
     for service in SERVICES {
         let Some(unit) = Unit::read(service)? else { continue };
@@ -152,7 +102,9 @@ fn logo_of(status_file: &Path) -> Option<PathBuf> {
     Some(status_file.parent()?.join(logo))
 }
 
-pub(super) fn files_of_project(
+/// The settings files and certificates in the directory of `docker-compose.yml`. A file that is
+/// configured outside of it only causes a warning.
+pub(crate) fn files_of_project(
     project: &Path,
     environment: impl Fn(&str) -> Option<OsString>,
 ) -> Result<Vec<PathBuf>, Failure> {

@@ -11,10 +11,9 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 use resources_service::atomic_file;
 
-use super::contents::{DROP_INS, LOGS, NEW, OLD, Root};
+use super::contents::{LOGS, NEW, OLD, Root};
 use super::{Entry, Kind, Manifest};
 use crate::hub::files::{cannot_write, delete, list, make_folder, name};
-use crate::hub::place::Place;
 use crate::hub::system::Names;
 
 /// Files that are staged next to their destinations. Dropping this deletes them, unless they have
@@ -28,12 +27,12 @@ pub(crate) struct Placed {
 
 impl Placed {
     /// Moves the unpacked files from `folder` next to their destinations, and sets their owners and
-    /// modes.
+    /// modes. Entries below `skipped_dir` are left out.
     pub(crate) fn new(
         manifest: &Manifest,
         folder: &Path,
         roots: &[Root],
-        place: Place,
+        skipped_dir: Option<&Path>,
     ) -> Result<Self, Failure> {
         let roots = roots.iter().map(|root| root.path.clone()).collect();
         let mut placed = Self { roots, others: Vec::new() };
@@ -45,7 +44,7 @@ impl Placed {
         }
         let (users, groups) = (Names::users(), Names::groups());
         for (number, entry) in manifest.entries.iter().enumerate() {
-            if place == Place::Container && entry.path.starts_with(DROP_INS) {
+            if skipped_dir.is_some_and(|dir| entry.path.starts_with(dir)) {
                 continue;
             }
             let in_root = |root: &'_ PathBuf| {

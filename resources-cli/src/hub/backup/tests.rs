@@ -10,6 +10,7 @@ use super::placing::Placed;
 use super::progress::Counter;
 use super::*;
 use crate::hub::files::{list, name};
+use crate::hub::layout::LocalHub;
 
 /// A hub in a temporary directory. Its rules file is a link to a file outside of its settings.
 struct Hub(TempDir);
@@ -56,7 +57,7 @@ impl Hub {
 
     fn manifest(&self) -> Manifest {
         let entries = contents::entries(&self.roots(), &[self.path("etc/rules")]).unwrap();
-        let place = Place::Package;
+        let place = HubLayout::Package;
         Manifest { made_ms: 1, place, broker: None, host: None, authority: None, entries }
     }
 
@@ -74,7 +75,7 @@ impl Hub {
             &archive::read(file, work.path(), |_| Ok(()))?,
             work.path(),
             &self.roots(),
-            Place::Package,
+            None,
         )
     }
 }
@@ -114,13 +115,13 @@ fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
 #[test]
 fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
     use BrokerKind::{Nats, RabbitMq};
-    use Place::{Compose, Container, Package};
+    use HubLayout::{Compose, Container, Package};
 
     let base = Hub::new().manifest();
     let refusal = |from, broker, file: &str, to| {
         let entries = vec![Entry { path: file.into(), ..base.entries[0].clone() }];
         let manifest = Manifest { place: from, broker, entries, ..base.clone() };
-        contents::check_place(&manifest, to).err().map(|failure| failure.to_string())
+        LocalHub { layout: to }.check_restorable(&manifest).err().map(|failure| failure.to_string())
     };
     let rules = "/etc/resources/rules.toml";
     for (from, file, to) in [
@@ -164,8 +165,7 @@ fn files_that_are_not_swapped_in_leave_no_trace() {
 
     let mut manifest = hub.manifest();
     manifest.entries[0].owner = Some(Owner { user: "0".into(), group: "no-such-group".into() });
-    let error =
-        Placed::new(&manifest, Path::new("/nowhere"), &hub.roots(), Place::Package).unwrap_err();
+    let error = Placed::new(&manifest, Path::new("/nowhere"), &hub.roots(), None).unwrap_err();
     assert!(error.to_string().contains("no-such-group"), "{error}");
     assert_eq!(all(), before);
 }

@@ -17,7 +17,7 @@ use crate::hub::address;
 use crate::hub::authority::{BROKER, FOLDER};
 use crate::hub::files::{cannot_write, read, update};
 use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
-use crate::hub::place::{SETTINGS, TRACKER_SPOOL, bus_in};
+use crate::hub::paths::{SETTINGS, TRACKER_SPOOL, bus_in};
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
 use crate::hub::system::{Names, run, write_for};
 use crate::hub::variables::variable;
@@ -47,7 +47,7 @@ const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 const RESTART: Duration = Duration::from_secs(5);
 
 /// Explains why the RabbitMQ of Compose is closed to other hosts, and what to do.
-pub(super) fn why_closed() -> &'static str {
+pub(in crate::hub) fn why_closed() -> &'static str {
     if !has_default_password() {
         return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
     }

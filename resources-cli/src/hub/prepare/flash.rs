@@ -14,7 +14,7 @@ use resources_core::text::parse_switch;
 use super::{Owned, nats, rabbitmq};
 use crate::hub::files::{cannot_write, delete, empty, list, make_folder, read, update};
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::place::{BROKER_URL, NATS_UNIT, SETTINGS};
+use crate::hub::paths::{BROKER_URL, NATS_UNIT, SETTINGS};
 use crate::hub::system::{Names, systemctl};
 use crate::hub::variables::variable;
 

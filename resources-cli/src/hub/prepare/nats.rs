@@ -10,7 +10,7 @@ use super::rabbitmq;
 use crate::hub::authority::BROKER;
 use crate::hub::files::{read, share_folder, write};
 use crate::hub::logins::nats;
-use crate::hub::place::SETTINGS;
+use crate::hub::paths::SETTINGS;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, has_program};
 

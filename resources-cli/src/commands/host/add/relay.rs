@@ -9,8 +9,9 @@ use resources_core::service::{Failure, Unit};
 use tokio::time::{Instant, sleep};
 
 use super::Hub;
+use crate::hub::HubLayout;
 use crate::hub::installer::Relay;
-use crate::hub::place::Place;
+use crate::hub::layout::is_all_in_one;
 use crate::hub::{address, all_in_one};
 
 /// How long the web server may take to load a new certificate.
@@ -44,9 +45,9 @@ impl Hub<'_> {
             tls,
             ..BusConfig::in_memory(crate::NAME)
         };
-        let place = Place::find();
-        let is_container = place == Some(Place::Container);
-        let is_renewed = is_container && all_in_one::certify_url(via, self.args.is_via_from_page)?;
+        let place = HubLayout::find();
+        let is_renewed =
+            is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_page)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
         let error = loop {
             match self.logins.between_reloads(Inspector::certificate(&config)).await {
@@ -79,8 +80,8 @@ impl Hub<'_> {
         }
         // Only warn, because a hub often cannot reach its own public address.
         let once = match place {
-            Some(Place::Container) => "",
-            Some(Place::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
+            Some(HubLayout::Container) => "",
+            Some(HubLayout::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
             _ => " once `resources setup --relay` has turned it on",
         };
         tracing::warn!("this host {reason}; going on, as others may reach it{once}");
@@ -90,7 +91,7 @@ impl Hub<'_> {
     /// In the all-in-one image, stores the dashboard's URL once a host has reached the hub through
     /// it.
     pub(super) fn remember_relay(&self) {
-        let via = self.args.via.as_ref().filter(|_| Place::find() == Some(Place::Container));
+        let via = self.args.via.as_ref().filter(|_| is_all_in_one());
         if let Some(Err(failure)) = via.map(all_in_one::remember_url) {
             tracing::warn!("the dashboard's URL was not stored: {failure}");
         }
@@ -105,15 +106,15 @@ impl Hub<'_> {
 }
 
 /// The advice for a hub in containers whose relay responded, but failed with `reason`.
-fn remedy_in_container(place: Option<Place>, reason: &str, has_url: bool) -> &'static str {
+fn remedy_in_container(place: Option<HubLayout>, reason: &str, has_url: bool) -> &'static str {
     // This is the name of an error variant of rustls.
     let has_private_certificate = reason.contains("UnknownIssuer");
     match place {
-        Some(Place::Container | Place::Compose) if has_private_certificate => {
+        Some(HubLayout::Container | HubLayout::Compose) if has_private_certificate => {
             ", on each host and on the hub, which needs the file mounted in /etc/ssl/certs of its \
              container; see docs/reverse-proxy.md"
         }
-        Some(Place::Container) if !has_url => "; set RESOURCES_HUB_URL to the dashboard's URL",
+        Some(HubLayout::Container) if !has_url => "; set RESOURCES_HUB_URL to the dashboard's URL",
         _ => "",
     }
 }
@@ -124,7 +125,8 @@ mod tests {
 
     #[test]
     fn the_hubs_url_is_the_remedy_only_while_it_is_missing_and_tls_works() {
-        let remedy = |reason, has_url| remedy_in_container(Some(Place::Container), reason, has_url);
+        let remedy =
+            |reason, has_url| remedy_in_container(Some(HubLayout::Container), reason, has_url);
         assert!(remedy("status 404", false).contains("RESOURCES_HUB_URL"));
         assert_eq!(remedy("status 404", true), "");
         for has_url in [false, true] {

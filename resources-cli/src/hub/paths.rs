@@ -1,10 +1,9 @@
-//! Where the hub on this machine has its files and services.
+//! Names the paths and services that a hub has in every layout.
 
 use std::path::Path;
 
 use resources_core::bus::{BrokerUrl, BusConfig};
 use resources_core::service::{Failure, read_text};
-pub(crate) use resources_service::hub_kind::Place;
 
 use super::files::cannot_read;
 
@@ -42,25 +41,6 @@ pub(crate) const SERVICES: [&str; 6] = [
     "resources-observer",
     "resources-web",
 ];
-
-/// The hub that a command of root is about to read or change.
-pub(crate) fn hub_for_root() -> Result<Place, Failure> {
-    let place = Place::find().ok_or_else(|| {
-        failure!(
-            "this host is not a hub; install the package `resources` first, or see \
-             docs/compose.md for Docker Compose",
-        )
-    })?;
-    if !rustix::process::geteuid().is_root() {
-        return Err(Failure::failed(match place {
-            Place::Container => {
-                "run the container as root, without --user; it gives each service its own user"
-            }
-            Place::Package | Place::Compose => "run this as root",
-        }));
-    }
-    Ok(place)
-}
 
 /// Reads a broker URL from `file`, and returns the bus settings for it.
 pub(crate) fn bus_in(file: impl AsRef<Path>) -> Result<BusConfig, Failure> {

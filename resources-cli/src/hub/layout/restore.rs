@@ -1,0 +1,158 @@
+//! Implements the steps of a restore that depend on the layout: stopping the services, swapping the
+//! staged files in, and starting the restored hub.
+
+use std::fs::TryLockError;
+use std::path::{Path, PathBuf};
+
+use resources_core::contract::HostName;
+use resources_core::service::{Failure, FileLock};
+
+use super::{LocalHub, open_rabbitmq};
+use crate::hub::authority::{AUTHORITY, FOLDER};
+use crate::hub::backup::Manifest;
+use crate::hub::backup::placing::Placed;
+use crate::hub::files::{cannot_read, empty, list, name, read};
+use crate::hub::logins::Logins;
+use crate::hub::logins::rabbitmq::services::Contents;
+use crate::hub::paths::{
+    BROKER_URL, NATS_UNIT, OBSERVER_STATE, SERVICES, SETTINGS, TRACKER_SPOOL, WEB_STATE, bus_in,
+};
+use crate::hub::prepare::{self, Owned, nats, rabbitmq};
+use crate::hub::system::{enabled, run, systemctl};
+use crate::hub::variables::set_variables;
+
+/// The shell commands that create missing example settings files, as the package's installation
+/// does.
+const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
+                            add_example hosts.toml 644 root; add_example rules.toml 644 root; \
+                            add_example status.toml 644 root";
+
+/// Stops the package's services, replaces the hub's files and starts the restored hub. Returns a
+/// note for the operator.
+pub(super) async fn into_package(
+    hub: LocalHub,
+    manifest: &Manifest,
+    placed: Placed,
+) -> Result<String, Failure> {
+    hub.stop_services(&SERVICES).await?;
+    hub.stop_services(&[NATS_UNIT]).await?;
+    let lock = prepare::alone()?;
+    let previous_broker = Owned::read()?;
+    swap_in(manifest, placed, &previous_broker).await?;
+    // Starting the hub takes this lock again.
+    drop(lock);
+
+    start_package(hub, manifest, &previous_broker).await.map_err(|failure| {
+        failure!("{failure}. The files are restored: correct that, then restart this host")
+    })
+}
+
+/// Replaces the files of the all-in-one image, after pausing its processes if it `is_running`.
+/// Returns a note for the operator.
+pub(super) async fn into_container(
+    hub: LocalHub,
+    manifest: &Manifest,
+    placed: Placed,
+    is_running: bool,
+) -> Result<String, Failure> {
+    if is_running {
+        hub.stop_services(&SERVICES).await?;
+        hub.stop_services(&[NATS_UNIT]).await?;
+    }
+    swap_in(manifest, placed, &Owned::Nats).await?;
+    Ok(format!("{}Now start or restart the hub's container.\n", keep_name(hub, manifest)?))
+}
+
+/// Prepares the restored broker and starts the services. Returns a note for the operator.
+async fn start_package(
+    hub: LocalHub,
+    manifest: &Manifest,
+    previous_broker: &Owned,
+) -> Result<String, Failure> {
+    systemctl("daemon-reload", &[]).await?;
+    // An older backup lacks the directories for the dashboard's settings, and files such as
+    // `hosts.toml`.
+    run("systemd-tmpfiles", &["--create", "resources.conf"]).await?;
+    run("sh", &["-c", ADD_EXAMPLES]).await?;
+    let note = keep_name(hub, manifest)?;
+    match Owned::read()? {
+        Owned::RabbitMq(_) => open_rabbitmq(Path::new(FOLDER)).await?,
+        // RabbitMQ is no longer the hub's broker, and cannot read the certificate's key any more.
+        _ if matches!(previous_broker, Owned::RabbitMq(_)) => {
+            rabbitmq::unconfigure()?;
+            rabbitmq::erlang_ports::withdraw().await?;
+        }
+        _ => {}
+    }
+    prepare::package().await?;
+    match Owned::read()? {
+        Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL)?).use_new_certificates().await?,
+        Owned::Nats => systemctl("start", &[NATS_UNIT]).await?,
+        Owned::No => {}
+    }
+    systemctl("start", &enabled(&SERVICES).await).await?;
+    Ok(note)
+}
+
+/// Locks the services' databases, which succeeds only if the services are stopped.
+pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
+    let files = [list(Path::new(WEB_STATE))?, list(Path::new(OBSERVER_STATE))?].concat();
+    let take = |file: &PathBuf| {
+        FileLock::take(file).map_err(|error| match error {
+            TryLockError::WouldBlock => {
+                failure!("the hub is running; first run `docker compose down`")
+            }
+            TryLockError::Error(error) => cannot_read(file, &error),
+        })
+    };
+    files.iter().filter(|file| name(file).ends_with(".lock")).map(take).collect()
+}
+
+/// Replaces the files of a stopped hub that uses `broker`.
+async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<(), Failure> {
+    // Keep the broker's messages only for a backup of this same hub, where they let history catch
+    // up. Otherwise they are about the wrong hosts.
+    if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
+        delete_messages(broker).await?;
+    }
+    placed.swap_in()
+}
+
+/// Deletes the samples that wait at the broker and in the spool of the hub's tracker.
+async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
+    empty(Path::new(TRACKER_SPOOL))?;
+    match broker {
+        Owned::RabbitMq(_) => Contents::read().await?.delete_messages().await,
+        Owned::Nats => {
+            empty(Path::new(nats::STORE)).and(empty(Path::new(prepare::flash::DIRECTORY)))
+        }
+        Owned::No => Ok(()),
+    }
+}
+
+/// Makes this host report under the old hub's name, which would otherwise be shown as offline.
+/// Returns a note for the operator.
+fn keep_name(hub: LocalHub, manifest: &Manifest) -> Result<String, Failure> {
+    let old = manifest.host.as_deref().and_then(|host| HostName::new(host).ok());
+    let own = hub.host_name()?;
+    let Some(old) = old.filter(|old| Some(old.as_str()) != own.as_deref()) else {
+        return Ok(String::new());
+    };
+    let file = Path::new(SETTINGS).join("tracker.env");
+    set_variables(&file, &[("RESOURCES_HOST", Some(old.to_string()))])?;
+    Ok(format!("The dashboard still calls this host {old}, as set in {}.\n", file.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_restore_adds_every_missing_file_that_the_installation_adds() {
+        let installation = include_str!("../../../../deploy/packages/resources.postinst");
+        let adds = |line: &&str| line.starts_with("add_example ") || *line == "prepare_checker";
+        let lines: Vec<&str> = installation.lines().filter(adds).collect();
+        assert!(lines.iter().any(|line| line.contains("hosts.toml")));
+        assert_eq!(ADD_EXAMPLES.split("; ").skip(2).collect::<Vec<_>>(), lines);
+    }
+}
