@@ -5,13 +5,16 @@
 
 mod add;
 mod changes;
+mod cluster;
 mod in_use;
 mod offer_args;
 mod page_limits;
 mod progress;
+mod provisioner;
 mod removal;
 pub(super) mod serve;
 mod terminal;
+mod upgrade;
 
 use std::path::PathBuf;
 
@@ -22,9 +25,10 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
-use self::add::{Hub, Wanted};
+use self::add::Wanted;
 use self::changes::Log;
 use self::offer_args::OfferArgs;
+use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
 use crate::broker;
 use crate::hub::authority::FOLDER;
@@ -160,7 +164,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
     let config = broker::config(&args.bus)?;
     let certificates = &args.certificates;
     let logins = Logins::beside(certificates, &config);
-    let hub = |args| Hub {
+    let hub = |args| Provisioner {
         config: &config,
         logins: &logins,
         certificates,
@@ -177,12 +181,14 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                 is_from_page: false,
             };
             match host {
-                Some(cluster) if *kubernetes => hub(offer).print_secret(cluster, *replace).await,
+                Some(cluster) if *kubernetes => {
+                    cluster::print_secret(&hub(offer), cluster, *replace).await
+                }
                 Some(host) if *print => {
                     let platform = platform.clone().unwrap_or_else(Platform::own);
-                    hub(offer).print_installer(host, &wanted, &platform).await
+                    add::print_installer(&hub(offer), host, &wanted, &platform).await
                 }
-                _ => hub(offer).add(&wanted, terminal::stopped(stop)?).await,
+                _ => add::run(&hub(offer), &wanted, terminal::stopped(stop)?).await,
             }
         }
         Action::Upgrade { offer } if offer.checker || offer.no_inspector || offer.failure_logs => {
@@ -191,7 +197,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                  `resources host add HOST --replace`",
             ))
         }
-        Action::Upgrade { offer } => hub(offer).upgrade(terminal::stopped(stop)?).await,
+        Action::Upgrade { offer } => upgrade::run(&hub(offer), terminal::stopped(stop)?).await,
         Action::List { json } => {
             let all = logins.list().await?;
             print(&if *json { all.iter().map(json_line).collect() } else { table(&all) })
@@ -203,13 +209,13 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             let (host, before) = (Some(to.clone()), Some(from.clone()));
             let wanted =
                 Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
-            hub(offer).add(&wanted, terminal::stopped(stop)?).await?;
+            add::run(&hub(offer), &wanted, terminal::stopped(stop)?).await?;
             let action = changes::Action::Renamed { from: from.clone() };
             Log::append(certificates, "resources host rename", to, action, None);
             Ok(())
         }
         Action::Remove { host } => {
-            let Removed { had_login, is_shared } = remove(&config, &logins, host, &stop).await?;
+            let removed = remove(&config, &logins, host, &stop).await?;
             Log::append(
                 certificates,
                 "resources host remove",
@@ -217,26 +223,31 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                 changes::Action::Removed,
                 None,
             );
-            print(&if is_shared {
-                format!(
-                    "the credentials of the cluster {host} were removed; its trackers can no \
-                     longer connect\n\
-                     To delete the history of a node: resources host remove {host}.NODE\n"
-                )
-            } else if had_login {
-                format!(
-                    "{host} was removed; its tracker can no longer connect\n\
-                     To uninstall the tracker, run this on {host}: sudo {UNINSTALLER_PATH}\n\
-                     On Windows, as administrator: {UNINSTALL_COMMAND}\n"
-                )
-            } else {
-                format!(
-                    "no host called {host} has credentials here; if the dashboard had such a \
-                     host, its history and alerts are deleted: stop its tracker, or it will come \
-                     back\n"
-                )
-            })
+            print(&describe_removal(host, removed))
         }
+    }
+}
+
+/// Tells the operator what was removed, and what remains to be done.
+fn describe_removal(host: &HostName, Removed { had_login, is_shared }: Removed) -> String {
+    if is_shared {
+        format!(
+            "the credentials of the cluster {host} were removed; its trackers can no \
+             longer connect\n\
+             To delete the history of a node: resources host remove {host}.NODE\n"
+        )
+    } else if had_login {
+        format!(
+            "{host} was removed; its tracker can no longer connect\n\
+             To uninstall the tracker, run this on {host}: sudo {UNINSTALLER_PATH}\n\
+             On Windows, as administrator: {UNINSTALL_COMMAND}\n"
+        )
+    } else {
+        format!(
+            "no host called {host} has credentials here; if the dashboard had such a \
+             host, its history and alerts are deleted: stop its tracker, or it will come \
+             back\n"
+        )
     }
 }
 

@@ -5,7 +5,7 @@
 //! previous credentials.
 
 use std::collections::VecDeque;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_accounts::Secret;
@@ -13,10 +13,12 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio::time::{Instant, sleep_until};
 
-use super::{Hub, LOG_ADVICE, Wanted, analyses};
+use super::{LOG_ADVICE, Wanted};
 use crate::broker::{Broker, closed};
 use crate::commands::host::in_use::NamesInUse;
+use crate::commands::host::page_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
+use crate::commands::host::provisioner::{Provisioner, analyses};
 use crate::hub::installer::{Reports, refusal};
 use crate::hub::logins::Draft;
 use crate::hub::offer::{Asked, Offer, Reply, Request, Step, USED};
@@ -40,78 +42,91 @@ pub(super) struct Machine {
     pub(super) nonce: String,
 }
 
-impl Hub<'_> {
-    /// Serves installers until one of them reports that it is ready. No credentials change
-    /// meanwhile.
-    pub(super) async fn wait_until_ready(
-        &self,
-        wanted: &Wanted,
-        names: &NamesInUse,
-        offer: &mut Offer,
-    ) -> Result<(Machine, Reply), Failure> {
-        let mut handed_out = VecDeque::new();
-        loop {
-            let (asked, reply) = match offer.next().await {
-                (Request::Installer(asked), reply) => (asked, reply),
-                (Request::Step(proof), reply) => {
-                    let is_ready =
-                        |one: &Machine| offer.step(&proof, &one.nonce) == Some(Step::Ready);
-                    let ready = handed_out.iter().position(is_ready);
-                    match ready.and_then(|index| handed_out.remove(index)) {
-                        Some(machine) => return Ok((machine, reply)),
-                        None => {
-                            reply.send(
-                                "the hub does not know this installer; run the install \
-                                        command again",
-                            );
-                        }
+/// Serves installers until one of them reports that it is ready. No credentials change
+/// meanwhile.
+pub(super) async fn wait_until_ready(
+    hub: &Provisioner<'_>,
+    wanted: &Wanted,
+    names: &NamesInUse,
+    offer: &mut Offer,
+) -> Result<(Machine, Reply), Failure> {
+    let mut handed_out = VecDeque::new();
+    loop {
+        let (asked, reply) = match offer.next().await {
+            (Request::Installer(asked), reply) => (asked, reply),
+            (Request::Step(proof), reply) => {
+                let is_ready = |one: &Machine| offer.step(&proof, &one.nonce) == Some(Step::Ready);
+                let ready = handed_out.iter().position(is_ready);
+                match ready.and_then(|index| handed_out.remove(index)) {
+                    Some(machine) => return Ok((machine, reply)),
+                    None => {
+                        reply.send(
+                            "the hub does not know this installer; run the install \
+                                    command again",
+                        );
                     }
-                    continue;
                 }
-            };
-            let (host, tracker) = match self.judge(wanted, names, &asked) {
-                Ok(found) => found,
-                Err(reason) => {
-                    tracing::warn!("{} was refused: {reason}", asked.name);
-                    reply.send(refusal(asked.runner, &reason));
-                    (self.report)(Progress::Refused(&reason))?;
-                    continue;
-                }
-            };
-            match self.installer_for(host, &tracker, &asked, offer).await {
-                Ok((machine, script)) => {
-                    (self.report)(Progress::Fetched(&machine.host))?;
-                    handed_out.truncate(MAX_HANDED_OUT - 1);
-                    handed_out.push_front(machine);
-                    reply.send(script);
-                }
-                Err(failure) => {
-                    let place = wanted.remedy("terminal", "dashboard");
-                    let reason =
-                        format!("the hub cannot create the installer; its {place} says why");
-                    reply.send_last(refusal(asked.runner, &reason)).await;
-                    return Err(failure);
-                }
+                continue;
+            }
+        };
+        let (host, tracker) = match judge(hub, wanted, names, &asked) {
+            Ok(found) => found,
+            Err(reason) => {
+                tracing::warn!("{} was refused: {reason}", asked.name);
+                reply.send(refusal(asked.runner, &reason));
+                (hub.report)(Progress::Refused(&reason))?;
+                continue;
+            }
+        };
+        match installer_for(hub, host, &tracker, &asked, offer).await {
+            Ok((machine, script)) => {
+                (hub.report)(Progress::Fetched(&machine.host))?;
+                handed_out.truncate(MAX_HANDED_OUT - 1);
+                handed_out.push_front(machine);
+                reply.send(script);
+            }
+            Err(failure) => {
+                let place = wanted.remedy("terminal", "dashboard");
+                let reason = format!("the hub cannot create the installer; its {place} says why");
+                reply.send_last(refusal(asked.runner, &reason)).await;
+                return Err(failure);
             }
         }
     }
+}
 
-    async fn installer_for(
-        &self,
-        host: HostName,
-        tracker: &Path,
-        asked: &Asked,
-        offer: &Offer,
-    ) -> Result<(Machine, String), Failure> {
-        let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
-        let password = offer.key().derive("password", &nonce);
-        let login = self.logins.draft_with(&host, &password)?;
-        let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
-        let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
-        let script =
-            self.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
-        Ok((Machine { host, login, nonce }, script))
+async fn installer_for(
+    hub: &Provisioner<'_>,
+    host: HostName,
+    tracker: &Path,
+    asked: &Asked,
+    offer: &Offer,
+) -> Result<(Machine, String), Failure> {
+    let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
+    let password = offer.key().derive("password", &nonce);
+    let login = hub.logins.draft_with(&host, &password)?;
+    let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+    let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
+    let script = hub.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
+    Ok((Machine { host, login, nonce }, script))
+}
+
+/// Decides whether the requesting host may be added. Returns its name and the tracker for its
+/// platform.
+fn judge(
+    hub: &Provisioner<'_>,
+    wanted: &Wanted,
+    names: &NamesInUse,
+    asked: &Asked,
+) -> Result<(HostName, PathBuf), String> {
+    let tracker = hub.tracker(&asked.platform(), hub.args.checker)?;
+    if wanted.is_from_page {
+        // Whoever runs the install command chooses this name, and it is added to the broker's
+        // certificate.
+        let name = hub.broker_name(&asked.hub);
+        check_hub_name(hub.certificates, name).map_err(|failure| failure.to_string())?;
     }
+    Ok((wanted.judge(&asked.name, names)?, tracker))
 }
 
 impl Machine {

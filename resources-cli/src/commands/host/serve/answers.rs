@@ -16,11 +16,11 @@ use tokio_util::sync::CancellationToken;
 use super::board::{Board, Shown};
 use super::plan::{Addresses, Plan, check_by};
 use super::work::Site;
-use crate::commands::host::add::OFFER_LENGTH;
 use crate::commands::host::changes::{Action, Log};
 use crate::commands::host::in_use::own_name;
 use crate::commands::host::offer_args::OfferArgs;
 use crate::commands::host::page_limits::check_open;
+use crate::commands::host::provisioner::OFFER_LENGTH;
 use crate::hub::record::Record;
 
 /// The request handler. It runs on one thread, so the board cannot change through another request

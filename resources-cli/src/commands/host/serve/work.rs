@@ -16,10 +16,11 @@ use tokio_util::sync::CancellationToken;
 use super::board::Board;
 use super::plan::Plan;
 use crate::broker;
-use crate::commands::host::add::Hub;
 use crate::commands::host::page_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
+use crate::commands::host::provisioner::Provisioner;
 use crate::commands::host::removal::remove;
+use crate::commands::host::{add, upgrade};
 use crate::hub::logins::Logins;
 
 /// The settings with which a job finds the hub's broker and certificates.
@@ -49,11 +50,12 @@ impl Site {
                 board.note(progress);
                 Ok(())
             };
-            let hub = Hub { config, logins, certificates, args: &plan.args, report: &report };
+            let hub =
+                Provisioner { config, logins, certificates, args: &plan.args, report: &report };
             if plan.is_upgrade {
-                return hub.upgrade(cancel.cancelled()).await;
+                return upgrade::run(&hub, cancel.cancelled()).await;
             }
-            hub.add(&plan.wanted, cancel.cancelled()).await
+            add::run(&hub, &plan.wanted, cancel.cancelled()).await
         })
         .await
     }

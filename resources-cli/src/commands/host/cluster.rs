@@ -5,35 +5,33 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use serde_json::json;
 
-use super::Hub;
-use crate::commands::host::in_use::NamesInUse;
+use super::in_use::NamesInUse;
+use super::provisioner::Provisioner;
 use crate::hub::address;
 use crate::hub::installer::Relay;
 use crate::output::print;
 
-impl Hub<'_> {
-    /// Prints the Secret with a new credential for the hosts `<cluster>.<node>`.
-    pub(in crate::commands::host) async fn print_secret(
-        &self,
-        cluster: &HostName,
-        replaces: bool,
-    ) -> Result<(), Failure> {
-        let hub = self.required_address()?;
-        self.open_broker().await?;
-        self.check_relay().await?;
-        let mut names = NamesInUse::new(self.logins.list().await?);
-        if !replaces {
-            names.read_senders(self.config, self.logins).await?;
-        }
-        names.check_cluster(cluster, replaces).map_err(Failure::failed)?;
-        let login = self.logins.draft_shared(cluster)?;
-        let (name, relay) = (self.broker_name(&hub), self.relay()?);
-        let address = format!("{}:{}", address::in_url(name), self.broker_port());
-        let (url, authority) = (self.logins.url(&login, &address), self.authority(name).await?);
-        // Do this last, as it revokes the cluster's previous credentials.
-        self.logins.keep(&login).await?;
-        print(&secret(cluster, &url, &authority, relay.as_ref()))
+/// Prints the Secret with a new credential for the hosts `<cluster>.<node>`.
+pub(super) async fn print_secret(
+    hub: &Provisioner<'_>,
+    cluster: &HostName,
+    replaces: bool,
+) -> Result<(), Failure> {
+    let hub_address = hub.required_address()?;
+    hub.open_broker().await?;
+    hub.check_relay().await?;
+    let mut names = NamesInUse::new(hub.logins.list().await?);
+    if !replaces {
+        names.read_senders(hub.config, hub.logins).await?;
     }
+    names.check_cluster(cluster, replaces).map_err(Failure::failed)?;
+    let login = hub.logins.draft_shared(cluster)?;
+    let (name, relay) = (hub.broker_name(&hub_address), hub.relay()?);
+    let address = format!("{}:{}", address::in_url(name), hub.broker_port());
+    let (url, authority) = (hub.logins.url(&login, &address), hub.authority(name).await?);
+    // Do this last, as it revokes the cluster's previous credentials.
+    hub.logins.keep(&login).await?;
+    print(&secret(cluster, &url, &authority, relay.as_ref()))
 }
 
 /// Formats the Secret as JSON, which `kubectl` accepts like YAML. Its keys become the files in
@@ -59,7 +57,7 @@ mod tests {
 
     use super::*;
 
-    const DAEMON_SET: &str = include_str!("../../../../../deploy/kubernetes/tracker.yaml");
+    const DAEMON_SET: &str = include_str!("../../../../deploy/kubernetes/tracker.yaml");
 
     #[test]
     fn the_secret_has_what_the_daemon_set_reads() {

@@ -12,9 +12,9 @@ use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName};
 use resources_core::service::Failure;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{Hub, OFFER_LENGTH, analyses, unless};
+use super::progress::Progress;
+use super::provisioner::{OFFER_LENGTH, Provisioner, analyses, unless};
 use crate::broker::Broker;
-use crate::commands::host::progress::Progress;
 use crate::hub::authority::Authority;
 use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal};
 use crate::hub::offer::{Asked, Offer, Purpose, Request, Step};
@@ -29,92 +29,94 @@ const LIVE_LIMIT: Duration = Duration::from_secs(180);
 /// Allows for the delay between a host's request and the start of the wait.
 const SLACK: Duration = Duration::from_secs(2);
 
-impl Hub<'_> {
-    /// Shows the upgrade command, and serves it for an hour or until `stopped`.
-    pub(in crate::commands::host) async fn upgrade(
-        &self,
-        stopped: impl Future<Output = ()>,
-    ) -> Result<(), Failure> {
-        let broker = Broker::open(self.config.clone());
-        let outcome = tokio::select! {
-            outcome = unless(broker.refused(), self.serve_upgrades(&broker)) => outcome,
-            () = sleep(OFFER_LENGTH) => (self.report)(Progress::Expired),
-            () = stopped => Ok(()),
-        };
-        broker.close().await;
-        outcome
-    }
+/// Shows the upgrade command, and serves it for an hour or until `stopped`.
+pub(super) async fn run(
+    hub: &Provisioner<'_>,
+    stopped: impl Future<Output = ()>,
+) -> Result<(), Failure> {
+    let broker = Broker::open(hub.config.clone());
+    let outcome = tokio::select! {
+        outcome = unless(broker.refused(), serve_upgrades(hub, &broker)) => outcome,
+        () = sleep(OFFER_LENGTH) => (hub.report)(Progress::Expired),
+        () = stopped => Ok(()),
+    };
+    broker.close().await;
+    outcome
+}
 
-    async fn serve_upgrades(&self, broker: &Broker) -> Result<(), Failure> {
-        self.logins.between_reloads(broker.reach()).await?;
-        let mut offer = self.open_offer(Purpose::Upgrade, None).await?;
-        let mut waits = FuturesUnordered::new();
-        // The nonces of the most recent upgrades whose new tracker has sent a sample.
-        let mut live = VecDeque::new();
-        loop {
-            let (request, reply) = tokio::select! {
-                request = offer.next() => request,
-                Some(sent) = waits.next() => {
-                    if let Some(Upgrade { host, version, nonce }) = sent {
-                        (self.report)(Progress::Upgraded { host: &host, version: &version })?;
-                        live.truncate(MAX_UPGRADES - 1);
-                        live.push_front(nonce);
-                    }
-                    continue;
+async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Failure> {
+    hub.logins.between_reloads(broker.reach()).await?;
+    let mut offer = hub.open_offer(Purpose::Upgrade, None).await?;
+    let mut waits = FuturesUnordered::new();
+    // The nonces of the most recent upgrades whose new tracker has sent a sample.
+    let mut live = VecDeque::new();
+    loop {
+        let (request, reply) = tokio::select! {
+            request = offer.next() => request,
+            Some(sent) = waits.next() => {
+                if let Some(Upgrade { host, version, nonce }) = sent {
+                    (hub.report)(Progress::Upgraded { host: &host, version: &version })?;
+                    live.truncate(MAX_UPGRADES - 1);
+                    live.push_front(nonce);
                 }
-            };
-            let text = match request {
-                Request::Step(text) => text,
-                Request::Installer(asked) => {
-                    reply.send(self.upgrade_script(&asked, &offer).await?);
-                    continue;
-                }
-            };
-            match Upgrade::read(&text, &offer) {
-                Some((Step::Ready, _)) if waits.len() >= MAX_UPGRADES => {
-                    reply.send("too many hosts are being upgraded; run the command again");
-                }
-                Some((Step::Ready, upgrade)) => {
-                    // Subscribe before the programs are swapped. After its first sample, a tracker
-                    // reports its version only once a minute.
-                    let analyses = analyses(broker, &upgrade.host).await?;
-                    reply.send(offer.consent(Step::Ready, &upgrade.nonce));
-                    waits.push(upgrade.wait(analyses));
-                }
-                Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
-                    reply.send(offer.consent(Step::Started, &nonce));
-                }
-                Some(_) => reply.send("wait"),
-                None => reply.send(Purpose::Upgrade.unknown()),
-            }
-        }
-    }
-
-    /// The upgrade script for this host, or a script that prints why there is none.
-    async fn upgrade_script(&self, asked: &Asked, offer: &Offer) -> Result<String, Failure> {
-        let tracker = match self.tracker(&asked.platform(), false) {
-            Ok(tracker) => tracker,
-            Err(reason) => {
-                tracing::warn!("{} was refused: {reason}", asked.name);
-                (self.report)(Progress::Refused(&reason))?;
-                return Ok(refusal(asked.runner, &reason));
+                continue;
             }
         };
-        // Include everything, because only the script can tell whether its host runs a checker or
-        // containers.
-        let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
-        let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
-        let authority = Authority::open(self.certificates)?.pem;
-        Ok(Installer {
-            task: Task::Upgrade,
-            runner: asked.runner,
-            authority: &authority,
-            programs,
-            relay: self.relay()?.as_ref(),
-            reports: Some(Reports { url: &asked.url, nonce: "", direct }),
+        let text = match request {
+            Request::Step(text) => text,
+            Request::Installer(asked) => {
+                reply.send(upgrade_script(hub, &asked, &offer).await?);
+                continue;
+            }
+        };
+        match Upgrade::read(&text, &offer) {
+            Some((Step::Ready, _)) if waits.len() >= MAX_UPGRADES => {
+                reply.send("too many hosts are being upgraded; run the command again");
+            }
+            Some((Step::Ready, upgrade)) => {
+                // Subscribe before the programs are swapped. After its first sample, a tracker
+                // reports its version only once a minute.
+                let analyses = analyses(broker, &upgrade.host).await?;
+                reply.send(offer.consent(Step::Ready, &upgrade.nonce));
+                waits.push(upgrade.wait(analyses));
+            }
+            Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
+                reply.send(offer.consent(Step::Started, &nonce));
+            }
+            Some(_) => reply.send("wait"),
+            None => reply.send(Purpose::Upgrade.unknown()),
         }
-        .script())
     }
+}
+
+/// The upgrade script for this host, or a script that prints why there is none.
+async fn upgrade_script(
+    hub: &Provisioner<'_>,
+    asked: &Asked,
+    offer: &Offer,
+) -> Result<String, Failure> {
+    let tracker = match hub.tracker(&asked.platform(), false) {
+        Ok(tracker) => tracker,
+        Err(reason) => {
+            tracing::warn!("{} was refused: {reason}", asked.name);
+            (hub.report)(Progress::Refused(&reason))?;
+            return Ok(refusal(asked.runner, &reason));
+        }
+    };
+    // Include everything, because only the script can tell whether its host runs a checker or
+    // containers.
+    let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
+    let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+    let authority = Authority::open(hub.certificates)?.pem;
+    Ok(Installer {
+        task: Task::Upgrade,
+        runner: asked.runner,
+        authority: &authority,
+        programs,
+        relay: hub.relay()?.as_ref(),
+        reports: Some(Reports { url: &asked.url, nonce: "", direct }),
+    }
+    .script())
 }
 
 /// One run of the upgrade script.

@@ -1,0 +1,328 @@
+//! Provides the steps that adding and upgrading hosts have in common: making the broker reachable
+//! over TLS or through the relay, serving the install command, and assembling the installer.
+
+use std::num::NonZeroU16;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use resources_core::bus::inspect::Inspector;
+use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, TlsFiles, Via};
+use resources_core::contract::{HostName, Kind, RoutingKey};
+use resources_core::service::{Failure, Unit};
+use tokio::net::TcpStream;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::offer_args::OfferArgs;
+use super::progress::{Progress, Report};
+use crate::broker::{Broker, closed};
+use crate::hub::authority::{Authority, BROKER};
+use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Relay, Reports, Runner, Task};
+use crate::hub::layout::{is_all_in_one, open_rabbitmq};
+use crate::hub::logins::{Draft, Logins};
+use crate::hub::offer::{Offer, Purpose};
+use crate::hub::platform::Platform;
+use crate::hub::{HubLayout, address, all_in_one};
+
+/// How long an install or upgrade command is valid.
+pub(super) const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
+
+/// The timeout for connecting from this host to its own broker.
+const CONNECT_LIMIT: Duration = Duration::from_secs(3);
+
+/// How long the web server may take to load a new certificate.
+const RELOAD_LIMIT: Duration = Duration::from_secs(10);
+
+const RETRY: Duration = Duration::from_millis(200);
+
+/// The hub's broker, credentials and certificates, together with the flags of one `host` command.
+pub(super) struct Provisioner<'a> {
+    pub(super) config: &'a BusConfig,
+    pub(super) logins: &'a Logins,
+    /// The directory with the hub's certificates.
+    pub(super) certificates: &'a Path,
+    pub(super) args: &'a OfferArgs,
+    pub(super) report: Report<'a>,
+}
+
+impl Provisioner<'_> {
+    /// Starts serving an install or upgrade command, and shows it. `machine` is the present name of
+    /// the host that should run it.
+    pub(super) async fn open_offer(
+        &self,
+        purpose: Purpose,
+        machine: Option<&HostName>,
+    ) -> Result<Offer, Failure> {
+        self.tracker(&Platform::own(), self.args.checker).map_err(Failure::failed)?;
+        let relay = self.relay()?;
+        self.open_broker().await?;
+        self.check_relay().await?;
+        let offer = Offer::open(purpose, self.args.port, relay).await?;
+        let own = self.address_for_machine();
+        let hub_address = own.as_deref().unwrap_or(address::UNKNOWN);
+        (self.report)(Progress::Lines {
+            purpose,
+            machine,
+            address: own.as_deref(),
+            ports: offer.port().map(|port| [port, self.broker_port()]),
+            lines: offer.lines(hub_address),
+        })?;
+        Ok(offer)
+    }
+
+    /// Assembles the installer with `login`, for a host that reaches this hub at `hub_address`.
+    /// `reports` comes with the password, which is then left out of the script because the host
+    /// derives it.
+    pub(super) async fn script(
+        &self,
+        host: &HostName,
+        login: &Draft,
+        hub_address: &str,
+        (runner, tracker): (Runner, &Path),
+        reports: Option<(Reports<'_>, &str)>,
+    ) -> Result<String, Failure> {
+        let programs =
+            &Programs::read(tracker, self.args.checker, runner == Runner::Docker).await?;
+        let (name, relay) = (self.broker_name(hub_address), self.relay()?);
+        let authority = &self.authority(name).await?;
+        let address = format!("{}:{}", address::in_url(name), self.broker_port());
+        let mut broker_url = self.logins.url(login, &address);
+        if let Some((_, password)) = reports {
+            broker_url = broker_url.replace(password, DERIVED_PASSWORD);
+        }
+        let (declines_inspector, sends_logs) = (self.args.no_inspector, self.args.failure_logs);
+        let task = Task::Install { host, broker_url: &broker_url, declines_inspector, sends_logs };
+        let (relay, reports) = (relay.as_ref(), reports.map(|(reports, _)| reports));
+        Ok(Installer { task, runner, authority, programs, relay, reports }.script())
+    }
+
+    pub(super) fn tracker(
+        &self,
+        platform: &Platform,
+        needs_checker: bool,
+    ) -> Result<PathBuf, String> {
+        if needs_checker && platform.system() != "linux" {
+            return Err("the checker runs only on Linux; add this host without it".to_owned());
+        }
+        let tracker = self.args.tracker.clone().map_or_else(|| platform.tracker(), Ok)?;
+        Programs::check(&tracker, needs_checker).map(|()| tracker)
+    }
+
+    /// Ensures that the broker's certificate includes the name or address `hub_address`, and
+    /// returns the CA certificates that a host must trust, in PEM. These include
+    /// `--broker-ca-file`, because the broker may use the operator's own certificate.
+    pub(super) async fn authority(&self, hub_address: &str) -> Result<String, Failure> {
+        let authority = Authority::open(self.certificates)?;
+        let mut certificate = authority.certificate(BROKER)?;
+        if certificate.names.insert(hub_address.to_owned()) || certificate.is_due() {
+            authority.renew(&mut certificate)?;
+        }
+        // Reload in any case, as `resources certificate` may have just renewed the certificate.
+        self.logins.use_new_certificates().await?;
+        let others = self.config.tls.authorities.as_deref().unwrap_or_default();
+        Ok(format!("{}\n{others}", authority.pem.trim_end()))
+    }
+
+    /// Like `address_for_machine`, for commands that print credentials, where nobody can fill in an
+    /// unknown address.
+    pub(super) fn required_address(&self) -> Result<String, Failure> {
+        self.address_for_machine().ok_or_else(|| {
+            settings_failure!(
+                "this host does not know its address for others; give it with --address",
+            )
+        })
+    }
+
+    /// The port at which other hosts reach the broker.
+    pub(super) fn broker_port(&self) -> u16 {
+        self.args.broker_port.unwrap_or_else(|| self.logins.tls_port())
+    }
+
+    /// Opens this hub's broker to other hosts over TLS if necessary, and verifies that they can
+    /// trust its certificate.
+    pub(super) async fn open_broker(&self) -> Result<(), Failure> {
+        self.logins.check_broker().await?;
+        let mut way = self.way_to_broker().await;
+        if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
+            open_rabbitmq(self.certificates).await?;
+            way = self.way_to_broker().await;
+        }
+        let (host, port) = way.ok_or_else(|| {
+            failure!(
+                "other hosts cannot reach this hub's broker: nothing listens for TLS on port {}; \
+                 if it uses another port, name that with --broker-port",
+                self.broker_port()
+            )
+        })?;
+        let url = format!("{}://{}:{port}", self.logins.tls_scheme(), address::in_url(&host));
+        let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
+        let tls = TlsFiles { authorities: Some(self.authority(&host).await?), identity: None };
+        let config = BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) };
+        let shown = self.logins.between_reloads(Inspector::certificate(&config)).await;
+        shown.map(drop).map_err(|error| {
+            failure!(
+                "other hosts could not use the broker at {host}:{port}: {error}; if it uses your \
+                 own certificate, give the name in it with --address, and its CA certificate with \
+                 --broker-ca-file"
+            )
+        })
+    }
+
+    /// The address at which a new host reaches this hub. With `--via` that is the relay's.
+    fn address_for_machine(&self) -> Option<String> {
+        self.args
+            .via
+            .as_ref()
+            .map(|via| via.host().to_owned())
+            .or_else(|| self.args.known_address(self.certificates))
+    }
+
+    /// Finds an address and port at which the broker's TLS listener accepts a connection from here.
+    async fn way_to_broker(&self) -> Option<(String, u16)> {
+        let own = self.args.known_address(self.certificates);
+        let own = own.map(|address| (address, self.broker_port()));
+        // Fall back to loopback, because a container may be unable to reach its host's address.
+        let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());
+        for (host, port) in own.into_iter().chain([inside]) {
+            let connecting = TcpStream::connect((host.as_str(), port));
+            if matches!(timeout(CONNECT_LIMIT, connecting).await, Ok(Ok(_))) {
+                return Some((host, port));
+            }
+        }
+        None
+    }
+
+    /// The relay that `--via` names, with its headers.
+    pub(super) fn relay(&self) -> Result<Option<Relay>, Failure> {
+        let Some(via) = self.args.via.clone() else { return Ok(None) };
+        let headers = self.args.via_headers.as_deref().map(Via::read_headers).transpose();
+        Ok(Some(Relay { via, headers: headers.map_err(Failure::settings)?.unwrap_or_default() }))
+    }
+
+    /// With `--via`, connects to the broker through the relay as a host would, and explains a
+    /// failure.
+    pub(super) async fn check_relay(&self) -> Result<(), Failure> {
+        let Some(via) = &self.args.via else { return Ok(()) };
+        let name = self.broker_name(via.host());
+        let mut query = url::form_urlencoded::Serializer::new(String::new());
+        query.append_pair("via", &via.to_string());
+        if let Some(file) = self.args.via_headers.as_deref().map(Path::to_string_lossy) {
+            query.append_pair("via_headers", &file);
+        }
+        let (scheme, query) = (self.logins.tls_scheme(), query.finish());
+        let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::in_url(name)));
+        let tls = TlsFiles { authorities: Some(self.authority(name).await?), identity: None };
+        let config = BusConfig {
+            url: url.map_err(Failure::failed)?,
+            tls,
+            ..BusConfig::in_memory(crate::NAME)
+        };
+        let place = HubLayout::find();
+        let is_renewed =
+            is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_page)?;
+        let reloaded = Instant::now() + RELOAD_LIMIT;
+        let error = loop {
+            match self.logins.between_reloads(Inspector::certificate(&config)).await {
+                Ok(_) => return Ok(()),
+                Err(error)
+                    if is_renewed
+                        && !error.to_string().contains(Via::UNREACHABLE)
+                        && Instant::now() < reloaded =>
+                {
+                    sleep(RETRY).await;
+                }
+                Err(error) => break error,
+            }
+        };
+        // Check the unit first. That is more reliable than the error, as a reverse proxy may
+        // respond with anything.
+        let web = Unit::read("resources-web").ok().flatten();
+        if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
+            return Err(failure!(
+                "the relay of this hub is off; turn it on with `sudo resources setup --relay`",
+            ));
+        }
+        let reason = error.to_string();
+        if !reason.contains(Via::UNREACHABLE) {
+            let has_url = std::env::var_os("RESOURCES_HUB_URL").is_some_and(|url| !url.is_empty());
+            return Err(failure!(
+                "hosts could not use {via}: {reason}{}",
+                remedy_in_container(place, &reason, has_url)
+            ));
+        }
+        // Only warn, because a hub often cannot reach its own public address.
+        let once = match place {
+            Some(HubLayout::Container) => "",
+            Some(HubLayout::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
+            _ => " once `resources setup --relay` has turned it on",
+        };
+        tracing::warn!("this host {reason}; going on, as others may reach it{once}");
+        Ok(())
+    }
+
+    /// In the all-in-one image, stores the dashboard's URL once a host has reached the hub through
+    /// it.
+    pub(super) fn remember_relay(&self) {
+        let via = self.args.via.as_ref().filter(|_| is_all_in_one());
+        if let Some(Err(failure)) = via.map(all_in_one::remember_url) {
+            tracing::warn!("the dashboard's URL was not stored: {failure}");
+        }
+    }
+
+    /// The name that the broker's certificate needs for a host that reaches the hub at
+    /// `hub_address`. Through the relay this name need not resolve, so `--address` can choose one
+    /// from the operator's certificate.
+    pub(super) fn broker_name<'a>(&'a self, hub_address: &'a str) -> &'a str {
+        self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub_address)
+    }
+}
+
+/// The advice for a hub in containers whose relay responded, but failed with `reason`.
+fn remedy_in_container(place: Option<HubLayout>, reason: &str, has_url: bool) -> &'static str {
+    // This is the name of an error variant of rustls.
+    let has_private_certificate = reason.contains("UnknownIssuer");
+    match place {
+        Some(HubLayout::Container | HubLayout::Compose) if has_private_certificate => {
+            ", on each host and on the hub, which needs the file mounted in /etc/ssl/certs of its \
+             container; see docs/reverse-proxy.md"
+        }
+        Some(HubLayout::Container) if !has_url => "; set RESOURCES_HUB_URL to the dashboard's URL",
+        _ => "",
+    }
+}
+
+/// Returns the result of `work`, or the failure from `interrupted` if that resolves first.
+pub(super) async fn unless<T>(
+    interrupted: impl Future<Output = Failure>,
+    work: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
+    tokio::select! {
+        outcome = work => outcome,
+        failure = interrupted => Err(failure),
+    }
+}
+
+/// Subscribes to new analyses of `host`.
+pub(super) async fn analyses(broker: &Broker, host: &HostName) -> Result<Subscription, Failure> {
+    let pattern = RoutingKey::new(host.clone(), Kind::Analysis).to_string();
+    let patterns = vec![pattern.parse().map_err(Failure::failed)?];
+    let mut analyses = broker.bus.subscribe(Source::Patterns(patterns), NonZeroU16::MIN);
+    if analyses.ready().await { Ok(analyses) } else { Err(closed()) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hubs_url_is_the_remedy_only_while_it_is_missing_and_tls_works() {
+        let remedy =
+            |reason, has_url| remedy_in_container(Some(HubLayout::Container), reason, has_url);
+        assert!(remedy("status 404", false).contains("RESOURCES_HUB_URL"));
+        assert_eq!(remedy("status 404", true), "");
+        for has_url in [false, true] {
+            assert!(
+                remedy("invalid peer certificate: UnknownIssuer", has_url).contains("/etc/ssl")
+            );
+        }
+    }
+}
