@@ -42,6 +42,9 @@ const AUTO: &str = "auto";
 /// broker the sample would be lost, and the next start would look like a recovery from a crash.
 const LAST_SAMPLE: Duration = Duration::from_millis(250);
 
+/// The running parts. Each task returns its part's name with its result.
+type Parts = JoinSet<(&'static str, Result<(), Failure>)>;
+
 /// Monitor this host and serve the dashboard, all in one process.
 ///
 /// It runs the tracker, checker, analyzer, observer and web server, needs no other program, and
@@ -203,7 +206,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     });
 
     let stop_parts = CancellationToken::new();
-    let mut parts = JoinSet::new();
+    let mut parts = Parts::new();
     parts.spawn(named("web", server.run(stop_parts.clone())));
     parts.spawn(named(
         "analyzer",
@@ -235,7 +238,26 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     }
     print(&format!("Open {page}\n{}{}", status_page.unwrap_or_default(), folders.note()))?;
 
-    let early = tokio::select! {
+    let early = wait_for_stop(&mut parts, &broker, &stop).await;
+    stop_tracker.cancel();
+    if needs_last_sample {
+        timeout(LAST_SAMPLE * 4, tracker_ended.cancelled()).await.ok();
+        sleep(LAST_SAMPLE).await;
+    }
+    stop_parts.cancel();
+    let late = join_all(parts).await;
+    broker.close().await;
+    telemetry.finish().await;
+    early.and(late)
+}
+
+/// Waits for `stop`. Fails if a part ends before that, or if the broker rejects the credentials.
+async fn wait_for_stop(
+    parts: &mut Parts,
+    broker: &Broker,
+    stop: &CancellationToken,
+) -> Result<(), Failure> {
+    tokio::select! {
         () = stop.cancelled() => Ok(()),
         Some(ended) = parts.join_next() => match ended {
             _ if stop.is_cancelled() => Ok(()),
@@ -244,25 +266,21 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
             Err(panic) => Err(Failure::failed(panic)),
         },
         failure = broker.refused() => Err(failure),
-    };
-    stop_tracker.cancel();
-    if needs_last_sample {
-        timeout(LAST_SAMPLE * 4, tracker_ended.cancelled()).await.ok();
-        sleep(LAST_SAMPLE).await;
     }
-    stop_parts.cancel();
-    let mut late = Ok(());
+}
+
+/// Waits for the parts to stop, within the grace period. Returns the last failure among them.
+async fn join_all(mut parts: Parts) -> Result<(), Failure> {
+    let mut outcome = Ok(());
     service::within(GRACE, "stopping all parts", async {
         while let Some(ended) = parts.join_next().await {
             if let Ok((_, Err(failure))) = ended {
-                late = Err(failure);
+                outcome = Err(failure);
             }
         }
     })
     .await;
-    broker.close().await;
-    telemetry.finish().await;
-    early.and(late)
+    outcome
 }
 
 /// Opens the checker, and returns it with the directory in which the tracker finds its results.
