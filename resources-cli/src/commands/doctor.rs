@@ -1,34 +1,20 @@
-//! `resources doctor`: finds what is wrong with an installation, and says what to do.
+//! Implements `resources doctor`, which finds problems in an installation and says what to do about
+//! them.
+//!
+//! Each module checks one subject, and adds its results to [`Findings`]. `installation` finds the
+//! settings that the hub's services use. `broker` and `web` then run most of the other checks.
 
-#[cfg(unix)]
-mod addresses;
-mod alerting;
 mod alerts;
-#[cfg(unix)]
-mod all_in_one;
 mod broker;
 mod certificates;
-mod editing;
-mod finding;
-mod flow;
-mod history_extent;
+mod findings;
 mod hosts;
-mod hub;
 mod installation;
-mod list_writers;
-mod login;
-mod measures;
-mod outdated;
-mod own_web;
-mod recent;
+mod samples;
 mod services;
-mod settings_files;
-mod shared_names;
+mod settings;
 mod storage;
-mod unreadable;
-mod version;
 mod web;
-mod words;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -39,7 +25,7 @@ use resources_core::service::{Failure, parse_duration};
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
-use self::finding::Findings;
+use self::findings::Findings;
 use self::installation::Installation;
 use crate::http::{ApiClient, TokenArgs, parse_base};
 use crate::output::print;
@@ -92,19 +78,19 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
         let mut findings = Findings::default();
         broker::check(&config, &args.listener, args.watch, &mut findings).await;
         let unit = installation.unit("resources-web");
-        let web = own_web::client(web, unit, &args.token, &mut findings).await?;
+        let web = web::client(web, unit, &args.token, &mut findings).await?;
         #[cfg(unix)]
-        let web = web.or(all_in_one::check(&mut findings).await);
+        let web = web.or(services::check_all_in_one(&mut findings).await);
         if let Some(web) = &web
-            && login::check(web, &mut findings).await
+            && web::check_sign_in(web, &mut findings).await
         {
             web::check(web, &config, &mut findings).await;
         }
-        services::check(&args.health_file, &mut findings);
-        list_writers::check(&mut findings).await;
-        settings_files::check(&installation, &mut findings).await;
+        services::check_health_files(&args.health_file, &mut findings);
+        services::check_units(&mut findings).await;
+        settings::check_files(&installation, &mut findings).await;
         if let Some(web) = &web {
-            editing::check(web, unit, &mut findings).await;
+            settings::check_editing(web, unit, &mut findings).await;
         }
         installation.check(&mut findings);
         Ok::<_, Failure>(findings)

@@ -1,37 +1,64 @@
-//! Judges the newest alerts of their stream.
+//! Reports the newest alert, and checks that the observer is running and that its notifications are
+//! delivered.
 
+use std::collections::VecDeque;
+use std::num::NonZeroU16;
 use std::time::Duration;
 
-use resources_core::bus::{Bus, BusConfig, Delivery};
-use resources_core::contract::{AlertKind, AlertMessage, AlertState, Kind, Report, RoutingKey};
+use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
+use resources_core::contract::{
+    AlertKind, AlertMessage, AlertState, FileMistake, Kind, Report, ReportMessage, RoutingKey,
+    SignOfLife, TargetStatus,
+};
 use resources_core::service::now_ms;
 use resources_model::alert_text::sentence;
 use resources_model::time_text::in_table;
+use resources_web::protocol::{Alerting, AlertingState};
+use tokio::time::timeout;
 
-use super::finding::{Findings, in_words};
-use super::{alerting, recent};
+use super::findings::{Findings, in_words};
+use super::{settings, storage};
+use crate::output::time;
 
 /// How far back to search for alerts. The stream's last messages are mostly heartbeats.
 const LOOK_BACK: Duration = Duration::from_hours(1);
+
+/// The name of the check that reports whether the observer is running.
+pub(super) const ALERTING_CHECK: &str = "alerting";
+
+/// The longest time for which a heartbeat can be valid.
+const MAX_HEARTBEAT_AGE: Duration = Duration::from_millis(3 * SignOfLife::EVERY_MS);
+
+const START_OBSERVER: &str = "start resources-observer; if it runs, see its log and its \
+                              --health-check, and update it if it is older than this program";
+
+/// At most this many messages are kept. Older ones are dropped.
+const MAX_KEPT: NonZeroU16 = NonZeroU16::new(1_000).expect("above zero");
+
+/// If nothing arrives for this long, the end of the stream has been reached.
+const QUIET: Duration = Duration::from_secs(1);
+
+/// The timeout for reading the stream.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Reports the newest alerts and the observer's state. `last` holds the stream's last messages.
 pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mut Findings) {
     let bus = Bus::open(config.clone());
     let end = last.last().and_then(|delivery| delivery.offset);
-    let (recent, sign) =
-        tokio::join!(recent::read(&bus, LOOK_BACK, end, |_| true), alerting::valid_sign(&bus, end));
+    let (recent, heartbeat) =
+        tokio::join!(read_recent(&bus, LOOK_BACK, end, |_| true), valid_heartbeat(&bus, end));
     bus.close().await;
     let seen = [recent.messages, last].concat();
-    judge_seen(&seen, findings);
-    alerting::judge_sign(sign, alerting::last_sign(&seen).is_some(), findings);
+    check_seen(&seen, findings);
+    check_heartbeat(heartbeat, last_heartbeat(&seen).is_some(), findings);
 }
 
 /// Reports the alerts among `seen`. The stream also holds acknowledgements, silences and reports.
-pub(super) fn judge_seen(seen: &[Delivery], findings: &mut Findings) {
+pub(super) fn check_seen(seen: &[Delivery], findings: &mut Findings) {
     let decode = |delivery: &Delivery| AlertMessage::decode(&delivery.topic, &delivery.body).ok();
     let alerts: Vec<_> = seen.iter().filter_map(decode).collect();
-    super::storage::judge_alerts(&alerts, findings);
-    judge(&alerts, newest_event(seen).as_deref(), now_ms(), findings);
+    storage::check_alerts(&alerts, findings);
+    report_newest(&alerts, newest_event(seen).as_deref(), now_ms(), findings);
 }
 
 /// Describes the newest message that is not an alert, such as `silence of web-1`.
@@ -46,7 +73,7 @@ fn newest_event(seen: &[Delivery]) -> Option<String> {
 
 /// Reports the newest of `alerts`, which are in stream order. If there is none, it mentions
 /// `newest_event` instead.
-fn judge(
+fn report_newest(
     alerts: &[AlertMessage],
     newest_event: Option<&str>,
     now_ms: u64,
@@ -80,64 +107,148 @@ fn describe(alert: &AlertMessage) -> String {
     sentence(alert, |time_ms| in_table(time_ms / 1_000) + " UTC")
 }
 
-#[cfg(test)]
-mod tests {
-    use resources_core::contract::{Alert, EndReason};
+/// The observer's newest heartbeat among `messages`.
+fn last_heartbeat(messages: &[Delivery]) -> Option<SignOfLife> {
+    let mut reports = messages.iter().rev().filter(|delivery| &*delivery.topic == Report::KEY);
+    reports.find_map(|delivery| ReportMessage::decode(&delivery.body).ok()?.sign_of_life)
+}
 
-    use super::super::finding::Status;
-    use super::*;
-
-    const NOW_MS: u64 = 1_800_000_000_000;
-
-    fn alert(host: &str, kind: &str, state: &str, age_ms: u64) -> AlertMessage {
-        let body = serde_json::json!({
-            "id": "1", "host": host, "kind": kind, "state": state, "since_ms": 1,
-            "timestamp_ms": NOW_MS - age_ms,
-        });
-        serde_json::from_value(body).unwrap()
-    }
-
-    fn judged(alerts: &[AlertMessage]) -> (Status, String) {
-        let mut findings = Findings::default();
-        judge(alerts, None, NOW_MS, &mut findings);
-        let finding = &findings.all()[0];
-        (finding.status, finding.text.clone())
-    }
-
-    #[test]
-    fn the_newest_alert_is_shown_with_its_age() {
-        let (status, text) = judged(&[
-            alert("web", "silent", "raised", 100_000_000),
-            alert("web", "silent", "cleared", 93_784_000),
-        ]);
-        assert_eq!(status, Status::Ok);
-        assert!(text.starts_with("the last one is 1day 2h old: web sends samples again"), "{text}");
-        assert_eq!(judged(&[]).0, Status::Ok);
-    }
-
-    #[test]
-    fn an_end_that_is_no_recovery_says_why() {
-        let mut ended = alert("nas", "silent", "cleared", 1_000);
-        (ended.reason, ended.note) = (Some(EndReason::HostRemoved), Some("by Ada".into()));
-        let text = describe(&ended);
-        assert!(text.contains("the host was removed") && text.ends_with("by Ada"), "{text}");
-    }
-
-    #[test]
-    fn a_silence_does_not_mean_that_there_was_no_alert() {
-        let mut findings = Findings::default();
-        judge(&[], Some("silence of web"), NOW_MS, &mut findings);
-        let text = &findings.all()[0].text;
-        assert!(text.contains("silence of web") && !text.contains("none so far"), "{text}");
-    }
-
-    #[test]
-    fn a_pipeline_alert_is_a_warning_until_it_is_cleared() {
-        let pipeline = |state| alert(Alert::PIPELINE, "pipeline", state, 5_000);
-        assert_eq!(
-            judged(&[pipeline("raised"), alert("a", "clock", "raised", 1)]).0,
-            Status::Warning
-        );
-        assert_eq!(judged(&[pipeline("raised"), pipeline("cleared")]).0, Status::Ok);
+/// Finds a heartbeat that is still valid. Returns `Err` if the stream could not be read in time.
+///
+/// The broker selects the messages by its own clock, because the clocks of the observer and of this
+/// host may differ.
+async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<SignOfLife>, ()> {
+    let within = async |age| {
+        let is_report = |delivery: &Delivery| &*delivery.topic == Report::KEY;
+        let Recent { messages, is_whole } = read_recent(bus, age, end, is_report).await;
+        Some(last_heartbeat(&messages))
+            .filter(|heartbeat| heartbeat.is_some() || is_whole)
+            .ok_or(())
+    };
+    match within(MAX_HEARTBEAT_AGE).await? {
+        Some(heartbeat) if heartbeat.every_ms < SignOfLife::EVERY_MS => {
+            within(Duration::from_millis(heartbeat.valid_for_ms())).await
+        }
+        heartbeat => Ok(heartbeat),
     }
 }
+
+/// Reports the observer's state from the heartbeat found at the broker. `has_run` is whether the
+/// stream contains any heartbeat, even an expired one.
+fn check_heartbeat(valid: Result<Option<SignOfLife>, ()>, has_run: bool, findings: &mut Findings) {
+    match valid {
+        Ok(Some(heartbeat)) => report_on(&heartbeat.targets, &heartbeat.mistakes, findings),
+        Ok(None) => report_off(has_run, findings),
+        Err(()) => findings.warning(
+            ALERTING_CHECK,
+            "is unknown: the stream of alerts was not read in time",
+            "run this again",
+        ),
+    }
+}
+
+/// Reports the observer's state as the web server sees it.
+pub(super) fn check_alerting_state(alerting: &Alerting, findings: &mut Findings) {
+    match alerting.state {
+        AlertingState::On => {
+            report_on(
+                &alerting.targets,
+                alerting.mistakes.as_deref().unwrap_or_default(),
+                findings,
+            );
+        }
+        AlertingState::Off => report_off(alerting.last_sign_ms.is_some(), findings),
+        AlertingState::Unknown => findings.warning(
+            ALERTING_CHECK,
+            "is unknown: the web server is not connected to the broker, or has just started",
+            "see the other checks, or run this again in a minute",
+        ),
+    }
+}
+
+/// An installation may deliberately have no observer, which is only a warning. An observer that has
+/// stopped is an error.
+fn report_off(has_run: bool, findings: &mut Findings) {
+    if has_run {
+        let text = "is off: the observer's heartbeats have stopped, so no alert is raised";
+        findings.wrong(ALERTING_CHECK, text, START_OBSERVER);
+    } else {
+        let text = "is off: no observer is sending heartbeats, so no alert is raised";
+        findings.warning(ALERTING_CHECK, text, START_OBSERVER);
+    }
+}
+
+fn report_on(targets: &[TargetStatus], mistakes: &[FileMistake], findings: &mut Findings) {
+    findings.ok(ALERTING_CHECK, "is on: the observer is sending heartbeats");
+    settings::report_errors(mistakes, findings);
+    if targets.is_empty() && mistakes.is_empty() {
+        findings.ok(
+            "notification",
+            "no notification channel is set up: alerts appear only in the \
+                                     dashboard",
+        );
+    }
+    for target in targets {
+        let name = format!("{} ({})", target.name, target.kind);
+        let cause = target.last_failure.as_deref().unwrap_or("the cause is unknown");
+        let has_just_failed = target.last_failure_ms > target.last_success_ms;
+        let advice = "check that notification channel, and test it in the dashboard or with \
+                      `resources observer test-reaction`";
+        if let Some(since_ms) = target.failing_since_ms {
+            let text = format!("{name} keeps failing since {}: {cause}", time(Some(since_ms)));
+            findings.wrong("notification", text, advice);
+        } else if has_just_failed {
+            let text = format!("{name} failed at {}: {cause}", time(target.last_failure_ms));
+            findings.warning("notification", text, advice);
+        } else if let Some(at_ms) = target.last_success_ms {
+            findings.ok("notification", format!("{name} last delivered at {}", time(Some(at_ms))));
+        } else {
+            findings.ok("notification", format!("{name} has had nothing to send"));
+        }
+    }
+}
+
+/// The recent messages of the alerts stream.
+struct Recent {
+    /// Oldest first.
+    messages: Vec<Delivery>,
+    /// Whether the stream was read to its end.
+    is_whole: bool,
+}
+
+/// Reads the wanted messages that the alerts stream has stored within `age`, at least up to the
+/// offset `end`.
+async fn read_recent(
+    bus: &Bus,
+    age: Duration,
+    end: Option<u64>,
+    is_wanted: impl Fn(&Delivery) -> bool,
+) -> Recent {
+    let mut stream = bus.subscribe(Source::Alerts(Start::Ago(age)), MAX_KEPT);
+    let mut kept = VecDeque::new();
+    let reading = async {
+        if !stream.ready().await {
+            return false;
+        }
+        loop {
+            let Ok(delivery) = timeout(QUIET, stream.next()).await else { return true };
+            let Some(delivery) = delivery else { return false };
+            let (receipt, is_last) = (delivery.receipt, end.is_some() && delivery.offset >= end);
+            if is_wanted(&delivery) {
+                kept.push_back(delivery);
+            }
+            if kept.len() > usize::from(MAX_KEPT.get()) {
+                kept.pop_front();
+            }
+            if is_last {
+                return true;
+            }
+            stream.acknowledge_through(receipt).await;
+        }
+    };
+    let is_whole = timeout(READ_TIMEOUT, reading).await.unwrap_or(false);
+    Recent { messages: kept.into(), is_whole }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,29 +1,45 @@
-//! Checks the broker: whether it answers, what is declared there, and the rights of this user.
+//! Checks the broker: whether it responds and accepts messages, its version, its exchanges and
+//! queues, and this user's permissions. It also runs the checks of `certificates`, `samples` and
+//! `alerts`, which need the same connection.
+
+mod terms;
 
 use std::path::Path;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{
     Backlog, Declaration, Fault, Flow, Glimpse, InspectError, Inspector, Part, PartState, Presence,
-    Right,
+    Product, Right,
 };
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
+use resources_model::quantity::size;
 
-use super::finding::Findings;
-use super::measures::ReceivedMeasures;
-use super::words::{Words, cause_and_remedy};
-use super::{alerts, certificates, flow, hub, measures, shared_names, unreadable, version};
+use self::terms::{BrokerTerms, cause_and_remedy};
+use super::findings::Findings;
+#[cfg(unix)]
+use super::installation::is_local_hub;
+use super::samples::ReceivedMeasures;
+use super::{alerts, certificates, samples};
 
 /// At most this many analyses are read.
 const MAX_ANALYSES: usize = 2_000;
 
 /// At most this many alerts are read. A short wait is enough, as stored alerts arrive immediately.
 const MAX_ALERTS: usize = 1_000;
+
 const ALERTS_WATCH: Duration = Duration::from_secs(1);
 
 /// A queue with this many messages has a backlog.
 const BACKLOG: u32 = 5_000;
+
+/// With less free disk space than this, the broker may soon block publishers, as its queues can
+/// grow by gigabytes.
+const LOW_MB: u64 = 1_000;
+
+/// The first RabbitMQ version that checks permissions for every routing key to which a message is
+/// copied.
+const CHECKS_COPIES: [u32; 3] = [4, 0, 3];
 
 /// Runs all checks that use the broker. This takes little longer than `watch`.
 pub(super) async fn check(
@@ -42,7 +58,7 @@ pub(super) async fn check(
                 format!("{url} cannot be reached: {reason}"),
                 advice.unwrap_or("start it, or name another with --broker-url"),
             );
-            certificates::judge_files(config, now_ms(), findings);
+            certificates::check_files(config, now_ms(), findings);
             return;
         }
         Err(InspectError::Refused(reason)) => {
@@ -65,13 +81,13 @@ pub(super) async fn check(
             "start it: while one node is down, the loss of another can stop all messages",
         );
     }
-    version::check(config, findings).await;
-    judge_login(url, findings);
+    check_version(config, findings).await;
+    check_user_name(url, findings);
     certificates::check_broker(config, now_ms(), findings).await;
-    certificates::judge_files(config, now_ms(), findings);
-    certificates::judge_hub(Path::new(certificates::HUB_CERTIFICATE), now_ms(), findings);
+    certificates::check_files(config, now_ms(), findings);
+    certificates::check_hub_file(Path::new(certificates::HUB_CERTIFICATE), now_ms(), findings);
     #[cfg(unix)]
-    super::addresses::check(findings);
+    certificates::check_hub_addresses(findings);
     if let Err(error) = inspect(config, &mut inspector, listeners, watch, findings).await {
         findings.wrong(
             "broker",
@@ -82,6 +98,7 @@ pub(super) async fn check(
     inspector.close().await;
 }
 
+/// Runs the checks that need the open connection of `inspector`.
 async fn inspect(
     config: &BusConfig,
     inspector: &mut Inspector,
@@ -89,90 +106,122 @@ async fn inspect(
     watch: Duration,
     findings: &mut Findings,
 ) -> Result<(), InspectError> {
-    let words = Words::of(&config.url);
+    let terms = BrokerTerms::of(&config.url);
     let (parts, faults) = (inspector.topology().await?, inspector.faults().await?);
-    judge_topology(&parts, &faults, words, findings);
-    let is_there =
+    check_topology(&parts, &faults, terms, findings);
+    let exists =
         |part| parts.iter().any(|seen| seen.part == part && seen.presence != Presence::Missing);
-    if is_there(Part::Exchange) {
-        judge_publishing(&inspector.may_publish().await?, findings);
+    if exists(Part::Exchange) {
+        check_publishing(&inspector.may_publish().await?, findings);
     }
-    judge_queues(&parts, words, findings);
+    check_queues(&parts, terms, findings);
     for listener in listeners {
-        judge_listeners(&inspector.named(listener).await?, listener, words, findings);
+        check_listeners(&inspector.named(listener).await?, listener, terms, findings);
     }
     // Subscribe only if the topology is complete, because a subscription would declare the missing
     // parts.
-    let is_whole = faults.is_empty() && parts.iter().all(|seen| is_there(seen.part));
-    let mut published = 0;
-    if is_there(Part::Analyses) {
-        // Skip this for a NATS user that cannot see the streams. It would be advised to get
-        // permission for all measures.
-        let is_confined = config.url.protocol() == Some(Protocol::Nats)
-            && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
-        let measures = async {
-            if is_whole && !is_confined { measures::receive(config, watch).await } else { None }
-        };
-        let (measures, analyses) = tokio::join!(measures, inspector.glimpse(watch, MAX_ANALYSES));
-        published = measures.as_ref().map_or(0, ReceivedMeasures::count);
-        match analyses? {
-            Glimpse::Seen(seen) => {
-                let analyses = flow::times(&seen);
-                flow::judge(&analyses, now_ms(), findings);
-                shared_names::judge(&seen, findings);
-                unreadable::judge_analyses(&seen, findings);
-                // In a large fleet the analyses reach their limit before the observed measures are
-                // analysed.
-                let has_analyzers = backlog(&parts).is_some_and(|backlog| backlog.consumers > 0);
-                let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;
-                if let Some(measures) = measures.filter(|_| is_comparable) {
-                    measures::judge(&measures, &analyses, findings);
-                }
-            }
-            Glimpse::Denied(reason) => findings.warning(
-                "reading",
-                format!("this user cannot read the stream of analyses: {reason}"),
-                "a web server needs this permission; a tracker does not",
-            ),
-        }
-    }
+    let is_complete = faults.is_empty() && parts.iter().all(|seen| exists(seen.part));
+    let published = if exists(Part::Analyses) {
+        watch_samples(config, inspector, &parts, is_complete, watch, findings).await?
+    } else {
+        0
+    };
     // Read the queue again, because it appears empty for a moment while it elects a leader.
     if backlog(&parts).is_some_and(|backlog| !backlog.is_certain())
         && let Some(backlog) = inspector.backlog().await?
     {
-        judge_analyzers(backlog, published, words, findings);
+        check_analyzers(backlog, published, terms, findings);
     }
-    if is_there(Part::Alerts) {
-        match inspector.glimpse_alerts(watch.min(ALERTS_WATCH), MAX_ALERTS).await? {
-            Glimpse::Seen(seen) => {
-                let last: Vec<_> = seen.into_iter().map(|(_, delivery)| delivery).collect();
-                if is_whole {
-                    alerts::check(config, last, findings).await;
-                } else {
-                    alerts::judge_seen(&last, findings);
-                }
-            }
-            Glimpse::Denied(reason) => findings.warning(
-                "alerts",
-                format!("this user cannot read the stream of alerts: {reason}"),
-                "an observer that sends notifications needs this permission, and so does a web \
-                 server",
-            ),
-        }
+    if exists(Part::Alerts) {
+        check_alert_stream(config, inspector, is_complete, watch, findings).await?;
     }
     // Check this last: while the broker blocks publishers, it responds to nothing else on this
     // connection.
     let flow = inspector.flow().await?;
     // NATS is probed through its stream of events, so the result means nothing if that is missing.
-    let is_probed = parts.iter().all(|seen| seen.part != Part::Named) || is_there(Part::Named);
+    let is_probed = parts.iter().all(|seen| seen.part != Part::Named) || exists(Part::Named);
     if is_probed || flow != Flow::Free {
-        measures::judge_flow(&flow, hub::free_mb(config).await, words, findings);
+        check_accepts_messages(&flow, free_disk_mb(config).await, terms, findings);
+    }
+    Ok(())
+}
+
+/// Watches measures and analyses for the time `watch`, and checks them. Returns how many measures
+/// were published meanwhile.
+async fn watch_samples(
+    config: &BusConfig,
+    inspector: &mut Inspector,
+    parts: &[PartState],
+    is_complete: bool,
+    watch: Duration,
+    findings: &mut Findings,
+) -> Result<usize, InspectError> {
+    // Skip this for a NATS user that cannot see the streams. It would be advised to get
+    // permission for all measures.
+    let is_confined = config.url.protocol() == Some(Protocol::Nats)
+        && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
+    let measures = async {
+        if is_complete && !is_confined {
+            samples::receive_measures(config, watch).await
+        } else {
+            None
+        }
+    };
+    let (measures, analyses) = tokio::join!(measures, inspector.glimpse(watch, MAX_ANALYSES));
+    let published = measures.as_ref().map_or(0, ReceivedMeasures::count);
+    match analyses? {
+        Glimpse::Seen(seen) => {
+            let analyses = samples::analysis_times(&seen);
+            samples::check_flow(&analyses, now_ms(), findings);
+            samples::check_shared_names(&seen, findings);
+            samples::check_unreadable(&seen, findings);
+            // In a large fleet the analyses reach their limit before the observed measures are
+            // analysed.
+            let has_analyzers = backlog(parts).is_some_and(|backlog| backlog.consumers > 0);
+            let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;
+            if let Some(measures) = measures.filter(|_| is_comparable) {
+                samples::check_analysed(&measures, &analyses, findings);
+            }
+        }
+        Glimpse::Denied(reason) => findings.warning(
+            "reading",
+            format!("this user cannot read the stream of analyses: {reason}"),
+            "a web server needs this permission; a tracker does not",
+        ),
+    }
+    Ok(published)
+}
+
+/// Reads the last messages of the alerts stream, and checks them. Older messages need a
+/// subscription, and so a complete topology.
+async fn check_alert_stream(
+    config: &BusConfig,
+    inspector: &mut Inspector,
+    is_complete: bool,
+    watch: Duration,
+    findings: &mut Findings,
+) -> Result<(), InspectError> {
+    match inspector.glimpse_alerts(watch.min(ALERTS_WATCH), MAX_ALERTS).await? {
+        Glimpse::Seen(seen) => {
+            let last: Vec<_> = seen.into_iter().map(|(_, delivery)| delivery).collect();
+            if is_complete {
+                alerts::check(config, last, findings).await;
+            } else {
+                alerts::check_seen(&last, findings);
+            }
+        }
+        Glimpse::Denied(reason) => findings.warning(
+            "alerts",
+            format!("this user cannot read the stream of alerts: {reason}"),
+            "an observer that sends notifications needs this permission, and so does a web \
+             server",
+        ),
     }
     Ok(())
 }
 
 /// Warns if the broker URL uses a tracker's credentials, which are recognised by their user name.
-fn judge_login(url: &BrokerUrl, findings: &mut Findings) {
+fn check_user_name(url: &BrokerUrl, findings: &mut Findings) {
     if let Some(user) = url.user().filter(|user| user.starts_with("tracker-")) {
         findings.warning(
             "login",
@@ -183,7 +232,12 @@ fn judge_login(url: &BrokerUrl, findings: &mut Findings) {
 }
 
 /// Checks the declared exchanges, queues and streams, and whether this user may declare them.
-fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings: &mut Findings) {
+fn check_topology(
+    parts: &[PartState],
+    faults: &[Fault],
+    terms: &BrokerTerms,
+    findings: &mut Findings,
+) {
     for Fault { reason, .. } in faults {
         let (cause, remedy) = cause_and_remedy(reason, "see the log of an analyzer");
         findings.wrong("topology", cause, remedy);
@@ -192,7 +246,7 @@ fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings
     let mut forbidden = None;
     let has_no_fault = |seen: &&PartState| faults.iter().all(|fault| fault.part != seen.part);
     for PartState { name, presence, part } in parts.iter().filter(has_no_fault) {
-        let noun = noun(*part, words);
+        let noun = noun(*part, terms);
         match presence {
             Presence::Missing => {
                 is_correct = false;
@@ -207,7 +261,7 @@ fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings
                 let usual =
                     "it is used as it is; if this is not intended, delete it and start an analyzer";
                 let (cause, remedy) = cause_and_remedy(reason, usual);
-                let text = format!("{noun} `{name}` {}: {cause}", words.differs);
+                let text = format!("{noun} `{name}` {}: {cause}", terms.differs);
                 findings.warning("topology", text, remedy);
             }
             Presence::Hidden(reason)
@@ -220,17 +274,17 @@ fn judge_topology(parts: &[PartState], faults: &[Fault], words: &Words, findings
     match forbidden {
         Some(reason) => findings.warning(
             "permissions",
-            format!("no permission to declare, so {} were not checked: {reason}", words.topology),
+            format!("no permission to declare, so {} were not checked: {reason}", terms.topology),
             "this is expected for a tracker; run this again with an analyzer's credentials",
         ),
         None if is_correct => {
-            findings.ok("topology", format!("{} are as the services declare them", words.topology));
+            findings.ok("topology", format!("{} are as the services declare them", terms.topology));
         }
         None => {}
     }
 }
 
-fn judge_publishing(right: &Right, findings: &mut Findings) {
+fn check_publishing(right: &Right, findings: &mut Findings) {
     match right {
         Right::Granted => findings.ok("permissions", "this user has permission to publish"),
         Right::Denied(reason) => findings.wrong(
@@ -252,9 +306,9 @@ fn backlog(parts: &[PartState]) -> Option<Backlog> {
 }
 
 /// Checks the analyzers and the rejected messages, as far as the queues give a reliable answer.
-fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
+fn check_queues(parts: &[PartState], terms: &BrokerTerms, findings: &mut Findings) {
     if let Some(backlog) = backlog(parts).filter(Backlog::is_certain) {
-        judge_analyzers(backlog, 0, words, findings);
+        check_analyzers(backlog, 0, terms, findings);
     }
     for PartState { part, name, presence } in parts {
         let check = match part {
@@ -265,10 +319,10 @@ fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
         match (part, presence) {
             (_, Presence::Hidden(reason)) => findings.warning(
                 check,
-                format!("this user is not allowed to see the {} `{name}`: {reason}", words.queue),
+                format!("this user is not allowed to see the {} `{name}`: {reason}", terms.queue),
                 &format!(
                     "this is expected for a tracker; other programs need {}",
-                    words.right_to_see
+                    terms.permission_to_see
                 ),
             ),
             (Part::Rejected, Presence::There { messages: 0, .. }) => {
@@ -286,18 +340,18 @@ fn judge_queues(parts: &[PartState], words: &Words, findings: &mut Findings) {
 
 /// Checks that analyzers consume the measures queue. `published` is how many measures were observed
 /// during the watch.
-fn judge_analyzers(
+fn check_analyzers(
     Backlog { measures, consumers }: Backlog,
     published: usize,
-    words: &Words,
+    terms: &BrokerTerms,
     findings: &mut Findings,
 ) {
-    let Words { queue, at_least, .. } = words;
+    let BrokerTerms { queue, at_least, .. } = terms;
     match (measures, consumers) {
         (0, 0) if published > 0 => findings.wrong(
             "analyzers",
             format!("{published} measures were published, and their {queue} shows none of them"),
-            words.queue_stays_empty,
+            terms.queue_stays_empty,
         ),
         (_, 0) => findings.wrong(
             "analyzers",
@@ -318,10 +372,10 @@ fn judge_analyzers(
 }
 
 /// Checks the queue of a named listener.
-fn judge_listeners(
+fn check_listeners(
     PartState { name, presence, .. }: &PartState,
     listener: &ListenerName,
-    Words { named_queue: queue, at_least, differs, .. }: &Words,
+    BrokerTerms { named_queue: queue, at_least, differs, .. }: &BrokerTerms,
     findings: &mut Findings,
 ) {
     let load = |consumers, messages| {
@@ -361,12 +415,96 @@ fn judge_listeners(
     }
 }
 
-const fn noun(part: Part, words: &Words) -> &'static str {
+const fn noun(part: Part, terms: &BrokerTerms) -> &'static str {
     match part {
         Part::Exchange | Part::RejectedExchange => "exchange",
-        Part::Measures | Part::Rejected | Part::Named => words.queue,
+        Part::Measures | Part::Rejected | Part::Named => terms.queue,
         Part::Analyses | Part::Alerts => "stream",
     }
+}
+
+/// Checks that the broker accepts messages. `free_mb` is the disk space that it can use before it
+/// stops accepting them.
+fn check_accepts_messages(
+    flow: &Flow,
+    free_mb: Option<u64>,
+    terms: &BrokerTerms,
+    findings: &mut Findings,
+) {
+    let BrokerTerms { flow_check: check, resources, blocks, capacity_advice, .. } = terms;
+    let left = |mb: u64| format!("{} of disk space are left", size(mb.saturating_mul(1_000_000)));
+    match (flow, free_mb) {
+        (Flow::Free, None) => findings.ok(
+            check,
+            format!("the broker accepts messages; how much {resources} is left is unknown here"),
+        ),
+        (Flow::Free, Some(mb @ LOW_MB..)) => {
+            findings.ok(check, format!("the broker accepts messages; {}", left(mb)));
+        }
+        (Flow::Free, Some(mb)) => findings.warning(
+            check,
+            format!("only {} until the broker {blocks}", left(mb)),
+            "free disk space on its host",
+        ),
+        (Flow::HeldBack(reason), _) => {
+            let (cause, remedy) = cause_and_remedy(reason, capacity_advice);
+            findings.wrong(check, format!("the broker {blocks}: {cause}"), remedy);
+        }
+        (Flow::Denied(reason), _) => findings.warning(
+            check,
+            format!("no permission to check whether the broker {blocks}: {reason}"),
+            "this is expected for a tracker; run this again with an analyzer's credentials",
+        ),
+    }
+}
+
+/// How much more disk space this hub's RabbitMQ can use before it blocks publishers. Only root on a
+/// hub can find that out.
+#[cfg(unix)]
+async fn free_disk_mb(config: &BusConfig) -> Option<u64> {
+    if !is_local_hub(config) || config.url.protocol() != Some(Protocol::Amqp) {
+        return None;
+    }
+    crate::hub::logins::free_bytes().await.ok().map(|bytes| bytes / 1_000_000)
+}
+
+#[cfg(not(unix))]
+async fn free_disk_mb(_config: &BusConfig) -> Option<u64> {
+    None
+}
+
+/// Checks the version that the broker reports.
+async fn check_version(config: &BusConfig, findings: &mut Findings) {
+    match Inspector::product(config).await {
+        Ok(Some(product)) => check_product(&product, findings),
+        Ok(None) => {}
+        Err(error) => findings.warning(
+            "version",
+            format!("the broker's version is unknown: {error}"),
+            "run this again",
+        ),
+    }
+}
+
+fn check_product(Product { name, version }: &Product, findings: &mut Findings) {
+    if name == "RabbitMQ" && numbers(version).is_some_and(|numbers| numbers < CHECKS_COPIES) {
+        findings.warning(
+            "version",
+            format!(
+                "on {name} {version}, anyone who steals a tracker's credentials can put messages \
+                 into any queue of the exchange"
+            ),
+            "update it to 4.0.3 or newer",
+        );
+    } else {
+        findings.ok("version", format!("the broker is {name} {version}"));
+    }
+}
+
+/// The first three numbers of a version such as `4.1.0-rc.2`.
+fn numbers(version: &str) -> Option<[u32; 3]> {
+    let mut numbers = version.split(|c: char| !c.is_ascii_digit()).map(|part| part.parse().ok());
+    Some([numbers.next()??, numbers.next()??, numbers.next()??])
 }
 
 #[cfg(test)]

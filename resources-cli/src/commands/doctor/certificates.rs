@@ -1,4 +1,5 @@
-//! Judges certificates: how long they are still valid, and why a connection refused one.
+//! Checks when certificates expire and whether the hub's has all its addresses, and explains TLS
+//! errors.
 
 use std::path::Path;
 use std::time::Duration;
@@ -7,7 +8,13 @@ use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_en
 use resources_core::bus::{BusConfig, Protocol};
 use resources_service::hub_kind::RENEWAL_OVERDUE;
 
-use super::finding::{Findings, in_words};
+use super::findings::{Findings, in_words};
+#[cfg(unix)]
+use crate::hub::{
+    authority::{FOLDER, is_for},
+    record::Record,
+    renewal::addresses,
+};
 
 /// The certificate that a hub's broker presents to other hosts. The hub's own programs connect
 /// without TLS, so they never see it.
@@ -24,7 +31,7 @@ pub(super) const TRUST_WEB: &str =
     "name the server's CA certificate in the environment variable SSL_CERT_FILE";
 
 /// Checks the expiry of the certificates in `--broker-ca-file` and `--broker-cert-file`.
-pub(super) fn judge_files(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
+pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findings) {
     if !may_use_tls(config) {
         return;
     }
@@ -39,17 +46,17 @@ pub(super) fn judge_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
         ("the certificate in --broker-cert-file", identity),
     ] {
         if let Some(end_ms) = end_ms {
-            judge(name, end_ms, now_ms, findings);
+            check_expiry(name, end_ms, now_ms, findings);
         }
     }
 }
 
 /// Checks the expiry of `file`, normally [`HUB_CERTIFICATE`]. Only root on a hub can read it, so
 /// this does nothing elsewhere.
-pub(super) fn judge_hub(file: &Path, now_ms: u64, findings: &mut Findings) {
+pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
     let Ok(pem) = std::fs::read(file) else { return };
     if let Some(end_ms) = certificate_ends_ms(&pem).into_iter().min() {
-        judge("the hub's certificate for other hosts", end_ms, now_ms, findings);
+        check_expiry("the hub's certificate for other hosts", end_ms, now_ms, findings);
     }
 }
 
@@ -59,7 +66,7 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
         return;
     }
     match Inspector::certificate(config).await {
-        Ok(Some(der)) => judge_shown("the broker's certificate", &der, now_ms, findings),
+        Ok(Some(der)) => check_presented("the broker's certificate", &der, now_ms, findings),
         Ok(None) => {}
         Err(error) => findings.warning(
             "certificate",
@@ -70,13 +77,13 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
 }
 
 /// Checks the expiry of a certificate that a server has presented.
-pub(super) fn judge_shown(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
+pub(super) fn check_presented(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
     if let Some(end_ms) = certificate_end_ms(der) {
-        judge(name, end_ms, now_ms, findings);
+        check_expiry(name, end_ms, now_ms, findings);
     }
 }
 
-fn judge(name: &str, end_ms: u64, now_ms: u64, findings: &mut Findings) {
+fn check_expiry(name: &str, end_ms: u64, now_ms: u64, findings: &mut Findings) {
     let left = Duration::from_secs(end_ms.saturating_sub(now_ms) / 1_000);
     if left.is_zero() {
         let ago = Duration::from_secs(now_ms.saturating_sub(end_ms) / 1_000);
@@ -118,57 +125,33 @@ fn may_use_tls(config: &BusConfig) -> bool {
     config.url.protocol() == Some(Protocol::Nats) || config.url.to_string().starts_with("amqps:")
 }
 
-#[cfg(test)]
-mod tests {
-    use super::super::finding::Status;
-    use super::*;
-
-    #[test]
-    fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
-        const DAY_MS: u64 = 24 * 3_600_000;
-        let now_ms = 1_800_000_000_000;
-        for (end_ms, status, words) in [
-            (now_ms + 80 * DAY_MS, Status::Ok, "the broker's certificate is valid for 80 days"),
-            (now_ms + 3 * DAY_MS + 7_200_000, Status::Warning, "expires in 3days 2h"),
-            (now_ms - DAY_MS, Status::Wrong, "expired 1day ago"),
-        ] {
-            let mut findings = Findings::default();
-            judge("the broker's certificate", end_ms, now_ms, &mut findings);
-            let finding = &findings.all()[0];
-            assert_eq!(finding.status, status);
-            assert!(finding.text.contains(words), "{}", finding.text);
+/// Checks that the broker's certificate includes every address of this hub. Only root on a hub can
+/// read the files, so this does nothing elsewhere.
+#[cfg(unix)]
+pub(super) fn check_hub_addresses(findings: &mut Findings) {
+    let Ok(pem) = std::fs::read(HUB_CERTIFICATE) else { return };
+    match Record::read(Path::new(FOLDER)) {
+        Ok(record) => check_names(&pem, &addresses(&record), findings),
+        Err(failure) => {
+            findings.wrong(
+                "logins",
+                failure.to_string(),
+                "until then no credentials can be changed",
+            );
         }
-    }
-
-    #[test]
-    fn on_a_hub_the_certificate_for_other_machines_is_judged() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("certificate.pem");
-        let mut findings = Findings::default();
-        judge_hub(&file, 0, &mut findings);
-        assert!(findings.all().is_empty(), "this is no hub");
-        let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
-        std::fs::write(&file, made.cert.pem()).unwrap();
-        judge_hub(&file, u64::MAX, &mut findings);
-        let [finding] = findings.all() else { panic!("{findings:?}") };
-        assert!(finding.status == Status::Wrong && finding.text.contains("hub"), "{finding:?}");
-    }
-
-    #[test]
-    fn each_reason_of_tls_has_its_advice() {
-        let invalid = |cause| format!("TLS: invalid peer certificate: {cause}");
-        for (reason, expected) in [
-            (invalid("certificate expired: verification time 9 (UNIX)"), "renew the server's"),
-            (invalid("UnknownIssuer"), "--broker-ca-file"),
-            (invalid("certificate not valid for name \"a\""), "a name in the URL"),
-            (invalid("certificate not valid yet: 9"), "clock"),
-            (invalid("BadEncoding"), "check the server's certificate"),
-            ("received fatal alert: CertificateExpired".to_owned(), "this client's certificate"),
-            ("received corrupt message of type InvalidContentType".to_owned(), "has no TLS"),
-        ] {
-            let found = advice(&reason, TRUST_BROKER).unwrap();
-            assert!(found.contains(expected), "{reason}: {found}");
-        }
-        assert_eq!(advice("cannot connect: Connection refused (os error 111)", TRUST_BROKER), None);
     }
 }
+
+#[cfg(unix)]
+fn check_names(pem: &[u8], addresses: &[String], findings: &mut Findings) {
+    for address in addresses.iter().filter(|address| !is_for(pem, address)) {
+        findings.warning(
+            "certificate",
+            format!("the hub's certificate lacks {address}, so hosts that use this address cannot connect"),
+            &format!("run `resources certificate add {address}`"),
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,20 +1,23 @@
-//! Judges the hosts that the web server knows: which are offline or late and why, and whose clock
-//! is behind.
+//! Checks the hosts that the web server knows: which are offline or late and why, whose clock is
+//! behind, and whose tracker is outdated.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use resources_core::bus::BusConfig;
 use resources_core::contract::{Unreadable, Usage};
 use resources_web::protocol::Tracker;
 use serde::Deserialize;
 
-use super::finding::{Findings, in_words};
-use super::hub::Connections;
-use super::{outdated, unreadable};
+use super::findings::{Findings, in_words, some_of};
+#[cfg(unix)]
+use super::installation::is_local_hub;
+use super::samples;
 
 /// A host is late after this many intervals without a sample, but at least [`LATE_MS`]. Only the
 /// observer's alert marks a host as offline.
 const LATE_INTERVALS: u64 = 3;
+
 const LATE_MS: u64 = 5_000;
 
 /// Two names belong to the same host if their boot times differ by at most this. Uptimes are whole
@@ -24,6 +27,8 @@ const SAME_START_MS: u64 = 2_000;
 /// If a host's samples arrive this much later than those of most hosts, its clock is behind or its
 /// samples are delayed.
 const BEHIND_MS: u64 = 5_000;
+
+const TRACKERS_CHECK: &str = "trackers";
 
 /// The fields that are used from `GET /api/v1/hosts`.
 #[derive(Debug, Deserialize)]
@@ -80,11 +85,12 @@ impl Host {
     }
 }
 
-pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Findings) {
+/// Checks `hosts`. On a hub, `connections` helps to explain why a host sends nothing.
+pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Findings) {
     let Hosts { server_time_ms, server_version, add_host_command, hosts } = hosts;
     if let Some(version) = server_version {
         let trackers = hosts.iter().map(|host| (&*host.host, host.tracker.as_ref()));
-        outdated::judge(trackers, version, add_host_command, findings);
+        check_tracker_versions(trackers, version, add_host_command, findings);
     }
     let known: BTreeSet<&str> = hosts.iter().map(|host| &*host.host).collect();
     for (host, address) in connections.iter().filter(|(host, _)| !known.contains(host.as_str())) {
@@ -117,8 +123,11 @@ pub(super) fn judge(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         let (reason, advice) = reason(host, &sending, connections);
         findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
     }
-    judge_clocks(&sending, findings);
-    unreadable::judge(sending.iter().map(|host| (&*host.host, &*host.unreadable)), findings);
+    check_clocks_behind(&sending, findings);
+    samples::report_unreadable(
+        sending.iter().map(|host| (&*host.host, &*host.unreadable)),
+        findings,
+    );
 }
 
 /// Explains why `host` sends no samples, as far as that is visible here, and gives advice.
@@ -160,7 +169,7 @@ fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
 
 /// Finds clocks that are behind. Such a host appears to have a delay that the other hosts do not
 /// have.
-fn judge_clocks(sending: &[&Host], findings: &mut Findings) {
+fn check_clocks_behind(sending: &[&Host], findings: &mut Findings) {
     let mut delays: Vec<u64> = sending.iter().map(|host| host.delay_ms()).collect();
     delays.sort_unstable();
     let usual_ms = delays[(delays.len() - 1) / 2];
@@ -184,6 +193,70 @@ fn judge_clocks(sending: &[&Host], findings: &mut Findings) {
             "check the time service of that host; if its clock is right, its samples are delayed",
         );
     }
+}
+
+/// Reports the trackers that the web server has found to be older than the hub.
+fn check_tracker_versions<'a>(
+    trackers: impl Iterator<Item = (&'a str, Option<&'a Tracker>)>,
+    hub_version: &str,
+    add_host_command: &str,
+    findings: &mut Findings,
+) {
+    let (mut outdated, mut unknown, mut current) = (Vec::new(), Vec::new(), 0);
+    for (host, tracker) in trackers {
+        match tracker {
+            Some(Tracker::Outdated { version }) => outdated.push(format!("{host} ({version})")),
+            Some(Tracker::Current { .. }) => current += 1,
+            Some(Tracker::Absent) => {}
+            None => unknown.push(host),
+        }
+    }
+    if !outdated.is_empty() {
+        // Only the web server's settings show how `resources` is invoked on this hub.
+        let program = add_host_command.strip_suffix(" host add").unwrap_or("sudo resources");
+        findings.warning(
+            TRACKERS_CHECK,
+            format!("the tracker is older than the hub ({hub_version}) on {}", some_of(&outdated)),
+            &format!(
+                "run `{program} host upgrade` on the hub, and the command that it prints on each \
+                 host; where the tracker is a package, use the package manager"
+            ),
+        );
+    }
+    if !unknown.is_empty() {
+        findings.warning(
+            TRACKERS_CHECK,
+            format!("the tracker's version is unknown on {}", some_of(&unknown)),
+            "a running tracker reports it once a minute; run this again then",
+        );
+    }
+    if outdated.is_empty() && unknown.is_empty() && current > 0 {
+        findings
+            .ok(TRACKERS_CHECK, format!("none of {current} is older than the hub ({hub_version})"));
+    }
+}
+
+/// The hosts that have their own credentials, each with the address that it is connected from, if
+/// any.
+pub(super) type Connections = BTreeMap<String, Option<String>>;
+
+/// Lists this hub's hosts and their connections. The result is empty if this is not a hub, or if
+/// the user may not list them.
+#[cfg(unix)]
+pub(super) async fn tracker_connections(config: &BusConfig) -> Connections {
+    if !is_local_hub(config) {
+        return Connections::new();
+    }
+    let logins = crate::hub::logins::Logins::new(config).list().await.unwrap_or_default();
+    // A cluster's shared credential does not correspond to any one host.
+    let logins = logins.into_iter().filter(|login| !login.is_shared);
+    logins.map(|login| (login.host, login.connected_from)).collect()
+}
+
+/// Hubs exist only on Unix.
+#[cfg(not(unix))]
+pub(super) async fn tracker_connections(_config: &BusConfig) -> Connections {
+    Connections::new()
 }
 
 #[cfg(test)]

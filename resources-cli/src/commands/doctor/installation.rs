@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use resources_core::bus::{BusArgs, BusConfig};
 use resources_core::service::{Failure, Unit, read_text};
 
-use super::finding::Findings;
+use super::findings::Findings;
 use crate::broker::{self, HUB_URL_FILE};
 
 const SERVICES: [&str; 3] = ["resources-analyzer", "resources-observer", "resources-web"];
@@ -87,6 +87,12 @@ impl Installation {
             }
         }
     }
+}
+
+/// Whether the broker of `config` belongs to a hub on this host.
+#[cfg(unix)]
+pub(super) fn is_local_hub(config: &BusConfig) -> bool {
+    config.url.is_local() && Path::new(super::certificates::HUB_CERTIFICATE).exists()
 }
 
 #[cfg(unix)]

@@ -1,18 +1,33 @@
-//! Checks services of this machine by their health files.
+//! Checks that this host's services are running, by their health files, their systemd units, or the
+//! supervisor of the all-in-one image.
 
 use std::path::{Path, PathBuf};
 
-use resources_core::service::{check_health, read_mistakes};
+use resources_core::checks;
+use resources_core::contract::List;
+use resources_core::service::{Unit, check_health, read_mistakes};
+#[cfg(unix)]
+use resources_web::BasePath;
+use tokio::process::Command;
 
-use super::finding::Findings;
-use super::settings_files;
+use super::findings::Findings;
+use super::settings;
+#[cfg(unix)]
+use crate::{
+    http::ApiClient,
+    hub::{
+        all_in_one::{self, PARTS},
+        layout::is_all_in_one,
+        paths::CHECKER,
+    },
+};
 
 /// The services whose units set a health file.
 const SERVICES: [&str; 3] = ["analyzer", "observer", "tracker"];
 
 /// Checks the services that write the health `files`, and those that systemd has started on this
 /// host.
-pub(super) fn check(files: &[PathBuf], findings: &mut Findings) {
+pub(super) fn check_health_files(files: &[PathBuf], findings: &mut Findings) {
     for file in files.iter().chain(&started(Path::new("/run"))) {
         let name = file.display();
         if !file.exists() {
@@ -27,7 +42,7 @@ pub(super) fn check(files: &[PathBuf], findings: &mut Findings) {
         } else {
             findings.ok("service", format!("{name}: is working, and connected to the broker"));
         }
-        settings_files::report(&read_mistakes(file), findings);
+        settings::report_errors(&read_mistakes(file), findings);
     }
 }
 
@@ -39,51 +54,93 @@ fn started(run: &Path) -> Vec<PathBuf> {
     folders.map(|folder| folder.join("health")).collect()
 }
 
-#[cfg(test)]
-mod tests {
-    use resources_core::service::now_ms;
-
-    use super::super::finding::Status;
-    use super::*;
-
-    #[test]
-    fn a_stopped_service_and_a_full_disk_are_wrong() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("health");
-        let found = || {
-            let mut findings = Findings::default();
-            check(std::slice::from_ref(&file), &mut findings);
-            (findings.all()[0].status, findings.all()[0].text.clone())
-        };
-        let (status, text) = found();
-        assert!(status == Status::Wrong && text.contains("is stopped"), "{text}");
-        let health = |problems: &str| {
-            let now_ms = now_ms();
-            format!(r#"{{"written_ms":{now_ms},"link":{{"state":"up"}},"troubles":[{problems}]}}"#)
-        };
-        std::fs::write(&file, health(r#""alerts: the disk is full""#)).unwrap();
-        let (status, text) = found();
-        assert!(status == Status::Wrong && text.contains("the disk is full"), "{text}");
-        std::fs::write(&file, health("")).unwrap();
-        assert_eq!(found().0, Status::Ok);
+/// Checks the inspector, the checker and `resources hub serve` under systemd. No alert reports one
+/// of them that has never started.
+pub(super) async fn check_units(findings: &mut Findings) {
+    if !Path::new("/run/systemd/system").exists() {
+        return;
     }
-
-    #[test]
-    fn services_that_systemd_started_are_found_by_the_folders_of_their_units() {
-        let run = tempfile::tempdir().unwrap();
-        assert!(started(run.path()).is_empty());
-        for service in SERVICES {
-            let folder = format!("resources-{service}");
-            std::fs::create_dir(run.path().join(&folder)).unwrap();
-            let unit = format!("{}/../deploy/{folder}.service", env!("CARGO_MANIFEST_DIR"));
-            let unit = std::fs::read_to_string(unit).unwrap();
-            for setting in [
-                format!("RuntimeDirectory={folder}\nRuntimeDirectoryPreserve=yes\n"),
-                format!("Environment=RESOURCES_HEALTH_FILE=/run/{folder}/health\n"),
-            ] {
-                assert!(unit.contains(&setting), "{setting}");
-            }
-            assert!(started(run.path()).contains(&run.path().join(folder).join("health")));
+    for service in ["inspector", "checker", "hub"] {
+        let mut systemctl = Command::new("systemctl");
+        systemctl.args([
+            "show",
+            "--property=UnitFileState,SubState",
+            &format!("resources-{service}"),
+        ]);
+        if let Ok(output) = systemctl.output().await {
+            check_unit(service, &String::from_utf8_lossy(&output.stdout), findings);
         }
     }
+    // Only root can read the unit's settings.
+    let unit = Unit::read("resources-checker").ok().flatten();
+    let folder = unit.and_then(|unit| unit.running()?.path("RESOURCES_CHECKER_DIR"));
+    if let Ok(list) =
+        std::fs::read(folder.unwrap_or(checks::DEFAULT_FOLDER.into()).join(checks::FILE))
+    {
+        check_checker_list(&list, findings);
+    }
 }
+
+/// Checks a unit by its `systemctl show` properties. A unit that is not enabled was declined or is
+/// not needed, so it is not reported.
+fn check_unit(service: &'static str, properties: &str, findings: &mut Findings) {
+    let unit = format!("resources-{service}");
+    let value = |name| properties.lines().find_map(|line| line.strip_prefix(name));
+    match (value("UnitFileState="), value("SubState=")) {
+        (_, Some("running")) => findings.ok(service, format!("{unit} runs")),
+        (Some("enabled"), Some(state)) => findings.wrong(
+            service,
+            format!("{unit} is enabled, but does not run ({state})"),
+            &format!("see `journalctl -u {unit}`, then run `systemctl start {unit}`"),
+        ),
+        _ => {}
+    }
+}
+
+/// Reports the configuration error that the checker has written into its `list`. This also detects
+/// a checks file that root can read but the checker cannot.
+fn check_checker_list(list: &[u8], findings: &mut Findings) {
+    let list = serde_json::from_slice::<List>(list).ok();
+    if let Some(mistake) = list.and_then(|list| list.error.or(list.hint)) {
+        findings.wrong(
+            "checker",
+            mistake,
+            "fix it; the checker then reloads the file automatically",
+        );
+    }
+}
+
+/// Checks the parts of the all-in-one container, which has no systemd to ask, and returns a client
+/// for its web server. Does nothing on other hosts.
+#[cfg(unix)]
+pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClient> {
+    if !is_all_in_one() {
+        return None;
+    }
+    for part in PARTS {
+        match all_in_one::check(part).await {
+            Ok(()) => findings.ok("service", format!("{} runs", part.name)),
+            Err(why) => {
+                findings.wrong(
+                    "service",
+                    format!("{}: {why}", part.name),
+                    "see the container's log",
+                );
+            }
+        }
+        if let Some(file) = part.health_file() {
+            settings::report_errors(&read_mistakes(&file), findings);
+        }
+        if part.name == CHECKER
+            && let Ok(list) = std::fs::read(part.runtime_directory().join(checks::FILE))
+        {
+            check_checker_list(&list, findings);
+        }
+    }
+    let base_path = std::env::var("RESOURCES_BASE_PATH").ok();
+    let base_path = base_path.and_then(|path| BasePath::parse(&path).ok());
+    all_in_one::web_client(&base_path.map_or_else(|| "/".to_owned(), |path| path.to_string()))
+}
+
+#[cfg(test)]
+mod tests;

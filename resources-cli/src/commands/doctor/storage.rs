@@ -1,24 +1,38 @@
-//! Judges the hub's own disk and databases, by what the web server and the observer report.
+//! Checks the hub's storage: whether history keeps up and is complete, whether the disk is full,
+//! and whether a database is damaged.
 
+use reqwest::StatusCode;
 use resources_core::contract::{Alert, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
-use resources_web::protocol::{AlertList, StorageProblem, StorageProblemKind};
+use resources_model::quantity::size;
+use resources_web::protocol::{
+    AlertList, HistoryExtent, LeftOut, LeftOutReason, StorageProblem, StorageProblemKind,
+};
 use serde::Deserialize;
 
-use super::finding::Findings;
-use crate::http::ApiClient;
+use super::findings::Findings;
+use crate::http::{ApiClient, ApiError};
+
+/// History is not keeping up if it is further behind than this.
+const LATE_MS: u64 = 10_000;
+
+const HISTORY_CHECK: &str = "history";
+
+/// One finding names at most this many hosts.
+const MAX_NAMED: usize = 5;
 
 /// The field that is used here from `GET /api/v1/history`.
 #[derive(Debug, Deserialize)]
-struct Answer {
+struct StorageResponse {
     #[serde(default)]
     storage: Vec<StorageProblem>,
 }
 
-/// Asks the web server about the hub's disk and databases. The other checks report a server that
-/// does not respond.
+/// Asks the web server about its history, and about the hub's disk and databases. The other checks
+/// report a server that does not respond.
 pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
-    if let Ok(Answer { storage }) = client.get(&["api", "v1", "history"]).await {
+    check_history_state(client.get(&["api", "v1", "history"]).await, findings);
+    if let Ok(StorageResponse { storage }) = client.get(&["api", "v1", "history"]).await {
         if storage.iter().any(|problem| problem.kind != StorageProblemKind::Damaged) {
             // Replace the finding from the alert, because the web server's values are newer.
             findings.remove("hub disk");
@@ -34,7 +48,7 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
 }
 
 /// Reports active alerts about the hub's disk and databases. `alerts` are in stream order.
-pub(super) fn judge_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
+pub(super) fn check_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
     for subject in [AlertSubject::HubDisk, AlertSubject::HubDatabase] {
         let last = alerts.iter().rfind(|alert| AlertSubject::of(alert) == subject);
         if let Some(alert) = last.filter(|alert| alert.state == AlertState::Raised) {
@@ -68,33 +82,121 @@ fn report(kind: StorageProblemKind, text: &str, findings: &mut Findings) {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
+/// The fields that are used from `GET /api/v1/history`.
+#[derive(Debug, Deserialize)]
+struct History {
+    state: String,
+    reason: Option<String>,
+    hosts: Option<u64>,
+    behind_ms: Option<u64>,
+    /// Missing if history is off, or if the server is older.
+    #[serde(flatten)]
+    extent: Option<HistoryExtent>,
+}
 
-    use super::*;
-
-    fn alert(resource: &str, state: &str, note: &str) -> AlertMessage {
-        let alert = json!({
-            "id": resource, "host": Alert::PIPELINE, "resource": resource, "kind": "failed",
-            "state": state, "since_ms": 1, "timestamp_ms": 2, "note": note,
-        });
-        serde_json::from_value(alert).unwrap()
+/// Checks that history is enabled and keeps up.
+fn check_history_state(answer: Result<History, ApiError>, findings: &mut Findings) {
+    let history = match answer {
+        Ok(history) => history,
+        Err(error) if error.status() == Some(StatusCode::NOT_FOUND) => {
+            findings.warning(
+                "history",
+                "history is disabled on this server",
+                "update resources-web",
+            );
+            return;
+        }
+        Err(error) => {
+            findings.wrong("history", error.to_string(), "check the server's log");
+            return;
+        }
+    };
+    let reason = history.reason.map(|reason| format!(": {reason}")).unwrap_or_default();
+    let behind_ms = history.behind_ms.unwrap_or(0);
+    let behind = history.behind_ms.map(|ms| format!(", {} s behind", ms / 1000));
+    match &*history.state {
+        "on" if behind_ms <= LATE_MS => {
+            let hosts = history.hosts.unwrap_or(0);
+            let behind = match history.behind_ms {
+                Some(behind_ms) => format!("{behind_ms} ms behind"),
+                None => "nothing stored since its start".to_owned(),
+            };
+            findings.ok("history", format!("is stored for {hosts} hosts, {behind}"));
+        }
+        "on" => findings.warning(
+            "history",
+            format!("is {} s behind{reason}", behind_ms / 1000),
+            "after an outage it catches up by itself; otherwise check the disk and the server's log",
+        ),
+        "off" => findings.warning(
+            "history",
+            format!("is off{reason}"),
+            "start the server with --history to store it",
+        ),
+        state => findings.wrong(
+            "history",
+            format!("is {state}{}{reason}", behind.unwrap_or_default()),
+            "fix the cause, or see the server's log; then it catches up by itself",
+        ),
     }
-
-    #[test]
-    fn raised_alerts_about_the_hub_are_findings_with_their_remedy() {
-        let alerts = [
-            alert("hub-disk", "raised", "2 GB are free; make room"),
-            alert("hub-database", "raised", "a.sqlite is damaged; run `resources repair`"),
-            alert("hub-disk", "cleared", ""),
-        ];
-        let mut findings = Findings::default();
-        judge_alerts(&alerts, &mut findings);
-        let damage = "wrong    database     a.sqlite is damaged; run `resources repair`\n";
-        assert_eq!(findings.lines(), damage);
-        judge_alerts(&alerts[..2], &mut findings);
-        let disk = "warning  hub disk     is nearly full: 2 GB are free; make room\n";
-        assert_eq!(findings.lines(), [damage, disk].concat());
+    if let Some(extent) = &history.extent {
+        check_history_extent(extent, findings);
     }
 }
+
+/// Reports a running migration, an exceeded size limit, and samples that history has left out.
+fn check_history_extent(extent: &HistoryExtent, findings: &mut Findings) {
+    if let Some(percentage) = extent.migrated_percentage {
+        let text = format!("is being migrated to a new format in the background: {percentage} %");
+        findings.ok(HISTORY_CHECK, text);
+    }
+    if extent.is_above_limit {
+        let limit = extent.max_bytes.map(|bytes| format!(" of {}", size(bytes)));
+        findings.warning(
+            HISTORY_CHECK,
+            format!(
+                "exceeds its size limit{}, and the data is too new to delete",
+                limit.unwrap_or_default()
+            ),
+            "raise --history-max-size, or store fewer hosts or metrics",
+        );
+    }
+    for (reason, cause, remedy) in [
+        (LeftOutReason::TooManyHosts, "too many hosts are sending", "raise --max-hosts"),
+        (
+            LeftOutReason::ImpossibleTime,
+            "their time is more than a day ahead, or older than the retention",
+            "correct the clock of the host or of the server",
+        ),
+        (
+            LeftOutReason::TooManyValues,
+            "a sample or a list has too many values, or a name is too long",
+            "send fewer items or columns, or shorter names",
+        ),
+    ] {
+        let all: Vec<_> = extent.left_out.iter().filter(|one| one.reason == reason).collect();
+        if all.is_empty() {
+            continue;
+        }
+        let named = all
+            .iter()
+            .take(MAX_NAMED)
+            .map(|one| describe_left_out(one))
+            .collect::<Vec<_>>()
+            .join(", ");
+        let more = if all.len() > MAX_NAMED { " and more of other hosts" } else { "" };
+        findings.warning(HISTORY_CHECK, format!("left out {named}{more}: {cause}"), remedy);
+    }
+}
+
+fn describe_left_out(LeftOut { host, resource, count, .. }: &LeftOut) -> String {
+    match (resource, count) {
+        (Some(resource), 0 | 1) => format!("{resource} of {host}"),
+        (Some(resource), _) => format!("{resource} and {} more of {host}", count - 1),
+        (None, 1) => format!("1 sample of {host}"),
+        (None, _) => format!("{count} samples of {host}"),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,33 +1,147 @@
-//! Checks the web server: whether it is ready, whether its history keeps up, and the hosts that it
-//! knows.
+//! Finds the web server, and checks that it responds and requires sign-in. It also runs the checks
+//! of `storage`, `alerts` and `hosts` that use the server's API.
+
+use std::net::SocketAddr;
 
 use reqwest::StatusCode;
 use resources_core::bus::BusConfig;
 use resources_core::contract::AlertMessage;
-use resources_core::service::now_ms;
-use resources_web::protocol::{AlertList, HistoryExtent};
-use serde::Deserialize;
+use resources_core::service::{Failure, Unit, now_ms};
+use resources_core::text::parse_listen_address;
+use resources_web::BasePath;
+use resources_web::protocol::{AlertList, Login, LoginState};
 use serde::de::IgnoredAny;
 
-use super::finding::Findings;
-use super::{alerting, certificates, history_extent, hosts, hub, shared_names};
-use crate::http::{ApiClient, ApiError};
+use super::findings::Findings;
+use super::{alerts, certificates, hosts, samples, storage};
+use crate::commands::up::reachable;
+use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 
-/// History is not keeping up if it is further behind than this.
-const LATE_MS: u64 = 10_000;
+/// The default value of `--listen`.
+const DEFAULT_LISTEN: &str = "127.0.0.1:8888";
 
-/// The fields that are used from `GET /api/v1/history`.
-#[derive(Debug, Deserialize)]
-struct History {
-    state: String,
-    reason: Option<String>,
-    hosts: Option<u64>,
-    behind_ms: Option<u64>,
-    /// Missing if history is off, or if the server is older.
-    #[serde(flatten)]
-    extent: Option<HistoryExtent>,
+/// The scheme, address and base path at which the web server serves.
+#[derive(Debug, PartialEq, Eq)]
+struct Endpoint {
+    scheme: &'static str,
+    listen: SocketAddr,
+    path: String,
 }
 
+impl Endpoint {
+    fn of(unit: &Unit) -> Result<Self, String> {
+        let listen = unit.variable("RESOURCES_LISTEN").unwrap_or(DEFAULT_LISTEN);
+        let path = BasePath::parse(unit.variable("RESOURCES_BASE_PATH").unwrap_or("/"))?;
+        let has_tls = unit.variable("RESOURCES_TLS_CERTIFICATE").is_some();
+        let scheme = if has_tls { "https" } else { "http" };
+        Ok(Self { scheme, listen: parse_listen_address(listen, 8888)?, path: path.to_string() })
+    }
+}
+
+/// Returns the client for the web server's checks. That is `named`, the client for `--web`, unless
+/// it lacks a required token. Otherwise it is a client for the server of `unit`, whose address is
+/// checked here.
+///
+/// Fails if the token file cannot be read.
+pub(super) async fn client(
+    named: Option<ApiClient>,
+    unit: Option<&Unit>,
+    token: &TokenArgs,
+    findings: &mut Findings,
+) -> Result<Option<ApiClient>, Failure> {
+    let Some(unit) = unit else { return Ok(named) };
+    let running = unit.running();
+    if let Some(named) = named {
+        let answer = named.get::<IgnoredAny>(&["api", "v1", "history"]).await;
+        let is_closed = answer.is_err_and(|error| {
+            matches!(error.status(), Some(StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN))
+        });
+        if !is_closed || named.has_token() || running.is_none() {
+            return Ok(Some(named));
+        }
+        let text = format!("{} requires sign-in, so this hub's server is checked", named.base());
+        findings.ok("web", text);
+        if let Some(der) = named.certificate().await {
+            certificates::check_presented(
+                &format!("that of {}", named.base()),
+                &der,
+                now_ms(),
+                findings,
+            );
+        }
+    }
+    let name = unit.name();
+    let Some(running) = running else {
+        let advice =
+            format!("see `systemctl status {name}`; mask it if this host should have no dashboard");
+        findings.wrong("web", format!("{name} is not running"), &advice);
+        return Ok(None);
+    };
+    let Endpoint { scheme, listen, path } = Endpoint::of(&running).map_err(Failure::failed)?;
+    let base = |start: String| parse_base(&(start + &path)).map_err(Failure::failed);
+    let by_address = base(format!("{scheme}://localhost:{}", listen.port()))?;
+    let by_address = ApiClient::of_this_machine(by_address, reachable(listen));
+    let page = format!("{scheme}://{listen}{path}");
+    if let Err(ApiError::Unreachable { reason, .. }) =
+        by_address.get::<IgnoredAny>(&["healthz"]).await
+    {
+        let text = format!("{name} does not respond at {page}: {reason}");
+        findings.wrong("web", text, &format!("see `journalctl -u {name}`"));
+        return Ok(None);
+    }
+    findings.ok("web", format!("{name} serves {page}"));
+    let (socket, base) = (running.path("RESOURCES_LOCAL_SOCKET"), base("http://localhost".into())?);
+    let Some(by_socket) = socket.and_then(|socket| ApiClient::over_socket(base, &socket)) else {
+        return by_address.sending(token).map(Some);
+    };
+    if let Some(der) = by_address.certificate().await {
+        certificates::check_presented("the web server's certificate", &der, now_ms(), findings);
+    }
+    Ok(Some(by_socket))
+}
+
+/// Checks whether the web server requires sign-in. Returns `false` if nobody can use the server, in
+/// which case its other checks are pointless.
+pub(super) async fn check_sign_in(client: &ApiClient, findings: &mut Findings) -> bool {
+    let login = match client.get::<Login>(&["api", "v1", "session"]).await {
+        Ok(login) => login,
+        Err(error) if error.to_string().contains("the users file") => {
+            let words = error.to_string();
+            let (cause, remedy) = words.rsplit_once("; ").unwrap_or((&words, "see its log"));
+            findings.wrong("sign-in", cause, remedy);
+            // Root's local socket works without the users file.
+            return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
+        }
+        // The other checks report a server that does not respond.
+        Err(_) => return true,
+    };
+    report_sign_in(&login, findings);
+    login.state != LoginState::NoUsers
+}
+
+fn report_sign_in(login: &Login, findings: &mut Findings) {
+    match login.state {
+        LoginState::NoUsers => findings.wrong(
+            "sign-in",
+            "the server requires sign-in but finds no user, so nobody can open the dashboard",
+            "its log names the file: correct RESOURCES_USERS, restore the file, or run `resources \
+             user add NAME --role admin`",
+        ),
+        LoginState::Off if login.open_to_others == Some(true) => findings.warning(
+            "sign-in",
+            "there is no user, so everyone who reaches the server sees every host and can silence \
+             alerts; unless editing is off, they can also change thresholds and post notes",
+            "run `resources user add NAME --role admin`, or set RESOURCES_LOGIN=optional if that is \
+             intended",
+        ),
+        LoginState::Off => findings.ok("sign-in", "there is no user, so nobody has to sign in"),
+        LoginState::On | LoginState::Needed | LoginState::NeedsHttps => {
+            findings.ok("sign-in", "everybody has to sign in");
+        }
+    }
+}
+
+/// Checks that the web server is ready, and then its history, alerts and hosts.
 pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut Findings) {
     let known = client.get::<hosts::Hosts>(&["api", "v1", "hosts"]).await;
     match &known {
@@ -58,7 +172,7 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
         ),
     }
     if let Some(der) = client.certificate().await {
-        certificates::judge_shown("the web server's certificate", &der, now_ms(), findings);
+        certificates::check_presented("the web server's certificate", &der, now_ms(), findings);
     }
     if known.as_ref().is_err_and(|error| error.status() == Some(StatusCode::UNAUTHORIZED)) {
         let advice = "create a token with `resources user token`, and pass it with --token-file";
@@ -69,13 +183,12 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
         );
         return;
     }
-    judge(client.get(&["api", "v1", "history"]).await, findings);
-    super::storage::check(client, findings).await;
+    storage::check(client, findings).await;
     check_alerts(client, findings).await;
     match known {
         Ok(known) => {
-            let connections = hub::connections(config).await;
-            hosts::judge(&known, &connections, findings);
+            let connections = hosts::tracker_connections(config).await;
+            hosts::check(&known, &connections, findings);
         }
         Err(error) => findings.wrong("hosts", error.to_string(), "check the server's log"),
     }
@@ -87,104 +200,46 @@ async fn check_alerts(client: &ApiClient, findings: &mut Findings) {
     let shared = [("kind", "failed"), ("resource", AlertMessage::SHARED_NAME), ("limit", "1000")];
     match client.get_with::<AlertList>(&["api", "v1", "alerts"], &shared).await {
         Ok(list) => {
-            if !findings.has(|finding| finding.check == alerting::CHECK) {
-                alerting::judge_answer(&list.alerting, findings);
+            if !findings.has(|finding| finding.check == alerts::ALERTING_CHECK) {
+                alerts::check_alerting_state(&list.alerting, findings);
             }
-            list.alerts.iter().for_each(|alert| shared_names::report(&alert.host, findings));
+            list.alerts.iter().for_each(|alert| samples::report_shared_name(&alert.host, findings));
         }
         Err(error) => findings.wrong("alerts", error.to_string(), "check the server's log"),
     }
 }
 
-fn judge(answer: Result<History, ApiError>, findings: &mut Findings) {
-    let history = match answer {
-        Ok(history) => history,
-        Err(error) if error.status() == Some(StatusCode::NOT_FOUND) => {
-            findings.warning(
-                "history",
-                "history is disabled on this server",
-                "update resources-web",
-            );
-            return;
-        }
-        Err(error) => {
-            findings.wrong("history", error.to_string(), "check the server's log");
-            return;
-        }
-    };
-    let reason = history.reason.map(|reason| format!(": {reason}")).unwrap_or_default();
-    let behind_ms = history.behind_ms.unwrap_or(0);
-    let behind = history.behind_ms.map(|ms| format!(", {} s behind", ms / 1000));
-    match &*history.state {
-        "on" if behind_ms <= LATE_MS => {
-            let hosts = history.hosts.unwrap_or(0);
-            let behind = match history.behind_ms {
-                Some(behind_ms) => format!("{behind_ms} ms behind"),
-                None => "nothing stored since its start".to_owned(),
-            };
-            findings.ok("history", format!("is stored for {hosts} hosts, {behind}"));
-        }
-        "on" => findings.warning(
-            "history",
-            format!("is {} s behind{reason}", behind_ms / 1000),
-            "after an outage it catches up by itself; otherwise check the disk and the server's log",
-        ),
-        "off" => findings.warning(
-            "history",
-            format!("is off{reason}"),
-            "start the server with --history to store it",
-        ),
-        state => findings.wrong(
-            "history",
-            format!("is {state}{}{reason}", behind.unwrap_or_default()),
-            "fix the cause, or see the server's log; then it catches up by itself",
-        ),
-    }
-    if let Some(extent) = &history.extent {
-        history_extent::judge(extent, findings);
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::super::finding::Status;
+    use super::super::findings::Status;
     use super::*;
 
-    fn judged(answer: &str) -> Status {
-        found(answer).all()[0].status
-    }
-
-    fn found(answer: &str) -> Findings {
-        let mut findings = Findings::default();
-        judge(Ok(serde_json::from_str(answer).unwrap()), &mut findings);
-        findings
+    #[test]
+    fn the_place_of_the_server_follows_the_settings_of_its_unit() {
+        let endpoint = |variables: &str| {
+            let shown = format!("LoadState=loaded\nEnvironment={variables}");
+            let unit = Unit::from_properties("resources-web.service", &shown).unwrap().unwrap();
+            let Endpoint { scheme, listen, path } = Endpoint::of(&unit).unwrap();
+            format!("{scheme}://{listen}{path}")
+        };
+        assert_eq!(endpoint(""), "http://127.0.0.1:8888/");
+        let set = "RESOURCES_LISTEN=0.0.0.0:443 RESOURCES_BASE_PATH=/monitor RESOURCES_TLS_CERTIFICATE=/c";
+        assert_eq!(endpoint(set), "https://0.0.0.0:443/monitor/");
     }
 
     #[test]
-    fn history_is_ok_only_when_it_is_on_and_keeps_up() {
-        assert_eq!(judged(r#"{"state":"on","hosts":3,"behind_ms":20}"#), Status::Ok);
-        assert_eq!(judged(r#"{"state":"on","hosts":3,"behind_ms":null}"#), Status::Ok);
-        assert_eq!(judged(r#"{"state":"on","hosts":3,"behind_ms":60000}"#), Status::Warning);
-        assert_eq!(judged(r#"{"state":"off","behind_ms":null}"#), Status::Warning);
-        assert_eq!(judged(r#"{"state":"lagging","reason":"disk full"}"#), Status::Wrong);
-    }
-
-    #[test]
-    fn the_extent_of_history_is_judged_when_the_server_reports_it() {
-        let answer = r#"{"state":"on","tiers":[],"is_above_limit":true,"left_out":[]}"#;
-        assert_eq!(found(answer).all()[1].status, Status::Warning);
-        assert_eq!(found(r#"{"state":"on"}"#).all().len(), 1);
-    }
-
-    #[test]
-    fn how_far_history_is_behind_is_shown_only_when_it_is_known() {
-        let text = |answer| format!("{:?}", found(answer).all()[0]);
-        let lagging = text(r#"{"state":"lagging","reason":"another program holds the database"}"#);
-        assert!(lagging.contains("is lagging: another program"), "{lagging}");
-        assert!(!lagging.contains("behind") && !lagging.contains("room"), "{lagging}");
-        let lagging = text(r#"{"state":"lagging","reason":"disk full","behind_ms":7000}"#);
-        assert!(lagging.contains("7 s behind: disk full"), "{lagging}");
-        let on = text(r#"{"state":"on","hosts":3,"behind_ms":null}"#);
-        assert!(on.contains("nothing stored since its start"), "{on}");
+    fn a_server_that_is_open_to_others_or_lost_its_users_is_reported() {
+        for (fields, status) in [
+            (r#""state":"off""#, Status::Ok),
+            (r#""state":"needed""#, Status::Ok),
+            (r#""state":"off","open_to_others":true"#, Status::Warning),
+            (r#""state":"no_users""#, Status::Wrong),
+        ] {
+            let login =
+                format!(r#"{{{fields},"can_sign_out":false,"can_sign_out_everywhere":false}}"#);
+            let mut findings = Findings::default();
+            report_sign_in(&serde_json::from_str(&login).unwrap(), &mut findings);
+            assert_eq!(findings.all()[0].status, status, "{fields}");
+        }
     }
 }

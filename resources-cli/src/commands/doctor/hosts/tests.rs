@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use super::super::finding::Status as Found;
+use super::super::findings::Status;
 use super::*;
 
 const NOW_MS: u64 = 1_800_000_000_000;
@@ -16,18 +16,18 @@ fn host(name: &str, ago_ms: u64, up_seconds: u64) -> Value {
     })
 }
 
-fn judged(hosts: &[Value]) -> Vec<(&'static str, Found, String)> {
-    judged_on_a_hub(hosts, &Connections::new())
+fn host_findings(hosts: &[Value]) -> Vec<(&'static str, Status, String)> {
+    findings_on_a_hub(hosts, &Connections::new())
 }
 
-fn judged_on_a_hub(
+fn findings_on_a_hub(
     hosts: &[Value],
     connections: &Connections,
-) -> Vec<(&'static str, Found, String)> {
+) -> Vec<(&'static str, Status, String)> {
     let hosts = json!({"server_time_ms": NOW_MS, "hosts": hosts});
     let hosts: Hosts = serde_json::from_value(hosts).unwrap();
     let mut findings = Findings::default();
-    judge(&hosts, connections, &mut findings);
+    check(&hosts, connections, &mut findings);
     let found = findings.all().iter();
     found.map(|one| (one.check, one.status, one.text.clone())).collect()
 }
@@ -38,14 +38,14 @@ fn each_silent_host_is_listed_with_the_reason() {
     stopped["stopping"] = true.into();
     // Both have the same boot time.
     let (before, now) = (host("old-name", HOUR_MS, 10_000), host("new-name", 500, 13_600));
-    let found = judged(&[now, host("lost", HOUR_MS, 50), before, stopped]);
+    let found = host_findings(&[now, host("lost", HOUR_MS, 50), before, stopped]);
     let expected = [
         "lost is offline for 1h: the reason is unknown here",
         "old-name is offline for 1h: the same host seems to send as new-name now",
         "stopped is offline for 1h: its tracker was stopped",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
-    assert!(found.iter().all(|(check, status, _)| (*check, *status) == ("hosts", Found::Warning)));
+    assert!(found.iter().all(|(check, status, _)| (*check, *status) == ("hosts", Status::Warning)));
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn on_a_hub_the_reason_is_whether_the_tracker_is_connected() {
         ("off".to_owned(), None),
         ("refused".to_owned(), Some("192.0.2.7".to_owned())),
     ]);
-    let found = judged_on_a_hub(&hosts, &connections);
+    let found = findings_on_a_hub(&hosts, &connections);
     let expected = [
         "off is offline for 1h: its tracker is not connected",
         "refused is offline for 1h: its tracker is connected from 192.0.2.7, but no sample arrives",
@@ -70,7 +70,7 @@ fn on_a_hub_a_login_without_a_host_on_the_page_is_listed() {
         ("new".to_owned(), None),
     ]);
     let texts = |hosts: &[Value]| {
-        let found = judged_on_a_hub(hosts, &connections);
+        let found = findings_on_a_hub(hosts, &connections);
         found.into_iter().map(|(.., text)| text).collect::<Vec<_>>()
     };
     let new = "new was added, but is not in the dashboard: its tracker is not connected";
@@ -82,18 +82,18 @@ fn on_a_hub_a_login_without_a_host_on_the_page_is_listed() {
 fn hosts_that_send_are_ok_and_without_any_the_way_is_at_fault() {
     let mut by_hand = host("by-hand", HOUR_MS, 1);
     (by_hand["interval_ms"], by_hand["silent"]) = (Value::Null, false.into());
-    assert_eq!(judged(&[host("a", 900, 1), by_hand])[0].1, Found::Ok);
-    let found = judged(&[host("a", HOUR_MS, 1), host("b", HOUR_MS, 9)]);
-    assert_eq!((found.len(), found[0].1), (1, Found::Warning));
+    assert_eq!(host_findings(&[host("a", 900, 1), by_hand])[0].1, Status::Ok);
+    let found = host_findings(&[host("a", HOUR_MS, 1), host("b", HOUR_MS, 9)]);
+    assert_eq!((found.len(), found[0].1), (1, Status::Warning));
     assert!(found[0].2.contains("none of 2"), "{}", found[0].2);
-    assert_eq!(judged(&[])[0].1, Found::Warning);
+    assert_eq!(host_findings(&[])[0].1, Status::Warning);
 }
 
 #[test]
 fn a_host_is_silent_by_the_alert_of_the_observer_and_otherwise_only_late() {
     let (mut alerted, mut overdue) = (host("alerted", 2_000, 50), host("overdue", HOUR_MS, 90));
     (alerted["silent"], overdue["silent"]) = (true.into(), false.into());
-    let found = judged(&[host("a", 100, 1), alerted, overdue]);
+    let found = host_findings(&[host("a", 100, 1), alerted, overdue]);
     let expected = [
         "alerted is offline for 2s: the reason is unknown here",
         "overdue is late, without a sample for 1h: the reason is unknown here",
@@ -109,7 +109,7 @@ fn a_clock_is_behind_when_only_that_host_seems_late() {
         late
     };
     let clocks = |hosts: &[Value]| {
-        let mut found = judged(hosts);
+        let mut found = host_findings(hosts);
         found.retain(|found| found.0 == "clock");
         found.into_iter().map(|found| found.2).collect::<Vec<_>>()
     };
@@ -134,7 +134,7 @@ fn outdated_trackers_are_a_warning_with_the_command_of_this_hub() {
             "add_host_command": "docker compose exec nats resources host add",
         });
         let mut findings = Findings::default();
-        judge(&serde_json::from_value(response).unwrap(), &Connections::new(), &mut findings);
+        check(&serde_json::from_value(response).unwrap(), &Connections::new(), &mut findings);
         assert_eq!(findings.count_wrong(), 0);
         findings.remove("hosts");
         findings.lines()

@@ -4,7 +4,7 @@ use resources_core::bus::{BrokerUrl, Protocol};
 
 /// One broker's terms and advice.
 #[derive(Debug)]
-pub(super) struct Words {
+pub(super) struct BrokerTerms {
     /// The term for everything that the services declare.
     pub(super) topology: &'static str,
     /// The term for the storage of measures, rejected messages and events.
@@ -14,51 +14,51 @@ pub(super) struct Words {
     /// Describes a part whose settings differ from those that the services declare.
     pub(super) differs: &'static str,
     /// The permission that a user needs to see a queue.
-    pub(super) right_to_see: &'static str,
+    pub(super) permission_to_see: &'static str,
     /// Precedes a positive number of consumers.
     pub(super) at_least: &'static str,
     /// The name of the check for whether the broker accepts messages.
     pub(super) flow_check: &'static str,
     /// The resources that the broker needs in order to accept messages.
-    pub(super) room: &'static str,
+    pub(super) resources: &'static str,
     /// Describes a broker that does not accept messages.
-    pub(super) holds_back: &'static str,
-    pub(super) make_room: &'static str,
+    pub(super) blocks: &'static str,
+    pub(super) capacity_advice: &'static str,
     /// The advice for when measures are published but their queue stays empty.
     pub(super) queue_stays_empty: &'static str,
 }
 
-pub(super) const RABBITMQ: Words = Words {
+pub(super) const RABBITMQ: BrokerTerms = BrokerTerms {
     topology: "exchanges and queues",
     queue: "queue",
     named_queue: "queue",
     differs: "is declared with other arguments",
-    right_to_see: "write permission for it: rabbitmqctl set_permissions",
+    permission_to_see: "write permission for it: rabbitmqctl set_permissions",
     at_least: "",
     flow_check: "alarm",
-    room: "memory and disk space",
-    holds_back: "holds messages back",
-    make_room: "free memory or disk space on its host",
+    resources: "memory and disk space",
+    blocks: "holds messages back",
+    capacity_advice: "free memory or disk space on its host",
     queue_stays_empty: "start resources-analyzer; if one runs, the queue has no leader: start the \
                         nodes of the broker that are down",
 };
 
-pub(super) const NATS: Words = Words {
+pub(super) const NATS: BrokerTerms = BrokerTerms {
     topology: "streams",
     queue: "stream",
     named_queue: "consumer",
     differs: "has other settings",
-    right_to_see: "that subject in their permissions",
+    permission_to_see: "that subject in their permissions",
     // NATS does not count the readers of a consumer.
     at_least: "at least ",
     flow_check: "store",
-    room: "disk space",
-    holds_back: "refuses messages",
-    make_room: "free disk space on its host, or raise max_file_store",
+    resources: "disk space",
+    blocks: "refuses messages",
+    capacity_advice: "free disk space on its host, or raise max_file_store",
     queue_stays_empty: "see the check `store`, and start resources-analyzer",
 };
 
-impl Words {
+impl BrokerTerms {
     pub(super) fn of(url: &BrokerUrl) -> &'static Self {
         if url.protocol() == Some(Protocol::Nats) { &NATS } else { &RABBITMQ }
     }

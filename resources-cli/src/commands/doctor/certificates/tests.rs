@@ -1,0 +1,62 @@
+use super::super::findings::Status;
+use super::*;
+
+#[test]
+fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
+    const DAY_MS: u64 = 24 * 3_600_000;
+    let now_ms = 1_800_000_000_000;
+    for (end_ms, status, words) in [
+        (now_ms + 80 * DAY_MS, Status::Ok, "the broker's certificate is valid for 80 days"),
+        (now_ms + 3 * DAY_MS + 7_200_000, Status::Warning, "expires in 3days 2h"),
+        (now_ms - DAY_MS, Status::Wrong, "expired 1day ago"),
+    ] {
+        let mut findings = Findings::default();
+        check_expiry("the broker's certificate", end_ms, now_ms, &mut findings);
+        let finding = &findings.all()[0];
+        assert_eq!(finding.status, status);
+        assert!(finding.text.contains(words), "{}", finding.text);
+    }
+}
+
+#[test]
+fn on_a_hub_the_certificate_for_other_machines_is_judged() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("certificate.pem");
+    let mut findings = Findings::default();
+    check_hub_file(&file, 0, &mut findings);
+    assert!(findings.all().is_empty(), "this is no hub");
+    let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
+    std::fs::write(&file, made.cert.pem()).unwrap();
+    check_hub_file(&file, u64::MAX, &mut findings);
+    let [finding] = findings.all() else { panic!("{findings:?}") };
+    assert!(finding.status == Status::Wrong && finding.text.contains("hub"), "{finding:?}");
+}
+
+#[test]
+fn each_reason_of_tls_has_its_advice() {
+    let invalid = |cause| format!("TLS: invalid peer certificate: {cause}");
+    for (reason, expected) in [
+        (invalid("certificate expired: verification time 9 (UNIX)"), "renew the server's"),
+        (invalid("UnknownIssuer"), "--broker-ca-file"),
+        (invalid("certificate not valid for name \"a\""), "a name in the URL"),
+        (invalid("certificate not valid yet: 9"), "clock"),
+        (invalid("BadEncoding"), "check the server's certificate"),
+        ("received fatal alert: CertificateExpired".to_owned(), "this client's certificate"),
+        ("received corrupt message of type InvalidContentType".to_owned(), "has no TLS"),
+    ] {
+        let found = advice(&reason, TRUST_BROKER).unwrap();
+        assert!(found.contains(expected), "{reason}: {found}");
+    }
+    assert_eq!(advice("cannot connect: Connection refused (os error 111)", TRUST_BROKER), None);
+}
+
+#[cfg(unix)]
+#[test]
+fn an_address_that_the_certificate_lacks_is_named() {
+    let [name, old, new] = ["hub.example.com", "192.0.2.1", "192.0.2.9"].map(str::to_owned);
+    let made = rcgen::generate_simple_self_signed([name.clone(), old]).unwrap();
+    let mut findings = Findings::default();
+    check_names(made.cert.pem().as_bytes(), &[name, new], &mut findings);
+    let [finding] = findings.all() else { panic!("{findings:?}") };
+    assert!(finding.text.contains("lacks 192.0.2.9"), "{finding:?}");
+}
