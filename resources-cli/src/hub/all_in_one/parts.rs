@@ -143,16 +143,32 @@ impl Part {
         let mut command = Command::new("setpriv");
         command.args(["--reuid", self.user, "--regid", self.user, "--init-groups"]);
         command.arg("--no-new-privs").args(self.command).env_clear();
-        command.envs([
+        command.envs(self.default_variables());
+        command.envs(std::env::vars_os().filter(|variable| self.inherits(variable)));
+        command.envs(self.path_variables());
+        // Use a separate process group, so that Ctrl-C in a terminal does not stop all parts at
+        // once.
+        command.process_group(0).stdin(Stdio::null());
+        command
+    }
+
+    /// The environment variables that the container's environment can override.
+    fn default_variables(&self) -> impl Iterator<Item = (&'static str, String)> {
+        let common = [
             // A quiet log keeps the URL and the first admin's code visible at its end.
             ("RESOURCES_LOG", "warn".into()),
             // Return freed memory immediately. An idle process would otherwise keep it.
             ("MIMALLOC_PURGE_DELAY", "0".into()),
             ("RESOURCES_SETTINGS_DIR", PAGE_SETTINGS.into()),
             ("RESOURCES_RELAY", format!("127.0.0.1:{NATS_PORT}")),
-        ]);
-        command.envs(self.defaults.iter().copied());
-        command.envs(std::env::vars_os().filter(|variable| self.inherits(variable)));
+        ];
+        common
+            .into_iter()
+            .chain(self.defaults.iter().map(|(name, value)| (*name, (*value).to_owned())))
+    }
+
+    /// The environment variables that name this part's files. They cannot be overridden.
+    fn path_variables(&self) -> impl Iterator<Item = (&'static str, PathBuf)> {
         let files = [
             ("STATE_DIRECTORY", Some(self.state_directory())),
             ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME).join(CHECKER))),
@@ -160,11 +176,7 @@ impl Part {
             ("RESOURCES_HEALTH_FILE", self.health_file()),
             ("RESOURCES_BROKER_URL_FILE", self.url_file()),
         ];
-        command.envs(files.into_iter().filter_map(|(name, path)| Some((name, path?))));
-        // Use a separate process group, so that Ctrl-C in a terminal does not stop all parts at
-        // once.
-        command.process_group(0).stdin(Stdio::null());
-        command
+        files.into_iter().filter_map(|(name, path)| Some((name, path?)))
     }
 
     fn inherits(&self, (name, value): &(OsString, OsString)) -> bool {
@@ -181,19 +193,4 @@ impl Part {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_secret_in_the_environment_reaches_only_the_parts_that_can_use_it() {
-        let receivers = |name: &str, value: &str| -> Vec<&str> {
-            let parts = PARTS.iter().filter(|part| part.inherits(&(name.into(), value.into())));
-            parts.map(|part| part.name).collect()
-        };
-        assert_eq!(receivers("GOTIFY_TOKEN", "a"), [OBSERVER.name, CHECKER]);
-        assert_eq!(receivers("RESOURCES_OIDC_CLIENT_SECRET", "a"), [WEB.name]);
-        assert_eq!(receivers("RESOURCES_LOG", "debug").len(), PARTS.len());
-        assert!(receivers("RESOURCES_LOGIN", "").is_empty());
-        assert!(receivers("RESOURCES_BROKER_URL", "amqp://other").is_empty());
-    }
-}
+mod tests;
