@@ -15,7 +15,7 @@ use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker;
-use crate::hub::authority::{AUTHORITY, FOLDER};
+use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
 use crate::hub::closure;
@@ -83,7 +83,7 @@ impl Target {
     fn new(file: &Path, hub: LocalHub) -> Result<Self, Failure> {
         let file = (file != Path::new("-")).then(|| std::path::absolute(file));
         let file = file.transpose().map_err(Failure::settings)?;
-        let folder = match &file {
+        let dir = match &file {
             Some(file) if file.symlink_metadata().is_ok_and(|found| !found.is_file()) => {
                 return Err(settings_failure!(
                     "{} is not a regular file; name one, or `-` for standard output",
@@ -97,16 +97,15 @@ impl Target {
             None => std::env::var_os("TMPDIR")
                 .map_or_else(|| hub.backup_work_dir().into(), PathBuf::from),
         };
-        Ok(Self { file, work: work_folder(&folder)? })
+        Ok(Self { file, work: create_work_dir(&dir)? })
     }
 
     fn check_room(&self, manifest: &Manifest) -> Result<(), Failure> {
         // The archive needs space too, but compression at least halves history.
         let copies = contents::bytes(manifest);
         let needed = copies + if self.file.is_some() { copies / 2 } else { 0 };
-        let folder = self.work.path().parent().unwrap_or(self.work.path());
-        let disk =
-            rustix::fs::statvfs(folder).map_err(|error| cannot_write(folder, &error.into()))?;
+        let dir = self.work.path().parent().unwrap_or(self.work.path());
+        let disk = rustix::fs::statvfs(dir).map_err(|error| cannot_write(dir, &error.into()))?;
         let free = disk.f_bavail.saturating_mul(disk.f_frsize);
         if needed <= free {
             return Ok(());
@@ -115,7 +114,7 @@ impl Target {
         Err(failure!(
             "the backup needs {} in {}, which has {}; {remedy} on another disk",
             size(needed),
-            folder.display(),
+            dir.display(),
             size(free)
         ))
     }
@@ -137,7 +136,7 @@ impl Target {
 
 /// Creates a temporary directory in `parent` that only root can enter. Its suffix keeps it out of
 /// backups.
-pub(super) fn work_folder(parent: &Path) -> Result<TempDir, Failure> {
+pub(super) fn create_work_dir(parent: &Path) -> Result<TempDir, Failure> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".resources-").suffix(".new").permissions(Permissions::from_mode(0o700));
     builder.tempdir_in(parent).map_err(|error| cannot_write(parent, &error.kind().into()))
@@ -155,7 +154,7 @@ fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
         place: hub.layout,
         broker,
         host: hub.host_name()?,
-        authority: read(&Path::new(FOLDER).join(AUTHORITY))?,
+        authority: read(&Path::new(TLS_DIR).join(AUTHORITY))?,
         entries: contents::entries(&hub.roots(), &hub.named_files()?)?,
     })
 }
@@ -168,18 +167,18 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
         let files = list(work).unwrap_or_default();
         files.iter().filter_map(|file| file.metadata().ok()).map(|one| one.len()).sum()
     };
-    let (folder, total) = (work.to_owned(), contents::bytes(&manifest));
-    let copy = move || contents::copy(&manifest, &folder).map(|()| manifest);
+    let (dir, total) = (work.to_owned(), contents::bytes(&manifest));
+    let copy = move || contents::copy(&manifest, &dir).map(|()| manifest);
     let manifest = progress::show("copied", (copied, Some(total)), copy).await?;
 
     let (total, partial) = (copied(), work.join("backup"));
     let shown = target.file.clone().unwrap_or_else(|| "to standard output".into());
     let output = target.open(&partial).map_err(|error| cannot_write(&shown, &error))?;
-    let (folder, counter, file) = (work.to_owned(), Counter::default(), target.file.clone());
+    let (dir, counter, file) = (work.to_owned(), Counter::default(), target.file.clone());
     let counted = counter.clone();
     let write = move || {
         let written = || {
-            archive::write(&manifest, &folder, BufWriter::new(&output), &counter)?;
+            archive::write(&manifest, &dir, BufWriter::new(&output), &counter)?;
             let Some(file) = &file else { return Ok(()) };
             // Rename at the end, so that an older backup of that name survives until this one is
             // complete.

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use resources_core::service::Failure;
 
 use crate::hub::address;
-use crate::hub::authority::{Authority, BROKER, Certificate, FOLDER, certificates};
+use crate::hub::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
 use crate::hub::logins::reload_nats;
 use crate::hub::renewal::{Renew, renew};
 use crate::output::{print, time};
@@ -18,8 +18,8 @@ use crate::output::{print, time};
 #[derive(Debug, Args)]
 pub(crate) struct CertificateArgs {
     /// The directory with the hub's certificates.
-    #[arg(long, global = true, value_name = "PATH", default_value = FOLDER)]
-    folder: PathBuf,
+    #[arg(long = "folder", global = true, value_name = "PATH", default_value = TLS_DIR)]
+    tls_dir: PathBuf,
 
     #[command(subcommand)]
     action: Action,
@@ -45,12 +45,12 @@ enum Action {
         names: Vec<String>,
 
         /// The certificate's directory: the broker's, or a new one such as `page`.
-        #[arg(long = "for", value_name = "DIR", default_value = BROKER, value_parser = parse_folder)]
+        #[arg(long = "for", value_name = "DIR", default_value = BROKER, value_parser = parse_dir_name)]
         name: String,
     },
 }
 
-fn parse_folder(text: &str) -> Result<String, &'static str> {
+fn parse_dir_name(text: &str) -> Result<String, &'static str> {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
     if !text.is_empty() && text.bytes().all(is_plain) {
         Ok(text.to_owned())
@@ -66,7 +66,7 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
         // Reload even if nothing was due, because the reload after the last renewal may have
         // failed.
         Action::Renew { .. } | Action::Add { .. } => {
-            if let Some(reason) = reload_nats(&args.folder).await? {
+            if let Some(reason) = reload_nats(&args.tls_dir).await? {
                 tracing::warn!(
                     "NATS cannot be reached, so it reads its certificate at its next start or reload: \
                      {reason}"
@@ -80,9 +80,9 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
 fn act(args: &CertificateArgs) -> Result<(), Failure> {
     match &args.action {
         // Unlike the other actions, this one does not create a CA.
-        Action::List => print(&table(&certificates(&args.folder)?)),
+        Action::List => print(&table(&certificates(&args.tls_dir)?)),
         Action::Renew { due } => {
-            let renewed = renew(&args.folder, if *due { Renew::Due } else { Renew::All })?;
+            let renewed = renew(&args.tls_dir, if *due { Renew::Due } else { Renew::All })?;
             print(&if renewed.is_empty() {
                 "no certificate is due for renewal\n".to_owned()
             } else {
@@ -90,7 +90,7 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
             })
         }
         Action::Add { names, name } => {
-            let authority = Authority::open(&args.folder)?;
+            let authority = Authority::open(&args.tls_dir)?;
             let mut certificate = authority.certificate(name)?;
             certificate.names.extend(names.iter().cloned());
             authority.renew(&mut certificate)?;

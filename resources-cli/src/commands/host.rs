@@ -31,7 +31,7 @@ use self::offer_args::OfferArgs;
 use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
 use crate::broker;
-use crate::hub::authority::FOLDER;
+use crate::hub::authority::TLS_DIR;
 use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::installer::windows::UNINSTALL_COMMAND;
 use crate::hub::logins::{Login, Logins};
@@ -52,8 +52,8 @@ pub(crate) struct HostArgs {
     bus: BusArgs,
 
     /// The directory with the hub's certificates.
-    #[arg(long, value_name = "PATH", default_value = FOLDER, hide = true)]
-    certificates: PathBuf,
+    #[arg(long = "certificates", value_name = "PATH", default_value = TLS_DIR, hide = true)]
+    tls_dir: PathBuf,
 }
 
 #[derive(Debug, Subcommand)]
@@ -162,12 +162,12 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
         ));
     }
     let config = broker::config(&args.bus)?;
-    let certificates = &args.certificates;
-    let logins = Logins::beside(certificates, &config);
+    let tls_dir = &args.tls_dir;
+    let logins = Logins::beside(tls_dir, &config);
     let hub = |args| Provisioner {
         config: &config,
         logins: &logins,
-        certificates,
+        tls_dir,
         args,
         report: &terminal::show,
     };
@@ -211,18 +211,12 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                 Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
             add::run(&hub(offer), &wanted, terminal::stopped(stop)?).await?;
             let action = changes::Action::Renamed { from: from.clone() };
-            Log::append(certificates, "resources host rename", to, action, None);
+            Log::append(tls_dir, "resources host rename", to, action, None);
             Ok(())
         }
         Action::Remove { host } => {
             let removed = remove(&config, &logins, host, &stop).await?;
-            Log::append(
-                certificates,
-                "resources host remove",
-                host,
-                changes::Action::Removed,
-                None,
-            );
+            Log::append(tls_dir, "resources host remove", host, changes::Action::Removed, None);
             print(&describe_removal(host, removed))
         }
     }

@@ -11,9 +11,9 @@ use tokio_util::sync::CancellationToken;
 use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::HubLayout;
-use crate::hub::authority::FOLDER;
+use crate::hub::authority::TLS_DIR;
 use crate::hub::layout::LocalHub;
-use crate::hub::paths::SETTINGS;
+use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::prepare::rabbitmq::{self, Opening};
 use crate::hub::prepare::{self, container, nats};
 use crate::hub::{all_in_one, closure};
@@ -31,8 +31,8 @@ pub(crate) struct HubArgs {
     bus: BusArgs,
 
     /// The directory with the hub's certificates.
-    #[arg(long, value_name = "PATH", default_value = FOLDER, hide = true)]
-    certificates: PathBuf,
+    #[arg(long = "certificates", value_name = "PATH", default_value = TLS_DIR, hide = true)]
+    tls_dir: PathBuf,
 }
 
 #[derive(Debug, Subcommand)]
@@ -63,8 +63,8 @@ enum Action {
         port: u16,
 
         /// The directory in which `nats` and `tls` are created.
-        #[arg(default_value = SETTINGS)]
-        folder: PathBuf,
+        #[arg(value_name = "FOLDER", default_value = SETTINGS_DIR)]
+        dir: PathBuf,
 
         /// The group that the server runs as.
         #[arg(long, env = "NATS_GROUP", default_value = nats::GROUP)]
@@ -91,22 +91,21 @@ enum Action {
 
 pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = || broker::config(&args.bus);
-    let (certificates, is_package) =
-        (&args.certificates, HubLayout::find() == Some(HubLayout::Package));
+    let (tls_dir, is_package) = (&args.tls_dir, HubLayout::find() == Some(HubLayout::Package));
     let work = async {
         match &args.action {
-            Action::Prepare if is_package && certificates == Path::new(FOLDER) => {
+            Action::Prepare if is_package && tls_dir == Path::new(TLS_DIR) => {
                 LocalHub::find()?;
                 prepare::package().await
             }
-            Action::Prepare => prepare::agree(certificates, &config()?).await,
-            Action::Serve(own) => serve::run(own, &args.bus, certificates, stop.clone()).await,
+            Action::Prepare => prepare::agree(tls_dir, &config()?).await,
+            Action::Serve(own) => serve::run(own, &args.bus, tls_dir, stop.clone()).await,
             Action::Open => {
                 let _alone = LocalHub::find()?.lock_rabbitmq()?;
                 rabbitmq::open(Opening::Always).await
             }
             Action::Close => {
-                closure::begin(certificates, &config()?).await?;
+                closure::begin(tls_dir, &config()?).await?;
                 print(
                     "The broker refuses all hosts until its next start, or `resources hub \
                      prepare`.\n",
@@ -116,7 +115,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 let _alone = LocalHub::find()?.lock_rabbitmq()?;
                 prepare::withdraw().await
             }
-            Action::Nats { port, folder, group } => nats::make(folder, *port, group),
+            Action::Nats { port, dir, group } => nats::make(dir, *port, group),
             Action::Run { program: Some(program), arguments } => {
                 container::start(program, arguments).await
             }

@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
 use crate::hub::layout::is_all_in_one;
-use crate::hub::paths::{PAGE_SETTINGS, SETTINGS};
+use crate::hub::paths::{PAGE_SETTINGS, SETTINGS_DIR};
 use crate::output::print;
 
 /// The timeout for testing a channel that has no timeout of its own.
@@ -61,7 +61,7 @@ struct CheckArgs {
     labels: Vec<String>,
 
     #[command(flatten)]
-    folder: SettingsDir,
+    dashboard_settings: SettingsDir,
 }
 
 #[derive(Debug, Args)]
@@ -75,7 +75,7 @@ struct TestArgs {
     rules: Option<PathBuf>,
 
     #[command(flatten)]
-    folder: SettingsDir,
+    dashboard_settings: SettingsDir,
 
     /// The broker, for a notification channel that publishes.
     #[command(flatten)]
@@ -94,21 +94,22 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
 
 /// Reads the rules from `named`, or else those of this hub's observer. The all-in-one image has no
 /// systemd unit that names the file, so its fixed paths are used.
-fn read_rules(named: Option<&Path>, folder: &SettingsDir) -> Result<Checked, Failure> {
+fn read_rules(named: Option<&Path>, dashboard_settings: &SettingsDir) -> Result<Checked, Failure> {
     if named.is_some() || !is_all_in_one() {
-        return check_rules_with_page(named, None, folder);
+        return check_rules_with_page(named, None, dashboard_settings);
     }
-    let settings_dir = folder.settings_dir.clone().or_else(|| Some(PAGE_SETTINGS.into()));
-    let file = Path::new(SETTINGS).join("rules.toml");
+    let settings_dir =
+        dashboard_settings.settings_dir.clone().or_else(|| Some(PAGE_SETTINGS.into()));
+    let file = Path::new(SETTINGS_DIR).join("rules.toml");
     let mut checked = check_rules_with_page(None, Some(&file), &SettingsDir { settings_dir })?;
     checked.is_of_service = true;
     Ok(checked)
 }
 
 fn check(args: &CheckArgs) -> Result<(), Failure> {
-    let CheckArgs { rules, host, labels, folder } = args;
+    let CheckArgs { rules, host, labels, dashboard_settings } = args;
     let Checked { rules, reactions, heading, is_of_service, .. } =
-        read_rules(rules.as_deref(), folder)?;
+        read_rules(rules.as_deref(), dashboard_settings)?;
     let labels = Labels::parse(labels.iter().map(String::as_str))
         .map_err(|error| settings_failure!("--label: {error}"))?;
     if is_of_service {
@@ -123,8 +124,9 @@ fn check(args: &CheckArgs) -> Result<(), Failure> {
 }
 
 async fn test(args: &TestArgs) -> Result<(), Failure> {
-    let Checked { reactions, is_of_service, .. } = read_rules(args.rules.as_deref(), &args.folder)?;
-    if args.rules.is_none() && args.folder.settings_dir.is_none() && !is_of_service {
+    let Checked { reactions, is_of_service, .. } =
+        read_rules(args.rules.as_deref(), &args.dashboard_settings)?;
+    if args.rules.is_none() && args.dashboard_settings.settings_dir.is_none() && !is_of_service {
         return Err(settings_failure!("name the rules file with --rules <FILE>"));
     }
     let config = if reactions.needs_broker(&args.name) {

@@ -9,8 +9,8 @@ use resources_accounts::Users;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
-use super::backup::work_folder;
-use crate::hub::authority::FOLDER;
+use super::backup::create_work_dir;
+use crate::hub::authority::TLS_DIR;
 use crate::hub::backup::contents::OLD;
 use crate::hub::backup::placing::Placed;
 use crate::hub::backup::progress::{self, Counter};
@@ -18,7 +18,7 @@ use crate::hub::backup::{BrokerKind, Manifest, archive};
 use crate::hub::files::cannot_read;
 use crate::hub::layout::LocalHub;
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::paths::WEB_STATE;
+use crate::hub::paths::WEB_STATE_DIR;
 use crate::hub::prepare::{self, Owned};
 use crate::hub::record::Record;
 use crate::hub::system::has_program;
@@ -48,7 +48,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
 
     // From here on, a stop signal is ignored, so that the restore cannot end halfway.
     let next_steps = hub.restore(&manifest, placed, &locks).await?;
-    let record = Record::read(Path::new(FOLDER))?;
+    let record = Record::read(Path::new(TLS_DIR))?;
     let address = record.address.as_deref().unwrap_or("the address of the old hub");
     print(&format!(
         "The hub was restored to its state at {}. Its previous files are kept as {OLD}.\n\
@@ -69,10 +69,10 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, Placed),
     } else {
         (Box::new(io::stdin()), None)
     };
-    let work = work_folder(hub.restore_work_dir())?;
-    let (folder, counter) = (work.path().to_owned(), Counter::default());
+    let work = create_work_dir(hub.restore_work_dir())?;
+    let (dir, counter) = (work.path().to_owned(), Counter::default());
     let input = BufReader::new(counter.counting(input));
-    let read = move || archive::read(input, &folder, |manifest| check_compatible(manifest, hub));
+    let read = move || archive::read(input, &dir, |manifest| check_compatible(manifest, hub));
     let manifest = progress::show("checked", (|| counter.bytes(), total), read).await?;
     if !args.replace && is_in_use() {
         return Err(failure!(
@@ -112,8 +112,8 @@ fn check_compatible(manifest: &Manifest, hub: LocalHub) -> Result<(), Failure> {
 
 /// Whether this hub has hosts or users. An unreadable file counts as having some.
 fn is_in_use() -> bool {
-    let users = Path::new(WEB_STATE).join("users.sqlite");
+    let users = Path::new(WEB_STATE_DIR).join("users.sqlite");
     let has_user = || Users::open(&users).map_or(true, |users| users.has_user().unwrap_or(true));
-    Record::read(Path::new(FOLDER)).map_or(true, |record| !record.logins.is_empty())
+    Record::read(Path::new(TLS_DIR)).map_or(true, |record| !record.logins.is_empty())
         || (users.exists() && has_user())
 }

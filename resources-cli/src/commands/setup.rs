@@ -26,12 +26,12 @@ use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::HubLayout;
 use crate::hub::address;
-use crate::hub::authority::{AUTHORITY, Authority, FOLDER, is_for};
-use crate::hub::files::{delete, make_folder, read, share_folder, update};
+use crate::hub::authority::{AUTHORITY, Authority, TLS_DIR, is_for};
+use crate::hub::files::{create_dir, create_shared_dir, delete, read, update};
 use crate::hub::layout::LocalHub;
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::paths::{BROKER_URL, SETTINGS, WEB_STATE, bus_in};
+use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, bus_in};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::{PAGE_GROUP, certify_dashboard, copy_for_page, page_copy};
@@ -165,12 +165,13 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     prepare::package().await?;
     // Starting the web server creates the directory for the users file.
     systemctl("start", &[WEB]).await?;
-    let users =
-        unit.path("RESOURCES_USERS").unwrap_or_else(|| Path::new(WEB_STATE).join("users.sqlite"));
+    let users = unit
+        .path("RESOURCES_USERS")
+        .unwrap_or_else(|| Path::new(WEB_STATE_DIR).join("users.sqlite"));
     let mut users = Users::open(&users).map_err(unusable)?;
 
     let mut questions = Questions::new(&args, &stop);
-    let page = questions.page(&Record::read(Path::new(FOLDER))?, &unit).await?;
+    let page = questions.page(&Record::read(Path::new(TLS_DIR))?, &unit).await?;
     check(&page, &args).await?;
     let admin = match questions.admin(&users).await? {
         Some(name) => {
@@ -222,7 +223,7 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
             prepare::rabbitmq::check_guest(&Contents::read().await?)
         }
         Owned::No if args.relay => Err(settings_failure!(
-            "{BROKER_URL} names your own broker; set RESOURCES_RELAY in web.env by hand"
+            "{BROKER_URL_FILE} names your own broker; set RESOURCES_RELAY in web.env by hand"
         )),
         _ => Ok(()),
     }
@@ -230,10 +231,10 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
 
 /// Stores the settings, and restarts the web server with them. Returns the CA's fingerprint.
 async fn apply(page: &Page) -> Result<String, Failure> {
-    let certificates = Path::new(FOLDER);
-    let fingerprint = provide_certificate(page, certificates)?;
+    let tls_dir = Path::new(TLS_DIR);
+    let fingerprint = provide_certificate(page, tls_dir)?;
     {
-        let mut editor = Editor::open(certificates)?;
+        let mut editor = Editor::open(tls_dir)?;
         editor.record.address = Some(page.address.clone());
         editor.record.relay = page.relay;
         editor.record.page_files = page.https.files().cloned();
@@ -244,12 +245,12 @@ async fn apply(page: &Page) -> Result<String, Failure> {
 
     let broker_port = match Owned::read()? {
         Owned::No => None,
-        _ => Some(Logins::new(&bus_in(BROKER_URL)?).tls_port()),
+        _ => Some(Logins::new(&bus_in(BROKER_URL_FILE)?).tls_port()),
     };
-    let variables = page.variables(certificates, broker_port);
-    set_variables(&Path::new(SETTINGS).join("web.env"), &variables)?;
+    let variables = page.variables(tls_dir, broker_port);
+    set_variables(&Path::new(SETTINGS_DIR).join("web.env"), &variables)?;
     let drop_in = Path::new(DROP_IN);
-    drop_in.parent().map_or(Ok(()), make_folder)?;
+    drop_in.parent().map_or(Ok(()), create_dir)?;
     update(drop_in, &page.drop_in(PAGE_GROUP), 0o644)?;
     systemctl("daemon-reload", &[]).await?;
     check_in_force(&variables)?;
@@ -259,19 +260,19 @@ async fn apply(page: &Page) -> Result<String, Failure> {
 }
 
 /// Installs the certificate where the web server reads it. Returns the CA's fingerprint.
-fn provide_certificate(page: &Page, certificates: &Path) -> Result<String, Failure> {
+fn provide_certificate(page: &Page, tls_dir: &Path) -> Result<String, Failure> {
     match &page.https {
-        Https::Hub => drop(certify_dashboard(certificates, [page.address.clone()])?),
+        Https::Hub => drop(certify_dashboard(tls_dir, [page.address.clone()])?),
         Https::Files(files) => {
-            share_folder(&page_copy(certificates), Names::groups().id(PAGE_GROUP)?)?;
-            copy_for_page(certificates, files)?;
+            create_shared_dir(&page_copy(tls_dir), Names::groups().id(PAGE_GROUP)?)?;
+            copy_for_page(tls_dir, files)?;
         }
         Https::Proxy { .. } => {}
     }
     if page.https.files().is_none() {
-        delete(&page_copy(certificates))?;
+        delete(&page_copy(tls_dir))?;
     }
-    Authority::open(certificates)?.fingerprint()
+    Authority::open(tls_dir)?.fingerprint()
 }
 
 /// Checks that no flag or later file of the operator overrides the `variables`.
@@ -302,7 +303,7 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
 fn summary(page: &Page, fingerprint: &str) -> String {
     let url = page.url();
     let https = match &page.https {
-        Https::Hub => format!("Browsers warn until they trust {FOLDER}/{AUTHORITY}.\n"),
+        Https::Hub => format!("Browsers warn until they trust {TLS_DIR}/{AUTHORITY}.\n"),
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(
             "Configure the reverse proxy to forward requests and WebSockets to port {} of this \

@@ -1,7 +1,7 @@
 //! Implements `resources up`, which runs the tracker, checker, analyzer, observer and web server in
 //! one process over one bus, optionally with simulated hosts.
 
-mod folders;
+mod directories;
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use self::folders::Folders;
+use self::directories::Directories;
 use super::simulate::fleet::{self, FleetPlan, SimulatedFleet};
 use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
@@ -118,16 +118,16 @@ fn history_in_memory(history: Arg) -> Arg {
     )
 }
 
-fn any_checker(folder: Arg) -> Arg {
-    folder.default_value(ANY_CHECKER).help(format!(
+fn any_checker(dir: Arg) -> Arg {
+    dir.default_value(ANY_CHECKER).help(format!(
         "The directory in which another checker writes its results, or `off`. With `auto` that is \
          {} if it has results; otherwise this program runs the dashboard's checks",
         checks::DEFAULT_FOLDER
     ))
 }
 
-fn settings_as_history(folder: Arg) -> Arg {
-    folder.env(None::<&str>).help(
+fn settings_as_history(dir: Arg) -> Arg {
+    dir.env(None::<&str>).help(
         "The directory for settings that are changed in the dashboard. By default `settings` next \
          to the --history file; without such a file they are lost on exit",
     )
@@ -167,12 +167,12 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         ));
     }
     service::survive_hangup_signal(stop.clone()).map_err(Failure::failed)?;
-    let folders = Folders::new(&args.web)?;
-    let settings = folders.settings();
+    let dirs = Directories::new(&args.web)?;
+    let settings = dirs.settings();
     args.web.edit.folder = settings.clone();
     // Do this before the other parts create their directories, which would hide a mistyped path of
     // the users file.
-    let web = args.web.settings()?.personal().with_temporary_settings(folders.is_temporary());
+    let web = args.web.settings()?.personal().with_temporary_settings(dirs.is_temporary());
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     if args.observer.state == Path::new(AUTO) {
         // Persist the state along with history, because stored pings need their jobs' state.
@@ -184,7 +184,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let needs_last_sample = is_alone && args.observer.location()? != Location::Memory;
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
-    let checker = open_checker(&args, &folders, Path::new(checks::DEFAULT_FOLDER))?;
+    let checker = open_checker(&args, &dirs, Path::new(checks::DEFAULT_FOLDER))?;
     if args.tracker.checker_dir == Path::new(ANY_CHECKER) {
         args.tracker.checker_dir = checks::DEFAULT_FOLDER.into();
     }
@@ -236,7 +236,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         let simulation = fleet::run(fleet, bus.clone(), stop_parts.clone());
         parts.spawn(named("simulation", simulation));
     }
-    print(&format!("Open {page}\n{}{}", status_page.unwrap_or_default(), folders.note()))?;
+    print(&format!("Open {page}\n{}{}", status_page.unwrap_or_default(), dirs.note()))?;
 
     let early = wait_for_stop(&mut parts, &broker, &stop).await;
     stop_tracker.cancel();
@@ -289,7 +289,7 @@ async fn join_all(mut parts: Parts) -> Result<(), Failure> {
 /// `installed` one has recent results, or if there is no temporary directory.
 fn open_checker<'a>(
     args: &UpArgs,
-    folders: &'a Folders,
+    dirs: &'a Directories,
     installed: &Path,
 ) -> Result<Option<(Checker, &'a Path)>, Failure> {
     // A running checker writes its list every 10 s. The file remains when it stops, so check its
@@ -297,11 +297,11 @@ fn open_checker<'a>(
     let written = installed.join(checks::FILE).metadata().and_then(|file| file.modified());
     let is_running = written.is_ok_and(|at| at.elapsed().unwrap_or_default().as_secs() < 60);
     let has_other = args.tracker.checker_dir != Path::new(ANY_CHECKER) || is_running;
-    if args.checks.is_none() && (has_other || folders.results().is_err()) {
+    if args.checks.is_none() && (has_other || dirs.results().is_err()) {
         return Ok(None);
     }
-    let (source, results) = (args.checks.as_ref().map(Source::new), folders.results()?);
-    Ok(Some((Checker::open(source, &folders.settings(), results)?, results)))
+    let (source, results) = (args.checks.as_ref().map(Source::new), dirs.results()?);
+    Ok(Some((Checker::open(source, &dirs.settings(), results)?, results)))
 }
 
 /// The same fleet as `resources simulate` creates with its default settings.

@@ -22,11 +22,11 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use self::parts::{NATS, RUNTIME, WEB, WEB_PORT};
+use self::parts::{NATS, RUNTIME_DIR, WEB, WEB_PORT};
 pub(crate) use self::parts::{PARTS, Part};
 use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
-use super::authority::{Authority, FOLDER};
+use super::authority::{Authority, TLS_DIR};
 use super::prepare::NATS_PORT;
 use super::record::{Editor, Record};
 use super::renewal::{PAGE_CERTIFICATE, certify_dashboard, keep_renewing};
@@ -107,7 +107,7 @@ async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
 async fn announce(url: Option<Via>, code: &watch::Receiver<Option<String>>) {
     wait_until(async || health().await.is_ok()).await;
     let state = health().await.map_or_else(|why| format!("not ready: {why}"), |()| "ready".into());
-    let fingerprint = Authority::open(Path::new(FOLDER)).and_then(|ca| ca.fingerprint());
+    let fingerprint = Authority::open(Path::new(TLS_DIR)).and_then(|ca| ca.fingerprint());
     let fingerprint = fingerprint.unwrap_or_else(|failure| failure.to_string());
     let url = url.or_else(|| dashboard_url(None)).map_or_else(
         || {
@@ -136,7 +136,7 @@ fn configured_url() -> Result<Option<Via>, Failure> {
 /// The dashboard's URL for when none is configured: the URL with which the last host was added.
 /// Returns `None` if that URL does not match the hub's present `address`.
 pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
-    let last = Record::read(Path::new(FOLDER)).ok().and_then(|record| record.via);
+    let last = Record::read(Path::new(TLS_DIR)).ok().and_then(|record| record.via);
     let last = last.and_then(|url| Via::parse(&url).ok());
     last.filter(|url| address.is_none_or(|address| address == url.host()))
 }
@@ -147,24 +147,24 @@ pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
 /// The web server holds this certificate's key, and browsers may trust the hub's CA. A request from
 /// the dashboard can therefore add a name only while the certificate has none but the local ones.
 pub(crate) fn certify_url(url: &Via, is_from_page: bool) -> Result<bool, Failure> {
-    let certificates = Path::new(FOLDER);
-    let names = Authority::open(certificates)?.certificate(PAGE_CERTIFICATE)?.names;
+    let tls_dir = Path::new(TLS_DIR);
+    let names = Authority::open(tls_dir)?.certificate(PAGE_CERTIFICATE)?.names;
     if is_from_page && names.iter().any(|name| !LOCAL_NAMES.contains(&name.as_str())) {
         return Ok(false);
     }
-    certify_dashboard(certificates, [url.host().to_owned()])
+    certify_dashboard(tls_dir, [url.host().to_owned()])
 }
 
 /// Stores `url` as the default for later install commands.
 pub(crate) fn remember_url(url: &Via) -> Result<(), Failure> {
-    let mut editor = Editor::open(Path::new(FOLDER))?;
+    let mut editor = Editor::open(Path::new(TLS_DIR))?;
     editor.record.via = Some(url.to_string());
     editor.store()
 }
 
 /// The handle with which another process in the container pauses and resumes parts.
 pub(crate) fn control() -> Control {
-    Control::new(Path::new(RUNTIME))
+    Control::new(Path::new(RUNTIME_DIR))
 }
 
 /// A client for the web server's local socket, which needs no sign-in. Returns `None` while the web

@@ -26,7 +26,7 @@ use super::files::{cannot_read, cannot_write, lock, name, read, update, write};
 
 /// The directory with the hub's CA and certificates. Other hub directories are found relative to
 /// it, so tests can move them all.
-pub(crate) const FOLDER: &str = "/etc/resources/tls";
+pub(crate) const TLS_DIR: &str = "/etc/resources/tls";
 
 /// The name of the broker's certificate, which every hub has.
 pub(crate) const BROKER: &str = "broker";
@@ -54,7 +54,7 @@ const BEGUN_BEFORE: Duration = DAY;
 /// The hub's CA. It holds a file lock, so that concurrent commands cannot undo each other's
 /// changes.
 pub(crate) struct Authority {
-    folder: PathBuf,
+    dir: PathBuf,
     /// The CA's own certificate, which clients must trust.
     pub(crate) pem: String,
     issuer: Issuer<'static, KeyPair>,
@@ -64,7 +64,7 @@ pub(crate) struct Authority {
 /// A server certificate that the hub's CA has issued, or is about to issue.
 #[derive(Debug)]
 pub(crate) struct Certificate {
-    folder: PathBuf,
+    dir: PathBuf,
     pub(crate) names: BTreeSet<String>,
     /// When it expires. `None` if it has not been issued yet, or if its file is damaged.
     pub(crate) ends_ms: Option<u64>,
@@ -72,17 +72,17 @@ pub(crate) struct Certificate {
 }
 
 impl Authority {
-    /// Opens the CA in `folder`, and creates it if there is none. Blocks while another process has
+    /// Opens the CA in `dir`, and creates it if there is none. Blocks while another process has
     /// it open.
-    pub(crate) fn open(folder: &Path) -> Result<Self, Failure> {
+    pub(crate) fn open(dir: &Path) -> Result<Self, Failure> {
         let mut params = params(Vec::new(), AUTHORITY_LENGTH)?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params.distinguished_name.push(DnType::CommonName, "Resources hub");
-        fs::create_dir_all(folder).map_err(|error| cannot_write(folder, &error))?;
-        let lock = lock(&folder.join(LOCK))?;
-        let key = key(&folder.join(AUTHORITY_KEY), 0o600)?;
-        let path = folder.join(AUTHORITY);
+        fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
+        let lock = lock(&dir.join(LOCK))?;
+        let key = key(&dir.join(AUTHORITY_KEY), 0o600)?;
+        let path = dir.join(AUTHORITY);
         let pem = match read(&path)? {
             Some(pem) => pem,
             None => {
@@ -92,28 +92,28 @@ impl Authority {
             }
         };
         let issuer = Issuer::new(params, key);
-        Ok(Self { folder: folder.to_owned(), pem, issuer, _lock: lock })
+        Ok(Self { dir: dir.to_owned(), pem, issuer, _lock: lock })
     }
 
     /// Loads the certificate with this name, which may not have been issued yet.
     pub(crate) fn certificate(&self, name: &str) -> Result<Certificate, Failure> {
-        Certificate::open(self.folder.join(name))
+        Certificate::open(self.dir.join(name))
     }
 
     /// Issues `certificate` for its present names. An existing key is kept.
     pub(crate) fn renew(&self, certificate: &mut Certificate) -> Result<(), Failure> {
-        let folder = &certificate.folder;
-        fs::create_dir_all(folder).map_err(|error| cannot_write(folder, &error))?;
-        let key = key(&folder.join(KEY), 0o640)?;
+        let dir = &certificate.dir;
+        fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
+        let key = key(&dir.join(KEY), 0o640)?;
         let mut params = params(certificate.names.iter().cloned().collect(), LENGTH)?;
         params.use_authority_key_identifier_extension = true;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
-        write(&folder.join(CERTIFICATE), &signed.pem(), 0o644)?;
+        write(&dir.join(CERTIFICATE), &signed.pem(), 0o644)?;
         // Write the names last, because a name in this file is assumed to be in the certificate.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
-        write(&folder.join(NAMES), &names, 0o644)?;
+        write(&dir.join(NAMES), &names, 0o644)?;
         certificate.ends_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
         certificate.pem = signed.pem();
         self.list_issued()
@@ -122,36 +122,36 @@ impl Authority {
     /// Copies all certificates into one file for the observer, which cannot enter their
     /// directories.
     pub(crate) fn list_issued(&self) -> Result<(), Failure> {
-        let all: String = certificates(&self.folder)?.into_iter().map(|one| one.pem).collect();
-        let file = self.folder.join(&*name(Path::new(ISSUED_CERTIFICATES)));
+        let all: String = certificates(&self.dir)?.into_iter().map(|one| one.pem).collect();
+        let file = self.dir.join(&*name(Path::new(ISSUED_CERTIFICATES)));
         update(&file, &all, 0o644).map(drop)
     }
 
     /// The SHA-256 fingerprint of the CA's certificate, formatted as browsers show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
         let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes())
-            .map_err(|_| failure!("{} is damaged", self.folder.join(AUTHORITY).display()))?;
+            .map_err(|_| failure!("{} is damaged", self.dir.join(AUTHORITY).display()))?;
         let hash = digest(&SHA256, &certificate);
         Ok(hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":"))
     }
 }
 
 impl Certificate {
-    fn open(folder: PathBuf) -> Result<Self, Failure> {
-        let names = read(&folder.join(NAMES))?.unwrap_or_default();
+    fn open(dir: PathBuf) -> Result<Self, Failure> {
+        let names = read(&dir.join(NAMES))?.unwrap_or_default();
         let names = names.lines().map(str::trim).filter(|name| !name.is_empty());
-        let pem = read(&folder.join(CERTIFICATE))?.unwrap_or_default();
+        let pem = read(&dir.join(CERTIFICATE))?.unwrap_or_default();
         Ok(Self {
             names: names.map(str::to_owned).collect(),
             ends_ms: certificate_ends_ms(pem.as_bytes()).first().copied(),
             pem,
-            folder,
+            dir,
         })
     }
 
     /// The certificate's name, which is also the name of its directory.
     pub(crate) fn name(&self) -> String {
-        name(&self.folder).into_owned()
+        name(&self.dir).into_owned()
     }
 
     /// Whether it needs renewal because it is missing, expires soon or lacks one of its names.
@@ -178,18 +178,18 @@ pub(crate) fn is_for(pem: &[u8], name: &str) -> bool {
     accepted().is_some()
 }
 
-/// Loads all certificates in `folder`, sorted by name.
-pub(crate) fn certificates(folder: &Path) -> Result<Vec<Certificate>, Failure> {
-    let unreadable = |error| cannot_read(folder, &error);
+/// Loads all certificates in `dir`, sorted by name.
+pub(crate) fn certificates(dir: &Path) -> Result<Vec<Certificate>, Failure> {
+    let unreadable = |error| cannot_read(dir, &error);
     let mut found = Vec::new();
-    for entry in fs::read_dir(folder).map_err(unreadable)? {
-        let folder = entry.map_err(unreadable)?.path();
+    for entry in fs::read_dir(dir).map_err(unreadable)? {
+        let dir = entry.map_err(unreadable)?.path();
         // Skip hidden directories, which a restore leaves.
-        if folder.is_dir() && !name(&folder).starts_with('.') {
-            found.push(Certificate::open(folder)?);
+        if dir.is_dir() && !name(&dir).starts_with('.') {
+            found.push(Certificate::open(dir)?);
         }
     }
-    found.sort_unstable_by(|one, other| one.folder.cmp(&other.folder));
+    found.sort_unstable_by(|one, other| one.dir.cmp(&other.dir));
     Ok(found)
 }
 
@@ -229,10 +229,10 @@ mod tests {
 
     #[test]
     fn a_renewed_certificate_keeps_its_key_and_its_authority() {
-        let folder = tempfile::tempdir().unwrap();
-        let files = |name: &str| fs::read_to_string(folder.path().join(BROKER).join(name)).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let files = |name: &str| fs::read_to_string(dir.path().join(BROKER).join(name)).unwrap();
         let (pem, names) = {
-            let authority = Authority::open(folder.path()).unwrap();
+            let authority = Authority::open(dir.path()).unwrap();
             let mut broker = authority.certificate(BROKER).unwrap();
             assert!(broker.is_due());
             broker.names.extend(["hub.example.com".to_owned(), "192.0.2.1".to_owned()]);
@@ -242,22 +242,22 @@ mod tests {
         };
         let before = [files(KEY), files(CERTIFICATE)];
 
-        let again = Authority::open(folder.path()).unwrap();
+        let again = Authority::open(dir.path()).unwrap();
         assert_eq!(again.pem, pem);
-        let [mut found] = <[_; 1]>::try_from(certificates(folder.path()).unwrap()).unwrap();
+        let [mut found] = <[_; 1]>::try_from(certificates(dir.path()).unwrap()).unwrap();
         assert_eq!((found.name(), &found.names), (BROKER.to_owned(), &names));
         again.renew(&mut found).unwrap();
         assert_eq!(files(KEY), before[0]);
         assert_ne!(files(CERTIFICATE), before[1]);
 
-        assert_eq!(mode(folder.path().join(AUTHORITY_KEY)), 0o600);
-        assert_eq!(mode(folder.path().join(BROKER).join(KEY)), 0o640);
+        assert_eq!(mode(dir.path().join(AUTHORITY_KEY)), 0o600);
+        assert_eq!(mode(dir.path().join(BROKER).join(KEY)), 0o640);
     }
 
     #[test]
     fn names_that_are_added_at_the_same_time_are_all_stored() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path();
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path();
         let added = ["a", "b", "c", "d", "e", "f"];
         std::thread::scope(|scope| {
             for name in added {
@@ -274,22 +274,22 @@ mod tests {
 
     #[test]
     fn a_name_is_stored_only_with_its_certificate() {
-        let folder = tempfile::tempdir().unwrap();
-        let authority = Authority::open(folder.path()).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let authority = Authority::open(dir.path()).unwrap();
         let mut broker = authority.certificate(BROKER).unwrap();
         broker.names.insert("hub".to_owned());
         // A directory in place of the temporary file makes writing the certificate fail.
-        fs::create_dir_all(folder.path().join(BROKER).join(".next-certificate.pem.tmp")).unwrap();
+        fs::create_dir_all(dir.path().join(BROKER).join(".next-certificate.pem.tmp")).unwrap();
         assert!(authority.renew(&mut broker).is_err());
         assert!(authority.certificate(BROKER).unwrap().names.is_empty());
     }
 
     #[test]
     fn a_damaged_key_is_named_and_not_replaced() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join(AUTHORITY_KEY);
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join(AUTHORITY_KEY);
         fs::write(&path, "secret").unwrap();
-        let error = Authority::open(folder.path()).err().unwrap().to_string();
+        let error = Authority::open(dir.path()).err().unwrap().to_string();
         assert!(error.contains(AUTHORITY_KEY) && !error.contains("secret"), "{error}");
         assert_eq!(fs::read_to_string(path).unwrap(), "secret");
     }

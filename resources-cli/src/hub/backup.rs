@@ -54,7 +54,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Kind {
-    Folder,
+    #[serde(rename = "folder")]
+    Directory,
     File,
     Link(PathBuf),
 }

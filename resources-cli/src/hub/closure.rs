@@ -25,25 +25,25 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 const IN_FLIGHT: Duration = Duration::from_secs(3);
 
 /// Makes the broker refuse all hosts until its next start.
-pub(crate) async fn begin(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
-    let logins = Logins::beside(certificates, config);
+pub(crate) async fn begin(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
+    let logins = Logins::beside(tls_dir, config);
     logins.check_broker().await?;
     logins.refuse_all().await?;
-    write(&mark(certificates), "", 0o600)
+    write(&mark(tls_dir), "", 0o600)
 }
 
-pub(super) fn end(certificates: &Path) -> Result<(), Failure> {
-    delete(&mark(certificates))
+pub(super) fn end(tls_dir: &Path) -> Result<(), Failure> {
+    delete(&mark(tls_dir))
 }
 
-pub(crate) fn is_closed(certificates: &Path) -> bool {
-    mark(certificates).exists()
+pub(crate) fn is_closed(tls_dir: &Path) -> bool {
+    mark(tls_dir).exists()
 }
 
 /// The marker file that exists while the hub is closed. It must be a file because, with Compose,
 /// the backup runs in another container.
-fn mark(certificates: &Path) -> PathBuf {
-    certificates.with_file_name(record::FOLDER).join("closed")
+fn mark(tls_dir: &Path) -> PathBuf {
+    tls_dir.with_file_name(record::RECORD_DIR).join("closed")
 }
 
 /// Waits until the database at `history` has every sample that the broker holds now.

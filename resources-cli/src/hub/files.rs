@@ -60,11 +60,11 @@ pub(crate) fn update_own(path: &Path, text: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(crate) fn make_folder(path: &Path) -> Result<(), Failure> {
+pub(crate) fn create_dir(path: &Path) -> Result<(), Failure> {
     if path.is_dir() {
         return Ok(());
     }
-    path.parent().map_or(Ok(()), make_folder)?;
+    path.parent().map_or(Ok(()), create_dir)?;
     // Set the mode regardless of the umask, because the services must reach their files.
     let made = fs::create_dir_all(path);
     let made = made.and_then(|()| fs::set_permissions(path, Permissions::from_mode(0o755)));
@@ -73,8 +73,8 @@ pub(crate) fn make_folder(path: &Path) -> Result<(), Failure> {
 
 /// Creates a directory that only its owner and `group` can enter, and gives its present and future
 /// files to that group.
-pub(crate) fn share_folder(path: &Path, group: u32) -> Result<(), Failure> {
-    make_folder(path)?;
+pub(crate) fn create_shared_dir(path: &Path, group: u32) -> Result<(), Failure> {
+    create_dir(path)?;
     let shared = || -> io::Result<()> {
         lchown(path, None, Some(group))?;
         fs::set_permissions(path, Permissions::from_mode(0o2750))?;
@@ -101,11 +101,11 @@ pub(crate) fn empty(directory: &Path) -> Result<(), Failure> {
 }
 
 /// The sorted paths in a directory. A missing directory counts as empty.
-pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let paths = fs::read_dir(folder).and_then(|all| all.map(|one| Ok(one?.path())).collect());
+pub(crate) fn list(dir: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let paths = fs::read_dir(dir).and_then(|all| all.map(|one| Ok(one?.path())).collect());
     let mut paths: Vec<PathBuf> = match paths {
         Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
-        paths => paths.map_err(|error| cannot_read(folder, &error))?,
+        paths => paths.map_err(|error| cannot_read(dir, &error))?,
     };
     paths.sort_unstable();
     Ok(paths)

@@ -13,12 +13,13 @@ use resources_core::editing::Part;
 use resources_core::service::{Failure, FileLock, Unit};
 
 use super::all_in_one::{self, volume};
-use super::authority::FOLDER;
-use super::backup::contents::{self, DROP_INS, Root};
+use super::authority::TLS_DIR;
+use super::backup::contents::{self, DROP_IN_DIR, Root};
 use super::backup::placing::Placed;
 use super::backup::{BrokerKind, Manifest};
 use super::paths::{
-    BROKER_URL, HUB, OBSERVER_STATE, PAGE_SETTINGS, PROJECT, SERVICES, SETTINGS, WEB_STATE, bus_in,
+    BROKER_URL_FILE, COMPOSE_DIR, HUB, OBSERVER_STATE_DIR, PAGE_SETTINGS, SERVICES, SETTINGS_DIR,
+    WEB_STATE_DIR, bus_in,
 };
 use super::prepare::rabbitmq::{self, Opening};
 use super::prepare::{self, container};
@@ -84,7 +85,7 @@ impl LocalHub {
             HubLayout::Compose => None,
         };
         let configured = unit.and_then(|unit| unit.path("RESOURCES_HISTORY"));
-        Ok(configured.unwrap_or_else(|| Path::new(WEB_STATE).join("history.sqlite")))
+        Ok(configured.unwrap_or_else(|| Path::new(WEB_STATE_DIR).join("history.sqlite")))
     }
 
     /// Whether this program can stop and start the services. With Compose, only the operator can.
@@ -108,8 +109,8 @@ impl LocalHub {
             // The observer would report every host as offline, and a host that is added in the
             // dashboard would reopen the broker.
             self.stop_services(&[HUB, "resources-observer", "resources-tracker"]).await?;
-            closure::begin(Path::new(FOLDER), config).await
-        } else if closure::is_closed(Path::new(FOLDER)) {
+            closure::begin(Path::new(TLS_DIR), config).await
+        } else if closure::is_closed(Path::new(TLS_DIR)) {
             Ok(())
         } else {
             Err(failure!(
@@ -127,7 +128,8 @@ impl LocalHub {
                 systemctl("start", &enabled(&SERVICES).await).await.and(prepared)
             }
             HubLayout::Container => {
-                let synchronized = prepare::agree(Path::new(FOLDER), &bus_in(BROKER_URL)?).await;
+                let synchronized =
+                    prepare::agree(Path::new(TLS_DIR), &bus_in(BROKER_URL_FILE)?).await;
                 all_in_one::control().resume(&SERVICES).and(synchronized)
             }
             HubLayout::Compose => Ok(()),
@@ -158,7 +160,7 @@ impl LocalHub {
     pub(crate) fn restore_work_dir(self) -> &'static Path {
         Path::new(match self.layout {
             HubLayout::Package => "/var/lib",
-            HubLayout::Compose => WEB_STATE,
+            HubLayout::Compose => WEB_STATE_DIR,
             HubLayout::Container => volume::PATH,
         })
     }
@@ -168,17 +170,17 @@ impl LocalHub {
     /// publish again.
     pub(crate) fn roots(self) -> Vec<Root> {
         let settings = match self.layout {
-            HubLayout::Package | HubLayout::Container => vec![SETTINGS.into()],
+            HubLayout::Package | HubLayout::Container => vec![SETTINGS_DIR.into()],
             // Each of these directories is a separate volume.
             HubLayout::Compose => {
-                let hub = ["hub", "nats", "tls"].map(|name| Path::new(SETTINGS).join(name));
+                let hub = ["hub", "nats", "tls"].map(|name| Path::new(SETTINGS_DIR).join(name));
                 let dashboard = Part::ALL.map(|part| Path::new(PAGE_SETTINGS).join(part.name()));
                 hub.into_iter().chain(dashboard).collect()
             }
         };
         let settings = settings.into_iter().map(|path| Root { path, is_state: false });
-        let state =
-            [OBSERVER_STATE, WEB_STATE].map(|path| Root { path: path.into(), is_state: true });
+        let state = [OBSERVER_STATE_DIR, WEB_STATE_DIR]
+            .map(|path| Root { path: path.into(), is_state: true });
         settings.chain(state).collect()
     }
 
@@ -187,7 +189,7 @@ impl LocalHub {
     pub(crate) fn named_files(self) -> Result<Vec<PathBuf>, Failure> {
         match self.layout {
             HubLayout::Package | HubLayout::Container => contents::files_named_by_units(),
-            HubLayout::Compose => contents::files_of_project(Path::new(PROJECT), |variable| {
+            HubLayout::Compose => contents::files_of_project(Path::new(COMPOSE_DIR), |variable| {
                 std::env::var_os(variable)
             }),
         }
@@ -217,14 +219,14 @@ impl LocalHub {
     fn check_fits_volume(self, manifest: &Manifest) -> Result<(), Failure> {
         let roots = self.roots();
         let fits = |path: &Path| {
-            path.starts_with(DROP_INS) || roots.iter().any(|root| path.starts_with(&root.path))
+            path.starts_with(DROP_IN_DIR) || roots.iter().any(|root| path.starts_with(&root.path))
         };
         let Some(outside) = manifest.entries.iter().find(|entry| !fits(&entry.path)) else {
             return Ok(());
         };
         Err(failure!(
             "{} would be outside of the container's volume; on the old hub, move it into \
-             {SETTINGS} and make a new backup",
+             {SETTINGS_DIR} and make a new backup",
             printable(&outside.path.to_string_lossy())
         ))
     }
@@ -255,7 +257,7 @@ impl LocalHub {
             HubLayout::Package | HubLayout::Compose => None,
             HubLayout::Container => {
                 volume::make_directories().await?;
-                Some(Path::new(DROP_INS))
+                Some(Path::new(DROP_IN_DIR))
             }
         };
         Placed::new(manifest, work_dir, &self.roots(), skipped_dir)
@@ -301,8 +303,8 @@ pub(crate) fn is_all_in_one() -> bool {
 }
 
 /// Opens the hub's RabbitMQ to other hosts, unless that would disturb other programs that use it.
-pub(crate) async fn open_rabbitmq(certificates: &Path) -> Result<(), Failure> {
-    match HubLayout::find().filter(|_| certificates == Path::new(FOLDER)) {
+pub(crate) async fn open_rabbitmq(tls_dir: &Path) -> Result<(), Failure> {
+    match HubLayout::find().filter(|_| tls_dir == Path::new(TLS_DIR)) {
         Some(HubLayout::Package) => {
             let _alone = prepare::alone()?;
             rabbitmq::open(Opening::IfAlone).await

@@ -21,7 +21,7 @@ use serde::Serialize;
 
 pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
-use super::authority::FOLDER;
+use super::authority::TLS_DIR;
 use super::record::{Editor, Record};
 use super::stored_login::Stored;
 
@@ -39,7 +39,7 @@ type Wanted<'a> = BTreeMap<&'a str, Option<&'a Stored>>;
 #[derive(Debug)]
 pub(crate) struct Logins {
     broker: Broker,
-    certificates: PathBuf,
+    tls_dir: PathBuf,
 }
 
 #[derive(Debug)]
@@ -76,17 +76,17 @@ pub(crate) struct Login {
 impl Logins {
     /// Manages the credentials at the broker that the services reach with `config`.
     pub(crate) fn new(config: &BusConfig) -> Self {
-        Self::beside(Path::new(FOLDER), config)
+        Self::beside(Path::new(TLS_DIR), config)
     }
 
-    /// Like [`new`](Self::new), for a hub whose certificates are in `certificates`.
-    pub(crate) fn beside(certificates: &Path, config: &BusConfig) -> Self {
+    /// Like [`new`](Self::new), for a hub whose certificates are in `tls_dir`.
+    pub(crate) fn beside(tls_dir: &Path, config: &BusConfig) -> Self {
         let broker = if config.url.protocol() == Some(Protocol::Nats) {
-            Broker::Nats(Box::new(nats::Accounts::new(certificates, config)))
+            Broker::Nats(Box::new(nats::Accounts::new(tls_dir, config)))
         } else {
             Broker::RabbitMq(Box::new(rabbitmq::Users::new(config)))
         };
-        Self { broker, certificates: certificates.to_owned() }
+        Self { broker, tls_dir: tls_dir.to_owned() }
     }
 
     /// Generates a credential for `host` with a random password, without storing it.
@@ -113,7 +113,7 @@ impl Logins {
 
     /// Whether `host` names a cluster with a shared credential.
     pub(crate) fn is_shared(&self, host: &HostName) -> Result<bool, Failure> {
-        let record = Record::read(&self.certificates)?;
+        let record = Record::read(&self.tls_dir)?;
         Ok(record.logins.get(host.as_str()).is_some_and(Stored::is_shared))
     }
 
@@ -188,7 +188,7 @@ impl Logins {
             Broker::RabbitMq(_) => rabbitmq::connections().await?,
             Broker::Nats(accounts) => accounts.connections().await?,
         };
-        let record = Record::read(&self.certificates)?;
+        let record = Record::read(&self.tls_dir)?;
         users.extend(record.logins.keys().map(|host| user(host)));
         Ok(logins(&users, &connections, &record))
     }
@@ -203,7 +203,7 @@ impl Logins {
     /// Locks the record, reads the broker's credentials, and imports those that were created
     /// elsewhere.
     async fn open(&self) -> Result<(Editor, Held), Failure> {
-        let mut editor = Editor::open(&self.certificates)?;
+        let mut editor = Editor::open(&self.tls_dir)?;
         let held = match &self.broker {
             Broker::RabbitMq(users) => users.held().await?,
             Broker::Nats(accounts) => accounts.held()?,

@@ -8,20 +8,20 @@ use resources_core::service::{Failure, read_text};
 use super::files::cannot_read;
 
 /// The directory of the hub's settings files.
-pub(crate) const SETTINGS: &str = "/etc/resources";
+pub(crate) const SETTINGS_DIR: &str = "/etc/resources";
 
 /// The directory of the settings that are made in the dashboard.
 pub(crate) const PAGE_SETTINGS: &str = "/etc/resources/settings";
 
 /// The file with the broker URL of the package's services. Only root can read it.
-pub(crate) const BROKER_URL: &str = "/etc/resources/broker-url";
+pub(crate) const BROKER_URL_FILE: &str = "/etc/resources/broker-url";
 
 /// Where the Compose service `hub` mounts the directory that contains `docker-compose.yml`.
-pub(crate) const PROJECT: &str = "/compose";
+pub(crate) const COMPOSE_DIR: &str = "/compose";
 
-pub(crate) const TRACKER_SPOOL: &str = "/var/lib/resources-tracker";
-pub(crate) const WEB_STATE: &str = "/var/lib/resources-web";
-pub(crate) const OBSERVER_STATE: &str = "/var/lib/resources-observer";
+pub(crate) const TRACKER_SPOOL_DIR: &str = "/var/lib/resources-tracker";
+pub(crate) const WEB_STATE_DIR: &str = "/var/lib/resources-web";
+pub(crate) const OBSERVER_STATE_DIR: &str = "/var/lib/resources-observer";
 
 /// The only service that does not connect to the broker.
 pub(crate) const CHECKER: &str = "resources-checker";

@@ -62,8 +62,8 @@ impl Platform {
             "windows" => "resources-tracker.exe",
             _ => "resources-tracker",
         };
-        let folders = [own.with_file_name("trackers"), trackers.to_owned()];
-        let released = folders.map(|folder| folder.join(self.archive()).join(file));
+        let dirs = [own.with_file_name("trackers"), trackers.to_owned()];
+        let released = dirs.map(|dir| dir.join(self.archive()).join(file));
         let beside = (*self == Self::own()).then(|| own.with_file_name(file));
         released.into_iter().chain(beside).find(|path| path.is_file())
     }
@@ -159,8 +159,8 @@ mod tests {
 
     #[test]
     fn only_the_hubs_own_platform_falls_back_to_the_tracker_beside_it() {
-        let folder = tempfile::tempdir().unwrap();
-        let (own, trackers) = (folder.path().join("resources"), folder.path().join("lib"));
+        let dir = tempfile::tempdir().unwrap();
+        let (own, trackers) = (dir.path().join("resources"), dir.path().join("lib"));
         let beside = own.with_file_name("resources-tracker");
         fs::write(&beside, "").unwrap();
         let mac = Platform::released("macos-arm64");

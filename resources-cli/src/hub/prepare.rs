@@ -19,11 +19,11 @@ use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
 
 use self::rabbitmq::{Opening, erlang_ports};
-use super::authority::FOLDER;
-use super::files::{cannot_write, delete, list, lock, make_folder, name, read, write};
+use super::authority::TLS_DIR;
+use super::files::{cannot_write, create_dir, delete, list, lock, name, read, write};
 use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
 use super::logins::{Logins, reload_nats};
-use super::paths::{BROKER_URL, CHECKER, HUB, SERVICES, SETTINGS, bus_in};
+use super::paths::{BROKER_URL_FILE, CHECKER, HUB, SERVICES, SETTINGS_DIR, bus_in};
 use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
@@ -47,8 +47,8 @@ pub(crate) enum Owned {
 
 impl Owned {
     pub(crate) fn read() -> Result<Self, Failure> {
-        let url = read(Path::new(BROKER_URL))?.unwrap_or_default();
-        let nats = Path::new(SETTINGS).join("nats");
+        let url = read(Path::new(BROKER_URL_FILE))?.unwrap_or_default();
+        let nats = Path::new(SETTINGS_DIR).join("nats");
         let is_nats = nats.join("server.conf").exists()
             && read(&nats.join("services-url"))?.is_some_and(|own| own == url);
         Ok(match password_in(&url) {
@@ -78,8 +78,8 @@ pub(crate) fn alone() -> Result<File, Failure> {
 /// synchronizes its credentials with the hub's record.
 pub(crate) async fn package() -> Result<(), Failure> {
     let _alone = alone()?;
-    make_folder(Path::new(SETTINGS))?;
-    if !Path::new(BROKER_URL).exists() {
+    create_dir(Path::new(SETTINGS_DIR))?;
+    if !Path::new(BROKER_URL_FILE).exists() {
         choose_broker().await?;
     }
     for service in SERVICES.into_iter().filter(|service| ![CHECKER, HUB].contains(service)) {
@@ -89,7 +89,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
             link(&file, "broker-url")?;
         }
     }
-    let certificates = Path::new(FOLDER);
+    let tls_dir = Path::new(TLS_DIR);
     match Owned::read()? {
         Owned::RabbitMq(password) => {
             // Only warn, because the services must get their credentials in any case.
@@ -100,29 +100,29 @@ pub(crate) async fn package() -> Result<(), Failure> {
             contents.make_login(&password).await?;
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
-            agree(certificates, &bus_in(BROKER_URL)?).await?;
-            if Record::read(certificates)?.relay {
+            agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+            if Record::read(tls_dir)?.relay {
                 rabbitmq::shut_out_guest(&contents).await?;
             }
         }
         Owned::Nats => {
             // Apply this host's setting, as the NATS files may come from another host's backup.
             flash::configure_nats(flash::is_on())?;
-            agree(certificates, &bus_in(BROKER_URL)?).await?;
+            agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
         }
         Owned::No => return agree_with_broker_of_operator().await,
     }
     // Only warn, because the services must start even if renewal fails, as on a full disk.
-    match renew(certificates, Renew::Due) {
+    match renew(tls_dir, Renew::Due) {
         Ok(renewed) if renewed.is_empty() => {}
-        Ok(_) => drop(reload_nats(certificates).await?),
+        Ok(_) => drop(reload_nats(tls_dir).await?),
         Err(failure) => tracing::warn!("the certificates were not renewed: {failure}"),
     }
     Ok(())
 }
 
 async fn choose_broker() -> Result<(), Failure> {
-    let (settings, file) = (Path::new(SETTINGS), Path::new(BROKER_URL));
+    let (settings, file) = (Path::new(SETTINGS_DIR), Path::new(BROKER_URL_FILE));
     if url_file("resources-analyzer").exists() {
         // The services were installed by hand. Keep their broker, to which other hosts may already
         // send.
@@ -140,7 +140,7 @@ async fn choose_broker() -> Result<(), Failure> {
 
 /// Configures a NATS server for this hub alone, and makes it the services' broker.
 pub(super) fn use_own_nats() -> Result<(), Failure> {
-    let (settings, file) = (Path::new(SETTINGS), Path::new(BROKER_URL));
+    let (settings, file) = (Path::new(SETTINGS_DIR), Path::new(BROKER_URL_FILE));
     nats::make(settings, NATS_PORT, nats::GROUP)?;
     nats::make_server(settings, NATS_PORT)?;
     if file.exists() { Ok(()) } else { link(file, "nats/services-url") }
@@ -148,25 +148,25 @@ pub(super) fn use_own_nats() -> Result<(), Failure> {
 
 /// Synchronizes the broker's credentials with the record, which also ends a
 /// [closure](super::closure).
-pub(crate) async fn agree(certificates: &Path, config: &BusConfig) -> Result<(), Failure> {
-    let missing = Logins::beside(certificates, config).agree().await?;
+pub(crate) async fn agree(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
+    let missing = Logins::beside(tls_dir, config).agree().await?;
     if missing > 0 {
         tracing::info!(missing, "added the missing host credentials to the broker");
     }
-    super::closure::end(certificates)
+    super::closure::end(tls_dir)
 }
 
 /// Synchronizes the credentials at a broker that the operator configured, if it runs on this host
 /// and can be managed from here.
 async fn agree_with_broker_of_operator() -> Result<(), Failure> {
-    let config = bus_in(BROKER_URL)?;
+    let config = bus_in(BROKER_URL_FILE)?;
     let has_tools = match config.url.protocol() {
-        Some(Protocol::Nats) => Path::new(SETTINGS).join("nats/system-url").exists(),
+        Some(Protocol::Nats) => Path::new(SETTINGS_DIR).join("nats/system-url").exists(),
         _ => has_program("rabbitmqctl"),
     };
     let agreed = async {
         Logins::new(&config).check_broker().await?;
-        agree(Path::new(FOLDER), &config).await
+        agree(Path::new(TLS_DIR), &config).await
     };
     if has_tools
         && config.url.is_local()
@@ -182,13 +182,13 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     flash::delete_units()?;
     let owned = Owned::read()?;
-    for file in list(Path::new(SETTINGS))? {
+    for file in list(Path::new(SETTINGS_DIR))? {
         if name(&file).ends_with("broker-url") && file.is_symlink() {
             delete(&file)?;
         }
     }
     if let Owned::RabbitMq(_) = owned {
-        delete(Path::new(BROKER_URL))?;
+        delete(Path::new(BROKER_URL_FILE))?;
         if Contents::delete_login().await.is_err() {
             tracing::warn!(
                 "RabbitMQ does not respond; once it runs: rabbitmqctl delete_user {USER}"
@@ -203,7 +203,7 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
 }
 
 fn url_file(service: &str) -> PathBuf {
-    Path::new(SETTINGS).join(format!("{}-broker-url", service.trim_start_matches("resources-")))
+    Path::new(SETTINGS_DIR).join(format!("{}-broker-url", service.trim_start_matches("resources-")))
 }
 
 fn link(path: &Path, target: &str) -> Result<(), Failure> {

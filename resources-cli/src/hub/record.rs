@@ -12,7 +12,7 @@ use super::files::{cannot_write, lock, read, write};
 use super::stored_login::Stored;
 
 /// The name of the record's directory, which lies next to the certificates' directory.
-pub(crate) const FOLDER: &str = "hub";
+pub(crate) const RECORD_DIR: &str = "hub";
 const FILE: &str = "hub.json";
 const LOCK: &str = "lock";
 
@@ -51,10 +51,10 @@ struct Versioned<T> {
 }
 
 impl Record {
-    /// Reads the record that lies next to `certificates`. It is empty if the file does not exist
+    /// Reads the record that lies next to `tls_dir`. It is empty if the file does not exist
     /// yet.
-    pub(crate) fn read(certificates: &Path) -> Result<Self, Failure> {
-        let path = certificates.with_file_name(FOLDER).join(FILE);
+    pub(crate) fn read(tls_dir: &Path) -> Result<Self, Failure> {
+        let path = tls_dir.with_file_name(RECORD_DIR).join(FILE);
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
         let path = path.display();
         // Report only the line number, because the parser's error could quote a password hash.
@@ -88,12 +88,12 @@ pub(crate) struct Editor {
 
 impl Editor {
     /// Locks and reads the record. Blocks while another process is editing it.
-    pub(crate) fn open(certificates: &Path) -> Result<Self, Failure> {
-        let folder = certificates.with_file_name(FOLDER);
-        fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
-        let lock = lock(&folder.join(LOCK))?;
-        let record = Record::read(certificates)?;
-        let path = folder.join(FILE);
+    pub(crate) fn open(tls_dir: &Path) -> Result<Self, Failure> {
+        let dir = tls_dir.with_file_name(RECORD_DIR);
+        fs::create_dir_all(&dir).map_err(|error| cannot_write(&dir, &error))?;
+        let lock = lock(&dir.join(LOCK))?;
+        let record = Record::read(tls_dir)?;
+        let path = dir.join(FILE);
         Ok(Self { stored: path.exists().then(|| record.clone()), record, path, _lock: lock })
     }
 
@@ -122,28 +122,28 @@ mod tests {
 
     #[test]
     fn a_stored_record_is_read_again() {
-        let folder = tempfile::tempdir().unwrap();
-        let certificates = folder.path().join("tls");
-        let mut editor = Editor::open(&certificates).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let tls_dir = dir.path().join("tls");
+        let mut editor = Editor::open(&tls_dir).unwrap();
         editor.store().unwrap();
         assert!(!editor.path.exists(), "nothing has changed");
         editor.record.address = Some("hub.example.com".to_owned());
         editor.store().unwrap();
-        assert_eq!(Record::read(&certificates).unwrap(), editor.record);
+        assert_eq!(Record::read(&tls_dir).unwrap(), editor.record);
     }
 
     #[test]
     fn a_damaged_or_newer_record_is_not_taken_for_an_empty_one() {
-        let folder = tempfile::tempdir().unwrap();
-        let certificates = folder.path().join("tls");
-        let path = Editor::open(&certificates).unwrap().path;
+        let dir = tempfile::tempdir().unwrap();
+        let tls_dir = dir.path().join("tls");
+        let path = Editor::open(&tls_dir).unwrap().path;
         for (text, cause) in [
             ("", "damaged in line 1"),
             ("{\"format\": 1,\n\"logins\": \"secret\"}", "damaged in line 2"),
             (r#"{"format": 2, "logins": 7}"#, "newer version"),
         ] {
             fs::write(&path, text).unwrap();
-            let error = Record::read(&certificates).unwrap_err().to_string();
+            let error = Record::read(&tls_dir).unwrap_err().to_string();
             assert!(error.contains(cause) && !error.contains("secret"), "{error}");
         }
     }

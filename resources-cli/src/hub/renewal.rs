@@ -8,8 +8,8 @@ use resources_core::service::{Failure, read_text};
 use tokio::time::sleep;
 
 use super::address;
-use super::authority::{Authority, BROKER, Certificate, FOLDER, certificates};
-use super::files::{cannot_read, share_folder, update};
+use super::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
+use super::files::{cannot_read, create_shared_dir, update};
 use super::logins::reload_nats;
 use super::record::{PageFiles, Record};
 use super::system::Names;
@@ -31,12 +31,12 @@ pub(crate) enum Renew {
     Due,
 }
 
-/// Renews certificates in `folder`, and returns the renewed ones. Creates the CA and the broker's
+/// Renews certificates in `tls_dir`, and returns the renewed ones. Creates the CA and the broker's
 /// certificate if they do not exist.
-pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Failure> {
-    let record = Record::read(folder)?;
-    let authority = Authority::open(folder)?;
-    let mut certificates = certificates(folder)?;
+pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Failure> {
+    let record = Record::read(tls_dir)?;
+    let authority = Authority::open(tls_dir)?;
+    let mut certificates = certificates(tls_dir)?;
     if !certificates.iter().any(|certificate| certificate.name() == BROKER) {
         certificates.push(authority.certificate(BROKER)?);
     }
@@ -53,7 +53,7 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
             renewed.push(certificate);
         }
     }
-    if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(folder, &files)) {
+    if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(tls_dir, &files)) {
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
     // Update the list even if nothing was renewed, for certificates from an older version or a
@@ -63,12 +63,12 @@ pub(crate) fn renew(folder: &Path, which: Renew) -> Result<Vec<Certificate>, Fai
 
 /// Renews the due certificates once a day, in a container, which has no systemd timer for that.
 pub(super) async fn keep_renewing() {
-    let certificates = Path::new(FOLDER);
+    let tls_dir = Path::new(TLS_DIR);
     loop {
         sleep(RENEWAL_INTERVAL).await;
         let renewed = async {
-            renew(certificates, Renew::Due)?;
-            reload_nats(certificates).await
+            renew(tls_dir, Renew::Due)?;
+            reload_nats(tls_dir).await
         };
         if let Err(failure) = renewed.await {
             tracing::warn!("the certificates were not renewed: {failure}");
@@ -79,11 +79,11 @@ pub(super) async fn keep_renewing() {
 /// Ensures that the dashboard has a certificate from the hub's CA that includes `names`. Returns
 /// whether a new one was issued.
 pub(crate) fn certify_dashboard(
-    folder: &Path,
+    tls_dir: &Path,
     names: impl IntoIterator<Item = String>,
 ) -> Result<bool, Failure> {
-    let authority = Authority::open(folder)?;
-    share_folder(&folder.join(PAGE_CERTIFICATE), Names::groups().id(PAGE_GROUP)?)?;
+    let authority = Authority::open(tls_dir)?;
+    create_shared_dir(&tls_dir.join(PAGE_CERTIFICATE), Names::groups().id(PAGE_GROUP)?)?;
     let mut certificate = authority.certificate(PAGE_CERTIFICATE)?;
     certificate.names.extend(names);
     if !certificate.is_due() {
@@ -109,20 +109,20 @@ fn own_names() -> Vec<String> {
 }
 
 /// The directory with the dashboard's copy of the operator's certificate.
-pub(crate) fn page_copy(certificates: &Path) -> PathBuf {
-    certificates.with_file_name("page-tls")
+pub(crate) fn page_copy(tls_dir: &Path) -> PathBuf {
+    tls_dir.with_file_name("page-tls")
 }
 
 /// Copies the operator's certificate and key for the dashboard, as usually only root can read the
 /// originals.
-pub(crate) fn copy_for_page(certificates: &Path, files: &PageFiles) -> Result<(), Failure> {
+pub(crate) fn copy_for_page(tls_dir: &Path, files: &PageFiles) -> Result<(), Failure> {
     let read = |path: &Path| read_text(path).map_err(|error| cannot_read(path, &error));
     let (certificate, key) = (read(&files.certificate)?, read(&files.key)?);
     // The web server would not restart with a certificate and a key that do not match.
     resources_web::check_certificate(&files.certificate, &files.key)?;
-    let folder = page_copy(certificates);
-    update(&folder.join("key.pem"), &key, 0o640)?;
-    update(&folder.join("certificate.pem"), &certificate, 0o644).map(drop)
+    let dir = page_copy(tls_dir);
+    update(&dir.join("key.pem"), &key, 0o640)?;
+    update(&dir.join("certificate.pem"), &certificate, 0o644).map(drop)
 }
 
 #[cfg(test)]
@@ -135,8 +135,8 @@ mod tests {
 
     #[test]
     fn a_new_address_renews_the_certificate_once() {
-        let folder = tempfile::tempdir().unwrap();
-        let tls = folder.path().join("tls");
+        let dir = tempfile::tempdir().unwrap();
+        let tls = dir.path().join("tls");
         let due = || renew(&tls, Renew::Due).unwrap().len();
         let has = |name| is_for(&fs::read(tls.join("broker/certificate.pem")).unwrap(), name);
         assert_eq!((due(), due()), (1, 0));
@@ -155,8 +155,8 @@ mod tests {
 
     #[test]
     fn the_list_for_the_observer_follows_the_certificates() {
-        let folder = tempfile::tempdir().unwrap();
-        let tls = folder.path().join("tls");
+        let dir = tempfile::tempdir().unwrap();
+        let tls = dir.path().join("tls");
         let text = |name| fs::read_to_string(tls.join(name)).unwrap();
         for which in [Renew::Due, Renew::All] {
             renew(&tls, which).unwrap();
@@ -169,9 +169,9 @@ mod tests {
 
     #[test]
     fn the_page_gets_renewed_files_only_when_they_fit() {
-        let folder = tempfile::tempdir().unwrap();
-        let tls = folder.path().join("tls");
-        let [certificate, key] = ["own.pem", "own.key"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let tls = dir.path().join("tls");
+        let [certificate, key] = ["own.pem", "own.key"].map(|name| dir.path().join(name));
         let mut editor = Editor::open(&tls).unwrap();
         editor.record.page_files =
             Some(PageFiles { certificate: certificate.clone(), key: key.clone() });

@@ -41,8 +41,8 @@ pub(crate) async fn enabled<'a>(units: &[&'a str]) -> Vec<&'a str> {
 pub(crate) fn has_program(name: &str) -> bool {
     // Some shells lack `/usr/sbin` in their `PATH`.
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut folders = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
-    folders.any(|folder| folder.join(name).is_file())
+    let mut dirs = std::env::split_paths(&path).chain(["/usr/sbin".into()]);
+    dirs.any(|dir| dir.join(name).is_file())
 }
 
 /// Writes a file that only `user` may read.

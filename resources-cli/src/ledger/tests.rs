@@ -27,8 +27,8 @@ fn counts(ledger: &Ledger) -> Vec<(&str, Vec<(&str, u64)>)> {
 
 #[test]
 fn samples_of_several_runs_and_files_are_read() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("ledger");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("ledger");
     let mut writer = LedgerWriter::append(&path).unwrap();
     for sequence in 0..10 {
         writer.write(&sample("a", "one", sequence)).unwrap();
@@ -45,8 +45,8 @@ fn samples_of_several_runs_and_files_are_read() {
 
 #[test]
 fn only_an_unfinished_line_is_removed() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("file");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("file");
     let good = "{\"host\":\"a\",\"run\":\"r\",\"sequence\":0}\n";
     for unfinished in ["", "{", "{\"host\":\"a\",\"ru"] {
         std::fs::write(&path, format!("{good}{unfinished}")).unwrap();
@@ -84,8 +84,8 @@ fn a_device_can_be_written() {
 
 #[test]
 fn an_unfinished_last_line_is_skipped_and_any_other_is_an_error() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("ledger");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("ledger");
     let good = "{\"host\":\"a\",\"run\":\"r\",\"sequence\":0}\n";
     std::fs::write(&path, format!("{good}{{\"host\":\"a\",\"ru")).unwrap();
     assert_eq!(counts(&read(&path).unwrap()), [("a", vec![("r", 1)])]);
@@ -111,6 +111,6 @@ fn an_unfinished_last_line_is_skipped_and_any_other_is_an_error() {
         let place = format!("line {number}: ");
         assert!(error.contains(&place) && error.contains("--ledger"), "{text}: {error}");
     }
-    let error = read(&folder.path().join("none")).unwrap_err().to_string();
+    let error = read(&dir.path().join("none")).unwrap_err().to_string();
     assert!(error.contains("cannot read the ledger"), "{error}");
 }

@@ -12,7 +12,8 @@ use super::commands::{Flag, Named};
 const OTHERS: &str = include_str!("other_variables.md");
 
 /// The source text that precedes the name of an environment variable where one is read.
-const BEFORE_A_NAME: [&str; 5] = ["var(\"", "var_os(\"", "variable(\"", "env = \"", "folder(\""];
+const BEFORE_A_NAME: [&str; 7] =
+    ["var(\"", "var_os(\"", "variable(\"", "env = \"", "folder(\"", "directory(\"", "dir(\""];
 
 /// A string literal with one of these prefixes counts as an environment variable wherever it
 /// occurs.

@@ -27,9 +27,9 @@ pub(crate) struct Program {
 }
 
 impl Program {
-    /// Starts `program` with `arguments`. Its output goes to the file `name`.log in `folder`.
-    pub(crate) fn start(folder: &Path, name: &str, program: &str, arguments: &[&str]) -> Self {
-        let (path, log) = (beside_this_test(program), folder.join(format!("{name}.log")));
+    /// Starts `program` with `arguments`. Its output goes to the file `name`.log in `dir`.
+    pub(crate) fn start(dir: &Path, name: &str, program: &str, arguments: &[&str]) -> Self {
+        let (path, log) = (beside_this_test(program), dir.join(format!("{name}.log")));
         let arguments: Vec<String> = arguments.iter().map(|&text| text.to_owned()).collect();
         let child = spawn(&path, &arguments, &log);
         let (started, resident) = (Instant::now(), Vec::new());

@@ -62,14 +62,14 @@ pub(crate) struct Stage {
     hook: Hook,
     /// Address of the web server.
     pub(crate) page: String,
-    folder: PathBuf,
+    dir: PathBuf,
 }
 
 impl Stage {
     /// Starts everything and waits until analyses of every tracker and of the simulation arrive.
     pub(crate) async fn start(settings: &Settings) -> Self {
         say(&format_args!("{settings:?}"));
-        let folder = tempfile::Builder::new()
+        let dir = tempfile::Builder::new()
             .prefix("chaos-")
             .tempdir_in(env!("CARGO_TARGET_TMPDIR"))
             .expect("a folder")
@@ -89,12 +89,12 @@ impl Stage {
         let hook = Hook::listen().await;
         // Start the observer first, because without state it evaluates only the analyses from its
         // start on.
-        let observer = observer(&folder, &url(Line::Observer), &hook.url);
+        let observer = observer(&dir, &url(Line::Observer), &hook.url);
         observer.must_log("is up", "analyses link").await;
-        let mut programs = programs(settings, &folder, url, &listen);
+        let mut programs = programs(settings, &dir, url, &listen);
         programs.push(observer);
         let page = format!("http://{listen}/");
-        let episodes = settings.episodes.map(|_| folder.join(EPISODES));
+        let episodes = settings.episodes.map(|_| dir.join(EPISODES));
         let episodes_end = settings.episodes.map(|time| Instant::now() + time);
         let faults = Vec::new();
         let stalls = Stalls::watch();
@@ -109,7 +109,7 @@ impl Stage {
             send_every: settings.send_every.longest(),
             hook,
             page,
-            folder,
+            dir,
         };
         stage.receive_analyses_of_all().await;
         stage.broker.settle().await;
@@ -152,7 +152,7 @@ impl Stage {
         let mut ledgers = vec![ledger];
         for host in ["tracker-0", "tracker-1"] {
             stream.must_be_gapless(host);
-            let path = self.folder.join(format!("{host}.ledger"));
+            let path = self.dir.join(format!("{host}.ledger"));
             stream.write_ledger(host, &path);
             ledgers.push(path);
         }
@@ -178,7 +178,7 @@ impl Stage {
         for line in resident {
             say(&line);
         }
-        std::fs::remove_dir_all(&self.folder).expect("its own folder");
+        std::fs::remove_dir_all(&self.dir).expect("its own folder");
         verdict
     }
 
@@ -189,8 +189,7 @@ impl Stage {
         self.faults.push(aftermath::backlog(&url, self.send_every).await);
         let Span { from_ms, until_ms, .. } = aftermath::absence(&url, self.program(host)).await;
         let line = json!({"host": host, "kind": "away", "from_ms": from_ms, "until_ms": until_ms});
-        let mut list =
-            File::options().append(true).open(self.folder.join(EPISODES)).expect("a list");
+        let mut list = File::options().append(true).open(self.dir.join(EPISODES)).expect("a list");
         writeln!(list, "{line}").expect("room on the disk");
         pass(end.saturating_duration_since(Instant::now())).await;
         self.receive_analyses_of_all().await;
@@ -198,7 +197,7 @@ impl Stage {
     }
 
     fn ledger(&self) -> PathBuf {
-        self.folder.join("ledger")
+        self.dir.join("ledger")
     }
 
     pub(crate) fn program(&mut self, name: &str) -> &mut Program {
@@ -212,7 +211,7 @@ impl Stage {
         for host in ["tracker-0", "tracker-1", "sim-0001"] {
             let pattern = Pattern::new(&format!("{host}.analysis")).expect("a pattern");
             let mut analyses = bus.subscribe(Source::Patterns(vec![pattern]), NonZeroU16::MIN);
-            let waited = format!("analyses of {host} arrive; see {}", self.folder.display());
+            let waited = format!("analyses of {host} arrive; see {}", self.dir.display());
             in_time(&waited, analyses.next()).await.expect("the bus is open");
         }
         bus.close().await;
@@ -226,7 +225,7 @@ impl Stage {
         let (table, verdict) =
             (String::from_utf8_lossy(&audit.stdout), String::from_utf8_lossy(&audit.stderr));
         say(&format_args!("{table}{verdict}"));
-        assert!(audit.status.success(), "{verdict} see {}", self.folder.display());
+        assert!(audit.status.success(), "{verdict} see {}", self.dir.display());
     }
 
     /// Waits until the analyzers have acknowledged every measure.
@@ -253,16 +252,16 @@ impl Stage {
 
 fn programs(
     settings: &Settings,
-    folder: &Path,
+    dir: &Path,
     url: impl Fn(Line) -> String,
     listen: &str,
 ) -> Vec<Program> {
-    let file = |name: &str| path_in(folder, name);
+    let file = |name: &str| path_in(dir, name);
     let (trackers, analyzers, web) = (url(Line::Trackers), url(Line::Analyzers), url(Line::Web));
     let mut programs = Vec::new();
     let mut start = |name: &str, program: &str, url: &str, arguments: &[&str]| {
         let arguments = [arguments, &["--broker-url", url]].concat();
-        programs.push(Program::start(folder, name, program, &arguments));
+        programs.push(Program::start(dir, name, program, &arguments));
     };
     for name in ["analyzer-0", "analyzer-1"] {
         start(name, "resources-analyzer", &analyzers, &[]);
@@ -298,13 +297,13 @@ fn programs(
     programs
 }
 
-fn observer(folder: &Path, url: &str, hook_url: &str) -> Program {
-    let [rules, state] = ["rules.toml", "alerts.sqlite"].map(|name| path_in(folder, name));
+fn observer(dir: &Path, url: &str, hook_url: &str) -> Program {
+    let [rules, state] = ["rules.toml", "alerts.sqlite"].map(|name| path_in(dir, name));
     std::fs::write(&rules, alerts::rules(hook_url)).expect("a file");
     let arguments = ["--rules", &rules, "--state", &state, "--broker-url", url];
-    Program::start(folder, "observer", "resources-observer", &arguments)
+    Program::start(dir, "observer", "resources-observer", &arguments)
 }
 
-fn path_in(folder: &Path, name: &str) -> String {
-    folder.join(name).to_str().expect("a path of this test").to_owned()
+fn path_in(dir: &Path, name: &str) -> String {
+    dir.join(name).to_str().expect("a path of this test").to_owned()
 }

@@ -37,8 +37,8 @@ async fn serve(answer: Answer) -> String {
 }
 
 /// A ledger with sequences 0–9 of hosts `a.b` and `c`.
-fn write_ledger(folder: &Path) -> String {
-    let path = folder.join("ledger");
+fn write_ledger(dir: &Path) -> String {
+    let path = dir.join("ledger");
     let line =
         |host, sequence| format!("{}\n", json!({"host": host, "run": "r", "sequence": sequence}));
     let text: String = (0..10).flat_map(|n| [line("a.b", n), line("c", n)]).collect();
@@ -53,8 +53,8 @@ fn history(counted: u64, sequences: &[[u64; 2]]) -> Value {
 
 #[tokio::test]
 async fn a_history_with_each_sample_once_is_exact() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let web = serve(|_, _| history(10, &[[0, 9]])).await;
     let output = run(&["audit", "--web", &web, &ledger]).await;
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
@@ -64,8 +64,8 @@ async fn a_history_with_each_sample_once_is_exact() {
 
 #[tokio::test]
 async fn a_redirect_is_an_error_that_names_its_target() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let output = run(&["audit", "--web", &redirecting_page().await, &ledger]).await;
     assert_eq!(output.status.code(), Some(1));
     let error = errors(&output);
@@ -74,8 +74,8 @@ async fn a_redirect_is_an_error_that_names_its_target() {
 
 #[tokio::test]
 async fn a_wrong_path_is_no_loss_of_samples() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let web = serve(|_, _| history(10, &[[0, 9]])).await;
     let output = run(&["audit", "--web", web.trim_end_matches("base"), &ledger]).await;
     assert_eq!(output.status.code(), Some(1));
@@ -86,8 +86,8 @@ async fn a_wrong_path_is_no_loss_of_samples() {
 
 #[tokio::test]
 async fn missing_and_duplicated_samples_are_shown_by_host() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let web = serve(|host, _| if host == "c" { Value::Null } else { history(12, &[[0, 9]]) }).await;
     let output = run(&["audit", "--web", &web, "--json", &ledger]).await;
     assert_eq!(output.status.code(), Some(1));
@@ -103,8 +103,8 @@ async fn missing_and_duplicated_samples_are_shown_by_host() {
 
 #[tokio::test]
 async fn an_audit_waits_for_a_history_that_catches_up() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let late: Answer =
         |_, request| if request < 5 { history(3, &[[0, 2]]) } else { history(10, &[[0, 9]]) };
     let output = run(&["audit", "--web", &serve(late).await, &ledger]).await;
@@ -115,8 +115,8 @@ async fn an_audit_waits_for_a_history_that_catches_up() {
 
 #[tokio::test]
 async fn a_server_without_a_usable_answer_is_one_line() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ledger = write_ledger(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let ledger = write_ledger(dir.path());
     let strange = serve(|_, _| json!({"something": "else"})).await;
     for (web, words) in
         [("http://127.0.0.1:1/", "cannot reach"), (&*strange, "unexpected response")]

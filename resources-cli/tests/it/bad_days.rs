@@ -9,10 +9,10 @@ use resources_core::test_support::eventually;
 
 use crate::support::{Running, body, errors, get, run};
 
-/// Starts `resources up` with all its files in `folder`. Returns it with its address.
-async fn up(folder: &Path) -> (Running, String) {
+/// Starts `resources up` with all its files in `dir`. Returns it with its address.
+async fn up(dir: &Path) -> (Running, String) {
     let [history, state] =
-        ["history.sqlite", "alerts.sqlite"].map(|name| folder.join(name).display().to_string());
+        ["history.sqlite", "alerts.sqlite"].map(|name| dir.join(name).display().to_string());
     let files = ["--history", &history, "--state", &state];
     let arguments = ["up", "--host", "hub", "--listen", "127.0.0.1:0", "--log", "off"];
     let mut up = Running::start(&[&arguments[..], &files].concat());
@@ -42,17 +42,17 @@ async fn repair(file: &Path, more: &[&str]) -> (Option<i32>, String) {
 
 #[tokio::test]
 async fn damaged_databases_are_named_with_the_command_that_repairs_them() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let [history, alerts, reactions, users] =
         ["history.sqlite", "alerts.sqlite", "alerts.sqlite.reactions", "users.sqlite"]
-            .map(|name| folder.path().join(name));
-    let (hub, address) = up(folder.path()).await;
+            .map(|name| dir.path().join(name));
+    let (hub, address) = up(dir.path()).await;
     shows(&address, "/api/v1/history", r#""hosts":1"#).await;
     shows(&address, "/api/v1/alerting", r#""state":"on""#).await;
     hub.terminate().await;
 
     [&history, &alerts, &reactions].into_iter().for_each(|file| damage(file));
-    let (hub, address) = up(folder.path()).await;
+    let (hub, address) = up(dir.path()).await;
     shows(&address, "/api/v1/history", &format!("resources repair {}", history.display())).await;
     shows(&address, "/api/v1/alerts", &format!("resources repair {}", alerts.display())).await;
     shows(&address, "/api/v1/hosts", r#""hub""#).await;
@@ -68,7 +68,7 @@ async fn damaged_databases_are_named_with_the_command_that_repairs_them() {
     let password = HashedPassword::new("correct horse").expect("a password");
     Users::open(&users).expect("users").add_user("ada", Role::Admin, &password, 1).expect("added");
     damage(&users);
-    let (hub, address) = up(folder.path()).await;
+    let (hub, address) = up(dir.path()).await;
     shows(&address, "/api/v1/session", "resources repair").await;
     assert_eq!(body(&address, "/api/v1/hosts").await, None);
     let (code, said) = repair(&users, &[]).await;
@@ -85,13 +85,13 @@ struct SmallDisk {
 
 impl SmallDisk {
     /// Returns `None` if this user may not mount.
-    fn mount(folder: &Path) -> Option<Self> {
+    fn mount(dir: &Path) -> Option<Self> {
         let script = r#"mount -t tmpfs -o size=20m none "$0" && cd "$0" && echo && exec cat"#;
         let mut command = Command::new("unshare");
-        command.args(["--mount", "sh", "-c", script]).arg(folder);
+        command.args(["--mount", "sh", "-c", script]).arg(dir);
         let mut holder = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().ok()?;
         let is_mounted = std::io::Read::read_exact(holder.stdout.as_mut()?, &mut [0]).is_ok();
-        is_mounted.then_some(Self { holder, path: folder.to_owned() })
+        is_mounted.then_some(Self { holder, path: dir.to_owned() })
     }
 
     /// The path by which processes outside of its namespace reach the directory.
@@ -102,8 +102,8 @@ impl SmallDisk {
 
 #[tokio::test]
 async fn a_hub_starts_on_a_full_disk_says_so_and_recovers() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let Some(disk) = SmallDisk::mount(folder.path()) else {
+    let dir = tempfile::tempdir().expect("a folder");
+    let Some(disk) = SmallDisk::mount(dir.path()) else {
         return resources_core::test_support::skip("only root may mount a small disk");
     };
     let filler = disk.outside().join("filler");

@@ -20,8 +20,8 @@ async fn imported_checks_run_and_their_file_is_private_and_never_replaced() {
             false => (StatusCode::FORBIDDEN, ""),
         };
     tokio::spawn(axum::serve(listener, Router::new().route("/", get(answer))).into_future());
-    let folder = tempfile::tempdir().unwrap();
-    let [source, file] = ["config.yaml", "checks.toml"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    let [source, file] = ["config.yaml", "checks.toml"].map(|name| dir.path().join(name));
     let [source, file] = [&source, &file].map(|path| path.to_str().unwrap());
     let endpoints = format!(
         "endpoints:\n- name: api\n  url: http://{address}/\n  headers: {{ Key: ${{KEY}} }}\n  \
@@ -47,8 +47,8 @@ async fn imported_checks_run_and_their_file_is_private_and_never_replaced() {
 
 #[tokio::test]
 async fn jobs_get_a_file_of_their_own_that_the_observer_accepts() {
-    let folder = tempfile::tempdir().unwrap();
-    let [source, jobs] = ["checks.json", "jobs.toml"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    let [source, jobs] = ["checks.json", "jobs.toml"].map(|name| dir.path().join(name));
     let list = r#"{"checks": [
         {"name": "Backup", "uuid": "hunter-0123456789", "timeout": 86400, "grace": 3600},
         {"name": "Report", "uuid": "hunter-9876543210", "schedule": "0 3 * * *", "tz": "Europe/Berlin", "grace": 60},

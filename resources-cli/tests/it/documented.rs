@@ -79,7 +79,7 @@ fn examples(page: &str) -> Vec<&str> {
 }
 
 impl Stage {
-    async fn run(&self, example: &str, folder: &Path) -> Outcome {
+    async fn run(&self, example: &str, dir: &Path) -> Outcome {
         let audit = format!("resources audit --web http://{}/ ", self.page);
         let example = example.replace("resources audit ", &audit);
         let example = PAGE.iter().fold(example, |text, page| text.replace(page, &self.page));
@@ -91,11 +91,11 @@ impl Stage {
         let mut command = Command::new("sh");
         command
             .args(["-c", &format!("exec 2>&1\n{example}")])
-            .current_dir(folder)
+            .current_dir(dir)
             .env_clear()
             .envs([crate::support::NO_COLLECTORS])
-            .env("PATH", format!("{}:{}:{path}", program.display(), folder.display()))
-            .env("HOME", folder)
+            .env("PATH", format!("{}:{}:{path}", program.display(), dir.display()))
+            .env("HOME", dir)
             .env("RESOURCES_BROKER_URL", shared_broker())
             .env("RESOURCES_EXCHANGE", &self.broker.exchange)
             .env("RESOURCES_LISTEN", "127.0.0.1:0")
@@ -123,26 +123,26 @@ impl Stage {
 }
 
 /// A folder with the files that examples name.
-fn folder_with_files() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+fn dir_with_files() -> tempfile::TempDir {
+    let dir = tempfile::tempdir().expect("a folder");
     let write = |name: &str, text: &str| {
-        fs::write(folder.path().join(name), text).expect("a file");
+        fs::write(dir.path().join(name), text).expect("a file");
     };
     write("rules.toml", "[reaction.chat]\ntype = \"log\"\n[[route]]\nto = [\"chat\"]\n");
     write(".curlrc", "silent\nwrite-out = \"\\nstatus %{http_code}\\n\"\n");
     for program in ["call-pager.sh", "notify-send"] {
         write(program, "#!/bin/sh\n");
-        let path = folder.path().join(program);
+        let path = dir.path().join(program);
         fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("its owner");
     }
-    folder
+    dir
 }
 
 /// Runs a page's examples in order, as they may depend on each other.
 async fn try_page(stage: &Stage, name: &str, page: &str) {
-    let folder = folder_with_files();
+    let dir = dir_with_files();
     for example in examples(page) {
-        let Outcome { code, output } = in_time(example, stage.run(example, folder.path())).await;
+        let Outcome { code, output } = in_time(example, stage.run(example, dir.path())).await;
         // Exit code 1 can be correct, for example if nobody listens or no message was rejected.
         assert!(matches!(code, None | Some(0 | 1)), "{name}: {example}\n{output}");
         let is_refused = ["status 400", "status 405"].iter().any(|one| output.contains(one));
@@ -167,9 +167,9 @@ async fn try_page(stage: &Stage, name: &str, page: &str) {
             assert!(resources_status::render_any(&status_file), "{name}: {rules}");
             continue;
         }
-        fs::write(folder.path().join("example.toml"), rules).expect("a file");
+        fs::write(dir.path().join("example.toml"), rules).expect("a file");
         let check = "resources observer check example.toml";
-        let Outcome { code, output } = in_time(check, stage.run(check, folder.path())).await;
+        let Outcome { code, output } = in_time(check, stage.run(check, dir.path())).await;
         assert_eq!(code, Some(0), "{name}: {rules}\n{output}");
     }
 }

@@ -35,7 +35,7 @@ const TRACKER: &str = "#!/bin/sh\necho tracker\n";
 struct Hub<B> {
     broker: B,
     /// Holds the hub's certificates and the tracker.
-    folder: TempDir,
+    dir: TempDir,
 }
 
 /// A broker that the hub's commands can manage.
@@ -65,8 +65,8 @@ impl Broker for RabbitMq {
 
 impl Hub<RabbitMq> {
     async fn with_rabbitmq() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let tls = folder.path().join("tls");
+        let dir = tempfile::tempdir().expect("a folder");
+        let tls = dir.path().join("tls");
         let made = run(&["certificate", "--folder", tls.to_str().expect("UTF-8"), "renew"]).await;
         let table = String::from_utf8_lossy(&made.stdout);
         assert!(table.contains("127.0.0.1") && table.contains("localhost"), "{}", errors(&made));
@@ -76,24 +76,23 @@ impl Hub<RabbitMq> {
             chain: read("broker/certificate.pem"),
             key: read("broker/key.pem"),
         });
-        Self::new(broker, folder)
+        Self::new(broker, dir)
     }
 }
 
 impl<B: Broker> Hub<B> {
-    fn new(broker: B, folder: TempDir) -> Self {
-        fs::write(folder.path().join("tracker"), TRACKER).expect("written");
-        Self { broker, folder }
+    fn new(broker: B, dir: TempDir) -> Self {
+        fs::write(dir.path().join("tracker"), TRACKER).expect("written");
+        Self { broker, dir }
     }
 
     fn path(&self, name: &str) -> String {
-        self.folder.path().join(name).to_str().expect("UTF-8").to_owned()
+        self.dir.path().join(name).to_str().expect("UTF-8").to_owned()
     }
 
     /// Builds a `resources host` command that uses this certificates directory.
-    fn command(&self, arguments: &[&str], certificates: &str) -> Command {
-        let mut command =
-            resources(&[&["host", "--certificates", certificates], arguments].concat());
+    fn command(&self, arguments: &[&str], tls_dir: &str) -> Command {
+        let mut command = resources(&[&["host", "--certificates", tls_dir], arguments].concat());
         command
             .env("RESOURCES_BROKER_URL", self.broker.services_url())
             // Trust no system CA, to show that the hub's own is enough.
@@ -107,23 +106,23 @@ impl<B: Broker> Hub<B> {
     }
 
     /// Like `command`, for adding or renaming a host.
-    fn adding(&self, arguments: &[&str], certificates: &str) -> Command {
+    fn adding(&self, arguments: &[&str], tls_dir: &str) -> Command {
         let tracker = self.path("tracker");
         let options = ["--address", "127.0.0.1", "--port", "0", "--tracker", &tracker];
-        self.command(&[arguments, &options].concat(), certificates)
+        self.command(&[arguments, &options].concat(), tls_dir)
     }
 
     /// Runs a command that must fail before it prints an install command, and returns its error.
-    async fn refusal(&self, arguments: &[&str], certificates: &str) -> String {
-        let mut command = self.adding(arguments, certificates);
+    async fn refusal(&self, arguments: &[&str], tls_dir: &str) -> String {
+        let mut command = self.adding(arguments, tls_dir);
         let output = ended(command.spawn().expect("the program starts")).await;
         assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
         errors(&output)
     }
 
     /// Runs a command with `--print`, and returns the installer.
-    async fn installer(&self, arguments: &[&str], certificates: &str) -> String {
-        printed(self.adding(arguments, certificates)).await
+    async fn installer(&self, arguments: &[&str], tls_dir: &str) -> String {
+        printed(self.adding(arguments, tls_dir)).await
     }
 
     /// Starts a command that waits for a host. Returns it with the install command.
@@ -274,18 +273,18 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     assert_eq!(successor(&mut removals).await, "store-01");
     assert!(is_refused(&tracker, "web-01").await);
 
-    let certificates = hub.path("tls");
+    let tls_dir = hub.path("tls");
     let rename = ["rename", "store-01", "mail-01"];
     let merge = [&rename[..], &["--merge"]].concat();
     // This is the state after a rename that was interrupted once the host was live.
-    let script = hub.installer(&["add", "mail-01", "--print"], &certificates).await;
+    let script = hub.installer(&["add", "mail-01", "--print"], &tls_dir).await;
     for (arguments, reason) in [(&rename[..], "--merge"), (&merge[..], "still connected")] {
-        let refusal = hub.refusal(arguments, &certificates).await;
+        let refusal = hub.refusal(arguments, &tls_dir).await;
         assert!(refusal.contains(reason), "{refusal}");
     }
     tracker.close().await;
     let tracker = hub.login(&script).await;
-    let merging = Running::spawn(&mut hub.adding(&merge, &certificates));
+    let merging = Running::spawn(&mut hub.adding(&merge, &tls_dir));
     send_until_ended(merging, &tracker, "mail-01").await;
     assert_eq!(successor(&mut removals).await, "mail-01");
 
@@ -299,7 +298,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
         // Keep sending, because only recent senders count and a busy test host starts the command
         // slowly.
         let refusal = tokio::select! {
-            refusal = hub.refusal(arguments, &certificates) => refusal,
+            refusal = hub.refusal(arguments, &tls_dir) => refusal,
             () = keep_sending(&services, "nas") => panic!("it sends without an end"),
         };
         assert!(refusal.contains("a host called nas has reported to this hub"), "{refusal}");
@@ -361,10 +360,10 @@ async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_u
     let hub = Hub::with_rabbitmq().await;
     serving::a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
 
-    let certificates = hub.path("tls");
+    let tls_dir = hub.path("tls");
     let print = ["add", "db-01", "--print"];
     let elsewhere = [&print[..], &["--broker-url", "amqp://services@127.0.0.1"]].concat();
-    let refusal = hub.refusal(&elsewhere, &certificates).await;
+    let refusal = hub.refusal(&elsewhere, &tls_dir).await;
     assert!(refusal.contains("has no user services"), "{refusal}");
 
     // The broker's certificate is not from this hub's CA.
@@ -385,6 +384,6 @@ async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_u
     hub.installer(&print, &other).await;
 
     fs::remove_file(hub.path("tracker")).expect("it is there");
-    let refusal = hub.refusal(&["add", "db-01"], &certificates).await;
+    let refusal = hub.refusal(&["add", "db-01"], &tls_dir).await;
     assert!(refusal.contains("the tracker for other hosts"), "{refusal}");
 }

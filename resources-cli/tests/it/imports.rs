@@ -64,14 +64,14 @@ impl<'a> Visit<'a> for Paths {
 struct Crate(BTreeMap<Words, Paths>);
 
 impl Crate {
-    fn read(&mut self, folder: &Path, parent: &[String]) {
-        for entry in fs::read_dir(folder).expect("a folder") {
+    fn read(&mut self, dir: &Path, parent: &[String]) {
+        for entry in fs::read_dir(dir).expect("a folder") {
             let path = entry.expect("an entry").path();
             let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
             let is_root = parent.is_empty() && ["lib", "main"].contains(&&*name);
             if name.ends_with("tests")
                 || name == "fuzz"
-                || (name == "main" && folder.join("lib.rs").exists())
+                || (name == "main" && dir.join("lib.rs").exists())
             {
                 continue;
             }

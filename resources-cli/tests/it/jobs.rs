@@ -15,7 +15,7 @@ const TOKEN: &str = "5f0c1a7e-93b4-4d62-8e15-7c2b9a4d6f30";
 over_both_brokers!(no_answered_ping_is_lost_when_a_part_dies);
 
 struct Hub {
-    folder: TempDir,
+    dir: TempDir,
     address: String,
     /// The address of `--status-listen`.
     public: String,
@@ -23,23 +23,23 @@ struct Hub {
 
 impl Hub {
     fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a directory");
+        let dir = tempfile::tempdir().expect("a directory");
         let rules = format!(
             "[job.backup]\ntoken = '{TOKEN}'\nevery = '1h'\n\
              [job.dead]\ntoken = 'never-sends'\nevery = '1s'\npost_only = true"
         );
-        std::fs::write(folder.path().join("rules.toml"), rules).expect("a file");
+        std::fs::write(dir.path().join("rules.toml"), rules).expect("a file");
         let [address, public] = [free_port(), free_port()].map(|port| format!("127.0.0.1:{port}"));
-        Self { folder, address, public }
+        Self { dir, address, public }
     }
 
     /// Starts a program, which is killed when the result is dropped.
     fn start(&self, program: &str, arguments: &[&str]) -> Child {
         let mut log = std::fs::File::options();
-        let log = log.create(true).append(true).open(self.folder.path().join("log"));
+        let log = log.create(true).append(true).open(self.dir.path().join("log"));
         Command::new(Path::new(env!("CARGO_BIN_EXE_resources")).with_file_name(program))
             .args(arguments)
-            .current_dir(&self.folder)
+            .current_dir(&self.dir)
             .env_clear()
             .envs([NO_COLLECTORS, ("RESOURCES_LOG", "debug")])
             .stdout(Stdio::null())
@@ -126,6 +126,6 @@ async fn a_hub_without_a_broker_has_stored_a_ping_when_it_answers() {
     assert_eq!(uptime["outages"][0]["cause"], "the run failed", "{uptime}");
     assert!(uptime["outages"][0]["until_ms"].is_u64(), "{uptime}");
     let settings = hub.json("settings/rules").await.to_string();
-    let log = std::fs::read_to_string(hub.folder.path().join("log")).expect("its log");
+    let log = std::fs::read_to_string(hub.dir.path().join("log")).expect("its log");
     assert!(settings.contains("backup") && !settings.contains(TOKEN) && !log.contains(TOKEN));
 }

@@ -81,8 +81,8 @@ async fn up_joins_a_broker_only_from_the_command_line() {
 
 #[tokio::test]
 async fn up_raises_alerts_by_its_rules_unless_no_observer_is_wanted() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let rules = folder.path().join("rules.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let rules = dir.path().join("rules.toml");
     let always = "default.memory = { raise = 0.01, hold = \"0s\" }\n\
                   default.cpu = { enabled = false }\ndefault.swap = { enabled = false }\n\
                   default.disk = { enabled = false }\n";

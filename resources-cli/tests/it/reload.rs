@@ -17,7 +17,7 @@ const ALWAYS: &str = "default.memory = { raise = 0.01, clear = 0.005, hold = '0s
 
 /// A directory, and a webhook receiver on which `/slow` responds after `release` and `/down` fails.
 struct Stage {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     hooks: String,
     calls: Arc<Mutex<Vec<(String, Value)>>>,
     release: CancellationToken,
@@ -27,7 +27,7 @@ impl Stage {
     async fn new() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let stage = Self {
-            folder: tempfile::tempdir().expect("a folder"),
+            dir: tempfile::tempdir().expect("a folder"),
             hooks: format!("http://{}", listener.local_addr().expect("a bound socket")),
             calls: Arc::default(),
             release: CancellationToken::new(),
@@ -46,7 +46,7 @@ impl Stage {
     }
 
     fn path(&self, name: &str) -> String {
-        self.folder.path().join(name).display().to_string()
+        self.dir.path().join(name).display().to_string()
     }
 
     /// Replaces a file as an editor does.

@@ -40,15 +40,15 @@ struct Service {
 }
 
 impl Service {
-    fn start(name: &str, arguments: &[&str], broker: &Broker, folder: &Path) -> Self {
+    fn start(name: &str, arguments: &[&str], broker: &Broker, dir: &Path) -> Self {
         let program = Path::new(env!("CARGO_BIN_EXE_resources"));
         let program = program.with_file_name(format!("resources-{name}"));
-        let [log, health_file] = ["log", "health"].map(|end| folder.join(format!("{name}.{end}")));
+        let [log, health_file] = ["log", "health"].map(|end| dir.join(format!("{name}.{end}")));
         let address = format!("127.0.0.1:{}", free_port());
         let listen = if name == "web" { "RESOURCES_LISTEN" } else { "RESOURCES_METRICS_LISTEN" };
         let child = Command::new(&program)
             .args(arguments)
-            .current_dir(folder)
+            .current_dir(dir)
             .env_clear()
             .env("RESOURCES_BROKER_URL", &broker.url)
             .env("RESOURCES_HEALTH_FILE", &health_file)
@@ -97,22 +97,22 @@ impl Service {
 struct Installation {
     /// The first one is the web server.
     services: Vec<Service>,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Installation {
     /// Starts all services, and waits until each is healthy.
     async fn start(broker: &Broker) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        std::fs::write(folder.path().join("rules.toml"), RULES).expect("a file");
+        let dir = tempfile::tempdir().expect("a folder");
+        std::fs::write(dir.path().join("rules.toml"), RULES).expect("a file");
         let services = [
             ("web", &["--history", "history.sqlite"][..]),
             ("observer", &["--rules", "rules.toml"]),
             ("analyzer", &[]),
             ("tracker", &["--host", HOST, "--interval", "200ms", "--collectors-exclude=*"]),
         ];
-        let start = |(name, arguments)| Service::start(name, arguments, broker, folder.path());
-        let installation = Self { services: services.map(start).into(), folder };
+        let start = |(name, arguments)| Service::start(name, arguments, broker, dir.path());
+        let installation = Self { services: services.map(start).into(), dir };
         installation.until_healthy().await;
         installation
     }
@@ -194,7 +194,7 @@ async fn a_sample_leads_to_the_page_an_alert_and_its_reaction() {
 async fn services_show_an_outage_and_lose_no_sample_in_it() {
     let mut broker = Broker::over(Nats::start());
     let installation = Installation::start(&broker).await;
-    let ledger = installation.folder.path().join("ledger");
+    let ledger = installation.dir.path().join("ledger");
     let sampled = || std::fs::read_to_string(&ledger).unwrap_or_default().lines().count();
     let ledger = ledger.to_str().expect("UTF-8");
     let simulate = ["simulate", "--hosts", "5", "--interval", "200ms", "--drain", "2m"];

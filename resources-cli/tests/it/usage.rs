@@ -127,8 +127,8 @@ async fn help_has_all_commands_flags_and_exit_codes() {
 
 #[tokio::test]
 async fn rules_are_explained_or_refused_with_file_and_line() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("rules.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = dir.path().join("rules.toml");
     let path = file.to_str().expect("UTF-8");
     let check = ["observer", "check", path];
     std::fs::write(&file, "\n[default.cpu]\nrise = 9\n").expect("a file");
@@ -152,8 +152,8 @@ async fn rules_are_explained_or_refused_with_file_and_line() {
 
 #[tokio::test]
 async fn reactions_are_explained_and_tested_one_by_one() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("rules.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let file = dir.path().join("rules.toml");
     let path = file.to_str().expect("UTF-8");
     let write = |code: u8| {
         let rules = format!(

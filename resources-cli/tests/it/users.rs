@@ -24,8 +24,8 @@ async fn user(file: &str, arguments: &[&str], input: &str) -> (Option<i32>, Stri
 
 #[tokio::test]
 async fn users_links_and_tokens_are_added_listed_and_removed() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("users.sqlite");
     let file = path.to_str().expect("UTF-8");
     let done = async |arguments: &[&str], input: &str| {
         let (code, text, error) = user(file, arguments, input).await;
@@ -35,7 +35,7 @@ async fn users_links_and_tokens_are_added_listed_and_removed() {
     let added = done(&["add", "ada", "--role", "admin"], "correct horse\n").await;
     let expected = format!("ada can sign in as admin where {file} is used, from other hosts only");
     assert!(added.starts_with(&expected), "{added}");
-    let from_file = folder.path().join("password");
+    let from_file = dir.path().join("password");
     std::fs::write(&from_file, "another horse\n").expect("written");
     let from_file = from_file.to_str().expect("UTF-8");
     done(&["add", "bob", "--role", "viewer", "--password-file", from_file], "").await;
@@ -69,8 +69,8 @@ async fn users_links_and_tokens_are_added_listed_and_removed() {
 
 #[tokio::test]
 async fn what_cannot_be_done_is_one_line_without_the_password() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("users.sqlite");
     let file = path.to_str().expect("UTF-8");
     let refused = async |arguments: &[&str], input: &str, code: i32, words: &str| {
         let (found, text, error) = user(file, arguments, input).await;
@@ -98,8 +98,8 @@ async fn what_cannot_be_done_is_one_line_without_the_password() {
 
 #[tokio::test]
 async fn commands_on_a_token_or_a_link_say_that_it_is_one() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("users.sqlite");
     let file = path.to_str().expect("UTF-8");
     user(file, &["add", "ada", "--role", "Admin"], PASSWORD).await;
     user(file, &["token", "script"], "").await;
@@ -121,8 +121,8 @@ async fn commands_on_a_token_or_a_link_say_that_it_is_one() {
 
 #[tokio::test]
 async fn a_lost_second_factor_is_reset() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("users.sqlite");
     let file = path.to_str().expect("UTF-8");
     user(file, &["add", "ada", "--role", "admin"], PASSWORD).await;
     let turn_on = "UPDATE account SET totp_key = randomblob(20)";

@@ -11,7 +11,7 @@ use resources_service::hub_kind::RENEWAL_OVERDUE;
 use super::findings::{Findings, in_words};
 #[cfg(unix)]
 use crate::hub::{
-    authority::{FOLDER, is_for},
+    authority::{TLS_DIR, is_for},
     record::Record,
     renewal::addresses,
 };
@@ -130,7 +130,7 @@ fn may_use_tls(config: &BusConfig) -> bool {
 #[cfg(unix)]
 pub(super) fn check_hub_addresses(findings: &mut Findings) {
     let Ok(pem) = std::fs::read(HUB_CERTIFICATE) else { return };
-    match Record::read(Path::new(FOLDER)) {
+    match Record::read(Path::new(TLS_DIR)) {
         Ok(record) => check_names(&pem, &addresses(&record), findings),
         Err(failure) => {
             findings.wrong(

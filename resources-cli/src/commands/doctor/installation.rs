@@ -160,8 +160,8 @@ mod tests {
 
     #[test]
     fn the_broker_is_that_of_the_service_with_the_login_of_the_hub_if_that_fits() {
-        let folder = tempfile::tempdir().unwrap();
-        let [own, hub] = ["own", "hub"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let [own, hub] = ["own", "hub"].map(|name| dir.path().join(name));
         let shown = format!(
             "LoadState=loaded\nEnvironment={URL_FILE}={} RESOURCES_EXCHANGE=fleet \
              RESOURCES_BROKER_CA_FILE=/etc/ca.pem",

@@ -49,9 +49,9 @@ pub(super) fn check_health_files(files: &[PathBuf], findings: &mut Findings) {
 /// The health files of the services that systemd has started since boot. A stopped service keeps
 /// its directory in `run`, which only root can see.
 fn started(run: &Path) -> Vec<PathBuf> {
-    let folders = SERVICES.map(|service| run.join(format!("resources-{service}")));
-    let folders = folders.into_iter().filter(|folder| folder.exists());
-    folders.map(|folder| folder.join("health")).collect()
+    let dirs = SERVICES.map(|service| run.join(format!("resources-{service}")));
+    let dirs = dirs.into_iter().filter(|dir| dir.exists());
+    dirs.map(|dir| dir.join("health")).collect()
 }
 
 /// Checks the inspector, the checker and `resources hub serve` under systemd. No alert reports one
@@ -73,9 +73,8 @@ pub(super) async fn check_units(findings: &mut Findings) {
     }
     // Only root can read the unit's settings.
     let unit = Unit::read("resources-checker").ok().flatten();
-    let folder = unit.and_then(|unit| unit.running()?.path("RESOURCES_CHECKER_DIR"));
-    if let Ok(list) =
-        std::fs::read(folder.unwrap_or(checks::DEFAULT_FOLDER.into()).join(checks::FILE))
+    let dir = unit.and_then(|unit| unit.running()?.path("RESOURCES_CHECKER_DIR"));
+    if let Ok(list) = std::fs::read(dir.unwrap_or(checks::DEFAULT_FOLDER.into()).join(checks::FILE))
     {
         check_checker_list(&list, findings);
     }

@@ -92,10 +92,10 @@ pub(super) async fn check_editing(client: &ApiClient, web: Option<&Unit>, findin
         }
     }
     #[cfg(unix)]
-    if let Some(folder) = web.and_then(|unit| unit.running()?.path(SETTINGS_DIR_VARIABLE)) {
+    if let Some(dir) = web.and_then(|unit| unit.running()?.path(SETTINGS_DIR_VARIABLE)) {
         let names = Part::ALL.map(Part::name).into_iter();
         for name in names.chain([resources_web::protocol::MachineRequest::FOLDER]) {
-            check_shared_dir(&folder.join(name), findings);
+            check_shared_dir(&dir.join(name), findings);
         }
     }
     if !findings.has(|finding| finding.check == EDITING_CHECK) && !overview.present.is_empty() {
@@ -149,14 +149,14 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
 /// Checks a shared directory's permissions. A service that started while they were correct still
 /// appears to be present.
 #[cfg(unix)]
-fn check_shared_dir(folder: &std::path::Path, findings: &mut Findings) {
+fn check_shared_dir(dir: &std::path::Path, findings: &mut Findings) {
     use std::os::unix::fs::MetadataExt as _;
 
     /// The mode bits that give the group full access, and make it own new files (setgid).
     const SHARED: u32 = 0o2070;
     const OTHERS: u32 = 0o007;
 
-    let problem = match folder.metadata() {
+    let problem = match dir.metadata() {
         Err(error) => format!("cannot be used: {error}"),
         Ok(found) if found.mode() & OTHERS != 0 => "is open to all users of this host".to_owned(),
         // None of the services that share the directory runs as root.
@@ -165,7 +165,7 @@ fn check_shared_dir(folder: &std::path::Path, findings: &mut Findings) {
         }
         Ok(_) => return,
     };
-    findings.wrong(EDITING_CHECK, format!("{} {problem}", folder.display()), REPAIR);
+    findings.wrong(EDITING_CHECK, format!("{} {problem}", dir.display()), REPAIR);
 }
 
 #[cfg(test)]

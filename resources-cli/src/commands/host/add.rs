@@ -98,7 +98,7 @@ async fn add_over(
     let (machine, ready) =
         unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut offer)).await?;
     if wanted.is_from_page {
-        check_open(hub.certificates)?;
+        check_open(hub.tls_dir)?;
     }
     (hub.report)(Progress::Waiting(&machine.host))?;
     let trial = async {

@@ -10,8 +10,8 @@ use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{MachineChange, MachineChanges, MachineMove};
 use serde::{Deserialize, Serialize};
 
-use crate::hub::files::{lock, make_folder, read, write};
-use crate::hub::record::FOLDER;
+use crate::hub::files::{create_dir, lock, read, write};
+use crate::hub::record::RECORD_DIR;
 
 const FILE: &str = "changes.json";
 
@@ -47,13 +47,13 @@ pub(super) struct Log {
     changes: Vec<Entry>,
 }
 
-fn path(certificates: &Path) -> PathBuf {
-    certificates.with_file_name(FOLDER).join(FILE)
+fn path(tls_dir: &Path) -> PathBuf {
+    tls_dir.with_file_name(RECORD_DIR).join(FILE)
 }
 
 impl Log {
-    pub(super) fn read(certificates: &Path) -> Result<Self, Failure> {
-        let path = path(certificates);
+    pub(super) fn read(tls_dir: &Path) -> Result<Self, Failure> {
+        let path = path(tls_dir);
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
         serde_json::from_str(&text).map_err(|error| {
             let path = path.display();
@@ -63,7 +63,7 @@ impl Log {
 
     /// Logs a completed change, and returns its summary.
     pub(super) fn append(
-        certificates: &Path,
+        tls_dir: &Path,
         by: &str,
         host: &HostName,
         action: Action,
@@ -72,7 +72,7 @@ impl Log {
         let (by, is_open) = (by.to_owned(), !matches!(action, Action::Added));
         let mut entry = Entry { id: 1, at_ms: now_ms(), by, host: host.clone(), action, is_open };
         let summary = entry.summary();
-        let stored = Self::change(certificates, |log| {
+        let stored = Self::change(tls_dir, |log| {
             entry.id += log.changes.first().map_or(0, |newest| newest.id);
             log.changes.insert(0, entry);
             log.changes.truncate(MAX_CHANGES);
@@ -88,8 +88,8 @@ impl Log {
     }
 
     /// Records that the dashboard's settings have been updated for the changes with these `ids`.
-    pub(super) fn close_moves(certificates: &Path, ids: &[u64]) -> Result<(), Failure> {
-        Self::change(certificates, |log| {
+    pub(super) fn close_moves(tls_dir: &Path, ids: &[u64]) -> Result<(), Failure> {
+        Self::change(tls_dir, |log| {
             for entry in &mut log.changes {
                 entry.is_open &= !ids.contains(&entry.id);
             }
@@ -97,13 +97,13 @@ impl Log {
     }
 
     /// Edits the log under a lock, because both terminal commands and `hub serve` write it.
-    fn change(certificates: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
-        let folder = certificates.with_file_name(FOLDER);
-        make_folder(&folder)?;
-        let _alone = lock(&folder.join(FILE).with_extension("lock"))?;
-        let mut log = Self::read(certificates)?;
+    fn change(tls_dir: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
+        let dir = tls_dir.with_file_name(RECORD_DIR);
+        create_dir(&dir)?;
+        let _alone = lock(&dir.join(FILE).with_extension("lock"))?;
+        let mut log = Self::read(tls_dir)?;
         change(&mut log);
-        write(&path(certificates), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
+        write(&path(tls_dir), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
     }
 
     /// The renames and removals for which the dashboard's settings have not been updated yet,
@@ -167,8 +167,8 @@ mod tests {
 
     #[test]
     fn the_log_knows_which_renames_can_be_undone_and_which_moves_are_open() {
-        let folder = tempfile::tempdir().unwrap();
-        let certificates = folder.path().join("tls");
+        let dir = tempfile::tempdir().unwrap();
+        let tls_dir = dir.path().join("tls");
         let host = |name| HostName::new(name).unwrap();
         for (name, action, address) in [
             ("a", Action::Added, Some("hub".to_owned())),
@@ -176,15 +176,15 @@ mod tests {
             ("d", Action::Renamed { from: host("c") }, None),
             ("a", Action::Removed, None),
         ] {
-            Log::append(&certificates, "ada", &host(name), action, address);
+            Log::append(&tls_dir, "ada", &host(name), action, address);
         }
-        let log = Log::read(&certificates).unwrap();
+        let log = Log::read(&tls_dir).unwrap();
         let shown: Vec<_> = log.shown().changes.iter().map(|it| (it.id, it.can_undo)).collect();
         assert_eq!(shown, [(4, false), (3, true), (2, false), (1, false)]);
         assert_eq!(log.address.as_deref(), Some("hub"));
 
-        Log::close_moves(&certificates, &[3]).unwrap();
-        let open = Log::read(&certificates).unwrap().open_moves();
+        Log::close_moves(&tls_dir, &[3]).unwrap();
+        let open = Log::read(&tls_dir).unwrap().open_moves();
         let open: Vec<_> = open.into_iter().map(|it| (it.id, it.from, it.to)).collect();
         assert_eq!(open, [(2, host("a"), Some(host("b"))), (4, host("a"), None)]);
     }

@@ -11,8 +11,8 @@ use crate::hub::{address, closure};
 const MAX_CERTIFICATE_NAMES: usize = 64;
 
 /// Fails while the hub is closed for a move, because the final backup would lack the change.
-pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
-    if !closure::is_closed(certificates) {
+pub(super) fn check_open(tls_dir: &Path) -> Result<(), Failure> {
+    if !closure::is_closed(tls_dir) {
         return Ok(());
     }
     Err(failure!(
@@ -21,8 +21,8 @@ pub(super) fn check_open(certificates: &Path) -> Result<(), Failure> {
 }
 
 /// Checks that the broker's certificate already includes `name`, or that the dashboard may add it.
-pub(super) fn check_hub_name(certificates: &Path, name: &str) -> Result<(), Failure> {
-    let names = Authority::open(certificates)?.certificate(BROKER)?.names;
+pub(super) fn check_hub_name(tls_dir: &Path, name: &str) -> Result<(), Failure> {
+    let names = Authority::open(tls_dir)?.certificate(BROKER)?.names;
     if names.contains(name) {
         return Ok(());
     }
@@ -47,16 +47,16 @@ mod tests {
 
     #[test]
     fn a_full_certificate_takes_only_the_names_that_it_has() {
-        let folder = tempfile::tempdir().unwrap();
-        let certificates = folder.path().join("tls");
-        assert!(check_hub_name(&certificates, "new").is_ok());
-        assert!(check_hub_name(&certificates, "10.1").is_err());
-        let authority = Authority::open(&certificates).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let tls_dir = dir.path().join("tls");
+        assert!(check_hub_name(&tls_dir, "new").is_ok());
+        assert!(check_hub_name(&tls_dir, "10.1").is_err());
+        let authority = Authority::open(&tls_dir).unwrap();
         let mut certificate = authority.certificate(BROKER).unwrap();
         certificate.names.extend((0..MAX_CERTIFICATE_NAMES).map(|index| format!("hub-{index}")));
         authority.renew(&mut certificate).unwrap();
         drop(authority);
-        assert!(check_hub_name(&certificates, "hub-7").is_ok());
-        assert!(check_hub_name(&certificates, "new").is_err());
+        assert!(check_hub_name(&tls_dir, "hub-7").is_ok());
+        assert!(check_hub_name(&tls_dir, "new").is_err());
     }
 }

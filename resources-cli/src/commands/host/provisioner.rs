@@ -39,7 +39,7 @@ pub(super) struct Provisioner<'a> {
     pub(super) config: &'a BusConfig,
     pub(super) logins: &'a Logins,
     /// The directory with the hub's certificates.
-    pub(super) certificates: &'a Path,
+    pub(super) tls_dir: &'a Path,
     pub(super) args: &'a OfferArgs,
     pub(super) report: Report<'a>,
 }
@@ -111,7 +111,7 @@ impl Provisioner<'_> {
     /// returns the CA certificates that a host must trust, in PEM. These include
     /// `--broker-ca-file`, because the broker may use the operator's own certificate.
     pub(super) async fn authority(&self, hub_address: &str) -> Result<String, Failure> {
-        let authority = Authority::open(self.certificates)?;
+        let authority = Authority::open(self.tls_dir)?;
         let mut certificate = authority.certificate(BROKER)?;
         if certificate.names.insert(hub_address.to_owned()) || certificate.is_due() {
             authority.renew(&mut certificate)?;
@@ -143,7 +143,7 @@ impl Provisioner<'_> {
         self.logins.check_broker().await?;
         let mut way = self.way_to_broker().await;
         if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
-            open_rabbitmq(self.certificates).await?;
+            open_rabbitmq(self.tls_dir).await?;
             way = self.way_to_broker().await;
         }
         let (host, port) = way.ok_or_else(|| {
@@ -173,12 +173,12 @@ impl Provisioner<'_> {
             .via
             .as_ref()
             .map(|via| via.host().to_owned())
-            .or_else(|| self.args.known_address(self.certificates))
+            .or_else(|| self.args.known_address(self.tls_dir))
     }
 
     /// Finds an address and port at which the broker's TLS listener accepts a connection from here.
     async fn way_to_broker(&self) -> Option<(String, u16)> {
-        let own = self.args.known_address(self.certificates);
+        let own = self.args.known_address(self.tls_dir);
         let own = own.map(|address| (address, self.broker_port()));
         // Fall back to loopback, because a container may be unable to reach its host's address.
         let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());

@@ -28,7 +28,7 @@ use self::board::Board;
 use self::work::Site;
 use super::changes::Log;
 use super::offer_args::OfferArgs;
-use crate::hub::files::{cannot_read, cannot_write, make_folder};
+use crate::hub::files::{cannot_read, cannot_write, create_dir};
 use crate::hub::record;
 
 /// The limit for requests that await a response. Further ones are rejected.
@@ -37,7 +37,7 @@ const MAX_WAITING: usize = 32;
 #[derive(Debug, Args)]
 pub(crate) struct ServeArgs {
     #[command(flatten)]
-    folder: SettingsDir,
+    dir: SettingsDir,
 
     #[command(flatten)]
     offer: OfferArgs,
@@ -46,22 +46,22 @@ pub(crate) struct ServeArgs {
 pub(crate) async fn run(
     args: &ServeArgs,
     bus: &BusArgs,
-    certificates: &Path,
+    tls_dir: &Path,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let folder = args.folder.of(MachineRequest::FOLDER).ok_or_else(|| {
+    let dir = args.dir.of(MachineRequest::FOLDER).ok_or_else(|| {
         settings_failure!("--settings-dir is missing; name the directory that the web server has")
     })?;
     // Watch the change log, because terminal commands also write it.
-    let log_folder = certificates.with_file_name(record::FOLDER);
-    make_folder(&log_folder)?;
-    let logged = Changes::new(&log_folder).map_err(|error| cannot_read(&log_folder, &error))?;
-    let desk = Desk::open(&folder).and_then(|desk| desk.attend().map(|()| desk));
-    let desk = desk.map_err(|error| cannot_write(&folder, &error))?;
-    publish_moves(&desk, certificates);
-    tracing::info!("handling the dashboard's requests in {}", folder.display());
+    let log_dir = tls_dir.with_file_name(record::RECORD_DIR);
+    create_dir(&log_dir)?;
+    let logged = Changes::new(&log_dir).map_err(|error| cannot_read(&log_dir, &error))?;
+    let desk = Desk::open(&dir).and_then(|desk| desk.attend().map(|()| desk));
+    let desk = desk.map_err(|error| cannot_write(&dir, &error))?;
+    publish_moves(&desk, tls_dir);
+    tracing::info!("handling the dashboard's requests in {}", dir.display());
     let service = Arc::new(Service {
-        site: Site { bus: bus.clone(), certificates: certificates.to_owned() },
+        site: Site { bus: bus.clone(), tls_dir: tls_dir.to_owned() },
         args: args.offer.clone(),
         board: Board::new(),
         removing: Mutex::new(()),
@@ -73,7 +73,7 @@ pub(crate) async fn run(
             biased;
             () = stop.cancelled() => break,
             () = logged.next() => {
-                publish_moves(&desk, certificates);
+                publish_moves(&desk, tls_dir);
                 continue;
             }
             asked = desk.next::<MachineRequest>() => asked,
@@ -98,9 +98,9 @@ pub(crate) async fn run(
 
 /// Tells the web server about the renames and removals for which it still has to update its
 /// settings.
-fn publish_moves(desk: &Desk, certificates: &Path) {
-    let published = Log::read(certificates)
-        .and_then(|log| desk.publish(&log.open_moves()).map_err(Failure::failed));
+fn publish_moves(desk: &Desk, tls_dir: &Path) {
+    let published =
+        Log::read(tls_dir).and_then(|log| desk.publish(&log.open_moves()).map_err(Failure::failed));
     if let Err(failure) = published {
         tracing::warn!(
             "the dashboard's settings cannot follow renamed and removed hosts: {failure}"

@@ -107,7 +107,7 @@ async fn upgrade_script(
     // containers.
     let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
     let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
-    let authority = Authority::open(hub.certificates)?.pem;
+    let authority = Authority::open(hub.tls_dir)?.pem;
     Ok(Installer {
         task: Task::Upgrade,
         runner: asked.runner,

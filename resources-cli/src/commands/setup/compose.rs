@@ -14,10 +14,10 @@ use super::page::{Https, Page};
 use super::questions::DEFAULT_LISTEN;
 use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
 use crate::hub::address::in_url;
-use crate::hub::authority::FOLDER;
+use crate::hub::authority::TLS_DIR;
 use crate::hub::files::{cannot_write, write};
 use crate::hub::logins::rabbitmq::services::GUEST;
-use crate::hub::paths::PROJECT;
+use crate::hub::paths::COMPOSE_DIR;
 use crate::hub::record::{Editor, Record};
 use crate::hub::variables::{set_variables, variable};
 use crate::output::{print, say};
@@ -35,20 +35,20 @@ type Settings<'a> = &'a dyn Fn(&str) -> Option<String>;
 type Variables = Vec<(&'static str, Option<String>)>;
 
 pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
-    let (project, certificates) = (Path::new(PROJECT), Path::new(FOLDER));
+    let (project, tls_dir) = (Path::new(COMPOSE_DIR), Path::new(TLS_DIR));
     if !project.is_dir() {
         return Err(failure!(
             "with Docker Compose, run `./open-hub.sh ADDRESS` in the directory of docker-compose.yml",
         ));
     }
     let settings = |name: &str| Some(variable(name, "")).filter(|value| !value.is_empty());
-    let address = args.address.clone().or(Record::read(certificates)?.address);
+    let address = args.address.clone().or(Record::read(tls_dir)?.address);
     let page = page(args, address.ok_or_else(|| settings_failure!("give --address"))?, &settings)?;
     warn_of_bare_address(&page.address);
     let variables = variables(args, &page, &settings)?;
 
-    let fingerprint = provide_certificate(&page, certificates)?;
-    let mut editor = Editor::open(certificates)?;
+    let fingerprint = provide_certificate(&page, tls_dir)?;
+    let mut editor = Editor::open(tls_dir)?;
     editor.record.address = Some(page.address.clone());
     editor.store()?;
     let has_new_password = variables.iter().any(|(name, _)| *name == PASSWORD);
@@ -124,7 +124,7 @@ fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Va
         ("RESOURCES_TRUSTED_PROXY", proxy),
         ("RESOURCES_RELAY", relay),
     ];
-    variables.extend(page.access_variables(Path::new(FOLDER), true));
+    variables.extend(page.access_variables(Path::new(TLS_DIR), true));
     if args.flash_storage || args.no_flash_storage {
         variables.push(("RESOURCES_FLASH_STORAGE", Some(args.flash_storage.to_string())));
     }

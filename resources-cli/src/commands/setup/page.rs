@@ -72,7 +72,7 @@ impl Page {
     /// `broker_port` the operator manages the broker, and so also sets the relay's target.
     pub(super) fn variables(
         &self,
-        certificates: &Path,
+        tls_dir: &Path,
         broker_port: Option<u16>,
     ) -> Vec<(&'static str, Option<String>)> {
         let is_local = self.is_local();
@@ -80,7 +80,7 @@ impl Page {
             ("RESOURCES_LISTEN", Some(self.listen().to_string())),
             ("RESOURCES_ALLOW_REMOTE", (!is_local).then(|| "true".to_owned())),
         ];
-        variables.extend(self.access_variables(certificates, is_local));
+        variables.extend(self.access_variables(tls_dir, is_local));
         if broker_port.is_some() || !self.relay {
             let target = broker_port.filter(|_| self.relay).map(|port| format!("127.0.0.1:{port}"));
             variables.push(("RESOURCES_RELAY", target));
@@ -95,15 +95,15 @@ impl Page {
     /// that accepts only listed host names, even if there was no list before.
     pub(super) fn access_variables(
         &self,
-        certificates: &Path,
+        tls_dir: &Path,
         needs_names: bool,
     ) -> [(&'static str, Option<String>); 5] {
-        let folder = match self.https {
-            Https::Hub => Some(certificates.join(PAGE_CERTIFICATE)),
-            Https::Files(_) => Some(page_copy(certificates)),
+        let dir = match self.https {
+            Https::Hub => Some(tls_dir.join(PAGE_CERTIFICATE)),
+            Https::Files(_) => Some(page_copy(tls_dir)),
             Https::Proxy { .. } => None,
         };
-        let file = |name: &str| Some(folder.as_ref()?.join(name).display().to_string());
+        let file = |name: &str| Some(dir.as_ref()?.join(name).display().to_string());
         [
             ("RESOURCES_LOGIN", Some("required".to_owned())),
             ("RESOURCES_ALLOWED_HOST", self.allowed_hosts(needs_names)),

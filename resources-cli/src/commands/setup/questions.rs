@@ -16,7 +16,7 @@ use super::{SetupArgs, Source, parse_name, warn_of_bare_address};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
-use crate::hub::authority::FOLDER;
+use crate::hub::authority::TLS_DIR;
 use crate::hub::prepare::Owned;
 use crate::hub::record::{PageFiles, Record};
 use crate::hub::renewal::PAGE_CERTIFICATE;
@@ -194,7 +194,7 @@ fn former_source(record: &Record, unit: &Unit) -> (Source, Option<PageFiles>) {
     let files = unit.path("RESOURCES_TLS_CERTIFICATE").zip(unit.path("RESOURCES_TLS_KEY"));
     let files = files.map(|(certificate, key)| PageFiles { certificate, key });
     match record.page_files.clone().or(files) {
-        Some(files) if files.key.starts_with(Path::new(FOLDER).join(PAGE_CERTIFICATE)) => {
+        Some(files) if files.key.starts_with(Path::new(TLS_DIR).join(PAGE_CERTIFICATE)) => {
             (Source::Hub, None)
         }
         Some(files) => (Source::Files, Some(files)),

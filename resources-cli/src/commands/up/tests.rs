@@ -48,21 +48,21 @@ fn the_state_of_alerts_follows_history_unless_a_file_or_a_broker_is_named() {
 }
 
 #[test]
-fn the_settings_of_the_page_last_when_a_folder_or_a_file_of_history_is_named() {
+fn the_settings_of_the_page_last_when_a_directory_or_a_file_of_history_is_named() {
     for (arguments, expected) in [
         (&["--history", "data/h.sqlite"][..], "data/settings"),
         (&["--history", "data/h.sqlite", "--settings-dir", "mine"], "mine"),
     ] {
-        let folders = Folders::new(&parsed(arguments).web).unwrap();
-        assert_eq!(folders.settings().settings_dir, Some(expected.into()));
-        assert!(folders.note().contains(expected), "{}", folders.note());
+        let dirs = Directories::new(&parsed(arguments).web).unwrap();
+        assert_eq!(dirs.settings().settings_dir, Some(expected.into()));
+        assert!(dirs.note().contains(expected), "{}", dirs.note());
     }
 
-    let folders = Folders::new(&parsed(&[]).web).unwrap();
-    let temporary = folders.settings().settings_dir.unwrap();
+    let dirs = Directories::new(&parsed(&[]).web).unwrap();
+    let temporary = dirs.settings().settings_dir.unwrap();
     std::fs::create_dir(&temporary).unwrap();
-    assert!(folders.note().contains("lost"), "{}", folders.note());
-    drop(folders);
+    assert!(dirs.note().contains("lost"), "{}", dirs.note());
+    drop(dirs);
     assert!(!temporary.exists());
 }
 
@@ -95,8 +95,8 @@ async fn no_checker_runs_beside_one_that_is_named_or_has_results() {
     let installed = tempfile::tempdir().unwrap();
     let runs_own = |arguments: &[&str]| {
         let args = parsed(arguments);
-        let folders = Folders::new(&args.web).unwrap();
-        open_checker(&args, &folders, installed.path()).unwrap().is_some()
+        let dirs = Directories::new(&args.web).unwrap();
+        open_checker(&args, &dirs, installed.path()).unwrap().is_some()
     };
     assert!(runs_own(&[]));
     assert!(!runs_own(&["--checker-dir", checks::DEFAULT_FOLDER]));

@@ -13,7 +13,7 @@ use crate::hub::prepare::NATS_PORT;
 
 /// The directory for health files and check results. Every container has a tmpfs there, so these
 /// frequent writes do not wear a disk.
-pub(super) const RUNTIME: &str = "/dev/shm/resources";
+pub(super) const RUNTIME_DIR: &str = "/dev/shm/resources";
 
 pub(super) const WEB_PORT: u16 = 8888;
 
@@ -116,7 +116,7 @@ impl Part {
     }
 
     pub(crate) fn runtime_directory(&self) -> PathBuf {
-        Path::new(RUNTIME).join(self.name)
+        Path::new(RUNTIME_DIR).join(self.name)
     }
 
     pub(super) fn state_directory(&self) -> PathBuf {
@@ -171,7 +171,7 @@ impl Part {
     fn path_variables(&self) -> impl Iterator<Item = (&'static str, PathBuf)> {
         let files = [
             ("STATE_DIRECTORY", Some(self.state_directory())),
-            ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME).join(CHECKER))),
+            ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME_DIR).join(CHECKER))),
             ("RESOURCES_LOCAL_SOCKET", Some(WEB.socket())),
             ("RESOURCES_HEALTH_FILE", self.health_file()),
             ("RESOURCES_BROKER_URL_FILE", self.url_file()),

@@ -8,10 +8,12 @@ use std::path::{Path, PathBuf};
 use resources_core::contract::HostName;
 use resources_core::service::Failure;
 
-use super::parts::{PARTS, RUNTIME};
-use crate::hub::authority::FOLDER;
-use crate::hub::files::{cannot_write, delete, list, make_folder, name, read, share_folder, write};
-use crate::hub::paths::{BROKER_URL, CHECKER, SETTINGS, bus_in};
+use super::parts::{PARTS, RUNTIME_DIR};
+use crate::hub::authority::TLS_DIR;
+use crate::hub::files::{
+    cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
+};
+use crate::hub::paths::{BROKER_URL_FILE, CHECKER, SETTINGS_DIR, bus_in};
 use crate::hub::prepare::{agree, flash, nats, use_own_nats};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::certify_dashboard;
@@ -64,16 +66,16 @@ pub(crate) fn host_name() -> String {
 pub(crate) async fn make_directories() -> Result<(), Failure> {
     let volume = Path::new(PATH);
     let directories = PARTS.iter().filter_map(|part| part.state_directory().read_link().ok());
-    if !Path::new(FOLDER).exists() {
+    if !Path::new(TLS_DIR).exists() {
         check_unused(directories)?;
     }
     let mode = volume.metadata().map_err(|error| cannot_write(volume, &error))?.mode();
     // Services must be able to traverse the volume, but not to replace each other's directories.
     set_mode(volume, (mode | 0o001) & !0o002)?;
-    make_folder(&volume.join("config"))?;
+    create_dir(&volume.join("config"))?;
     for part in PARTS {
         let Ok(directory) = part.state_directory().read_link() else { continue };
-        make_folder(&directory)?;
+        create_dir(&directory)?;
         set_mode(&directory, 0o700)?;
         let user = Names::users().id(part.user)?;
         if directory.metadata().is_ok_and(|found| found.uid() != user) {
@@ -110,24 +112,24 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
         }
     }
     prepare_settings()?;
-    let certificates = Path::new(FOLDER);
-    let is_set_up = Path::new(BROKER_URL).exists();
+    let tls_dir = Path::new(TLS_DIR);
+    let is_set_up = Path::new(BROKER_URL_FILE).exists();
     use_own_nats()?;
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
-    agree(certificates, &bus_in(BROKER_URL)?).await?;
+    agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
     // Leave out the container's hostname, or each new container would change the certificate that
     // browsers have accepted. Include the recorded address, which hosts still use after a move from
     // the package.
-    let former = Record::read(certificates)?.address;
+    let former = Record::read(tls_dir)?.address;
     let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
-    match certify_dashboard(certificates, names) {
+    match certify_dashboard(tls_dir, names) {
         // A hub that is already set up must start even on a full disk.
         Err(failure) if is_set_up => tracing::warn!("the certificate was not renewed: {failure}"),
         Err(failure) => return Err(failure),
         Ok(_) => {}
     }
-    let mut editor = Editor::open(certificates)?;
+    let mut editor = Editor::open(tls_dir)?;
     // The container always has the relay. `resources setup` reads this after a move to the package.
     editor.record.relay = true;
     // After a move from the package, the operator's certificate files are on the old server.
@@ -140,12 +142,12 @@ fn prepare_settings() -> Result<(), Failure> {
     let groups = Names::groups();
     for line in SHARED_DIRECTORIES.lines() {
         if let ["d", path, "2770", _, group] = line.split_whitespace().collect::<Vec<_>>()[..] {
-            share_folder(Path::new(path), groups.id(group)?)?;
+            create_shared_dir(Path::new(path), groups.id(group)?)?;
             set_mode(Path::new(path), 0o2770)?;
         }
     }
     for (name, mode, text) in EXAMPLES {
-        let file = Path::new(SETTINGS).join(name);
+        let file = Path::new(SETTINGS_DIR).join(name);
         if file.symlink_metadata().is_err() {
             write(&file, text, mode)?;
         }
@@ -158,11 +160,11 @@ fn prepare_settings() -> Result<(), Failure> {
 }
 
 fn prepare_runtime() -> Result<(), Failure> {
-    delete(Path::new(RUNTIME))?;
-    let url = read(Path::new(BROKER_URL))?.unwrap_or_default();
+    delete(Path::new(RUNTIME_DIR))?;
+    let url = read(Path::new(BROKER_URL_FILE))?.unwrap_or_default();
     for part in PARTS {
         let directory = part.runtime_directory();
-        make_folder(&directory)?;
+        create_dir(&directory)?;
         part.url_file().map_or(Ok(()), |file| write_for(part.user, &file, &url))?;
         chown(&directory, Some(Names::users().id(part.user)?), None)
             .map_err(|error| cannot_write(&directory, &error))?;

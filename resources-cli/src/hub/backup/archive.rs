@@ -30,20 +30,20 @@ struct Head<T> {
     rest: T,
 }
 
-/// Archives the copies in `folder`, and adds the bytes that it reads to `counter`.
+/// Archives the copies in `dir`, and adds the bytes that it reads to `counter`.
 pub(crate) fn write(
     manifest: &Manifest,
-    folder: &Path,
+    dir: &Path,
     output: impl Write,
     counter: &Counter,
 ) -> io::Result<()> {
-    write_as((FORMAT, VERSION), manifest, folder, output, counter)
+    write_as((FORMAT, VERSION), manifest, dir, output, counter)
 }
 
 pub(super) fn write_as(
     (format, version): (u32, &str),
     manifest: &Manifest,
-    folder: &Path,
+    dir: &Path,
     output: impl Write,
     counter: &Counter,
 ) -> io::Result<()> {
@@ -61,17 +61,17 @@ pub(super) fn write_as(
     let head = serde_json::to_vec_pretty(&head)?;
     append(Path::new(MANIFEST), head.len() as u64, &mut &head[..])?;
     for (entry, copy) in manifest.files() {
-        let file = File::open(folder.join(copy))?;
+        let file = File::open(dir.join(copy))?;
         append(member(entry), file.metadata()?.len(), &mut counter.counting(file))?;
     }
     archive.into_inner()?.finish()?.flush()
 }
 
-/// Unpacks a whole backup into `folder`. `accept` sees the manifest first, and can reject the
+/// Unpacks a whole backup into `dir`. `accept` sees the manifest first, and can reject the
 /// backup.
 pub(crate) fn read(
     input: impl Read,
-    folder: &Path,
+    dir: &Path,
     accept: impl FnOnce(&Manifest) -> Result<(), Failure>,
 ) -> Result<Manifest, Failure> {
     let mut archive = Archive::new(GzDecoder::new(input));
@@ -90,7 +90,7 @@ pub(crate) fn read(
         if found.path().map_err(damaged)? != member(entry) {
             return Err(missing());
         }
-        if unpack(&mut found, &folder.join(copy))? != found.size() {
+        if unpack(&mut found, &dir.join(copy))? != found.size() {
             return Err(missing());
         }
     }

@@ -14,11 +14,11 @@ use resources_web::protocol::MachineRequest;
 
 use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
-use crate::hub::paths::{CHECKER, PROJECT, SERVICES};
+use crate::hub::paths::{CHECKER, COMPOSE_DIR, SERVICES};
 use crate::hub::system::Names;
 
 /// The directory of systemd drop-ins, which a restore in a container skips.
-pub(crate) const DROP_INS: &str = "/etc/systemd";
+pub(crate) const DROP_IN_DIR: &str = "/etc/systemd";
 
 /// The subdirectory of `/etc/resources` that holds the settings made in the dashboard.
 const DASHBOARD_SETTINGS: &str = "settings";
@@ -89,9 +89,9 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
         // systemd recreates its credentials in `/run` from their source files.
         files.extend(secrets.into_iter().filter(|file| !file.starts_with("/run")));
         for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
-            let Some(folder) = database.parent().filter(|_| database.is_file()) else { continue };
+            let Some(dir) = database.parent().filter(|_| database.is_file()) else { continue };
             let belongs = |file: &PathBuf| name(file).starts_with(&*name(&database));
-            files.extend(list(folder)?.into_iter().filter(belongs));
+            files.extend(list(dir)?.into_iter().filter(belongs));
         }
     }
     Ok(files)
@@ -150,12 +150,12 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
         let metadata = real.metadata().map_err(|error| cannot_read(path, &error))?;
         if metadata.is_file() && !is_known {
             // With Compose, the operator may have another user id on the new host.
-            let folder = path.parent().and_then(|folder| folder.metadata().ok());
-            let is_of_folder = path.starts_with(PROJECT)
-                && folder.is_some_and(|folder| folder.uid() == metadata.uid())
+            let dir = path.parent().and_then(|dir| dir.metadata().ok());
+            let inherits_owner = path.starts_with(COMPOSE_DIR)
+                && dir.is_some_and(|dir| dir.uid() == metadata.uid())
                 && metadata.gid() != CHECKER_GROUP
-                && !path.starts_with(Path::new(PROJECT).join("tls"));
-            finder.add(path, Kind::File, &metadata, is_of_folder);
+                && !path.starts_with(Path::new(COMPOSE_DIR).join("tls"));
+            finder.add(path, Kind::File, &metadata, inherits_owner);
         }
     }
     Ok(finder.found)
@@ -176,8 +176,8 @@ struct Finder {
 }
 
 impl Finder {
-    fn add_children(&mut self, folder: &Path, is_state: bool) -> Result<(), Failure> {
-        for path in list(folder)?.iter().filter(|path| is_wanted(path)) {
+    fn add_children(&mut self, dir: &Path, is_state: bool) -> Result<(), Failure> {
+        for path in list(dir)?.iter().filter(|path| is_wanted(path)) {
             // Filter by name before reading the metadata, because a request file may be gone by
             // now.
             if is_in_shared_dir(path) && !is_persistent(path) {
@@ -186,9 +186,9 @@ impl Finder {
             let unreadable = |error| cannot_read(path, &error);
             let metadata = path.symlink_metadata().map_err(unreadable)?;
             if is_in_shared_dir(path) {
-                self.add_of_page(path, &metadata, folder)?;
+                self.add_of_page(path, &metadata, dir)?;
             } else if metadata.is_dir() {
-                self.add(path, Kind::Folder, &metadata, is_state);
+                self.add(path, Kind::Directory, &metadata, is_state);
                 self.add_children(path, is_state)?;
             } else if metadata.is_file() {
                 self.add(path, Kind::File, &metadata, is_state);
@@ -204,12 +204,12 @@ impl Finder {
         Ok(())
     }
 
-    /// Adds a file of the dashboard's settings. It gets the owner of its `folder`, because the
+    /// Adds a file of the dashboard's settings. It gets the owner of its `dir`, because the
     /// service that wrote it has another user on the next host.
-    fn add_of_page(&mut self, path: &Path, found: &Metadata, folder: &Path) -> Result<(), Failure> {
+    fn add_of_page(&mut self, path: &Path, found: &Metadata, dir: &Path) -> Result<(), Failure> {
         if found.is_file() {
-            let folder = folder.metadata().map_err(|error| cannot_read(folder, &error))?;
-            let owner = Some(self.owner(&folder));
+            let dir = dir.metadata().map_err(|error| cannot_read(dir, &error))?;
+            let owner = Some(self.owner(&dir));
             self.found.push(Entry { path: path.to_owned(), kind: Kind::File, mode: 0o660, owner });
         }
         Ok(())
@@ -221,11 +221,11 @@ impl Finder {
         Owner { user: name(&self.users, metadata.uid()), group: name(&self.groups, metadata.gid()) }
     }
 
-    fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, is_of_folder: bool) {
+    fn add(&mut self, path: &Path, kind: Kind, metadata: &Metadata, inherits_owner: bool) {
         // Drop the setuid and setgid bits of files, so that a service's file cannot become a
         // program that runs as another user.
-        let mode = metadata.mode() & if kind == Kind::Folder { 0o7777 } else { 0o777 };
-        let owner = (!is_of_folder).then(|| self.owner(metadata));
+        let mode = metadata.mode() & if kind == Kind::Directory { 0o7777 } else { 0o777 };
+        let owner = (!inherits_owner).then(|| self.owner(metadata));
         self.found.push(Entry { path: path.to_owned(), kind, mode, owner });
     }
 }
@@ -235,10 +235,10 @@ pub(crate) fn bytes(manifest: &Manifest) -> u64 {
     manifest.files().filter_map(|(entry, _)| entry.path.metadata().ok()).map(|one| one.len()).sum()
 }
 
-/// Copies the manifest's files into `folder`. Each database is copied as a consistent snapshot.
-pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
+/// Copies the manifest's files into `dir`. Each database is copied as a consistent snapshot.
+pub(crate) fn copy(manifest: &Manifest, dir: &Path) -> Result<(), Failure> {
     for (Entry { path, .. }, copy) in manifest.files() {
-        let copy = folder.join(copy);
+        let copy = dir.join(copy);
         let is_of_page = is_in_shared_dir(path);
         let copied = match !is_of_page && resources_store::is_database(path) {
             true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
@@ -250,7 +250,7 @@ pub(crate) fn copy(manifest: &Manifest, folder: &Path) -> Result<(), Failure> {
             failure!(
                 "cannot copy {} into {}: {reason}; `resources doctor` finds a damaged file or a full disk",
                 path.display(),
-                folder.display()
+                dir.display()
             )
         })?;
     }
@@ -266,15 +266,15 @@ fn is_named_as_database(path: &Path) -> bool {
 /// there, so root copies only regular files with known names from it.
 fn is_in_shared_dir(path: &Path) -> bool {
     let mut names = Part::ALL.map(Part::name).into_iter().chain([MachineRequest::FOLDER]);
-    let folder = path.parent().unwrap_or(path);
-    names.any(|name| folder.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
+    let dir = path.parent().unwrap_or(path);
+    names.any(|name| dir.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
 }
 
 /// Whether `path`, in a shared directory, holds settings or their change log. Requests, locks and
 /// the published state matter only to the running services.
 fn is_persistent(path: &Path) -> bool {
     let is_of = |part: &Part| {
-        path.parent().is_some_and(|folder| folder.ends_with(part.name()))
+        path.parent().is_some_and(|dir| dir.ends_with(part.name()))
             && [&*part.file_name(), LOG_FILE].contains(&&*name(path))
     };
     Part::ALL.iter().any(is_of)

@@ -13,7 +13,7 @@ use resources_service::atomic_file;
 
 use super::contents::{LOGS, NEW, OLD, Root};
 use super::{Entry, Kind, Manifest};
-use crate::hub::files::{cannot_write, delete, list, make_folder, name};
+use crate::hub::files::{cannot_write, create_dir, delete, list, name};
 use crate::hub::system::Names;
 
 /// Files that are staged next to their destinations. Dropping this deletes them, unless they have
@@ -26,11 +26,11 @@ pub(crate) struct Placed {
 }
 
 impl Placed {
-    /// Moves the unpacked files from `folder` next to their destinations, and sets their owners and
+    /// Moves the unpacked files from `dir` next to their destinations, and sets their owners and
     /// modes. Entries below `skipped_dir` are left out.
     pub(crate) fn new(
         manifest: &Manifest,
-        folder: &Path,
+        dir: &Path,
         roots: &[Root],
         skipped_dir: Option<&Path>,
     ) -> Result<Self, Failure> {
@@ -38,7 +38,7 @@ impl Placed {
         let mut placed = Self { roots, others: Vec::new() };
         let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
         for root in &placed.roots {
-            make_folder(root)?;
+            create_dir(root)?;
             check_unmounted(root, &mounts)?;
             make_private(&root.join(NEW))?;
         }
@@ -60,7 +60,7 @@ impl Placed {
                 placed.others.push(entry.path.clone());
                 (entry.path.parent().unwrap_or(&entry.path).to_owned(), with_end(&entry.path, NEW))
             });
-            make_folder(&home)?;
+            create_dir(&home)?;
             let owner = match &entry.owner {
                 Some(owner) => (users.id(&owner.user)?, groups.id(&owner.group)?),
                 None => {
@@ -69,7 +69,7 @@ impl Placed {
                 }
             };
             delete(&waiting)?;
-            put(entry, &folder.join(number.to_string()), &waiting, owner)
+            put(entry, &dir.join(number.to_string()), &waiting, owner)
                 .map_err(|error| cannot_write(&waiting, &error))?;
         }
         Ok(placed)
@@ -128,7 +128,7 @@ pub(super) fn check_unmounted(root: &Path, mounts: &str) -> Result<(), Failure> 
 
 fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
     match &entry.kind {
-        Kind::Folder => fs::create_dir(path)?,
+        Kind::Directory => fs::create_dir(path)?,
         Kind::Link(target) => return symlink(target, path),
         Kind::File => {
             // Keep the file private until it gets its final mode.
@@ -146,11 +146,11 @@ fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -
 }
 
 /// Creates an empty directory that only its owner can enter.
-fn make_private(folder: &Path) -> Result<(), Failure> {
-    delete(folder)?;
-    let made = fs::create_dir(folder);
-    let made = made.and_then(|()| fs::set_permissions(folder, Permissions::from_mode(0o700)));
-    made.map_err(|error| cannot_write(folder, &error))
+fn make_private(dir: &Path) -> Result<(), Failure> {
+    delete(dir)?;
+    let made = fs::create_dir(dir);
+    let made = made.and_then(|()| fs::set_permissions(dir, Permissions::from_mode(0o700)));
+    made.map_err(|error| cannot_write(dir, &error))
 }
 
 fn rename(from: &Path, to: &Path) -> Result<(), Failure> {

@@ -18,8 +18,8 @@ struct Hub(TempDir);
 impl Hub {
     fn new() -> Self {
         let hub = Self(tempfile::tempdir().unwrap());
-        for folder in ["etc/tls", "state", "elsewhere"] {
-            fs::create_dir_all(hub.path(folder)).unwrap();
+        for dir in ["etc/tls", "state", "elsewhere"] {
+            fs::create_dir_all(hub.path(dir)).unwrap();
         }
         for file in ["etc/tls/key", "etc/tls/lock", "elsewhere/rules", "state/history.lock"] {
             fs::write(hub.path(file), file).unwrap();
@@ -42,8 +42,8 @@ impl Hub {
         self.path(name).metadata().unwrap().permissions().mode() & 0o7777
     }
 
-    fn names(&self, folder: &str) -> Vec<String> {
-        list(&self.path(folder)).unwrap().iter().map(|path| name(path).into_owned()).collect()
+    fn names(&self, dir: &str) -> Vec<String> {
+        list(&self.path(dir)).unwrap().iter().map(|path| name(path).into_owned()).collect()
     }
 
     fn text(&self, name: &str) -> String {
@@ -158,7 +158,7 @@ fn a_link_of_another_program_is_not_replaced() {
 #[test]
 fn files_that_are_not_swapped_in_leave_no_trace() {
     let hub = Hub::new();
-    let all = || ["etc", "state", "elsewhere"].map(|folder| hub.names(folder));
+    let all = || ["etc", "state", "elsewhere"].map(|dir| hub.names(dir));
     let before = all();
     drop(hub.place(&hub.backup(OWN)).unwrap());
     assert_eq!(all(), before);
@@ -274,8 +274,8 @@ fn a_compose_backup_has_the_logo_that_the_status_file_names() {
 
 #[test]
 fn a_mount_directly_in_a_root_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path().canonicalize().unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let root = dir.path().canonicalize().unwrap();
     let check = |below: &str| {
         let mounts = format!("36 35 98:0 / {}{below} rw - ext4 /dev/sda rw\n", root.display());
         placing::check_unmounted(&root, &mounts).map_err(|failure| failure.to_string())

@@ -46,8 +46,8 @@ pub(super) struct Machine(TempDir);
 impl Machine {
     pub(super) fn new() -> Self {
         let machine = Self(TempDir::new().unwrap());
-        for folder in ["usr/local/bin", "etc/systemd/system", "run/systemd/system"] {
-            fs::create_dir_all(machine.path(folder)).unwrap();
+        for dir in ["usr/local/bin", "etc/systemd/system", "run/systemd/system"] {
+            fs::create_dir_all(machine.path(dir)).unwrap();
         }
         machine
     }

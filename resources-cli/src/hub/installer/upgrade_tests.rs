@@ -25,8 +25,8 @@ fn starts(machine: &Machine, name: &str) -> String {
 }
 
 /// The files of these directories, with their contents.
-fn files(machine: &Machine, folders: &[&str]) -> Vec<(String, Vec<u8>)> {
-    let entries = folders.iter().flat_map(|folder| machine.path(folder).read_dir().unwrap());
+fn files(machine: &Machine, dirs: &[&str]) -> Vec<(String, Vec<u8>)> {
+    let entries = dirs.iter().flat_map(|dir| machine.path(dir).read_dir().unwrap());
     let file = |entry: fs::DirEntry| {
         Some((entry.file_name().into_string().ok()?, fs::read(entry.path()).ok()?))
     };

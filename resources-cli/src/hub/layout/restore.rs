@@ -8,14 +8,15 @@ use resources_core::contract::HostName;
 use resources_core::service::{Failure, FileLock};
 
 use super::{LocalHub, open_rabbitmq};
-use crate::hub::authority::{AUTHORITY, FOLDER};
+use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::Manifest;
 use crate::hub::backup::placing::Placed;
 use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::{
-    BROKER_URL, NATS_UNIT, OBSERVER_STATE, SERVICES, SETTINGS, TRACKER_SPOOL, WEB_STATE, bus_in,
+    BROKER_URL_FILE, NATS_UNIT, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
+    WEB_STATE_DIR, bus_in,
 };
 use crate::hub::prepare::{self, Owned, nats, rabbitmq};
 use crate::hub::system::{enabled, run, systemctl};
@@ -76,7 +77,7 @@ async fn start_package(
     run("sh", &["-c", ADD_EXAMPLES]).await?;
     let note = keep_name(hub, manifest)?;
     match Owned::read()? {
-        Owned::RabbitMq(_) => open_rabbitmq(Path::new(FOLDER)).await?,
+        Owned::RabbitMq(_) => open_rabbitmq(Path::new(TLS_DIR)).await?,
         // RabbitMQ is no longer the hub's broker, and cannot read the certificate's key any more.
         _ if matches!(previous_broker, Owned::RabbitMq(_)) => {
             rabbitmq::unconfigure()?;
@@ -86,7 +87,7 @@ async fn start_package(
     }
     prepare::package().await?;
     match Owned::read()? {
-        Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL)?).use_new_certificates().await?,
+        Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL_FILE)?).use_new_certificates().await?,
         Owned::Nats => systemctl("start", &[NATS_UNIT]).await?,
         Owned::No => {}
     }
@@ -96,7 +97,7 @@ async fn start_package(
 
 /// Locks the services' databases, which succeeds only if the services are stopped.
 pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
-    let files = [list(Path::new(WEB_STATE))?, list(Path::new(OBSERVER_STATE))?].concat();
+    let files = [list(Path::new(WEB_STATE_DIR))?, list(Path::new(OBSERVER_STATE_DIR))?].concat();
     let take = |file: &PathBuf| {
         FileLock::take(file).map_err(|error| match error {
             TryLockError::WouldBlock => {
@@ -112,7 +113,7 @@ pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
 async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<(), Failure> {
     // Keep the broker's messages only for a backup of this same hub, where they let history catch
     // up. Otherwise they are about the wrong hosts.
-    if read(&Path::new(FOLDER).join(AUTHORITY))? != manifest.authority {
+    if read(&Path::new(TLS_DIR).join(AUTHORITY))? != manifest.authority {
         delete_messages(broker).await?;
     }
     placed.swap_in()
@@ -120,7 +121,7 @@ async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<
 
 /// Deletes the samples that wait at the broker and in the spool of the hub's tracker.
 async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
-    empty(Path::new(TRACKER_SPOOL))?;
+    empty(Path::new(TRACKER_SPOOL_DIR))?;
     match broker {
         Owned::RabbitMq(_) => Contents::read().await?.delete_messages().await,
         Owned::Nats => {
@@ -138,7 +139,7 @@ fn keep_name(hub: LocalHub, manifest: &Manifest) -> Result<String, Failure> {
     let Some(old) = old.filter(|old| Some(old.as_str()) != own.as_deref()) else {
         return Ok(String::new());
     };
-    let file = Path::new(SETTINGS).join("tracker.env");
+    let file = Path::new(SETTINGS_DIR).join("tracker.env");
     set_variables(&file, &[("RESOURCES_HOST", Some(old.to_string()))])?;
     Ok(format!("The dashboard still calls this host {old}, as set in {}.\n", file.display()))
 }

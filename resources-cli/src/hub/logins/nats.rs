@@ -23,7 +23,7 @@ use crate::hub::authority::AUTHORITY;
 use crate::hub::files::{cannot_read, lock, read, write};
 use crate::hub::stored_login::NatsLogin;
 
-const FOLDER: &str = "nats";
+const NATS_DIR: &str = "nats";
 const TRACKERS: &str = "trackers.conf";
 const SYSTEM_URL: &str = "system-url";
 const LOCK: &str = "lock";
@@ -37,14 +37,14 @@ const MANUAL: &str = "see docs/internals/brokers.md";
 
 #[derive(Debug)]
 pub(super) struct Accounts {
-    folder: PathBuf,
+    dir: PathBuf,
     /// How the services reach the broker.
     services: BusConfig,
 }
 
 impl Accounts {
-    pub(super) fn new(certificates: &Path, services: &BusConfig) -> Self {
-        Self { folder: certificates.with_file_name(FOLDER), services: services.clone() }
+    pub(super) fn new(tls_dir: &Path, services: &BusConfig) -> Self {
+        Self { dir: tls_dir.with_file_name(NATS_DIR), services: services.clone() }
     }
 
     pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<NatsLogin, Failure> {
@@ -80,7 +80,7 @@ impl Accounts {
         }
         Err(failure!(
             "{url} is another server than that of {}; run this beside it",
-            self.folder.join(SYSTEM_URL).display()
+            self.dir.join(SYSTEM_URL).display()
         ))
     }
 
@@ -92,7 +92,7 @@ impl Accounts {
     /// Takes the lock that prevents other commands from reloading the server. Returns `None` on a
     /// host without the hub's NATS files, where no command reloads it.
     pub(super) fn lock(&self) -> Option<File> {
-        lock(&self.folder.join(LOCK)).ok()
+        lock(&self.dir.join(LOCK)).ok()
     }
 
     /// NATS uses one port for connections with and without TLS.
@@ -115,13 +115,13 @@ impl Accounts {
     /// Like [`apply`](Self::apply), but also works before the server has started. A NATS cluster is
     /// left unchanged, as its operator manages the accounts.
     pub(super) async fn apply_if_running(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
-        let config = system_config(&self.folder, self.services.tls.clone())?;
-        let _lock = lock(&self.folder.join(LOCK))?;
+        let config = system_config(&self.dir, self.services.tls.clone())?;
+        let _lock = lock(&self.dir.join(LOCK))?;
         match NatsServer::connect(&config).await {
             Ok(server) if server.cluster().is_some() => Ok(()),
             Ok(server) => self.replace(Some(&server), wanted).await,
             Err(InspectError::Unreachable(_)) => self.replace(None, wanted).await,
-            Err(error) => Err(unusable(&self.folder, &error)),
+            Err(error) => Err(unusable(&self.dir, &error)),
         }
     }
 
@@ -136,7 +136,7 @@ impl Accounts {
             None => Some((user(host), None)),
         });
         let logins: trackers::Changes<'_> = logins.collect();
-        let (path, before) = (self.folder.join(TRACKERS), self.read(TRACKERS)?);
+        let (path, before) = (self.dir.join(TRACKERS), self.read(TRACKERS)?);
         write(&path, &trackers::changed(&before, &logins), 0o640)?;
         let Some(server) = server else { return Ok(()) };
         // Reload even if the text is unchanged, because an earlier command may have been
@@ -172,20 +172,20 @@ impl Accounts {
         Err(failure!(
             "NATS does not take the account of {user} from {}; include that file among its \
              accounts: {MANUAL}",
-            self.folder.join(TRACKERS).display()
+            self.dir.join(TRACKERS).display()
         ))
     }
 
     /// Takes the reload lock, and connects as the system account.
     async fn system(&self) -> Result<(NatsServer, File), Failure> {
-        let config = system_config(&self.folder, self.services.tls.clone())?;
-        let lock = lock(&self.folder.join(LOCK))?;
+        let config = system_config(&self.dir, self.services.tls.clone())?;
+        let lock = lock(&self.dir.join(LOCK))?;
         let server = NatsServer::connect(&config).await;
-        Ok((server.map_err(|error| unusable(&self.folder, &error))?, lock))
+        Ok((server.map_err(|error| unusable(&self.dir, &error))?, lock))
     }
 
     fn read(&self, name: &str) -> Result<String, Failure> {
-        let path = self.folder.join(name);
+        let path = self.dir.join(name);
         fs::read_to_string(&path).map_err(|error| not_a_hub(&path, &error))
     }
 }
@@ -197,18 +197,18 @@ pub(crate) fn hash(password: &str) -> Result<String, Failure> {
 
 /// Makes the hub's NATS server, if it has one, reload its certificate, which NATS does not do by
 /// itself. Returns `Some(reason)` if the server is unreachable.
-pub(crate) async fn reload_nats(certificates: &Path) -> Result<Option<String>, Failure> {
-    let folder = certificates.with_file_name(FOLDER);
-    if !folder.join(SYSTEM_URL).exists() {
+pub(crate) async fn reload_nats(tls_dir: &Path) -> Result<Option<String>, Failure> {
+    let dir = tls_dir.with_file_name(NATS_DIR);
+    if !dir.join(SYSTEM_URL).exists() {
         return Ok(None);
     }
-    let tls = TlsFiles { authorities: read(&certificates.join(AUTHORITY))?, identity: None };
-    let config = system_config(&folder, tls)?;
-    let _lock = lock(&folder.join(LOCK))?;
+    let tls = TlsFiles { authorities: read(&tls_dir.join(AUTHORITY))?, identity: None };
+    let config = system_config(&dir, tls)?;
+    let _lock = lock(&dir.join(LOCK))?;
     match NatsServer::connect(&config).await {
         Ok(server) => reload(&server).await.map(|()| None),
         Err(InspectError::Unreachable(reason)) => Ok(Some(reason)),
-        Err(error) => Err(unusable(&folder, &error)),
+        Err(error) => Err(unusable(&dir, &error)),
     }
 }
 
@@ -219,8 +219,8 @@ async fn reload(server: &NatsServer) -> Result<(), Failure> {
         .map_err(|error| failure!("NATS did not reload its configuration: {error}; {MANUAL}"))
 }
 
-fn system_config(folder: &Path, tls: TlsFiles) -> Result<BusConfig, Failure> {
-    let path = folder.join(SYSTEM_URL);
+fn system_config(dir: &Path, tls: TlsFiles) -> Result<BusConfig, Failure> {
+    let path = dir.join(SYSTEM_URL);
     let text = read_text(&path).map_err(|error| not_a_hub(&path, &error))?;
     let url = BrokerUrl::parse(&text)
         .map_err(|error| failure!("the URL in {}: {error}", path.display()))?;
@@ -232,7 +232,7 @@ fn not_a_hub(path: &Path, error: &std::io::Error) -> Failure {
     failure!("{problem}; run this as root beside the broker, and {MANUAL}")
 }
 
-fn unusable(folder: &Path, error: &InspectError) -> Failure {
-    let path = folder.join(SYSTEM_URL);
+fn unusable(dir: &Path, error: &InspectError) -> Failure {
+    let path = dir.join(SYSTEM_URL);
     failure!("cannot use NATS with the URL in {}: {error}", path.display())
 }

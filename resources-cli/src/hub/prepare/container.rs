@@ -14,10 +14,10 @@ use tokio::time::sleep;
 
 use super::{agree, flash, nats, rabbitmq};
 use crate::hub::address;
-use crate::hub::authority::{BROKER, FOLDER};
+use crate::hub::authority::{BROKER, TLS_DIR};
 use crate::hub::files::{cannot_write, read, update};
 use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
-use crate::hub::paths::{SETTINGS, TRACKER_SPOOL, bus_in};
+use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, bus_in};
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
 use crate::hub::system::{Names, run, write_for};
 use crate::hub::variables::variable;
@@ -100,23 +100,24 @@ async fn prepare_services() {
     // This also recreates the certificate after `docker compose down -v`, which keeps the settings
     // that refer to it.
     let address = address::parse(variable("RESOURCES_HUB_ADDRESS", "").trim());
-    if let Ok(Err(failure)) = address.map(|it| certify_dashboard(Path::new(FOLDER), [it])) {
+    if let Ok(Err(failure)) = address.map(|it| certify_dashboard(Path::new(TLS_DIR), [it])) {
         tracing::warn!("the dashboard's certificate was not renewed: {failure}");
     }
-    let spool = Path::new(TRACKER_SPOOL).metadata();
+    let spool = Path::new(TRACKER_SPOOL_DIR).metadata();
     if spool.is_ok_and(|spool| spool.uid() != TRACKER_USER)
-        && let Err(failure) = run("chown", &["-hR", &TRACKER_USER.to_string(), TRACKER_SPOOL]).await
+        && let Err(failure) =
+            run("chown", &["-hR", &TRACKER_USER.to_string(), TRACKER_SPOOL_DIR]).await
     {
         tracing::warn!("the tracker cannot use its spool: {failure}");
     }
 }
 
 async fn prepare_nats() -> Result<(), Failure> {
-    let settings = Path::new(SETTINGS);
+    let settings = Path::new(SETTINGS_DIR);
     nats::make(settings, NATS_PORT, nats::GROUP)?;
     nats::make_server(settings, NATS_PORT)?;
     let own = settings.join("nats/services-url");
-    agree(Path::new(FOLDER), &bus_in(&own)?).await?;
+    agree(Path::new(TLS_DIR), &bus_in(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
     let login = url.rsplit_once('@').map_or("", |(login, _)| login);
     // The tracker uses the host's network, so it needs the published address.
@@ -152,8 +153,8 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
     let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
     rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
-    let folder = Path::new(FOLDER).join(BROKER);
-    if ["certificate.pem", "key.pem"].iter().all(|name| folder.join(name).is_file()) {
+    let dir = Path::new(TLS_DIR).join(BROKER);
+    if ["certificate.pem", "key.pem"].iter().all(|name| dir.join(name).is_file()) {
         rabbitmq::configure(rabbitmq::TLS)?;
     } else {
         tracing::warn!("the broker starts without TLS, as it has no certificate");
@@ -177,7 +178,7 @@ pub(crate) async fn maintain(config: &BusConfig) {
         // Skip this with the default password, so that the dashboard can still remove hosts and
         // explain why it cannot add one.
         while !has_default_password()
-            && let Err(failure) = agree(Path::new(FOLDER), config).await
+            && let Err(failure) = agree(Path::new(TLS_DIR), config).await
         {
             tracing::warn!("the broker may lack the credentials of hosts: {failure}");
             sleep(RETRY_AFTER_FAILURE).await;

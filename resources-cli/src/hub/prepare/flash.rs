@@ -12,9 +12,9 @@ use resources_core::service::Failure;
 use resources_core::text::parse_switch;
 
 use super::{Owned, nats, rabbitmq};
-use crate::hub::files::{cannot_write, delete, empty, list, make_folder, read, update};
+use crate::hub::files::{cannot_write, create_dir, delete, empty, list, read, update};
 use crate::hub::logins::rabbitmq::services::Contents;
-use crate::hub::paths::{BROKER_URL, NATS_UNIT, SETTINGS};
+use crate::hub::paths::{BROKER_URL_FILE, NATS_UNIT, SETTINGS_DIR};
 use crate::hub::system::{Names, systemctl};
 use crate::hub::variables::variable;
 
@@ -51,7 +51,7 @@ pub(in crate::hub) fn is_on_in_container() -> Result<bool, Failure> {
 pub(crate) async fn check() -> Result<(), Failure> {
     match Owned::read()? {
         Owned::No => Err(settings_failure!(
-            "{BROKER_URL} names your own broker, which --flash-storage cannot configure; see \
+            "{BROKER_URL_FILE} names your own broker, which --flash-storage cannot configure; see \
              docs/flash-storage.md"
         )),
         Owned::RabbitMq(_) if Contents::read().await?.has_foreign_queues() => {
@@ -93,7 +93,7 @@ fn write_units(broker_unit: &str, user: &str) -> Result<(), Failure> {
         rabbitmq_environment().map(|(name, path)| format!("Environment={name}={path}\n")).concat()
     };
     let file = drop_in(broker_unit);
-    file.parent().map_or(Ok(()), make_folder)?;
+    file.parent().map_or(Ok(()), create_dir)?;
     update(
         &file,
         &format!("[Unit]\nRequiresMountsFor={DIRECTORY}\n\n[Service]\n{service}"),
@@ -161,7 +161,7 @@ pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
 
 /// Writes the NATS configuration for the setting. It takes effect when NATS next starts.
 pub(in crate::hub) fn configure_nats(is_on: bool) -> Result<(), Failure> {
-    edit_nats_files(&Path::new(SETTINGS).join("nats"), is_on)?;
+    edit_nats_files(&Path::new(SETTINGS_DIR).join("nats"), is_on)?;
     // Delete the messages on disk, which would be delivered again once the setting is turned off.
     if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }
 }

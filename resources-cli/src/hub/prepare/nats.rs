@@ -8,9 +8,9 @@ use resources_core::service::Failure;
 
 use super::rabbitmq;
 use crate::hub::authority::BROKER;
-use crate::hub::files::{read, share_folder, write};
+use crate::hub::files::{create_shared_dir, read, write};
 use crate::hub::logins::nats;
-use crate::hub::paths::SETTINGS;
+use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, has_program};
 
@@ -28,33 +28,33 @@ const NO_TRACKERS: &str =
 /// Creates the certificate and the accounts below `settings`, for a server that listens on `port`
 /// and runs as `group`.
 pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failure> {
-    let (folder, certificates) = (settings.join("nats"), settings.join("tls"));
-    let is_new = settings == Path::new(SETTINGS) && !folder.is_dir();
+    let (dir, tls_dir) = (settings.join("nats"), settings.join("tls"));
+    let is_new = settings == Path::new(SETTINGS_DIR) && !dir.is_dir();
     if is_new && has_program("rabbitmqctl") && rabbitmq::is_open() {
         return Err(failure!(
             "RabbitMQ would lose the key of the hub's certificate; first run `resources hub withdraw`",
         ));
     }
     let group = Names::groups().id(group)?;
-    share_folder(&folder, group)?;
-    share_folder(&certificates.join(BROKER), group)?;
-    if let Err(failure) = renew(&certificates, Renew::Due) {
-        if !folder.join("accounts.conf").exists() {
+    create_shared_dir(&dir, group)?;
+    create_shared_dir(&tls_dir.join(BROKER), group)?;
+    if let Err(failure) = renew(&tls_dir, Renew::Due) {
+        if !dir.join("accounts.conf").exists() {
             return Err(failure);
         }
         // A hub that is already set up must start even on a full disk.
         tracing::warn!("the certificates were not renewed: {failure}");
     }
-    if !folder.join("trackers.conf").exists() {
-        write(&folder.join("trackers.conf"), NO_TRACKERS, 0o640)?;
+    if !dir.join("trackers.conf").exists() {
+        write(&dir.join("trackers.conf"), NO_TRACKERS, 0o640)?;
     }
-    if folder.join("accounts.conf").exists() {
-        let url = read(&folder.join("system-url"))?.unwrap_or_default();
+    if dir.join("accounts.conf").exists() {
+        let url = read(&dir.join("system-url"))?.unwrap_or_default();
         if !url.trim_end().ends_with(&format!(":{port}")) {
-            let folder = folder.display();
+            let dir = dir.display();
             tracing::warn!(
                 "the credentials exist for another port; to use {port}, write it into \
-                 {folder}/*-url"
+                 {dir}/*-url"
             );
         }
         return Ok(());
@@ -62,11 +62,11 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     let login = |name: &str| {
         let password = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
         let url = format!("nats://resources-{name}:{password}@localhost:{port}\n");
-        write(&folder.join(format!("{name}-url")), &url, 0o600)?;
+        write(&dir.join(format!("{name}-url")), &url, 0o600)?;
         nats::hash(&password)
     };
     // Write this file last, because its presence means that the others are complete.
-    write(&folder.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
+    write(&dir.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
 }
 
 /// Creates `server.conf` for a server that only Resources uses.

@@ -7,16 +7,16 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 
-use crate::hub::authority::{BROKER, FOLDER};
-use crate::hub::files::{delete, list, make_folder, name, share_folder, update};
+use crate::hub::authority::{BROKER, TLS_DIR};
+use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, update};
 use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, run};
 
 pub(super) const GROUP: &str = "rabbitmq";
 
-const SETTINGS: &str = "/etc/rabbitmq";
-const CONFIGURATION: &str = "/etc/rabbitmq/conf.d";
+const RABBITMQ_DIR: &str = "/etc/rabbitmq";
+const CONFIGURATION_DIR: &str = "/etc/rabbitmq/conf.d";
 
 /// The prefix of the hub's files in `conf.d`.
 const PREFIX: &str = "15-resources-";
@@ -48,7 +48,7 @@ pub(crate) fn is_open() -> bool {
 }
 
 fn has_part((name, _): Part<'_>) -> bool {
-    Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")).exists()
+    Path::new(CONFIGURATION_DIR).join(format!("{PREFIX}{name}")).exists()
 }
 
 /// Makes this host's RabbitMQ accept TLS connections from other hosts. This restarts it.
@@ -56,12 +56,12 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     if is_open() {
         return Ok(());
     }
-    let has = |words: &[&str]| is_configured(Path::new(SETTINGS), words);
+    let has = |words: &[&str]| is_configured(Path::new(RABBITMQ_DIR), words);
     let mut parts = vec![TLS];
     match opening {
         Opening::Always if has(&["ssl"]) => {
             return Err(failure!(
-                "RabbitMQ already has TLS settings, in {SETTINGS}; see docs/internals/brokers.md"
+                "RabbitMQ already has TLS settings, in {RABBITMQ_DIR}; see docs/internals/brokers.md"
             ));
         }
         Opening::Always => {}
@@ -93,24 +93,24 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
 /// Issues the broker's certificate and lets RabbitMQ read it. RabbitMQ does not start if its
 /// configuration names an unreadable certificate.
 pub(super) fn make_certificate() -> Result<(), Failure> {
-    let certificates = Path::new(FOLDER);
-    share_folder(&certificates.join(BROKER), Names::groups().id(GROUP)?)?;
-    renew(certificates, Renew::Due).map(drop)
+    let tls_dir = Path::new(TLS_DIR);
+    create_shared_dir(&tls_dir.join(BROKER), Names::groups().id(GROUP)?)?;
+    renew(tls_dir, Renew::Due).map(drop)
 }
 
 pub(super) fn configure((name, text): Part<'_>) -> Result<(), Failure> {
-    let folder = Path::new(CONFIGURATION);
-    make_folder(folder)?;
-    update(&folder.join(format!("{PREFIX}{name}")), text, 0o644).map(drop)
+    let dir = Path::new(CONFIGURATION_DIR);
+    create_dir(dir)?;
+    update(&dir.join(format!("{PREFIX}{name}")), text, 0o644).map(drop)
 }
 
 pub(super) fn remove((name, _): Part<'_>) -> Result<(), Failure> {
-    delete(&Path::new(CONFIGURATION).join(format!("{PREFIX}{name}")))
+    delete(&Path::new(CONFIGURATION_DIR).join(format!("{PREFIX}{name}")))
 }
 
 /// Deletes the hub's configuration files. This takes effect when RabbitMQ restarts.
 pub(crate) fn unconfigure() -> Result<(), Failure> {
-    let files = list(Path::new(CONFIGURATION))?;
+    let files = list(Path::new(CONFIGURATION_DIR))?;
     files.iter().filter(|file| name(file).starts_with(PREFIX)).try_for_each(|file| delete(file))
 }
 
@@ -157,11 +157,11 @@ mod tests {
 
     #[test]
     fn a_setting_in_a_comment_does_not_count() {
-        let folder = tempfile::tempdir().unwrap();
-        fs::create_dir(folder.path().join("conf.d")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        fs::create_dir(dir.path().join("conf.d")).unwrap();
         let text = "# listeners.tcp = 1\n%% {ssl, []}\ndisk_free_limit.relative = 1 # ssl\n";
-        fs::write(folder.path().join("conf.d/own.conf"), text).unwrap();
-        assert!(!is_configured(folder.path(), &["listeners", "ssl"]));
-        assert!(is_configured(folder.path(), &["listeners", "disk_free_limit"]));
+        fs::write(dir.path().join("conf.d/own.conf"), text).unwrap();
+        assert!(!is_configured(dir.path(), &["listeners", "ssl"]));
+        assert!(is_configured(dir.path(), &["listeners", "disk_free_limit"]));
     }
 }

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
 /// Every directory that an installer uses. Each is redirected into the simulated host's directory.
-const FOLDERS: [&str; 6] = [
+const DIRECTORIES: [&str; 6] = [
     "/etc/resources",
     "/etc/systemd/system",
     "/usr/local/bin",
@@ -34,8 +34,8 @@ pub(super) struct Machine(TempDir);
 impl Machine {
     pub(super) fn new() -> Self {
         let this = Self(tempfile::tempdir().expect("a folder"));
-        for folder in FOLDERS.into_iter().chain(["bin"]) {
-            fs::create_dir_all(this.path(folder)).expect("a folder");
+        for dir in DIRECTORIES.into_iter().chain(["bin"]) {
+            fs::create_dir_all(this.path(dir)).expect("a folder");
         }
         for (name, body) in [("systemctl", SYSTEMCTL), ("id", "echo 0"), ("docker", "exit 1")] {
             this.set_program(name, body);
@@ -66,9 +66,8 @@ impl Machine {
 
     /// Starts `script` without the caller's environment, as `sudo` does.
     pub(super) fn run(&self, script: &str) -> Child {
-        let moved =
-            |text: String, folder| text.replace(folder, &self.path(folder).to_string_lossy());
-        fs::write(self.path("installer"), FOLDERS.into_iter().fold(script.to_owned(), moved))
+        let moved = |text: String, dir| text.replace(dir, &self.path(dir).to_string_lossy());
+        fs::write(self.path("installer"), DIRECTORIES.into_iter().fold(script.to_owned(), moved))
             .expect("written");
         fs::remove_file(self.path("restarted")).ok();
         let path = std::env::var("PATH").expect("a path");

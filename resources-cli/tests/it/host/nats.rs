@@ -44,9 +44,9 @@ fn edit(path: impl AsRef<Path>, old: &str, new: &str) -> String {
 
 impl Hub<Server> {
     pub(super) async fn with_nats() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let root = folder.path().to_str().expect("UTF-8");
-        let group = folder.path().metadata().expect("a folder").gid().to_string();
+        let dir = tempfile::tempdir().expect("a folder");
+        let root = dir.path().to_str().expect("UTF-8");
+        let group = dir.path().metadata().expect("a folder").gid().to_string();
         // The port is known only when the server runs.
         let output = run(&["hub", "nats", "1", root, "--group", &group]).await;
         assert!(output.status.success(), "{}", errors(&output));
@@ -64,7 +64,7 @@ impl Hub<Server> {
         let [services_url, _] = ["services-url", "system-url"].map(|name| {
             edit(format!("{root}/nats/{name}"), "@localhost:1", &address).trim().to_owned()
         });
-        Self::new(Server { nats, services_url }, folder)
+        Self::new(Server { nats, services_url }, dir)
     }
 
     /// Adds `host`, and returns its installer.
@@ -207,8 +207,8 @@ async fn machines_that_are_added_at_once_all_get_a_login_with_a_hashed_password(
 async fn a_login_that_cannot_work_is_not_made() {
     let hub = Hub::with_nats().await;
     let (print, before) = (["add", "db", "--print"], hub.trackers());
-    let refused = async |more: &[&str], certificates: &str, reason: &str| {
-        let refusal = hub.refusal(&[&print, more].concat(), &hub.path(certificates)).await;
+    let refused = async |more: &[&str], tls_dir: &str, reason: &str| {
+        let refusal = hub.refusal(&[&print, more].concat(), &hub.path(tls_dir)).await;
         assert!(refusal.contains(reason) && refusal.lines().count() == 1, "{refusal}");
         must_fit_nats(&refusal);
         assert_eq!(hub.trackers(), before);
@@ -231,8 +231,8 @@ async fn a_renewed_certificate_is_used_without_a_restart() {
     config.tls = TlsFiles { authorities, identity: None };
     let shown =
         async || Inspector::certificate(&config).await.expect("TLS").expect("a certificate");
-    let (before, folder) = (shown().await, hub.path("tls"));
-    let renew = ["certificate", "--folder", &folder, "renew"];
+    let (before, dir) = (shown().await, hub.path("tls"));
+    let renew = ["certificate", "--folder", &dir, "renew"];
     printed(crate::support::resources(&renew)).await;
     assert_ne!(shown().await, before);
 

@@ -37,9 +37,8 @@ pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
     let services = open_bus(&hub.broker.services_url(), "resources");
     in_time("a confirm", publish(&services.publisher(), "hub", 0)).await.expect("it is stored");
     services.close().await;
-    let (certificates, file) = (hub.path("tls"), hub.path("hub/hub.json"));
-    let add =
-        async |host| hub.installer(&["add", host, "--print", "--replace"], &certificates).await;
+    let (tls_dir, file) = (hub.path("tls"), hub.path("hub/hub.json"));
+    let add = async |host| hub.installer(&["add", host, "--print", "--replace"], &tls_dir).await;
     let kept = add("kept.eu").await;
     let record = fs::read(&file).expect("the record");
     let later = add("later").await;

@@ -106,10 +106,10 @@ async fn keep_sending_now(bus: &Bus, host: &str) {
 
 impl<B: Broker> Hub<B> {
     async fn serve(&self) -> Running {
-        let [tls, folder, tracker] = ["tls", "settings", "tracker"].map(|name| self.path(name));
+        let [tls, dir, tracker] = ["tls", "settings", "tracker"].map(|name| self.path(name));
         let mut command = resources(&["hub", "serve", "--log=info", "--certificates", &tls]);
         command
-            .args(["--settings-dir", &folder, "--tracker", &tracker])
+            .args(["--settings-dir", &dir, "--tracker", &tracker])
             .args(["--address", "127.0.0.1", "--port", "0"])
             .env("RESOURCES_BROKER_URL", self.broker.services_url());
         self.broker.prepare(&mut command);
@@ -127,8 +127,8 @@ impl<B: Broker> Hub<B> {
         let bus = open_bus(&self.broker.services_url(), "resources");
         let settings = Settings::new(ThresholdRules::default());
         tokio::spawn(resources_analyzer::run(settings, bus.clone(), stop.clone()));
-        let folder = self.path("settings");
-        let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--settings-dir", &folder];
+        let dir = self.path("settings");
+        let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--settings-dir", &dir];
         let settings = Web::parse_from([&args, arguments].concat())
             .args
             .settings()
@@ -258,12 +258,12 @@ async fn without_the_hub_only_history_and_alerts_are_removed() {
 async fn settings_follow_a_removal_in_a_terminal_while_nothing_runs() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
-    let folder = std::path::PathBuf::from(hub.path("settings")).join("status");
-    std::fs::create_dir_all(&folder).expect("a folder");
+    let dir = std::path::PathBuf::from(hub.path("settings")).join("status");
+    std::fs::create_dir_all(&dir).expect("a folder");
     let entry = |host: &str| format!("[[show]]\nhost = '{host}'\nname = 'Our {host}'\n");
-    let file = folder.join("status.toml");
+    let file = dir.join("status.toml");
     std::fs::write(&file, ["web-01", "web-02", "web-03"].map(entry).concat()).expect("a file");
-    let changes = Changes::new(&folder).expect("a watch");
+    let changes = Changes::new(&dir).expect("a watch");
     let is_shown = |host: &str| std::fs::read_to_string(&file).expect("a file").contains(host);
     hub.run(&["remove", "web-01"]).await;
     let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);

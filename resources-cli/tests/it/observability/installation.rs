@@ -39,8 +39,8 @@ pub(super) struct Installation {
 
 impl Installation {
     pub(super) async fn start(config: BusConfig) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let rules = folder.path().join("rules.toml");
+        let dir = tempfile::tempdir().expect("a folder");
+        let rules = dir.path().join("rules.toml");
         std::fs::write(&rules, RULES).expect("a file");
         let rules = rules.display().to_string();
         let arguments = [
@@ -68,7 +68,7 @@ impl Installation {
         parts.spawn(resources_analyzer::run(analyzer, bus.clone(), stop.clone()));
         let tracker = settings.tracker.settings().expect("settings");
         let tracking = resources_tracker::run(tracker, bus.clone(), stop.clone());
-        let mut installation = Self { bus, address, stop, parts, _rules: folder };
+        let mut installation = Self { bus, address, stop, parts, _rules: dir };
         installation.until_web_receives().await;
         installation.parts.spawn(tracking);
         installation

@@ -56,8 +56,8 @@ pub(super) fn used_in_deployment() -> Vec<(String, Names)> {
     files.iter().map(|file| (file.display().to_string(), used(&read(file)))).collect()
 }
 
-fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+fn collect(dir: &Path, files: &mut Vec<PathBuf>) {
+    for entry in std::fs::read_dir(dir).expect("a folder") {
         let path = entry.expect("an entry").path();
         if path.is_dir() { collect(&path, files) } else { files.push(path) }
     }

@@ -20,8 +20,8 @@ fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
 
 #[test]
 fn on_a_hub_the_certificate_for_other_machines_is_judged() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("certificate.pem");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("certificate.pem");
     let mut findings = Findings::default();
     check_hub_file(&file, 0, &mut findings);
     assert!(findings.all().is_empty(), "this is no hub");

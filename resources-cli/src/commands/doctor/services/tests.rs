@@ -5,8 +5,8 @@ use super::*;
 
 #[test]
 fn a_stopped_service_and_a_full_disk_are_wrong() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("health");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("health");
     let found = || {
         let mut findings = Findings::default();
         check_health_files(std::slice::from_ref(&file), &mut findings);
@@ -26,21 +26,21 @@ fn a_stopped_service_and_a_full_disk_are_wrong() {
 }
 
 #[test]
-fn services_that_systemd_started_are_found_by_the_folders_of_their_units() {
+fn services_that_systemd_started_are_found_by_the_directories_of_their_units() {
     let run = tempfile::tempdir().unwrap();
     assert!(started(run.path()).is_empty());
     for service in SERVICES {
-        let folder = format!("resources-{service}");
-        std::fs::create_dir(run.path().join(&folder)).unwrap();
-        let unit = format!("{}/../deploy/{folder}.service", env!("CARGO_MANIFEST_DIR"));
+        let dir = format!("resources-{service}");
+        std::fs::create_dir(run.path().join(&dir)).unwrap();
+        let unit = format!("{}/../deploy/{dir}.service", env!("CARGO_MANIFEST_DIR"));
         let unit = std::fs::read_to_string(unit).unwrap();
         for setting in [
-            format!("RuntimeDirectory={folder}\nRuntimeDirectoryPreserve=yes\n"),
-            format!("Environment=RESOURCES_HEALTH_FILE=/run/{folder}/health\n"),
+            format!("RuntimeDirectory={dir}\nRuntimeDirectoryPreserve=yes\n"),
+            format!("Environment=RESOURCES_HEALTH_FILE=/run/{dir}/health\n"),
         ] {
             assert!(unit.contains(&setting), "{setting}");
         }
-        assert!(started(run.path()).contains(&run.path().join(folder).join("health")));
+        assert!(started(run.path()).contains(&run.path().join(dir).join("health")));
     }
 }
 

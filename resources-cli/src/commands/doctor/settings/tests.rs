@@ -49,14 +49,14 @@ fn a_mistake_is_wrong_unless_its_service_has_reported_it() {
 
 #[cfg(unix)]
 #[test]
-fn a_folder_that_is_missing_or_open_to_all_is_wrong() {
+fn a_directory_that_is_missing_or_open_to_all_is_wrong() {
     use std::os::unix::fs::PermissionsExt as _;
 
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::set_permissions(&folder, std::fs::Permissions::from_mode(0o2775)).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::set_permissions(&dir, std::fs::Permissions::from_mode(0o2775)).unwrap();
     let mut findings = Findings::default();
-    check_shared_dir(folder.path(), &mut findings);
-    check_shared_dir(&folder.path().join("rules"), &mut findings);
+    check_shared_dir(dir.path(), &mut findings);
+    check_shared_dir(&dir.path().join("rules"), &mut findings);
     let lines = findings.lines();
     assert!(lines.contains("open to all") && lines.contains("rules cannot be used"), "{lines}");
 }

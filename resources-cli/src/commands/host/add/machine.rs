@@ -124,7 +124,7 @@ fn judge(
         // Whoever runs the install command chooses this name, and it is added to the broker's
         // certificate.
         let name = hub.broker_name(&asked.hub);
-        check_hub_name(hub.certificates, name).map_err(|failure| failure.to_string())?;
+        check_hub_name(hub.tls_dir, name).map_err(|failure| failure.to_string())?;
     }
     Ok((wanted.judge(&asked.name, names)?, tracker))
 }

@@ -66,13 +66,13 @@ impl Service {
                 json!(self.remove(&by, &host).await.map_err(failed)?)
             }
             MachineRequest::Changes => {
-                json!(Log::read(&self.site.certificates).map_err(failed)?.shown())
+                json!(Log::read(&self.site.tls_dir).map_err(failed)?.shown())
             }
             MachineRequest::Moves { done } => {
                 if !done.is_empty() {
-                    Log::close_moves(&self.site.certificates, &done).map_err(failed)?;
+                    Log::close_moves(&self.site.tls_dir, &done).map_err(failed)?;
                 }
-                json!(Log::read(&self.site.certificates).map_err(failed)?.open_moves())
+                json!(Log::read(&self.site.tls_dir).map_err(failed)?.open_moves())
             }
         })
     }
@@ -80,7 +80,7 @@ impl Service {
     async fn look(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
         let Shown { revision, offer, .. } =
             self.board.hold(|shown| Some(shown.revision) != after).await;
-        let record = Record::read(&self.site.certificates).map_err(failed)?;
+        let record = Record::read(&self.site.tls_dir).map_err(failed)?;
         let logins = record.logins.iter().map(|(host, login)| MachineLogin {
             host: host.clone(),
             is_cluster: login.is_shared(),
@@ -111,11 +111,11 @@ impl Service {
         page_host: Option<&str>,
         via: Option<&str>,
     ) -> Result<u64, MachineRefusal> {
-        let certificates = &self.site.certificates;
-        check_open(certificates).map_err(failed)?;
-        let last = Log::read(certificates).ok().and_then(|log| log.address);
+        let tls_dir = &self.site.tls_dir;
+        check_open(tls_dir).map_err(failed)?;
+        let last = Log::read(tls_dir).ok().and_then(|log| log.address);
         let addresses = Addresses {
-            is_known_to_hub: self.args.known_address(certificates).is_some(),
+            is_known_to_hub: self.args.known_address(tls_dir).is_some(),
             of_browser: page_host,
             of_last_machine: last.as_deref(),
         };
@@ -163,7 +163,7 @@ impl Service {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
                 let address = address.filter(|_| !is_relayed);
-                let summary = Log::append(&self.site.certificates, &by, &host, action, address);
+                let summary = Log::append(&self.site.tls_dir, &by, &host, action, address);
                 tracing::info!("{by}: {summary}");
             }
             (Err(failure), _) => tracing::info!("no host was added: {failure}"),
@@ -173,14 +173,14 @@ impl Service {
     }
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
-        check_open(&self.site.certificates)?;
+        check_open(&self.site.tls_dir)?;
         // The web server waits only for this timeout plus the removal's own.
         let _alone =
             timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
                 failure!("nothing was removed, as the hub is busy with a host; try again")
             })?;
         let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
-        let summary = Log::append(&self.site.certificates, by, host, Action::Removed, None);
+        let summary = Log::append(&self.site.tls_dir, by, host, Action::Removed, None);
         tracing::info!("{by}: {summary}");
         self.board.touch();
         Ok(had_login)
@@ -238,10 +238,10 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_removal_that_waits_for_another_is_refused_in_time() {
-        let folder = tempfile::tempdir().unwrap();
+        let dir = tempfile::tempdir().unwrap();
         let Flags { bus, args } = Flags::parse_from(["serve", "--broker-url=memory:"]);
         let service = Service {
-            site: Site { bus, certificates: folder.path().join("tls") },
+            site: Site { bus, tls_dir: dir.path().join("tls") },
             args,
             board: Board::new(),
             removing: Mutex::new(()),

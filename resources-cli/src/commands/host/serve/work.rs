@@ -27,7 +27,7 @@ use crate::hub::logins::Logins;
 #[derive(Debug, Clone)]
 pub(super) struct Site {
     pub(super) bus: BusArgs,
-    pub(super) certificates: PathBuf,
+    pub(super) tls_dir: PathBuf,
 }
 
 impl Site {
@@ -40,18 +40,17 @@ impl Site {
     ) -> Result<(), Failure> {
         on_own_thread(move || async move {
             if let Some(name) = &plan.name_from_page {
-                check_hub_name(&self.certificates, name)?;
+                check_hub_name(&self.tls_dir, name)?;
             }
             // If the URL is unknown, the dashboard asks for the hub's address.
             plan.args.default_to_relay();
-            let (config, certificates) = (&broker::config(&self.bus)?, &*self.certificates);
-            let logins = &Logins::beside(certificates, config);
+            let (config, tls_dir) = (&broker::config(&self.bus)?, &*self.tls_dir);
+            let logins = &Logins::beside(tls_dir, config);
             let report = |progress: Progress<'_>| -> Result<(), Failure> {
                 board.note(progress);
                 Ok(())
             };
-            let hub =
-                Provisioner { config, logins, certificates, args: &plan.args, report: &report };
+            let hub = Provisioner { config, logins, tls_dir, args: &plan.args, report: &report };
             if plan.is_upgrade {
                 return upgrade::run(&hub, cancel.cancelled()).await;
             }
@@ -68,7 +67,7 @@ impl Site {
     ) -> Result<bool, Failure> {
         on_own_thread(move || async move {
             let config = broker::config(&self.bus)?;
-            let logins = Logins::beside(&self.certificates, &config);
+            let logins = Logins::beside(&self.tls_dir, &config);
             let removing = remove(&config, &logins, &host, &stop);
             let late = |_| failure!("the broker did not respond in time; remove it again");
             let removed = timeout(MachineRequest::REMOVAL_LIMIT, removing).await.map_err(late)?;

@@ -7,8 +7,8 @@ use std::path::Path;
 
 use resources_core::service::Failure;
 
-use super::{LOOPBACK, Part, SETTINGS, configure, has_part, is_configured, remove};
-use crate::hub::files::{delete, make_folder, read, update, update_own};
+use super::{LOOPBACK, Part, RABBITMQ_DIR, configure, has_part, is_configured, remove};
+use crate::hub::files::{create_dir, delete, read, update, update_own};
 use crate::hub::logins::rabbitmq::services::is_only_node;
 use crate::hub::system::systemctl;
 
@@ -66,9 +66,9 @@ pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
             "RabbitMQ's ports 4369 and 25672 are left to you, as {cause}; close them in the firewall"
         );
     };
-    let is_set = |word: &&str| is_configured(Path::new(SETTINGS), &[word]);
+    let is_set = |word: &&str| is_configured(Path::new(RABBITMQ_DIR), &[word]);
     if let Some(word) = OPERATORS_SETTINGS.into_iter().find(is_set) {
-        warn(&format!("a file in {SETTINGS} sets {word}"));
+        warn(&format!("a file in {RABBITMQ_DIR} sets {word}"));
         return withdraw().await;
     }
     if are_closed() && has_part(DISTRIBUTION) {
@@ -120,7 +120,7 @@ fn write_files(closes: bool) -> Result<(), Failure> {
         let file = Path::new(file);
         let directory = file.parent().unwrap_or(file);
         if closes {
-            make_folder(directory)?;
+            create_dir(directory)?;
             update(file, text, 0o644)?;
         } else {
             delete(file)?;
@@ -142,8 +142,8 @@ mod tests {
 
     #[test]
     fn our_own_settings_are_not_taken_for_the_operators() {
-        let folder = tempfile::tempdir().unwrap();
-        let write = |name, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let write = |name, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
         let before = "#NODENAME=rabbit\n";
         let closed = with_variables(&with_variables(before, true), true);
         assert_eq!(closed.lines().count(), 2);
@@ -152,8 +152,8 @@ mod tests {
         write("15-resources-distribution.conf", DISTRIBUTION.1);
         write("rabbitmq.conf", "cluster_name = hub");
         write("rabbitmq.conf.bak", DISTRIBUTION.1);
-        assert!(!is_configured(folder.path(), &OPERATORS_SETTINGS));
+        assert!(!is_configured(dir.path(), &OPERATORS_SETTINGS));
         write("rabbitmq.conf", "distribution.listener.interface = 0.0.0.0");
-        assert!(is_configured(folder.path(), &OPERATORS_SETTINGS));
+        assert!(is_configured(dir.path(), &OPERATORS_SETTINGS));
     }
 }

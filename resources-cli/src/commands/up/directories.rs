@@ -12,7 +12,7 @@ use tempfile::TempDir;
 const SETTINGS: &str = "settings";
 
 #[derive(Debug)]
-pub(super) struct Folders {
+pub(super) struct Directories {
     /// The settings directory, if it outlasts the program.
     lasting: Option<PathBuf>,
     /// Deleted on drop. If it cannot be created, as on a read-only disk, the parts that do not need
@@ -20,7 +20,7 @@ pub(super) struct Folders {
     temporary: Result<TempDir, String>,
 }
 
-impl Folders {
+impl Directories {
     /// Settings are persistent whenever history is, just like users.
     pub(super) fn new(web: &WebArgs) -> Result<Self, Failure> {
         let beside_history = web.history.file()?.map(|file| file.with_file_name(SETTINGS));
@@ -52,8 +52,8 @@ impl Folders {
     /// The line that tells the user whether settings are persistent.
     pub(super) fn note(&self) -> String {
         match (&self.lasting, &self.temporary) {
-            (Some(folder), _) => {
-                format!("Settings changed in the dashboard are stored in {}\n", folder.display())
+            (Some(dir), _) => {
+                format!("Settings changed in the dashboard are stored in {}\n", dir.display())
             }
             (None, Ok(_)) => {
                 "Settings changed in the dashboard are lost when this program exits, as is history; \
