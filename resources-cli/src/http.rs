@@ -103,7 +103,7 @@ impl ApiClient {
 
     /// Creates a client for the local server that listens at `address`. It accepts any certificate,
     /// because `base` uses the name `localhost`, which the certificate may not include.
-    pub(crate) fn of_this_machine(base: Url, address: SocketAddr) -> Self {
+    pub(crate) fn for_local_server(base: Url, address: SocketAddr) -> Self {
         // This fails only if a provider is already installed.
         rustls::crypto::ring::default_provider().install_default().ok();
         let client = Client::builder()

@@ -265,7 +265,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn machines_are_listed_with_their_address() {
+    fn hosts_are_listed_with_their_address() {
         let login = |host: &str, from: Option<&str>| Login {
             host: host.into(),
             connected_from: from.map(Into::into),

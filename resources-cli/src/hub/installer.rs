@@ -243,7 +243,7 @@ mod inspector_tests;
 mod shellcheck_tests;
 #[cfg(test)]
 #[cfg(unix)]
-mod test_machine;
+mod test_host;
 #[cfg(test)]
 #[cfg(unix)]
 mod uninstall_tests;

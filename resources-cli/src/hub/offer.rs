@@ -296,26 +296,27 @@ impl Service {
         if query == powershell::START {
             return powershell::fetch_script(relay);
         }
-        let Some((proof, machine)) = query.strip_prefix("get=").and_then(|get| get.split_once('/'))
+        let Some((proof, host_path)) =
+            query.strip_prefix("get=").and_then(|get| get.split_once('/'))
         else {
             return fetch_script(relay);
         };
         // Never sign a response for a client that does not know the key.
-        if !is_same_secret(proof, &self.key.derive("get", machine)) {
+        if !is_same_secret(proof, &self.key.derive("get", host_path)) {
             return self.purpose.unknown().to_owned();
         }
-        let asked = Asked::parse(machine, relay.via.host().to_owned(), relay.url());
-        let script = self.installer(machine, asked, closed).await;
+        let asked = Asked::parse(host_path, relay.via.host().to_owned(), relay.url());
+        let script = self.installer(host_path, asked, closed).await;
         format!("{}\n{script}", self.key.derive("script", &format!("{proof}{}", checksum(&script))))
     }
 
     fn asked_directly(&self, http: &hyper::Request<Incoming>) -> Option<Asked> {
-        let (key, machine) = http.uri().path().strip_prefix('/')?.split_once('/')?;
+        let (key, host_path) = http.uri().path().strip_prefix('/')?.split_once('/')?;
         let authority: Uri = http.headers().get(HOST)?.to_str().ok()?.parse().ok()?;
         let hub = address::parse(authority.host()?).ok()?;
         let url =
             format!("https://{}:{}/", address::in_url(&hub), authority.port_u16().unwrap_or(443));
-        Asked::parse(machine, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
+        Asked::parse(host_path, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
     }
 
     /// Gets the installer for a request. The last segment of `path` decides whether an error is
@@ -342,9 +343,9 @@ impl Service {
 }
 
 impl Asked {
-    /// Parses `machine`, which is `NAME/PROCESSOR` or `NAME/PROCESSOR/RUNNER`.
-    fn parse(machine: &str, hub: String, url: String) -> Option<Self> {
-        let mut parts = machine.splitn(3, '/');
+    /// Parses `host_path`, which is `NAME/PROCESSOR` or `NAME/PROCESSOR/RUNNER`.
+    fn parse(host_path: &str, hub: String, url: String) -> Option<Self> {
+        let mut parts = host_path.splitn(3, '/');
         let (name, processor, word) = (parts.next()?, parts.next()?, parts.next());
         let runner = Runner::ALL.into_iter().find(|runner| runner.word() == word)?;
         Some(Self { name: printable(name), processor: printable(processor), runner, hub, url })

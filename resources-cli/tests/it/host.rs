@@ -2,10 +2,10 @@
 //! renamed and removed.
 
 mod adding;
-mod machine;
 mod nats;
 mod record;
 mod serving;
+mod test_host;
 mod upgrade;
 
 use std::fs;
@@ -25,7 +25,7 @@ use tokio::process::{Child, Command};
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
-use self::machine::Machine;
+use self::test_host::TestHost;
 use crate::support::{Running, ended, errors, resources, run};
 
 /// The script that hosts get instead of a real tracker.
@@ -255,11 +255,11 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     let beginning = format!("id() {{ echo 1000; }}\n{beginning}");
     let output = Command::new("sh").args(["-c", &beginning]).output().await.expect("sh runs");
     assert!(errors(&output).contains("only root can install the tracker"), "{output:?}");
-    let machine = Machine::new();
-    let installer = machine.install(&script).await;
+    let test_host = TestHost::new();
+    let installer = test_host.install(&script).await;
     let again = fetched(&line, "web-01").await;
     assert!(again.contains("already used") && !again.contains("broker_url"), "{again}");
-    let tracker = machine.tracker();
+    let tracker = test_host.tracker();
     send_until_live(add, installer, &tracker, "web-01").await;
     assert!(is_refused(&tracker, "db-01").await);
     let list: Value = serde_json::from_str(&hub.run(&["list", "--json"]).await).expect("one line");
@@ -267,8 +267,8 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     tracker.close().await;
 
     let (rename, line) = hub.offer(&["rename", "web-01", "store-01"]).await;
-    let installer = machine.install(&fetched(&line, "web-01").await).await;
-    let tracker = machine.tracker();
+    let installer = test_host.install(&fetched(&line, "web-01").await).await;
+    let tracker = test_host.tracker();
     send_until_live(rename, installer, &tracker, "store-01").await;
     assert_eq!(successor(&mut removals).await, "store-01");
     assert!(is_refused(&tracker, "web-01").await);
@@ -346,7 +346,7 @@ async fn a_cluster_publishes_only_its_own_nodes(hub: &Hub<impl Broker>) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_machine_is_added_renamed_and_removed() {
+async fn a_host_is_added_renamed_and_removed() {
     let hub = Hub::with_rabbitmq().await;
     add_rename_and_remove(&hub).await;
     a_cluster_publishes_only_its_own_nodes(&hub).await;
@@ -356,9 +356,9 @@ async fn a_machine_is_added_renamed_and_removed() {
 // This test has its own broker, because all these `rabbitmqctl` calls in one sequence would outlast
 // all other tests.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_machine_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use() {
+async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use() {
     let hub = Hub::with_rabbitmq().await;
-    serving::a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
+    serving::a_host_is_added_and_removed_while_an_offer_waits(&hub).await;
 
     let tls_dir = hub.path("tls");
     let print = ["add", "db-01", "--print"];

@@ -38,7 +38,7 @@ async fn is_live(address: &str, name: &str) {
 }
 
 #[tokio::test]
-async fn up_shows_this_machine_and_stops_on_request() {
+async fn up_shows_this_host_and_stops_on_request() {
     let (running, address) = up(&["--host", "here.example.com", "--cpu-medium", "0"]).await;
     is_live(&address, "here.example.com").await;
     let shown = host(&address, "here.example.com").await.expect("it was there");
@@ -50,7 +50,7 @@ async fn up_shows_this_machine_and_stops_on_request() {
 }
 
 #[tokio::test]
-async fn up_shows_simulated_hosts_and_this_machine() {
+async fn up_shows_simulated_hosts_and_this_host() {
     let (running, address) = up(&["--host", "here", "--simulate-hosts", "40"]).await;
     for name in ["here", "sim-0001", "sim-0040"] {
         is_live(&address, name).await;

@@ -67,14 +67,14 @@ impl Host {
     }
 
     /// The host's boot time and memory size, which together identify most hosts.
-    fn machine(&self) -> Option<(u64, u64)> {
+    fn identity(&self) -> Option<(u64, u64)> {
         let up_ms = self.uptime_seconds?.saturating_mul(1_000);
         Some((self.timestamp_ms.saturating_sub(up_ms), self.memory?.total_bytes))
     }
 
-    fn is_same_machine(&self, other: &Self) -> bool {
-        let machines = self.machine().zip(other.machine());
-        machines.is_some_and(|((started_ms, memory), (other_ms, other_memory))| {
+    fn is_same_host(&self, other: &Self) -> bool {
+        let identities = self.identity().zip(other.identity());
+        identities.is_some_and(|((started_ms, memory), (other_ms, other_memory))| {
             started_ms.abs_diff(other_ms) <= SAME_START_MS && memory == other_memory
         })
     }
@@ -135,7 +135,7 @@ fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String,
     if host.stopping {
         return ("its tracker was stopped".to_owned(), "start it if that was not intended");
     }
-    let mut same = sending.iter().filter(|other| host.is_same_machine(other));
+    let mut same = sending.iter().filter(|other| host.is_same_host(other));
     if let (Some(other), None) = (same.next(), same.next()) {
         let text = format!("the same host seems to send as {} now", other.host);
         return (text, "if it was renamed, remove the old name with `resources host remove`");

@@ -80,7 +80,7 @@ pub(super) async fn client(
     let Endpoint { scheme, listen, path } = Endpoint::of(&running).map_err(Failure::failed)?;
     let base = |start: String| parse_base(&(start + &path)).map_err(Failure::failed);
     let by_address = base(format!("{scheme}://localhost:{}", listen.port()))?;
-    let by_address = ApiClient::of_this_machine(by_address, reachable(listen));
+    let by_address = ApiClient::for_local_server(by_address, reachable(listen));
     let page = format!("{scheme}://{listen}{path}");
     if let Err(ApiError::Unreachable { reason, .. }) =
         by_address.get::<IgnoredAny>(&["healthz"]).await

@@ -1,7 +1,7 @@
 //! Adds or renames a host: shows the install command, gives the host an installer and credentials,
 //! and waits for its first analysis.
 
-mod machine;
+mod handshake;
 mod wanted;
 
 use std::pin::{Pin, pin};
@@ -11,7 +11,7 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio::time::sleep;
 
-use self::machine::wait_until_ready;
+use self::handshake::wait_until_ready;
 pub(super) use self::wanted::Wanted;
 use super::in_use::NamesInUse;
 use super::page_limits::check_open;
@@ -95,24 +95,24 @@ async fn add_over(
     }
     let opening = hub.open_offer(Purpose::Install, wanted.before.as_ref().or(wanted.host.as_ref()));
     let mut offer = unless(&mut interrupted, opening).await?;
-    let (machine, ready) =
+    let (pending, ready) =
         unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut offer)).await?;
     if wanted.is_from_page {
         check_open(hub.tls_dir)?;
     }
-    (hub.report)(Progress::Waiting(&machine.host))?;
+    (hub.report)(Progress::Waiting(&pending.host))?;
     let trial = async {
-        hub.logins.try_out(&machine.login).await?;
-        let live = machine.wait_until_live(ready, &mut offer, broker, wanted);
+        hub.logins.try_out(&pending.login).await?;
+        let live = pending.wait_until_live(ready, &mut offer, broker, wanted);
         let waiting = unless(&mut interrupted, live).await?;
-        hub.logins.keep(&machine.login).await.map(|()| waiting)
+        hub.logins.keep(&pending.login).await.map(|()| waiting)
     };
     match trial.await {
-        Ok(waiting) => waiting.send_last(offer.consent(Step::Started, &machine.nonce)).await,
+        Ok(waiting) => waiting.send_last(offer.consent(Step::Started, &pending.nonce)).await,
         Err(failure) => {
             drop(offer);
-            if let Err(error) = hub.logins.revert(&machine.host).await {
-                let host = &machine.host;
+            if let Err(error) = hub.logins.revert(&pending.host).await {
+                let host = &pending.host;
                 tracing::error!(
                     "{host} gets its previous credentials back only after a restart of the \
                      hub: {error}"
@@ -121,7 +121,7 @@ async fn add_over(
             return Err(failure);
         }
     }
-    unless(&mut interrupted, finish(hub, &machine.host, wanted, broker)).await
+    unless(&mut interrupted, finish(hub, &pending.host, wanted, broker)).await
 }
 
 /// Detects an unreachable broker or a name conflict before anybody runs the install command.

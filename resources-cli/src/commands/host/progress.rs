@@ -18,7 +18,7 @@ pub(super) enum Progress<'a> {
     Lines {
         purpose: Purpose,
         /// The present name of the host that should run the command, if it is known.
-        machine: Option<&'a HostName>,
+        current_name: Option<&'a HostName>,
         /// The hub's address in the commands, or `None` if the user must fill it in.
         address: Option<&'a str>,
         /// The ports of the installer and of the broker, or `None` through the relay.

@@ -45,23 +45,23 @@ pub(super) struct Provisioner<'a> {
 }
 
 impl Provisioner<'_> {
-    /// Starts serving an install or upgrade command, and shows it. `machine` is the present name of
-    /// the host that should run it.
+    /// Starts serving an install or upgrade command, and shows it. `current_name` is the present
+    /// name of the host that should run it.
     pub(super) async fn open_offer(
         &self,
         purpose: Purpose,
-        machine: Option<&HostName>,
+        current_name: Option<&HostName>,
     ) -> Result<Offer, Failure> {
         self.tracker(&Platform::own(), self.args.checker).map_err(Failure::failed)?;
         let relay = self.relay()?;
         self.open_broker().await?;
         self.check_relay().await?;
         let offer = Offer::open(purpose, self.args.port, relay).await?;
-        let own = self.address_for_machine();
+        let own = self.address_for_host();
         let hub_address = own.as_deref().unwrap_or(address::UNKNOWN);
         (self.report)(Progress::Lines {
             purpose,
-            machine,
+            current_name,
             address: own.as_deref(),
             ports: offer.port().map(|port| [port, self.broker_port()]),
             lines: offer.lines(hub_address),
@@ -122,10 +122,10 @@ impl Provisioner<'_> {
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
 
-    /// Like `address_for_machine`, for commands that print credentials, where nobody can fill in an
+    /// Like `address_for_host`, for commands that print credentials, where nobody can fill in an
     /// unknown address.
     pub(super) fn required_address(&self) -> Result<String, Failure> {
-        self.address_for_machine().ok_or_else(|| {
+        self.address_for_host().ok_or_else(|| {
             settings_failure!(
                 "this host does not know its address for others; give it with --address",
             )
@@ -168,7 +168,7 @@ impl Provisioner<'_> {
     }
 
     /// The address at which a new host reaches this hub. With `--via` that is the relay's.
-    fn address_for_machine(&self) -> Option<String> {
+    fn address_for_host(&self) -> Option<String> {
         self.args
             .via
             .as_ref()

@@ -16,7 +16,7 @@ use crate::output::print;
 
 pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
     match progress {
-        Progress::Lines { purpose, machine, address, lines, .. } => {
+        Progress::Lines { purpose, current_name, address, lines, .. } => {
             let OfferLines { systemd, docker, launchd, powershell } = lines;
             let others = format!(
                 "On macOS:\n\n    {launchd}\n\nOn Windows, in PowerShell as administrator:\n\n    {powershell}\n\n"
@@ -29,13 +29,13 @@ pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
                      Press Ctrl-C when all hosts are upgraded.\n"
                 ));
             }
-            let machine = machine.map_or("the new host", HostName::as_str);
+            let current_name = current_name.map_or("the new host", HostName::as_str);
             let note = match address {
                 Some(hub) => name_advice(hub).map(|advice| format!("Note: {advice}.\n\n")),
                 None => Some(format!("{unknown} Prefer a name: it can move with the hub.\n\n")),
             };
             print(&format!(
-                "Run this on {machine} within an hour:\n\n    {systemd}\n\n\
+                "Run this on {current_name} within an hour:\n\n    {systemd}\n\n\
                  Or, to run the tracker in Docker:\n\n    {docker}\n\n{others}{}",
                 note.unwrap_or_default()
             ))

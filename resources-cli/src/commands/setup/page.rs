@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn behind_a_local_proxy_the_page_is_closed_to_other_machines_again() {
+    fn behind_a_local_proxy_the_page_is_closed_to_other_hosts_again() {
         let direct = settings("", &Page { relay: true, ..page(Https::Hub) });
         assert_eq!(
             direct,

@@ -1,6 +1,6 @@
 //! Generates plausible metrics for one simulated host.
 
-mod machine;
+mod facts;
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use resources_core::contract::{
 };
 use resources_tracker::{SendEvery, SendSchedule, SystemSchedule};
 
-use self::machine::Machine;
+use self::facts::HostFacts;
 
 const GIB: u64 = 1 << 30;
 
@@ -69,7 +69,7 @@ pub(crate) struct SimulatedHost {
     interval_ms: u64,
     sequence: u64,
     booted_seconds_ago: u64,
-    machine: Machine,
+    facts: HostFacts,
     system_schedule: SystemSchedule,
     pub(super) send_schedule: SendSchedule,
     cpu: DailyWave,
@@ -111,7 +111,7 @@ impl SimulatedHost {
             interval_ms,
             sequence: 0,
             booted_seconds_ago: rng.u64(3_600..90 * 86_400),
-            machine: Machine::new(&mut rng),
+            facts: HostFacts::new(&mut rng),
             system_schedule: SystemSchedule::default(),
             send_schedule: SendSchedule::new(interval_ms, SendEvery::SAMPLE, 0),
             cpu: DailyWave::new(profile.cpu, &mut rng),
@@ -158,13 +158,13 @@ impl SimulatedHost {
         let sends_processes =
             cpu >= PROCESSES_ABOVE || elapsed_ms % PROCESSES_PERIOD_MS < self.interval_ms;
         #[expect(clippy::cast_precision_loss, reason = "at most 16")]
-        let cores = self.machine.cores() as f64;
+        let cores = self.facts.cores() as f64;
         self.load += (cpu / 100.0 * cores - self.load) * 0.1;
         let measure = Measure {
             run: Some(self.run.clone()),
             sequence: Some(self.sequence),
             interval_ms: Some(self.interval_ms),
-            cores_percentage: (0..self.machine.cores())
+            cores_percentage: (0..self.facts.cores())
                 .map(|_| round((cpu + 30.0 * (rng.f64() - 0.5)).clamp(0.0, 100.0)))
                 .collect(),
             cpu_modes_percentage: Some(modes(cpu)),
@@ -197,9 +197,9 @@ impl SimulatedHost {
                 .collect(),
             temperatures: if self.has_sensors { temperatures(cpu) } else { Vec::new() },
             uptime_seconds: Some(self.booted_seconds_ago + elapsed_ms / 1_000),
-            processes: if sends_processes { self.machine.processes(cpu, rng) } else { Vec::new() },
-            system: sends_system.then(|| self.machine.system()),
-            labels: if sends_system { self.machine.labels().clone() } else { Labels::default() },
+            processes: if sends_processes { self.facts.processes(cpu, rng) } else { Vec::new() },
+            system: sends_system.then(|| self.facts.system()),
+            labels: if sends_system { self.facts.labels().clone() } else { Labels::default() },
             ..Measure::new(self.name.clone(), timestamp_ms, round(cpu))
         };
         self.sequence += 1;

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use resources_checker::ChecksFile;
 use resources_core::service::reload::Format as _;
 
-use super::test_machine::Machine;
+use super::test_host::TestHost;
 use super::*;
 
 const UNIT: &str = "resources-checker.service";
@@ -16,48 +16,44 @@ const FILE: &str = "etc/resources/checks.toml";
 #[test]
 fn the_checker_comes_with_its_flag_and_an_upgrade_keeps_the_checks() {
     for (runner, sign) in [(Runner::Linux, UNIT), (Runner::Docker, CONTAINER)] {
-        let machine = Machine::new();
-        assert!(!machine.install(runner).contains("checker"));
-        assert!(!machine.has(sign) && !machine.has(FILE));
+        let host = TestHost::new();
+        assert!(!host.install(runner).contains("checker"));
+        assert!(!host.has(sign) && !host.has(FILE));
 
-        assert!(machine.install_with_checker(runner).contains("started the checker"));
-        assert!(machine.has(sign));
-        assert_eq!(machine.path(FILE).metadata().unwrap().permissions().mode() & 0o777, 0o640);
+        assert!(host.install_with_checker(runner).contains("started the checker"));
+        assert!(host.has(sign));
+        assert_eq!(host.path(FILE).metadata().unwrap().permissions().mode() & 0o777, 0o640);
 
-        fs::write(machine.path(FILE), "mine").unwrap();
-        assert!(machine.install(runner).contains("resources host upgrade") && machine.has(sign));
-        machine.install_with_checker(runner);
-        assert_eq!(fs::read_to_string(machine.path(FILE)).unwrap(), "mine");
+        fs::write(host.path(FILE), "mine").unwrap();
+        assert!(host.install(runner).contains("resources host upgrade") && host.has(sign));
+        host.install_with_checker(runner);
+        assert_eq!(fs::read_to_string(host.path(FILE)).unwrap(), "mine");
     }
 }
 
 #[test]
 fn the_tracker_finds_the_one_checker_after_a_change_between_systemd_and_docker() {
-    let machine = Machine::new();
+    let host = TestHost::new();
     let names_container = |file| {
-        let text = fs::read_to_string(machine.path(file)).unwrap();
+        let text = fs::read_to_string(host.path(file)).unwrap();
         text.contains("/var/lib/resources/checker/results")
     };
-    machine.install_with_checker(Runner::Linux);
-    machine.install(Runner::Docker);
-    assert!(machine.has(UNIT) && !names_container("resources-tracker"));
-    machine.install_with_checker(Runner::Docker);
-    assert!(
-        !machine.has(UNIT) && names_container(CONTAINER) && names_container("resources-tracker")
-    );
-    machine.install(Runner::Linux);
-    assert!(machine.has(CONTAINER) && names_container("etc/resources/hub.env"));
-    machine.install_with_checker(Runner::Linux);
-    assert!(
-        machine.has(UNIT) && !machine.has(CONTAINER) && !names_container("etc/resources/hub.env")
-    );
+    host.install_with_checker(Runner::Linux);
+    host.install(Runner::Docker);
+    assert!(host.has(UNIT) && !names_container("resources-tracker"));
+    host.install_with_checker(Runner::Docker);
+    assert!(!host.has(UNIT) && names_container(CONTAINER) && names_container("resources-tracker"));
+    host.install(Runner::Linux);
+    assert!(host.has(CONTAINER) && names_container("etc/resources/hub.env"));
+    host.install_with_checker(Runner::Linux);
+    assert!(host.has(UNIT) && !host.has(CONTAINER) && !names_container("etc/resources/hub.env"));
 }
 
 #[test]
 fn a_missing_checker_is_an_error() {
-    let machine = Machine::new();
-    fs::write(machine.path("resources-tracker"), "").unwrap();
-    let error = Programs::check(&machine.path("resources-tracker"), true).unwrap_err();
+    let host = TestHost::new();
+    fs::write(host.path("resources-tracker"), "").unwrap();
+    let error = Programs::check(&host.path("resources-tracker"), true).unwrap_err();
     assert!(error.contains("resources-checker, which is missing"), "{error}");
 }
 

@@ -16,14 +16,14 @@ const FILES: [&str; 4] = [
 /// Runs the uninstaller on a host that has `files`, and `programs` with these exit codes. Returns
 /// the host's directory, whether the script succeeded, and the recorded calls.
 fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String) {
-    let machine = TempDir::new().unwrap();
-    let root = machine.path().to_str().unwrap();
-    for file in FILES.iter().chain(files).map(|file| machine.path().join(file)) {
+    let host = TempDir::new().unwrap();
+    let root = host.path().to_str().unwrap();
+    for file in FILES.iter().chain(files).map(|file| host.path().join(file)) {
         fs::create_dir_all(file.parent().unwrap()).unwrap();
         fs::write(file, "[check.shop]").unwrap();
     }
     let mut script = String::from("id() { echo 0; }\n");
-    fs::create_dir(machine.path().join("bin")).unwrap();
+    fs::create_dir(host.path().join("bin")).unwrap();
     for name in ["chmod", "grep", "rm", "rmdir"] {
         std::os::unix::fs::symlink(format!("/bin/{name}"), format!("{root}/bin/{name}")).unwrap();
     }
@@ -36,8 +36,8 @@ fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String)
     // This `PATH` hides the programs of the real host.
     let variables = [("PATH", format!("{root}/bin")), ("root", root.to_owned())];
     let output = Command::new("/bin/sh").args(["-c", &script]).envs(variables).output().unwrap();
-    let calls = fs::read_to_string(machine.path().join("calls")).unwrap_or_default();
-    (machine, output.status.success(), calls)
+    let calls = fs::read_to_string(host.path().join("calls")).unwrap_or_default();
+    (host, output.status.success(), calls)
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
         "etc/resources/checker.env",
         "run/resources-checker/check.json",
     ];
-    let (machine, worked, calls) = uninstall(&files, &[("systemctl", 0), ("userdel", 0)]);
+    let (host, worked, calls) = uninstall(&files, &[("systemctl", 0), ("userdel", 0)]);
     assert!(worked);
     assert_eq!(
         calls,
@@ -66,7 +66,7 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
          userdel resources-checker\nuserdel resources-tracker\n"
     );
     for file in files.iter().chain(&["etc/resources"]) {
-        assert!(!machine.path().join(file).exists(), "{file}");
+        assert!(!host.path().join(file).exists(), "{file}");
     }
 }
 
@@ -74,7 +74,7 @@ fn a_service_is_removed_with_its_login_samples_and_user() {
 fn a_container_is_removed_and_other_files_stay() {
     let files =
         ["var/lib/resources/tracker/lock", "etc/resources/backup-url", "etc/resources/checks.toml"];
-    let (machine, worked, calls) = uninstall(&files, &[("docker", 0)]);
+    let (host, worked, calls) = uninstall(&files, &[("docker", 0)]);
     assert!(worked);
     assert!(
         calls.ends_with("rm --force resources-tracker\ndocker rmi resources-tracker\n"),
@@ -82,12 +82,12 @@ fn a_container_is_removed_and_other_files_stay() {
     );
     assert!(calls.contains("docker rm --force resources-inspector\n"), "{calls}");
     assert!(calls.contains("docker rm --force resources-checker\n"), "{calls}");
-    assert_eq!(files.map(|file| machine.path().join(file).exists()), [false, true, true]);
+    assert_eq!(files.map(|file| host.path().join(file).exists()), [false, true, true]);
 }
 
 #[test]
 fn nothing_is_removed_while_docker_is_stopped() {
-    let (machine, worked, _) = uninstall(&["var/lib/resources/tracker/lock"], &[("docker", 1)]);
+    let (host, worked, _) = uninstall(&["var/lib/resources/tracker/lock"], &[("docker", 1)]);
     assert!(!worked);
-    assert!(FILES.iter().all(|file| machine.path().join(file).exists()));
+    assert!(FILES.iter().all(|file| host.path().join(file).exists()));
 }

@@ -12,8 +12,8 @@ use tokio::process::Command;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use url::Url;
 
-use super::machine::Machine;
 use super::nats::Server;
+use super::test_host::TestHost;
 use super::{Broker as _, Hub, TRACKER, fetched, is_refused, publish, send_until_live};
 use crate::support::{Running, ended, errors};
 
@@ -70,14 +70,14 @@ impl Hub<Server> {
 /// stand-in for that program, or empty.
 pub(super) async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> (String, String) {
     let line = line.strip_suffix(" | sudo sh").expect("it is piped to a shell");
-    let (machine, path) = (Machine::new(), std::env::var("PATH").expect("a path"));
+    let (test_host, path) = (TestHost::new(), std::env::var("PATH").expect("a path"));
     if !curl.is_empty() {
-        machine.set_program("curl", &format!("PATH='{path}'\n{curl}"));
+        test_host.set_program("curl", &format!("PATH='{path}'\n{curl}"));
     }
     let output = Command::new("sh")
         .args(["-c", &line.replace("$(uname -n)", "web-01")])
         .env_clear()
-        .env("PATH", format!("{}:{path}", machine.path("bin").display()))
+        .env("PATH", format!("{}:{path}", test_host.path("bin").display()))
         .env("CURL_CA_BUNDLE", hub.path("tls/authority.pem"))
         .env("HTTPS_PROXY", r#"http://anna:a'b"$c@127.0.0.1:1"#)
         .env("NO_PROXY", "127.0.0.1")
@@ -87,7 +87,7 @@ pub(super) async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_machine_is_added_through_the_relay_and_no_proxy_can_read_or_change_that() {
+async fn a_host_is_added_through_the_relay_and_no_proxy_can_read_or_change_that() {
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
     let (url, port, _page) = hub.relay().await;
@@ -100,27 +100,27 @@ async fn a_machine_is_added_through_the_relay_and_no_proxy_can_read_or_change_th
     for curl in [change_start, change_installer] {
         let (script, _) = through_relay(&hub, &line, curl).await;
         assert!(!script.contains("planted") && !script.contains("broker_url"), "{script}");
-        assert!(!ended(Machine::new().run(&script)).await.status.success());
+        assert!(!ended(TestHost::new().run(&script)).await.status.success());
     }
     let (script, said) = through_relay(&hub, &line.replace(key, "0"), "").await;
     assert!(script == "exit 1\n" && said.contains("does not match this install command"), "{said}");
 
-    let (machine, (script, _)) = (Machine::new(), through_relay(&hub, &line, "").await);
+    let (test_host, (script, _)) = (TestHost::new(), through_relay(&hub, &line, "").await);
     let (late, _) = through_relay(&hub, &line, "").await;
-    let installer = machine.install(&script).await;
-    let refused = ended(Machine::new().run(&late)).await;
+    let installer = test_host.install(&script).await;
+    let refused = ended(TestHost::new().run(&late)).await;
     assert!(errors(&refused).contains("already used"), "{refused:?}");
-    let tracker = machine.tracker();
+    let tracker = test_host.tracker();
     send_until_live(add, installer, &tracker, "web-01").await;
     tracker.close().await;
 
-    let login = Url::parse(machine.setting("tracker-broker-url").trim()).expect("a URL");
+    let login = Url::parse(test_host.setting("tracker-broker-url").trim()).expect("a URL");
     assert_eq!(login.query(), Some(&*format!("via={url}")));
     let (_, sent) = script.split_once("#!/bin/sh").expect("the hub's part");
     assert!(!sent.contains(login.password().expect("a password")) && !sent.contains(key));
     let proxy = "HTTPS_PROXY=http://anna:a%27b%22$c@127.0.0.1:1\nNO_PROXY=127.0.0.1\n";
-    assert_eq!(machine.setting("proxy.env"), proxy);
-    let file = fs::metadata(machine.path("etc/resources/proxy.env")).expect("a file");
+    assert_eq!(test_host.setting("proxy.env"), proxy);
+    let file = fs::metadata(test_host.path("etc/resources/proxy.env")).expect("a file");
     assert_eq!(file.permissions().mode() & 0o777, 0o600);
 }
 
@@ -132,20 +132,20 @@ async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
     let ((url, port, _page), file) = (hub.relay().await, hub.path("headers"));
     fs::write(&file, HEADERS).expect("written");
     let (add, line) = hub.offer_via(&url, &port, &["--via-headers", &file]).await;
-    let (machine, (script, _)) = (Machine::new(), through_relay(&hub, &line, "").await);
+    let (test_host, (script, _)) = (TestHost::new(), through_relay(&hub, &line, "").await);
     assert!(!script.contains("$hidden"), "only the line has it");
-    let installer = machine.install(&script).await;
-    let tracker = machine.tracker();
+    let installer = test_host.install(&script).await;
+    let tracker = test_host.tracker();
     send_until_live(add, installer, &tracker, "web-01").await;
     tracker.close().await;
-    assert_eq!(machine.setting("relay-headers"), HEADERS);
+    assert_eq!(test_host.setting("relay-headers"), HEADERS);
 
     let print = ["add", "db-01", "--print", "--via", &url, "--via-headers", &file];
-    let output = ended(machine.run(&hub.installer(&print, &hub.path("tls")).await)).await;
+    let output = ended(test_host.run(&hub.installer(&print, &hub.path("tls")).await)).await;
     assert!(output.status.success(), "{output:?}");
-    assert_eq!(machine.setting("relay-headers"), HEADERS);
-    assert!(machine.setting("proxy.env").contains("anna"), "sudo has only hidden the proxy");
-    let tracker = machine.tracker();
+    assert_eq!(test_host.setting("relay-headers"), HEADERS);
+    assert!(test_host.setting("proxy.env").contains("anna"), "sudo has only hidden the proxy");
+    let tracker = test_host.tracker();
     in_time("a confirm", publish(&tracker.publisher(), "db-01", 0)).await.expect("its login");
     tracker.close().await;
 }
@@ -165,26 +165,26 @@ async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
 async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
-    let machine = Machine::new();
+    let test_host = TestHost::new();
     let printed = hub.installer(&["add", "web-01", "--print"], &hub.path("tls")).await;
-    assert!(ended(machine.run(&printed)).await.status.success());
+    assert!(ended(test_host.run(&printed)).await.status.success());
     let state =
-        || (machine.setting("tracker-broker-url"), machine.setting("hub.env"), hub.trackers());
+        || (test_host.setting("tracker-broker-url"), test_host.setting("hub.env"), hub.trackers());
     let before = state();
     let replace = ["add", "web-01", "--replace"];
 
     // The whole installer arrives, but its last check fails. The install command remains valid.
     fs::write(hub.path("tracker"), "#!/bin/sh\n").expect("written");
     let (add, line) = hub.offer(&replace).await;
-    let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
+    let output = ended(test_host.run(&fetched(&line, "web-01").await)).await;
     assert!(errors(&output).contains("does not run here"), "{output:?}");
     assert!(errors(&output).contains("in the hub's clone, run `make trackers`"), "{output:?}");
     assert_eq!(state(), before);
 
     // The tracker cannot be started.
     fs::write(hub.path("tracker"), TRACKER).expect("written");
-    fs::write(machine.path("broken"), "").expect("written");
-    let output = ended(machine.run(&fetched(&line, "web-01").await)).await;
+    fs::write(test_host.path("broken"), "").expect("written");
+    let output = ended(test_host.run(&fetched(&line, "web-01").await)).await;
     assert!(errors(&output).contains("its previous credentials"), "{output:?}");
     assert!(!add.ended().await.0.success());
     assert_eq!(state(), before);
@@ -193,8 +193,8 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     // yet.
     for (arguments, host) in [(replace, "web-01"), (["rename", "web-01", "db-01"], "db-01")] {
         let (add, line) = hub.offer(&arguments).await;
-        let installer = machine.install(&fetched(&line, "web-01").await).await;
-        let spare = machine.tracker();
+        let installer = test_host.install(&fetched(&line, "web-01").await).await;
+        let spare = test_host.tracker();
         assert!(!add.terminate().await.0.success());
         assert!(!ended(installer).await.status.success());
         assert_eq!(state(), before);
@@ -203,7 +203,7 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
         assert!(reason.contains("does not accept this login"), "{reason}");
         spare.close().await;
     }
-    let tracker = machine.tracker();
+    let tracker = test_host.tracker();
     assert!(!is_refused(&tracker, "web-01").await);
     tracker.close().await;
 }

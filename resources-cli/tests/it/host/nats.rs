@@ -107,7 +107,7 @@ async fn measure(client: &Client, host: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_machine_is_added_renamed_and_removed() {
+async fn a_host_is_added_renamed_and_removed() {
     add_rename_and_remove(&Hub::with_nats().await).await;
 }
 
@@ -189,7 +189,7 @@ async fn a_new_login_ends_the_connections_of_the_old_one_and_no_others() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn machines_that_are_added_at_once_all_get_a_login_with_a_hashed_password() {
+async fn hosts_that_are_added_at_once_all_get_a_login_with_a_hashed_password() {
     let hub = Hub::with_nats().await;
     hub.make_streams().await;
     let hosts = ["a", "b", "c", "d"];

@@ -17,7 +17,7 @@ use resources_web::{Server, WebArgs};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
-use super::machine::Machine;
+use super::test_host::TestHost;
 use super::{Broker, Hub, fetch, fetched, is_refused, publish, successor};
 use crate::support::{Running, ended, resources};
 
@@ -75,12 +75,12 @@ impl Routes {
         self.until("ready").await["lines"]["systemd"].as_str().expect("a line").to_owned()
     }
 
-    /// Runs `line` on `machine`, whose hostname is `name`, until it is live as `host`.
-    async fn install(&self, machine: &Machine, line: &str, name: &str, host: &str) {
+    /// Runs `line` on `test_host`, whose hostname is `name`, until it is live as `host`.
+    async fn install(&self, test_host: &TestHost, line: &str, name: &str, host: &str) {
         let script = fetched(line, name).await;
         assert_eq!(self.until("fetched").await["host"], host);
-        let installer = machine.install(&script).await;
-        let tracker = machine.tracker();
+        let installer = test_host.install(&script).await;
+        let tracker = test_host.tracker();
         tokio::select! {
             offer = self.until("live") => assert!(offer["lines"].is_null(), "{offer}"),
             () = keep_sending_now(&tracker, host) => panic!("it sends without an end"),
@@ -146,18 +146,18 @@ impl<B: Broker> Hub<B> {
 
 /// A removal and an install command use the broker and the record at the same time. The measures
 /// queue or stream must exist.
-pub(super) async fn a_machine_is_added_and_removed_while_an_offer_waits(hub: &Hub<impl Broker>) {
+pub(super) async fn a_host_is_added_and_removed_while_an_offer_waits(hub: &Hub<impl Broker>) {
     let (stop, serving) = (CancellationToken::new(), hub.serve().await);
-    let (routes, machine) = (hub.routes(&stop).await, Machine::new());
+    let (routes, test_host) = (hub.routes(&stop).await, TestHost::new());
     let line = routes.line("/offers", json!({})).await;
-    routes.install(&machine, &line, "page-01", "page-01").await;
+    routes.install(&test_host, &line, "page-01", "page-01").await;
     let login = json!({"host": "page-01", "is_cluster": false});
     assert!(routes.get("").await["logins"].as_array().expect("a list").contains(&login));
 
     assert_eq!(routes.post("/offers", json!({"host": "page-02"})).await.0, 201);
     let removed = routes.post("/removals", json!({"host": "page-01"})).await;
     assert_eq!(removed, (200, json!({"has_lost_login": true})));
-    let tracker = machine.tracker();
+    let tracker = test_host.tracker();
     let _publisher = tracker.publisher();
     in_time("its login is refused", tracker.refused()).await;
     tracker.close().await;
@@ -170,19 +170,20 @@ pub(super) async fn a_machine_is_added_and_removed_while_an_offer_waits(hub: &Hu
 async fn a_removal_does_not_wait_for_an_offer() {
     let hub = Hub::with_nats().await;
     hub.make_streams().await;
-    a_machine_is_added_and_removed_while_an_offer_waits(&hub).await;
+    a_host_is_added_and_removed_while_an_offer_waits(&hub).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_login_on_trial() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
-    let (routes, serving, machine) = (hub.routes(&stop).await, hub.serve().await, Machine::new());
+    let (routes, serving, test_host) =
+        (hub.routes(&stop).await, hub.serve().await, TestHost::new());
     let line = routes.line("/offers", json!({"host": "web-01", "replace": true})).await;
     assert!(fetched(&line, "db-01").await.contains("calls itself db-01"));
-    routes.install(&machine, &line, "web-01", "web-01").await;
+    routes.install(&test_host, &line, "web-01", "web-01").await;
     let line = routes.line("/offers", json!({"host": "shop-01", "former_host": "web-01"})).await;
-    routes.install(&machine, &line, "web-01", "shop-01").await;
+    routes.install(&test_host, &line, "web-01", "shop-01").await;
     let changes = routes.get("/changes").await["changes"].take();
     assert_eq!(changes[0]["summary"], "Renamed web-01 to shop-01");
     assert_eq!(changes[0]["by"], "a visitor");
@@ -190,13 +191,13 @@ async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_login_on_trial() {
 
     let before = hub.trackers();
     let line = routes.line("/changes/2/undo", json!({})).await;
-    let installer = machine.install(&fetched(&line, "web-01").await).await;
+    let installer = test_host.install(&fetched(&line, "web-01").await).await;
     assert_eq!(routes.until("starting").await["host"], "web-01");
     assert_ne!(hub.trackers(), before);
     assert!(serving.terminate().await.0.success());
     assert!(!ended(installer).await.status.success());
     assert_eq!(hub.trackers(), before);
-    let tracker = machine.tracker();
+    let tracker = test_host.tracker();
     assert!(!is_refused(&tracker, "shop-01").await);
     tracker.close().await;
     stop.cancel();

@@ -8,7 +8,7 @@ use resources_core::contract::TraceParent;
 use resources_core::test_support::{eventually, full_measure};
 
 use super::adding::through_relay;
-use super::machine::Machine;
+use super::test_host::TestHost;
 use super::{Hub, fetched, keep_sending, offered};
 use crate::support::{ended, errors};
 
@@ -18,12 +18,12 @@ fn tracker_of(version: &str) -> String {
 
 /// After the restart, sends a few samples without a version, as if from a spool, and then samples
 /// with one.
-async fn send_old_then_new(machine: &Machine, bus: &Bus, host: &str) {
+async fn send_old_then_new(test_host: &TestHost, bus: &Bus, host: &str) {
     let mut measure = full_measure(host, 0);
     measure.system = None;
     let topic = format!("{host}.measure").parse().expect("a topic");
     let old = Message::json(topic, &measure, 0, TraceParent::begin()).expect("JSON");
-    eventually("the restart", || ready(machine.path("restarted").exists())).await;
+    eventually("the restart", || ready(test_host.path("restarted").exists())).await;
     for _ in 0..3 {
         bus.publisher().publish_until_confirmed(&old).await.expect("a confirm");
     }
@@ -36,10 +36,10 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
     let _analyzer = hub.analyzer().await;
     let (url, port, _page) = hub.relay().await;
     fs::write(hub.path("tracker"), tracker_of("0.0.1")).expect("written");
-    let machines = [("web-01", Machine::new()), ("db-01", Machine::new())];
-    for (host, machine) in &machines {
+    let machines = [("web-01", TestHost::new()), ("db-01", TestHost::new())];
+    for (host, test_host) in &machines {
         let installer = hub.installer(&["add", host, "--print"], &hub.path("tls")).await;
-        assert!(ended(machine.run(&installer)).await.status.success());
+        assert!(ended(test_host.run(&installer)).await.status.success());
     }
     let sent = full_measure("any", 0).system.and_then(|system| system.tracker_version);
     let version = sent.expect("the samples of tests have a version");
@@ -48,7 +48,7 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
     for (command, is_relayed) in [(direct, false), (hub.command(&relayed, &hub.path("tls")), true)]
     {
         let (mut upgrade, line) = offered(command).await;
-        for (host, machine) in &machines {
+        for (host, test_host) in &machines {
             let run = async |version: &str, patience: &str| {
                 fs::write(hub.path("tracker"), tracker_of(version)).expect("written");
                 let script = if is_relayed {
@@ -56,10 +56,10 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
                 } else {
                     fetched(&line, "any-name").await
                 };
-                let tracker = machine.tracker();
+                let tracker = test_host.tracker();
                 let output = tokio::select! {
-                    output = ended(machine.run(&script.replace("patience=120", patience))) => output,
-                    () = send_old_then_new(machine, &tracker, host) => panic!("it sends without an end"),
+                    output = ended(test_host.run(&script.replace("patience=120", patience))) => output,
+                    () = send_old_then_new(test_host, &tracker, host) => panic!("it sends without an end"),
                 };
                 tracker.close().await;
                 output
@@ -68,7 +68,7 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
             assert!(errors(&output).contains("rolled back"), "another version sends: {output:?}");
             let output = run(&version, "patience=120").await;
             assert!(output.status.success(), "{output:?}");
-            let program = fs::read_to_string(machine.path("usr/local/bin/resources-tracker"));
+            let program = fs::read_to_string(test_host.path("usr/local/bin/resources-tracker"));
             assert_eq!(program.expect("a file"), tracker_of(&version));
             while upgrade.line().await != format!("{host} sends with {version}") {}
         }

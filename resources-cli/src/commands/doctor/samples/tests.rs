@@ -99,7 +99,7 @@ fn is_shared(samples: &[(&str, u64)]) -> bool {
 }
 
 #[test]
-fn one_message_of_each_machine_suffices_when_it_has_several_samples() {
+fn one_message_of_each_host_suffices_when_it_has_several_samples() {
     let delivery = |(run, at_ms): (&str, u64)| {
         let body = json!({
             "host": "web", "run": run, "cpu_percentage": 1, "timestamp_ms": at_ms,
@@ -116,7 +116,7 @@ fn one_message_of_each_machine_suffices_when_it_has_several_samples() {
 }
 
 #[test]
-fn two_runs_at_a_time_are_two_machines_and_a_backlog_is_not() {
+fn two_runs_at_a_time_are_two_hosts_and_a_backlog_is_not() {
     assert!(is_shared(&[("a", 10), ("b", 15), ("a", 20), ("b", 25)]));
     assert!(!is_shared(&[("new", 10), ("old", 1), ("new", 20), ("old", 2)]));
     assert!(!is_shared(&[("a", 10), ("by-hand", 15), ("a", 20)]));

@@ -116,8 +116,8 @@ impl Service {
         let last = Log::read(tls_dir).ok().and_then(|log| log.address);
         let addresses = Addresses {
             is_known_to_hub: self.args.known_address(tls_dir).is_some(),
-            of_browser: page_host,
-            of_last_machine: last.as_deref(),
+            from_browser: page_host,
+            from_last_host: last.as_deref(),
         };
         let plan = Plan::new(&asked, via, addresses, &self.args)?;
         let shown = self.board.now();
@@ -212,12 +212,12 @@ fn conflict(open: &Offer) -> MachineRefusal {
             open.by
         ));
     }
-    let machine = open.asked.former_host.as_ref().or(open.asked.host.as_ref());
+    let host = open.asked.former_host.as_ref().or(open.asked.host.as_ref());
     MachineRefusal::Conflict(format!(
         "the install command that {} requested for {} is still valid, and only one is valid at a \
          time; wait for that host, or cancel its install command",
         open.by,
-        machine.map_or("a new host", HostName::as_str)
+        host.map_or("a new host", HostName::as_str)
     ))
 }
 

@@ -141,7 +141,7 @@ mod tests {
         let [systemd, docker, launchd, powershell] = ["hidden"; 4].map(str::to_owned);
         board.note(Progress::Lines {
             purpose: Purpose::Install,
-            machine: None,
+            current_name: None,
             address: None,
             ports: Some([1, 2]),
             lines: OfferLines { systemd, docker, launchd, powershell },

@@ -28,8 +28,8 @@ pub(super) struct Plan {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Addresses<'a> {
     pub(super) is_known_to_hub: bool,
-    pub(super) of_browser: Option<&'a str>,
-    pub(super) of_last_machine: Option<&'a str>,
+    pub(super) from_browser: Option<&'a str>,
+    pub(super) from_last_host: Option<&'a str>,
 }
 
 impl Plan {
@@ -81,7 +81,7 @@ impl Plan {
                 Some(name)
             }
             None => {
-                let guesses = [addresses.of_browser, addresses.of_last_machine];
+                let guesses = [addresses.from_browser, addresses.from_last_host];
                 let guess = guesses.into_iter().flatten().find_map(|it| strict_address(it).ok());
                 let name = typed.or(guess.filter(|_| !addresses.is_known_to_hub));
                 args.address = name.clone().or(args.address);

@@ -26,7 +26,7 @@ fn names(added: &[Login]) -> NamesInUse {
 }
 
 #[test]
-fn the_wrong_machine_is_refused_with_a_way_out() {
+fn the_wrong_host_is_refused_with_a_way_out() {
     let wanted = renamed(false);
     for name in ["store-01", "store-01.example.com", "STORE-01", "shop-01"] {
         assert_eq!(wanted.judge(name, &names(&[])), Ok(host("store-01")), "{name}");
@@ -36,7 +36,7 @@ fn the_wrong_machine_is_refused_with_a_way_out() {
 }
 
 #[test]
-fn a_new_name_does_not_mix_two_machines() {
+fn a_new_name_does_not_mix_two_hosts() {
     let connected = [login("shop-01", Some("192.0.2.7")), login("store-01", None)];
     let away = [login("shop-01", None), login("store-01", None)];
     assert_eq!(renamed(false).check(&names(&connected[..1])), Ok(()));
@@ -54,7 +54,7 @@ fn an_interrupted_rename_says_how_to_finish() {
 }
 
 #[test]
-fn without_a_name_the_machine_has_its_own() {
+fn without_a_name_the_host_has_its_own() {
     let wanted =
         Wanted { host: None, before: None, is_live: false, replaces: false, is_from_page: false };
     let added = [login("localhost", None)];
@@ -66,7 +66,7 @@ fn without_a_name_the_machine_has_its_own() {
 }
 
 #[test]
-fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
+fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
     let names = names(&[login("Store-01", None)]);
     let add = |host: Option<HostName>, replaces| Wanted {
         host,
@@ -83,7 +83,7 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_machine() {
 }
 
 #[test]
-fn a_connected_machine_keeps_its_login_unless_it_is_replaced() {
+fn a_connected_host_keeps_its_login_unless_it_is_replaced() {
     let names = names(&[login("web-1", Some("192.0.2.7")), login("away", None)]);
     let add = |name, replaces| Wanted {
         host: Some(host(name)),

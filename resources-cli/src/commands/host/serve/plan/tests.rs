@@ -29,14 +29,14 @@ fn wrong_field(asked: Value, via: Option<&str>, flags: &[&str]) -> String {
 #[test]
 fn the_address_is_the_typed_one_then_the_hubs_then_the_browsers_then_the_last_one() {
     let address = |asked, addresses| plan(asked, None, addresses, &[]).unwrap().args.address;
-    let last = Addresses { of_last_machine: Some("last"), ..Addresses::default() };
-    let browser = Addresses { of_browser: Some("browser"), ..last };
+    let last = Addresses { from_last_host: Some("last"), ..Addresses::default() };
+    let browser = Addresses { from_browser: Some("browser"), ..last };
     let known = Addresses { is_known_to_hub: true, ..browser };
     assert_eq!(address(json!({"address": " Typed "}), known).as_deref(), Some("typed"));
     assert_eq!(address(json!({}), known), None, "`host add` finds it");
     assert_eq!(address(json!({}), browser).as_deref(), Some("browser"));
     assert_eq!(address(json!({}), last).as_deref(), Some("last"));
-    let odd = Addresses { of_browser: Some("a_b"), ..Addresses::default() };
+    let odd = Addresses { from_browser: Some("a_b"), ..Addresses::default() };
     assert_eq!(address(json!({}), odd), None);
 }
 

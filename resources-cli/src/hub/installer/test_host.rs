@@ -41,21 +41,21 @@ docker() {
 }
 "#;
 
-pub(super) struct Machine(TempDir);
+pub(super) struct TestHost(TempDir);
 
-impl Machine {
+impl TestHost {
     pub(super) fn new() -> Self {
-        let machine = Self(TempDir::new().unwrap());
+        let host = Self(TempDir::new().unwrap());
         for dir in ["usr/local/bin", "etc/systemd/system", "run/systemd/system"] {
-            fs::create_dir_all(machine.path(dir)).unwrap();
+            fs::create_dir_all(host.path(dir)).unwrap();
         }
-        machine
+        host
     }
 
     pub(super) fn with_disks() -> Self {
-        let machine = Self::new();
-        fs::write(machine.path("things"), "2 disks").unwrap();
-        machine
+        let host = Self::new();
+        fs::write(host.path("things"), "2 disks").unwrap();
+        host
     }
 
     pub(super) fn path(&self, path: &str) -> PathBuf {

@@ -29,9 +29,9 @@ show*) echo MainPID=7 ;;
 restart*) [ ! -e broken ] || { rm broken; exit 1; }; : >restarted ;;
 esac"#;
 
-pub(super) struct Machine(TempDir);
+pub(super) struct TestHost(TempDir);
 
-impl Machine {
+impl TestHost {
     pub(super) fn new() -> Self {
         let this = Self(tempfile::tempdir().expect("a folder"));
         for dir in DIRECTORIES.into_iter().chain(["bin"]) {

@@ -43,7 +43,7 @@ const MIB: u64 = 1 << 20;
 
 /// Facts of a host that do not change.
 #[derive(Debug)]
-pub(super) struct Machine {
+pub(super) struct HostFacts {
     role: &'static Role,
     labels: Labels,
     system: (&'static str, &'static str),
@@ -51,7 +51,7 @@ pub(super) struct Machine {
     first_pid: u64,
 }
 
-impl Machine {
+impl HostFacts {
     pub(super) fn new(rng: &mut Rng) -> Self {
         let role = &ROLES[rng.usize(..ROLES.len())];
         let zone = ZONES[rng.usize(..ZONES.len())];
@@ -113,8 +113,8 @@ mod tests {
     #[test]
     fn there_are_hosts_of_every_role_zone_and_stage() {
         let seen = |label: &str| {
-            let machine = |seed| Machine::new(&mut Rng::with_seed(seed));
-            let value = |seed| machine(seed).labels().get(label).unwrap().to_owned();
+            let facts = |seed| HostFacts::new(&mut Rng::with_seed(seed));
+            let value = |seed| facts(seed).labels().get(label).unwrap().to_owned();
             (0..200).map(value).collect::<BTreeSet<_>>().len()
         };
         assert_eq!((seen("role"), seen("zone"), seen("stage")), (ROLES.len(), ZONES.len(), 2));
@@ -123,9 +123,9 @@ mod tests {
     #[test]
     fn processes_use_at_most_the_cpu_usage() {
         let mut rng = Rng::with_seed(1);
-        let machine = Machine::new(&mut rng);
+        let facts = HostFacts::new(&mut rng);
         for _ in 0..100 {
-            let processes = machine.processes(100.0, &mut rng);
+            let processes = facts.processes(100.0, &mut rng);
             let sum: f64 = processes.iter().map(|process| process.cpu_percentage).sum();
             assert!(processes.len() == 5 && (80.0..=100.0).contains(&sum), "{sum}");
         }

@@ -35,7 +35,7 @@ const LIVE_LIMIT: Duration = Duration::from_secs(120);
 const HOLD_LIMIT: Duration = Duration::from_secs(20);
 
 /// A host that has downloaded an installer, and is not yet live.
-pub(super) struct Machine {
+pub(super) struct PendingHost {
     pub(super) host: HostName,
     pub(super) login: Draft,
     /// Unique to each installer. The password is derived from it.
@@ -49,16 +49,17 @@ pub(super) async fn wait_until_ready(
     wanted: &Wanted,
     names: &NamesInUse,
     offer: &mut Offer,
-) -> Result<(Machine, Reply), Failure> {
+) -> Result<(PendingHost, Reply), Failure> {
     let mut handed_out = VecDeque::new();
     loop {
         let (asked, reply) = match offer.next().await {
             (Request::Installer(asked), reply) => (asked, reply),
             (Request::Step(proof), reply) => {
-                let is_ready = |one: &Machine| offer.step(&proof, &one.nonce) == Some(Step::Ready);
+                let is_ready =
+                    |one: &PendingHost| offer.step(&proof, &one.nonce) == Some(Step::Ready);
                 let ready = handed_out.iter().position(is_ready);
                 match ready.and_then(|index| handed_out.remove(index)) {
-                    Some(machine) => return Ok((machine, reply)),
+                    Some(pending) => return Ok((pending, reply)),
                     None => {
                         reply.send(
                             "the hub does not know this installer; run the install \
@@ -79,10 +80,10 @@ pub(super) async fn wait_until_ready(
             }
         };
         match installer_for(hub, host, &tracker, &asked, offer).await {
-            Ok((machine, script)) => {
-                (hub.report)(Progress::Fetched(&machine.host))?;
+            Ok((pending, script)) => {
+                (hub.report)(Progress::Fetched(&pending.host))?;
                 handed_out.truncate(MAX_HANDED_OUT - 1);
-                handed_out.push_front(machine);
+                handed_out.push_front(pending);
                 reply.send(script);
             }
             Err(failure) => {
@@ -101,14 +102,14 @@ async fn installer_for(
     tracker: &Path,
     asked: &Asked,
     offer: &Offer,
-) -> Result<(Machine, String), Failure> {
+) -> Result<(PendingHost, String), Failure> {
     let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
     let password = offer.key().derive("password", &nonce);
     let login = hub.logins.draft_with(&host, &password)?;
     let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
     let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
     let script = hub.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
-    Ok((Machine { host, login, nonce }, script))
+    Ok((PendingHost { host, login, nonce }, script))
 }
 
 /// Decides whether the requesting host may be added. Returns its name and the tracker for its
@@ -129,7 +130,7 @@ fn judge(
     Ok((wanted.judge(&asked.name, names)?, tracker))
 }
 
-impl Machine {
+impl PendingHost {
     /// Lets the installer continue, and waits until it has started the tracker and an analysis has
     /// arrived. Returns the installer's pending request, to which the caller responds.
     pub(super) async fn wait_until_live(
