@@ -1,7 +1,7 @@
 //! Reads the observer's alerts from their stream, and checks that they match what happened.
 
-mod judge;
 mod levels;
+mod verify;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
@@ -17,8 +17,8 @@ use tokio::time::timeout;
 use super::faults::say;
 use super::hook::{self, Hook};
 
-pub(crate) use judge::{Verdict, judge};
 pub(crate) use levels::Levels;
+pub(crate) use verify::{Verdict, verify};
 
 /// The rules of a run: short holds, and no alert that depends on chance.
 const RULES: &str = r#"

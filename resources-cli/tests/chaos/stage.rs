@@ -160,7 +160,7 @@ impl Stage {
         self.faults.extend(self.stalls.so_far());
         let episodes = self.episodes.as_deref();
         let (faults, period) = (&self.faults, self.send_every);
-        let verdict = alerts::judge(&alerts, &stream.levels, episodes, faults, period, ended_ms);
+        let verdict = alerts::verify(&alerts, &stream.levels, episodes, faults, period, ended_ms);
         alerts::must_reach(&self.hook, &alerts).await;
         self.audit(&ledgers).await;
         for name in ["analyzer-0", "analyzer-1", "web", "observer"] {

@@ -221,7 +221,7 @@ async fn the_login_of_a_tracker_gets_warnings_only() {
 }
 
 #[tokio::test]
-async fn the_certificate_of_a_server_that_demands_tls_is_judged() {
+async fn the_certificate_of_a_server_that_demands_tls_is_checked() {
     let dir = tempfile::tempdir().expect("a folder");
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
     let files = [("certificate", made.cert.pem()), ("key", made.signing_key.serialize_pem())];

@@ -18,54 +18,54 @@ fn found(check: impl FnOnce(&mut Findings)) -> Vec<(&'static str, Status)> {
 
 #[test]
 fn the_login_of_a_tracker_is_a_warning() {
-    let judged = |url: &str| found(|f| check_user_name(&BrokerUrl::parse(url).unwrap(), f));
-    assert_eq!(judged("amqp://tracker-web-1:secret@hub"), [("login", Status::Warning)]);
-    assert_eq!(judged("amqp://resources:secret@hub"), []);
-    assert_eq!(judged("amqps://tracker-web-1@hub?auth_mechanism=external"), []);
+    let outcome = |url: &str| found(|f| check_user_name(&BrokerUrl::parse(url).unwrap(), f));
+    assert_eq!(outcome("amqp://tracker-web-1:secret@hub"), [("login", Status::Warning)]);
+    assert_eq!(outcome("amqp://resources:secret@hub"), []);
+    assert_eq!(outcome("amqps://tracker-web-1@hub?auth_mechanism=external"), []);
 }
 
 #[test]
 fn a_missing_queue_is_wrong_and_a_different_one_a_warning() {
-    let judged =
+    let outcome =
         |presence| found(|f| check_topology(&[part(Part::Measures, presence)], &[], &RABBITMQ, f));
-    assert_eq!(judged(Presence::Missing), [("topology", Status::Wrong)]);
-    assert_eq!(judged(there(0, 0, Declaration::Same)), [("topology", Status::Ok)]);
+    assert_eq!(outcome(Presence::Missing), [("topology", Status::Wrong)]);
+    assert_eq!(outcome(there(0, 0, Declaration::Same)), [("topology", Status::Ok)]);
     let different = Declaration::Different("x-max-length".to_owned());
-    assert_eq!(judged(there(0, 0, different)), [("topology", Status::Warning)]);
+    assert_eq!(outcome(there(0, 0, different)), [("topology", Status::Warning)]);
     let forbidden = Declaration::Forbidden("refused".to_owned());
-    assert_eq!(judged(there(0, 0, forbidden)), [("permissions", Status::Warning)]);
+    assert_eq!(outcome(there(0, 0, forbidden)), [("permissions", Status::Warning)]);
     let hidden = Presence::Hidden("refused".to_owned());
-    assert_eq!(judged(hidden), [("permissions", Status::Warning)]);
+    assert_eq!(outcome(hidden), [("permissions", Status::Warning)]);
 }
 
 #[test]
 fn a_name_without_listeners_is_wrong() {
-    let judged = |presence| {
+    let outcome = |presence| {
         let listener = ListenerName::new("pager").unwrap();
         found(|f| check_listeners(&part(Part::Named, presence), &listener, &RABBITMQ, f))
     };
-    assert_eq!(judged(Presence::Missing), [("listeners", Status::Wrong)]);
+    assert_eq!(outcome(Presence::Missing), [("listeners", Status::Wrong)]);
     let hidden = Presence::Hidden("refused".to_owned());
-    assert_eq!(judged(hidden), [("listeners", Status::Warning)]);
-    assert_eq!(judged(there(9, 0, Declaration::Same)), [("listeners", Status::Wrong)]);
-    assert_eq!(judged(there(9_000, 1, Declaration::Same)), [("listeners", Status::Warning)]);
+    assert_eq!(outcome(hidden), [("listeners", Status::Warning)]);
+    assert_eq!(outcome(there(9, 0, Declaration::Same)), [("listeners", Status::Wrong)]);
+    assert_eq!(outcome(there(9_000, 1, Declaration::Same)), [("listeners", Status::Warning)]);
     let different = Declaration::Different("x-max-length".to_owned());
-    assert_eq!(judged(there(0, 1, different)), [("listeners", Status::Warning)]);
-    assert_eq!(judged(there(9, 1, Declaration::Same)), [("listeners", Status::Ok)]);
+    assert_eq!(outcome(there(0, 1, different)), [("listeners", Status::Warning)]);
+    assert_eq!(outcome(there(9, 1, Declaration::Same)), [("listeners", Status::Ok)]);
 }
 
 #[test]
 fn measures_without_an_analyzer_are_wrong_and_rejections_a_warning() {
-    let judged = |of, messages, consumers| {
+    let outcome = |of, messages, consumers| {
         let presence = there(messages, consumers, Declaration::Same);
         found(|f| check_queues(&[part(of, presence)], &RABBITMQ, f))
     };
-    assert_eq!(judged(Part::Measures, 9, 0), [("analyzers", Status::Wrong)]);
-    assert_eq!(judged(Part::Measures, 0, 0), [], "it may have no leader now");
-    assert_eq!(judged(Part::Measures, 9, 1), [("analyzers", Status::Ok)]);
-    assert_eq!(judged(Part::Measures, 9_000, 1), [("analyzers", Status::Warning)]);
-    assert_eq!(judged(Part::Rejected, 0, 0), [("rejected", Status::Ok)]);
-    assert_eq!(judged(Part::Rejected, 1, 0), [("rejected", Status::Warning)]);
+    assert_eq!(outcome(Part::Measures, 9, 0), [("analyzers", Status::Wrong)]);
+    assert_eq!(outcome(Part::Measures, 0, 0), [], "it may have no leader now");
+    assert_eq!(outcome(Part::Measures, 9, 1), [("analyzers", Status::Ok)]);
+    assert_eq!(outcome(Part::Measures, 9_000, 1), [("analyzers", Status::Warning)]);
+    assert_eq!(outcome(Part::Rejected, 0, 0), [("rejected", Status::Ok)]);
+    assert_eq!(outcome(Part::Rejected, 1, 0), [("rejected", Status::Warning)]);
 }
 
 #[test]
@@ -103,20 +103,20 @@ fn status(check: impl FnOnce(&mut Findings)) -> Status {
 
 #[test]
 fn an_alarm_is_wrong_and_an_unknown_one_a_warning() {
-    let judged =
+    let outcome =
         |flow: Flow| status(|findings| check_accepts_messages(&flow, None, &RABBITMQ, findings));
-    assert_eq!(judged(Flow::Free), Status::Ok);
-    assert_eq!(judged(Flow::HeldBack("low on memory".to_owned())), Status::Wrong);
-    assert_eq!(judged(Flow::Denied("access refused".to_owned())), Status::Warning);
+    assert_eq!(outcome(Flow::Free), Status::Ok);
+    assert_eq!(outcome(Flow::HeldBack("low on memory".to_owned())), Status::Wrong);
+    assert_eq!(outcome(Flow::Denied("access refused".to_owned())), Status::Warning);
 }
 
 #[test]
 fn little_disk_space_is_a_warning_before_there_is_an_alarm() {
-    let judged =
+    let outcome =
         |mb| status(|findings| check_accepts_messages(&Flow::Free, Some(mb), &RABBITMQ, findings));
-    assert_eq!(judged(20_000), Status::Ok);
-    assert_eq!(judged(300), Status::Warning);
-    assert_eq!(judged(0), Status::Warning);
+    assert_eq!(outcome(20_000), Status::Ok);
+    assert_eq!(outcome(300), Status::Warning);
+    assert_eq!(outcome(0), Status::Warning);
 }
 
 #[test]

@@ -19,7 +19,7 @@ fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
 }
 
 #[test]
-fn on_a_hub_the_certificate_for_other_hosts_is_judged() {
+fn on_a_hub_the_certificate_for_other_hosts_is_checked() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("certificate.pem");
     let mut findings = Findings::default();

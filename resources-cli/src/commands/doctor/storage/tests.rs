@@ -47,7 +47,7 @@ fn history_is_ok_only_when_it_is_on_and_keeps_up() {
 }
 
 #[test]
-fn the_extent_of_history_is_judged_when_the_server_reports_it() {
+fn the_extent_of_history_is_checked_when_the_server_reports_it() {
     let answer = r#"{"state":"on","tiers":[],"is_above_limit":true,"left_out":[]}"#;
     assert_eq!(history_findings(answer).all()[1].status, Status::Warning);
     assert_eq!(history_findings(r#"{"state":"on"}"#).all().len(), 1);

@@ -70,7 +70,7 @@ pub(super) async fn wait_until_ready(
                 continue;
             }
         };
-        let (host, tracker) = match judge(hub, wanted, names, &asked) {
+        let (host, tracker) = match admit(hub, wanted, names, &asked) {
             Ok(found) => found,
             Err(reason) => {
                 tracing::warn!("{} was refused: {reason}", asked.name);
@@ -114,7 +114,7 @@ async fn installer_for(
 
 /// Decides whether the requesting host may be added. Returns its name and the tracker for its
 /// platform.
-fn judge(
+fn admit(
     hub: &Provisioner<'_>,
     wanted: &Wanted,
     names: &NamesInUse,
@@ -127,7 +127,7 @@ fn judge(
         let name = hub.broker_name(&asked.hub);
         check_hub_name(hub.tls_dir, name).map_err(|failure| failure.to_string())?;
     }
-    Ok((wanted.judge(&asked.name, names)?, tracker))
+    Ok((wanted.choose_name(&asked.name, names)?, tracker))
 }
 
 impl PendingHost {

@@ -102,7 +102,7 @@ impl Wanted {
 
     /// Chooses the name for a host that reports the hostname `name`. Fails with advice if it is
     /// probably not the intended host.
-    pub(super) fn judge(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
+    pub(super) fn choose_name(&self, name: &str, names: &NamesInUse) -> Result<HostName, String> {
         let Some(host) = &self.host else {
             let other_name = self.remedy(
                 "run `resources host add NAME` on the hub with another name",

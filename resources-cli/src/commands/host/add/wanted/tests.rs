@@ -29,9 +29,9 @@ fn names(added: &[Login]) -> NamesInUse {
 fn the_wrong_host_is_refused_with_a_way_out() {
     let wanted = renamed(false);
     for name in ["store-01", "store-01.example.com", "STORE-01", "shop-01"] {
-        assert_eq!(wanted.judge(name, &names(&[])), Ok(host("store-01")), "{name}");
+        assert_eq!(wanted.choose_name(name, &names(&[])), Ok(host("store-01")), "{name}");
     }
-    let reason = wanted.judge("store-011", &names(&[])).unwrap_err();
+    let reason = wanted.choose_name("store-011", &names(&[])).unwrap_err();
     assert!(reason.contains("write store-01 in place of $(uname -n)"), "{reason}");
 }
 
@@ -58,9 +58,9 @@ fn without_a_name_the_host_has_its_own() {
     let wanted =
         Wanted { host: None, before: None, is_live: false, replaces: false, is_from_page: false };
     let added = [login("localhost", None)];
-    assert_eq!(wanted.judge("web-01", &names(&added)), Ok(host("web-01")));
+    assert_eq!(wanted.choose_name("web-01", &names(&added)), Ok(host("web-01")));
     for name in ["my machine", "localhost"] {
-        let reason = wanted.judge(name, &names(&added)).unwrap_err();
+        let reason = wanted.choose_name(name, &names(&added)).unwrap_err();
         assert!(reason.contains("another name"), "{reason}");
     }
 }
@@ -76,7 +76,7 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
         is_from_page: false,
     };
     assert!(add(Some(host("store-01")), false).check(&names).unwrap_err().contains("--replace"));
-    assert!(add(None, false).judge("store-01", &names).unwrap_err().contains("--replace"));
+    assert!(add(None, false).choose_name("store-01", &names).unwrap_err().contains("--replace"));
     assert!(renamed(false).check(&names).unwrap_err().contains("take another name"));
     assert_eq!(add(Some(host("store-01")), true).check(&names), Ok(()));
     assert_eq!(add(Some(host("Store-01")), false).check(&names), Ok(()));
@@ -113,8 +113,8 @@ fn remedies_for_the_page_name_no_flag_and_no_command() {
     for reason in [
         add(Some("web-1")).check(&names).unwrap_err(),
         add(Some("Web-1")).check_connected(&names).unwrap_err(),
-        add(None).judge("Web-1", &names).unwrap_err(),
-        add(None).judge("a b", &names).unwrap_err(),
+        add(None).choose_name("Web-1", &names).unwrap_err(),
+        add(None).choose_name("a b", &names).unwrap_err(),
         rename("web-1").check(&names).unwrap_err(),
         rename("store-01").check(&names).unwrap_err(),
         rename("new").unfinished("stopped").to_string(),

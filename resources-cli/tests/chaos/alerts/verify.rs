@@ -48,7 +48,7 @@ pub(crate) struct Verdict {
 /// Panics unless the alerts match what happened. `plan` lists the planned episodes, if any.
 /// `faults` are the times at which analyses may not have reached the observer. The trackers were
 /// stopped at `ended_ms`.
-pub(crate) fn judge(
+pub(crate) fn verify(
     alerts: &Alerts,
     levels: &Levels,
     plan: Option<&Path>,
@@ -60,9 +60,9 @@ pub(crate) fn judge(
         let text = std::fs::read_to_string(path).expect("the list of episodes");
         text.lines().map(|line| serde_json::from_str(line).expect("a line of it")).collect()
     });
-    let busy = judge_levels(alerts, levels, plan.is_some().then_some(&planned), faults);
-    let away = judge_silence(alerts, &planned, faults, send_every, ended_ms);
-    let pipeline = judge_pipeline(alerts, faults, ended_ms);
+    let busy = verify_threshold_alerts(alerts, levels, plan.is_some().then_some(&planned), faults);
+    let away = verify_offline_alerts(alerts, &planned, faults, send_every, ended_ms);
+    let pipeline = verify_pipeline_alerts(alerts, faults, ended_ms);
     for ((host, _, kind), episodes) in &alerts.episodes {
         let is_expected = ["Level", "Silent", "Pipeline"].contains(&kind.as_str());
         let is_last = kind == "Stopped" && episodes[0].raised.timestamp_ms >= ended_ms;
@@ -77,7 +77,7 @@ pub(crate) fn judge(
 
 /// Each busy time must have one alert, which is cleared no earlier than the busy time ends. No
 /// other threshold alert may exist.
-fn judge_levels(
+fn verify_threshold_alerts(
     alerts: &Alerts,
     levels: &Levels,
     planned: Option<&Vec<Planned>>,
@@ -126,7 +126,7 @@ fn judge_levels(
 }
 
 /// Each outage must have one alert, unless faults hid it. No other host may be reported offline.
-fn judge_silence(
+fn verify_offline_alerts(
     alerts: &Alerts,
     planned: &[Planned],
     faults: &[Span],
@@ -219,7 +219,7 @@ fn longest_time_without_fault(planned: &Planned, faults: &[Span]) -> u64 {
 }
 
 /// A pipeline alert is justified only by a fault between all hosts and the observer.
-fn judge_pipeline(alerts: &Alerts, faults: &[Span], ended_ms: u64) -> usize {
+fn verify_pipeline_alerts(alerts: &Alerts, faults: &[Span], ended_ms: u64) -> usize {
     let all = alerts.episodes.values().flatten();
     let episodes: Vec<_> = all
         .filter(|AlertEpisode { raised, .. }| raised.kind == AlertKind::Pipeline)
