@@ -17,7 +17,7 @@ use url::Url;
 /// The timeout of a whole request, including the connection.
 const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 
-const MAX_ANSWER_BYTES: usize = 64 << 20;
+const MAX_RESPONSE_BYTES: usize = 64 << 20;
 
 /// The credentials for a web server that requires sign-in.
 #[derive(Debug, Args)]
@@ -145,8 +145,8 @@ impl ApiClient {
     async fn redirect(&self) -> Option<Url> {
         for path in ["", "/"] {
             let url = self.base.join(path).ok()?;
-            let answer = self.client.get(url.clone()).send().await.ok()?;
-            if let Some(target) = location(&answer) {
+            let response = self.client.get(url.clone()).send().await.ok()?;
+            if let Some(target) = location(&response) {
                 return url.join(target).ok();
             }
         }
@@ -160,8 +160,8 @@ impl ApiClient {
 
     /// The server's TLS certificate in DER, or `None` without TLS.
     pub(crate) async fn certificate(&self) -> Option<Vec<u8>> {
-        let answer = self.client.get(self.base.clone()).send().await.ok()?;
-        let info = answer.extensions().get::<TlsInfo>()?;
+        let response = self.client.get(self.base.clone()).send().await.ok()?;
+        let info = response.extensions().get::<TlsInfo>()?;
         info.peer_certificate().map(<[u8]>::to_vec)
     }
 
@@ -196,18 +196,18 @@ impl ApiClient {
         if let Some(token) = &self.token {
             request = request.bearer_auth(token);
         }
-        let mut answer = request.send().await.map_err(unreachable)?;
+        let mut response = request.send().await.map_err(unreachable)?;
         let mut body = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(unreachable)? {
-            if body.len() + chunk.len() > MAX_ANSWER_BYTES {
-                let reason = format!("more than {MAX_ANSWER_BYTES} bytes");
+        while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
+            if body.len() + chunk.len() > MAX_RESPONSE_BYTES {
+                let reason = format!("more than {MAX_RESPONSE_BYTES} bytes");
                 return Err(ApiError::Malformed { url, reason });
             }
             body.extend_from_slice(&chunk);
         }
-        let status = answer.status();
+        let status = response.status();
         if status != StatusCode::OK {
-            let text = match location(&answer) {
+            let text = match location(&response) {
                 Some(target) => format!("it redirects to {target}"),
                 None => explanation(&body),
             };
@@ -229,8 +229,8 @@ fn address_advice(page: Option<&Url>) -> String {
 }
 
 /// The `Location` header of a redirect.
-fn location(answer: &Response) -> Option<&str> {
-    answer.headers().get(LOCATION)?.to_str().ok()
+fn location(response: &Response) -> Option<&str> {
+    response.headers().get(LOCATION)?.to_str().ok()
 }
 
 /// Extracts the server's explanation from an error response: the JSON field `error`, or else the

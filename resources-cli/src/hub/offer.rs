@@ -39,12 +39,12 @@ pub(crate) const USED: &str = "this install command was already used or has expi
                                one in the hub's dashboard, or with `resources host add`";
 
 /// How long to wait until the final response has been sent.
-const LAST_ANSWER_LIMIT: Duration = Duration::from_secs(10);
+const LAST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Offer {
     port: u16,
-    service: Arc<Service>,
-    requests: mpsc::Receiver<(Request, Reply)>,
+    handler: Arc<HttpHandler>,
+    requests: mpsc::Receiver<(Request, Responder)>,
     _server: AbortOnDropHandle<()>,
 }
 
@@ -124,28 +124,28 @@ impl Step {
 
 /// Sends the response to one request.
 #[derive(Debug)]
-pub(crate) struct Reply {
-    answer: oneshot::Sender<String>,
+pub(crate) struct Responder {
+    sender: oneshot::Sender<String>,
     /// The sender of this channel is dropped when the connection closes.
     closed: watch::Receiver<()>,
 }
 
-impl Reply {
-    pub(crate) fn send(self, answer: impl Into<String>) {
+impl Responder {
+    pub(crate) fn send(self, response: impl Into<String>) {
         // If the host has disconnected, it can repeat its request.
-        drop(self.answer.send(answer.into()));
+        drop(self.sender.send(response.into()));
     }
 
     /// Sends a response and waits for the connection to close, so that the program can exit
     /// afterwards.
-    pub(crate) async fn send_last(mut self, answer: String) {
-        drop(self.answer.send(answer));
-        timeout(LAST_ANSWER_LIMIT, self.closed.changed()).await.ok();
+    pub(crate) async fn send_last(mut self, response: String) {
+        drop(self.sender.send(response));
+        timeout(LAST_RESPONSE_TIMEOUT, self.closed.changed()).await.ok();
     }
 
     /// Whether the host is still waiting for the response.
     pub(crate) fn is_awaited(&self) -> bool {
-        !self.answer.is_closed()
+        !self.sender.is_closed()
     }
 }
 
@@ -164,9 +164,9 @@ impl Offer {
         let listener = server::listen(port).await?;
         let port = listener.local_addr().map_err(Failure::failed)?.port();
         let (sender, requests) = mpsc::channel(server::MAX_CONNECTIONS);
-        let service = Arc::new(Service { purpose, key: Key::random()?, way, sender });
-        let server = tokio::spawn(server::serve(listener, tls, Arc::clone(&service)));
-        Ok(Self { port, service, requests, _server: AbortOnDropHandle::new(server) })
+        let handler = Arc::new(HttpHandler { purpose, key: Key::random()?, way, sender });
+        let server = tokio::spawn(server::serve(listener, tls, Arc::clone(&handler)));
+        Ok(Self { port, handler, requests, _server: AbortOnDropHandle::new(server) })
     }
 
     /// The port from which hosts download the installer, or `None` if they use the relay.
@@ -175,12 +175,12 @@ impl Offer {
     }
 
     pub(crate) fn key(&self) -> &Key {
-        &self.service.key
+        &self.handler.key
     }
 
     /// The hash of the TLS key, or `None` if hosts use the relay.
     pub(crate) fn pin(&self) -> Option<&str> {
-        match &self.service.way {
+        match &self.handler.way {
             Way::Direct { pin } => Some(pin),
             Way::Relayed(_) => None,
         }
@@ -189,7 +189,7 @@ impl Offer {
     /// The command for each kind of host. Without a relay, it connects to the address `hub`.
     pub(crate) fn lines(&self, hub: &str) -> OfferLines {
         // The upgrade script detects by itself whether the tracker runs in Docker.
-        let is_upgrade = self.service.purpose == Purpose::Upgrade;
+        let is_upgrade = self.handler.purpose == Purpose::Upgrade;
         OfferLines {
             systemd: self.line(hub, Runner::Linux),
             docker: self.line(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
@@ -200,7 +200,7 @@ impl Offer {
 
     fn line(&self, hub: &str, runner: Runner) -> String {
         let key = self.key().reveal();
-        let relay = match &self.service.way {
+        let relay = match &self.handler.way {
             Way::Relayed(relay) if runner == Runner::Windows => {
                 return powershell::relayed(relay, key);
             }
@@ -242,7 +242,7 @@ impl Offer {
 
     /// Waits for the next request. A request for an installer has already proved that it knows the
     /// key.
-    pub(crate) async fn next(&mut self) -> (Request, Reply) {
+    pub(crate) async fn next(&mut self) -> (Request, Responder) {
         match self.requests.recv().await {
             Some(request) => request,
             // This cannot happen, because `self.service` holds the sender.
@@ -276,19 +276,23 @@ fn fetch_script(relay: &Relay) -> String {
     FETCH.trim_end().replace("@INSECURE@", insecure(relay)).replace("@URL@", &relay.url())
 }
 
-struct Service {
+struct HttpHandler {
     purpose: Purpose,
     key: Key,
     way: Way,
-    sender: mpsc::Sender<(Request, Reply)>,
+    sender: mpsc::Sender<(Request, Responder)>,
 }
 
-impl Service {
-    async fn answer(&self, http: &hyper::Request<Incoming>, closed: watch::Receiver<()>) -> String {
+impl HttpHandler {
+    async fn respond(
+        &self,
+        http: &hyper::Request<Incoming>,
+        closed: watch::Receiver<()>,
+    ) -> String {
         let query = http.uri().query().unwrap_or_default();
         if let Some(proof) = query.strip_prefix("step=") {
-            let answer = self.pass_on(Request::Step(proof.to_owned()), closed).await;
-            return answer.unwrap_or_else(|| USED.to_owned());
+            let response = self.pass_on(Request::Step(proof.to_owned()), closed).await;
+            return response.unwrap_or_else(|| USED.to_owned());
         }
         let Way::Relayed(relay) = &self.way else {
             return self.installer(http.uri().path(), self.asked_directly(http), closed).await;
@@ -336,9 +340,9 @@ impl Service {
     }
 
     async fn pass_on(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {
-        let (answer, answered) = oneshot::channel();
-        self.sender.send((request, Reply { answer, closed })).await.ok()?;
-        answered.await.ok()
+        let (sender, response) = oneshot::channel();
+        self.sender.send((request, Responder { sender, closed })).await.ok()?;
+        response.await.ok()
     }
 }
 

@@ -14,14 +14,14 @@ use tokio::net::TcpListener;
 use crate::support::{errors, redirecting_page, run};
 
 /// Computes the server's response to the nth request about a host, counted from 0.
-type Answer = fn(&str, u32) -> Value;
+type MakeResponse = fn(&str, u32) -> Value;
 
-/// Serves `answer` on a free port. Returns the address.
-async fn serve(answer: Answer) -> String {
+/// Serves `response` on a free port. Returns the address.
+async fn serve(response: MakeResponse) -> String {
     let requests = Arc::new(AtomicU32::new(0));
     let runs = async move |State(requests): State<Arc<AtomicU32>>,
                            UrlPath(host): UrlPath<String>| {
-        match answer(&host, requests.fetch_add(1, Ordering::Relaxed)) {
+        match response(&host, requests.fetch_add(1, Ordering::Relaxed)) {
             Value::Null => (StatusCode::NOT_FOUND, Json(json!({"error": "no such host"}))),
             body => (StatusCode::OK, Json(body)),
         }
@@ -105,7 +105,7 @@ async fn missing_and_duplicated_samples_are_shown_by_host() {
 async fn an_audit_waits_for_a_history_that_catches_up() {
     let dir = tempfile::tempdir().expect("a folder");
     let ledger = write_ledger(dir.path());
-    let late: Answer =
+    let late: MakeResponse =
         |_, request| if request < 5 { history(3, &[[0, 2]]) } else { history(10, &[[0, 9]]) };
     let output = run(&["audit", "--web", &serve(late).await, &ledger]).await;
     assert_eq!(output.status.code(), Some(1), "without --within it does not wait");
@@ -114,7 +114,7 @@ async fn an_audit_waits_for_a_history_that_catches_up() {
 }
 
 #[tokio::test]
-async fn a_server_without_a_usable_answer_is_one_line() {
+async fn a_server_without_a_usable_response_is_one_line() {
     let dir = tempfile::tempdir().expect("a folder");
     let ledger = write_ledger(dir.path());
     let strange = serve(|_, _| json!({"something": "else"})).await;

@@ -14,12 +14,12 @@ use crate::support::{errors, resources, run};
 async fn imported_checks_run_and_their_file_is_private_and_never_replaced() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let answer =
+    let response =
         async |headers: HeaderMap| match headers.get("key").is_some_and(|key| key == "hunter") {
             true => (StatusCode::IM_A_TEAPOT, r#"{"count": 3}"#),
             false => (StatusCode::FORBIDDEN, ""),
         };
-    tokio::spawn(axum::serve(listener, Router::new().route("/", get(answer))).into_future());
+    tokio::spawn(axum::serve(listener, Router::new().route("/", get(response))).into_future());
     let dir = tempfile::tempdir().unwrap();
     let [source, file] = ["config.yaml", "checks.toml"].map(|name| dir.path().join(name));
     let [source, file] = [&source, &file].map(|path| path.to_str().unwrap());

@@ -105,7 +105,7 @@ async fn no_answered_ping_is_lost_when_a_part_dies(mut broker: Broker) {
 }
 
 #[tokio::test]
-async fn a_hub_without_a_broker_has_stored_a_ping_when_it_answers() {
+async fn a_hub_without_a_broker_has_stored_a_ping_when_it_responds() {
     let hub = Hub::new();
     let arguments = [&["up", "--rules", "rules.toml"], &hub.of_web()[..]].concat();
     let mut up = hub.start("resources", &arguments);
@@ -120,8 +120,8 @@ async fn a_hub_without_a_broker_has_stored_a_ping_when_it_answers() {
     let _up = hub.start("resources", &arguments);
     assert_eq!(hub.until_last_run("failure").await["output"], format!("calling {:*<36}", ""));
     hub.until_verdict("backup", "down").await;
-    let answer = body(&hub.address, &format!("/api/push/{TOKEN}?status=up")).await;
-    assert_eq!(answer.as_deref(), Some(r#"{"ok":true}"#));
+    let response = body(&hub.address, &format!("/api/push/{TOKEN}?status=up")).await;
+    assert_eq!(response.as_deref(), Some(r#"{"ok":true}"#));
     let uptime = hub.json("checks/job:backup/uptime").await;
     assert_eq!(uptime["outages"][0]["cause"], "the run failed", "{uptime}");
     assert!(uptime["outages"][0]["until_ms"].is_u64(), "{uptime}");

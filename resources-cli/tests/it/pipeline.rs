@@ -18,11 +18,11 @@ async fn up(arguments: &[&str]) -> (Running, String) {
 /// The entry of `host` in the API.
 async fn host(address: &str, host: &str) -> Option<Value> {
     let body = body(address, "/api/v1/hosts").await?;
-    let Value::Object(mut answer) = serde_json::from_str(&body).expect("the API answers JSON")
+    let Value::Object(mut response) = serde_json::from_str(&body).expect("the API answers JSON")
     else {
         panic!("the API answers an object, not {body}");
     };
-    let Some(Value::Array(hosts)) = answer.remove("hosts") else { panic!("no hosts in {body}") };
+    let Some(Value::Array(hosts)) = response.remove("hosts") else { panic!("no hosts in {body}") };
     hosts.into_iter().find(|entry| entry["host"] == host)
 }
 
@@ -56,8 +56,8 @@ async fn up_shows_simulated_hosts_and_this_host() {
         is_live(&address, name).await;
     }
     let body = body(&address, "/api/v1/hosts").await.expect("the API answers");
-    let answer: Value = serde_json::from_str(&body).expect("the API answers JSON");
-    assert_eq!(answer["hosts"].as_array().map(Vec::len), Some(41));
+    let response: Value = serde_json::from_str(&body).expect("the API answers JSON");
+    assert_eq!(response["hosts"].as_array().map(Vec::len), Some(41));
     assert_eq!(running.terminate().await.0.code(), Some(0));
 }
 

@@ -33,7 +33,7 @@ impl Stage {
             release: CancellationToken::new(),
         };
         let (calls, release) = (Arc::clone(&stage.calls), stage.release.clone());
-        let answer = async move |uri: Uri, body: String| {
+        let response = async move |uri: Uri, body: String| {
             let call = (uri.path().to_owned(), serde_json::from_str(&body).expect("JSON"));
             calls.lock().expect("no panic").push(call);
             if uri.path() == "/slow" {
@@ -41,7 +41,7 @@ impl Stage {
             }
             if uri.path() == "/down" { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK }
         };
-        tokio::spawn(async move { axum::serve(listener, Router::new().fallback(answer)).await });
+        tokio::spawn(async move { axum::serve(listener, Router::new().fallback(response)).await });
         stage
     }
 

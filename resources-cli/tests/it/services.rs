@@ -138,9 +138,9 @@ impl Installation {
 
     /// The first entry of [`HOST`] in a list of the API.
     async fn first_of(&self, list: &str) -> Value {
-        let answer = body(&self.web().address, &format!("/api/v1/{list}")).await.expect("a list");
-        let answer: Value = serde_json::from_str(&answer).expect("JSON");
-        let mut entries = answer[list].as_array().expect("a list").iter();
+        let response = body(&self.web().address, &format!("/api/v1/{list}")).await.expect("a list");
+        let response: Value = serde_json::from_str(&response).expect("JSON");
+        let mut entries = response[list].as_array().expect("a list").iter();
         entries.find(|entry| entry["host"] == HOST).cloned().unwrap_or_default()
     }
 

@@ -58,9 +58,9 @@ pub(crate) async fn get(address: &str, path: &str) -> Option<(u16, String)> {
     // Use HTTP/1.0, because a response without chunks is easier to parse.
     let request = format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n");
     stream.write_all(request.as_bytes()).await.ok()?;
-    let mut answer = String::new();
-    timeout(LONG, stream.read_to_string(&mut answer)).await.expect("an answer").ok()?;
-    let (head, body) = answer.split_once("\r\n\r\n")?;
+    let mut response = String::new();
+    timeout(LONG, stream.read_to_string(&mut response)).await.expect("an answer").ok()?;
+    let (head, body) = response.split_once("\r\n\r\n")?;
     Some((head.split(' ').nth(1)?.parse().ok()?, body.to_owned()))
 }
 

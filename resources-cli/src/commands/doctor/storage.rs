@@ -95,8 +95,8 @@ struct History {
 }
 
 /// Checks that history is enabled and keeps up.
-fn check_history_state(answer: Result<History, ApiError>, findings: &mut Findings) {
-    let history = match answer {
+fn check_history_state(response: Result<History, ApiError>, findings: &mut Findings) {
+    let history = match response {
         Ok(history) => history,
         Err(error) if error.status() == Some(StatusCode::NOT_FOUND) => {
             findings.warning(

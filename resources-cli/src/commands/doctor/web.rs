@@ -52,8 +52,8 @@ pub(super) async fn client(
     let Some(unit) = unit else { return Ok(named) };
     let running = unit.running();
     if let Some(named) = named {
-        let answer = named.get::<IgnoredAny>(&["api", "v1", "history"]).await;
-        let is_closed = answer.is_err_and(|error| {
+        let response = named.get::<IgnoredAny>(&["api", "v1", "history"]).await;
+        let is_closed = response.is_err_and(|error| {
             matches!(error.status(), Some(StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN))
         });
         if !is_closed || named.has_token() || running.is_none() {

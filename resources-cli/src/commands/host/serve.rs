@@ -5,8 +5,8 @@
 //! requests into a shared directory, and this command executes them with the code of `resources
 //! host`. Install commands exist only in this process's memory and in its responses.
 
-mod answers;
 mod board;
+mod handler;
 mod plan;
 mod work;
 
@@ -23,8 +23,8 @@ use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use self::answers::Service;
 use self::board::Board;
+use self::handler::RequestHandler;
 use self::work::Site;
 use super::changes::Log;
 use super::offer_args::OfferArgs;
@@ -60,7 +60,7 @@ pub(crate) async fn run(
     let desk = desk.map_err(|error| cannot_write(&dir, &error))?;
     publish_moves(&desk, tls_dir);
     tracing::info!("handling the dashboard's requests in {}", dir.display());
-    let service = Arc::new(Service {
+    let handler = Arc::new(RequestHandler {
         site: Site { bus: bus.clone(), tls_dir: tls_dir.to_owned() },
         args: args.offer.clone(),
         board: Board::new(),
@@ -69,7 +69,7 @@ pub(crate) async fn run(
     });
     let mut waiting = JoinSet::new();
     loop {
-        let (request, reply) = tokio::select! {
+        let (request, responder) = tokio::select! {
             biased;
             () = stop.cancelled() => break,
             () = logged.next() => {
@@ -82,16 +82,16 @@ pub(crate) async fn run(
         if waiting.len() >= MAX_WAITING {
             let busy =
                 MachineRefusal::Failed("too many requests are waiting; try again".to_owned());
-            reply.send(&Err::<(), _>(busy));
+            responder.send(&Err::<(), _>(busy));
             continue;
         }
-        let service = Arc::clone(&service);
-        waiting.spawn(async move { reply.send(&service.answer(request).await) });
+        let handler = Arc::clone(&handler);
+        waiting.spawn(async move { responder.send(&handler.handle(request).await) });
     }
     drop(desk);
     // Wait for an open install command to end, so that it reverts any credentials on trial.
-    service.board.closed().await;
-    service.board.touch();
+    handler.board.closed().await;
+    handler.board.touch();
     while waiting.join_next().await.is_some() {}
     Ok(())
 }

@@ -51,7 +51,7 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
     // The nonces of the most recent upgrades whose new tracker has sent a sample.
     let mut live = VecDeque::new();
     loop {
-        let (request, reply) = tokio::select! {
+        let (request, responder) = tokio::select! {
             request = offer.next() => request,
             Some(sent) = waits.next() => {
                 if let Some(Upgrade { host, version, nonce }) = sent {
@@ -65,26 +65,26 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
         let text = match request {
             Request::Step(text) => text,
             Request::Installer(asked) => {
-                reply.send(upgrade_script(hub, &asked, &offer).await?);
+                responder.send(upgrade_script(hub, &asked, &offer).await?);
                 continue;
             }
         };
         match Upgrade::read(&text, &offer) {
             Some((Step::Ready, _)) if waits.len() >= MAX_UPGRADES => {
-                reply.send("too many hosts are being upgraded; run the command again");
+                responder.send("too many hosts are being upgraded; run the command again");
             }
             Some((Step::Ready, upgrade)) => {
                 // Subscribe before the programs are swapped. After its first sample, a tracker
                 // reports its version only once a minute.
                 let analyses = analyses(broker, &upgrade.host).await?;
-                reply.send(offer.consent(Step::Ready, &upgrade.nonce));
+                responder.send(offer.consent(Step::Ready, &upgrade.nonce));
                 waits.push(upgrade.wait(analyses));
             }
             Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
-                reply.send(offer.consent(Step::Started, &nonce));
+                responder.send(offer.consent(Step::Started, &nonce));
             }
-            Some(_) => reply.send("wait"),
-            None => reply.send(Purpose::Upgrade.unknown()),
+            Some(_) => responder.send("wait"),
+            None => responder.send(Purpose::Upgrade.unknown()),
         }
     }
 }

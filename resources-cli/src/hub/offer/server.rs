@@ -25,7 +25,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-use super::Service;
+use super::HttpHandler;
 
 /// The limit for concurrent connections. Further ones are closed.
 pub(super) const MAX_CONNECTIONS: usize = 16;
@@ -73,7 +73,11 @@ pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
     })
 }
 
-pub(super) async fn serve(listener: TcpListener, tls: Option<TlsAcceptor>, service: Arc<Service>) {
+pub(super) async fn serve(
+    listener: TcpListener,
+    tls: Option<TlsAcceptor>,
+    handler: Arc<HttpHandler>,
+) {
     let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
     loop {
         let Ok((stream, _)) = listener.accept().await else {
@@ -81,29 +85,29 @@ pub(super) async fn serve(listener: TcpListener, tls: Option<TlsAcceptor>, servi
             continue;
         };
         let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else { continue };
-        let (tls, service) = (tls.clone(), Arc::clone(&service));
+        let (tls, handler) = (tls.clone(), Arc::clone(&handler));
         tokio::spawn(async move {
             // A client that times out can repeat its request.
-            timeout(LIFETIME, accept(stream, tls, service)).await.ok();
+            timeout(LIFETIME, accept(stream, tls, handler)).await.ok();
             drop(permit);
         });
     }
 }
 
-async fn accept(stream: TcpStream, tls: Option<TlsAcceptor>, service: Arc<Service>) {
-    let Some(tls) = tls else { return connection(stream, service).await };
+async fn accept(stream: TcpStream, tls: Option<TlsAcceptor>, handler: Arc<HttpHandler>) {
+    let Some(tls) = tls else { return connection(stream, handler).await };
     if let Ok(Ok(stream)) = timeout(REQUEST_LIMIT, tls.accept(stream)).await {
-        connection(stream, service).await;
+        connection(stream, handler).await;
     }
 }
 
-async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, service: Arc<Service>) {
+async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, handler: Arc<HttpHandler>) {
     let (_open, closed) = watch::channel(());
     let respond = service_fn(move |request| {
-        let (service, closed) = (Arc::clone(&service), closed.clone());
+        let (handler, closed) = (Arc::clone(&handler), closed.clone());
         async move {
-            let answer = service.answer(&request, closed).await;
-            Ok::<_, Infallible>(Response::new(Full::new(Bytes::from(answer))))
+            let response = handler.respond(&request, closed).await;
+            Ok::<_, Infallible>(Response::new(Full::new(Bytes::from(response))))
         }
     });
     let mut http = http1::Builder::new();

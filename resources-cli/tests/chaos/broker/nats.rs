@@ -67,10 +67,10 @@ impl Server {
         let server = list["server"]["id"].as_str().expect("the id of the server");
         let subject = format!("$SYS.REQ.SERVER.{server}.KICK");
         for connection in list["data"]["connections"].as_array().expect("a list of connections") {
-            let answer = ask(&operator, &subject, &json!({"cid": connection["cid"]})).await;
+            let response = ask(&operator, &subject, &json!({"cid": connection["cid"]})).await;
             // Another fault may have closed the connection meanwhile.
-            let error = answer["error"]["description"].as_str();
-            assert!(error.is_none_or(|error| error.starts_with("no such client")), "{answer}");
+            let error = response["error"]["description"].as_str();
+            assert!(error.is_none_or(|error| error.starts_with("no such client")), "{response}");
         }
     }
 
@@ -132,7 +132,7 @@ fn accounts(store_bytes: i64) -> String {
 }
 
 async fn ask(client: &Client, subject: &str, body: &Value) -> Value {
-    let answer = client.request(subject.to_owned(), body.to_string().into());
-    let answer = in_time(&format!("an answer to {subject}"), answer).await;
-    serde_json::from_slice(&answer.expect("the server answers").payload).expect("JSON")
+    let response = client.request(subject.to_owned(), body.to_string().into());
+    let response = in_time(&format!("an answer to {subject}"), response).await;
+    serde_json::from_slice(&response.expect("the server answers").payload).expect("JSON")
 }

@@ -25,10 +25,11 @@ async fn is_wrong(broker: &Broker, check: &str, words: &[&str]) {
 async fn request(broker: &Broker, request: &str, body: &Value) -> Value {
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let client = broker.nats().client().await;
-    let answer = client.request(format!("$JS.API.{request}"), body.into()).await;
-    let answer: Value = serde_json::from_slice(&answer.expect("an answer").payload).expect("JSON");
-    assert!(answer["error"].is_null(), "{answer}");
-    answer
+    let response = client.request(format!("$JS.API.{request}"), body.into()).await;
+    let response: Value =
+        serde_json::from_slice(&response.expect("an answer").payload).expect("JSON");
+    assert!(response["error"].is_null(), "{response}");
+    response
 }
 
 /// Creates the streams and the consumer of measures, as an analyzer does.

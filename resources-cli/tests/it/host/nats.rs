@@ -102,8 +102,8 @@ async fn url_in(installer: &str) -> String {
 /// Publishes a measure of `host`, and checks that JetStream acknowledges it.
 async fn measure(client: &Client, host: &str) {
     let request = client.request(format!("resources.measure.{host}"), "{}".into());
-    let answer = in_time("an acknowledgement", request).await.expect("an answer");
-    assert!(answer.payload.starts_with(br#"{"stream":"resources_measures""#), "{answer:?}");
+    let response = in_time("an acknowledgement", request).await.expect("an answer");
+    assert!(response.payload.starts_with(br#"{"stream":"resources_measures""#), "{response:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

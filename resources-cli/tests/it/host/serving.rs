@@ -37,8 +37,8 @@ impl Routes {
     async fn send(&self, method: Method, path: &str, body: Value) -> (u16, Value) {
         let request = self.client.request(method, format!("{}{path}", self.url));
         let request = request.header("content-type", "application/json").body(body.to_string());
-        let answer = request.send().await.expect("an answer");
-        let (status, body) = (answer.status().as_u16(), answer.bytes().await.expect("a body"));
+        let response = request.send().await.expect("an answer");
+        let (status, body) = (response.status().as_u16(), response.bytes().await.expect("a body"));
         (status, serde_json::from_slice(&body).expect("JSON"))
     }
 
@@ -47,9 +47,9 @@ impl Routes {
     }
 
     async fn get(&self, path: &str) -> Value {
-        let answer =
+        let response =
             self.client.get(format!("{}{path}", self.url)).send().await.expect("an answer");
-        let (status, body) = (answer.status(), answer.text().await.expect("a body"));
+        let (status, body) = (response.status(), response.text().await.expect("a body"));
         assert!(status.is_success(), "{body}");
         serde_json::from_str(&body).expect("JSON")
     }

@@ -58,9 +58,9 @@ fn a_pipeline_alert_is_a_warning_until_it_is_cleared() {
     assert_eq!(newest_finding(&[pipeline("raised"), pipeline("cleared")]).0, Status::Ok);
 }
 
-fn alerting_findings(answer: Value) -> Vec<(Status, String)> {
+fn alerting_findings(response: Value) -> Vec<(Status, String)> {
     let mut findings = Findings::default();
-    check_alerting_state(&serde_json::from_value(answer).unwrap(), &mut findings);
+    check_alerting_state(&serde_json::from_value(response).unwrap(), &mut findings);
     findings.all().iter().map(|found| (found.status, found.text.clone())).collect()
 }
 

@@ -27,13 +27,13 @@ fn raised_alerts_about_the_hub_are_findings_with_their_remedy() {
     assert_eq!(findings.lines(), [damage, disk].concat());
 }
 
-fn history_status(answer: &str) -> Status {
-    history_findings(answer).all()[0].status
+fn history_status(response: &str) -> Status {
+    history_findings(response).all()[0].status
 }
 
-fn history_findings(answer: &str) -> Findings {
+fn history_findings(response: &str) -> Findings {
     let mut findings = Findings::default();
-    check_history_state(Ok(serde_json::from_str(answer).unwrap()), &mut findings);
+    check_history_state(Ok(serde_json::from_str(response).unwrap()), &mut findings);
     findings
 }
 
@@ -48,14 +48,14 @@ fn history_is_ok_only_when_it_is_on_and_keeps_up() {
 
 #[test]
 fn the_extent_of_history_is_checked_when_the_server_reports_it() {
-    let answer = r#"{"state":"on","tiers":[],"is_above_limit":true,"left_out":[]}"#;
-    assert_eq!(history_findings(answer).all()[1].status, Status::Warning);
+    let response = r#"{"state":"on","tiers":[],"is_above_limit":true,"left_out":[]}"#;
+    assert_eq!(history_findings(response).all()[1].status, Status::Warning);
     assert_eq!(history_findings(r#"{"state":"on"}"#).all().len(), 1);
 }
 
 #[test]
 fn how_far_history_is_behind_is_shown_only_when_it_is_known() {
-    let text = |answer| format!("{:?}", history_findings(answer).all()[0]);
+    let text = |response| format!("{:?}", history_findings(response).all()[0]);
     let lagging = text(r#"{"state":"lagging","reason":"another program holds the database"}"#);
     assert!(lagging.contains("is lagging: another program"), "{lagging}");
     assert!(!lagging.contains("behind") && !lagging.contains("room"), "{lagging}");

@@ -21,7 +21,7 @@ use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
 use crate::hub::installer::{Reports, refusal};
 use crate::hub::logins::Draft;
-use crate::hub::offer::{Asked, Offer, Reply, Request, Step, USED};
+use crate::hub::offer::{Asked, Offer, Request, Responder, Step, USED};
 
 /// How many served installers are remembered until they report. Beyond that, the oldest is
 /// forgotten.
@@ -49,19 +49,19 @@ pub(super) async fn wait_until_ready(
     wanted: &Wanted,
     names: &NamesInUse,
     offer: &mut Offer,
-) -> Result<(PendingHost, Reply), Failure> {
+) -> Result<(PendingHost, Responder), Failure> {
     let mut handed_out = VecDeque::new();
     loop {
-        let (asked, reply) = match offer.next().await {
-            (Request::Installer(asked), reply) => (asked, reply),
-            (Request::Step(proof), reply) => {
+        let (asked, responder) = match offer.next().await {
+            (Request::Installer(asked), responder) => (asked, responder),
+            (Request::Step(proof), responder) => {
                 let is_ready =
                     |one: &PendingHost| offer.step(&proof, &one.nonce) == Some(Step::Ready);
                 let ready = handed_out.iter().position(is_ready);
                 match ready.and_then(|index| handed_out.remove(index)) {
-                    Some(pending) => return Ok((pending, reply)),
+                    Some(pending) => return Ok((pending, responder)),
                     None => {
-                        reply.send(
+                        responder.send(
                             "the hub does not know this installer; run the install \
                                     command again",
                         );
@@ -74,7 +74,7 @@ pub(super) async fn wait_until_ready(
             Ok(found) => found,
             Err(reason) => {
                 tracing::warn!("{} was refused: {reason}", asked.name);
-                reply.send(refusal(asked.runner, &reason));
+                responder.send(refusal(asked.runner, &reason));
                 (hub.report)(Progress::Refused(&reason))?;
                 continue;
             }
@@ -84,12 +84,12 @@ pub(super) async fn wait_until_ready(
                 (hub.report)(Progress::Fetched(&pending.host))?;
                 handed_out.truncate(MAX_HANDED_OUT - 1);
                 handed_out.push_front(pending);
-                reply.send(script);
+                responder.send(script);
             }
             Err(failure) => {
                 let place = wanted.remedy("terminal", "dashboard");
                 let reason = format!("the hub cannot create the installer; its {place} says why");
-                reply.send_last(refusal(asked.runner, &reason)).await;
+                responder.send_last(refusal(asked.runner, &reason)).await;
                 return Err(failure);
             }
         }
@@ -135,11 +135,11 @@ impl PendingHost {
     /// arrived. Returns the installer's pending request, to which the caller responds.
     pub(super) async fn wait_until_live(
         &self,
-        ready: Reply,
+        ready: Responder,
         offer: &mut Offer,
         broker: &Broker,
         wanted: &Wanted,
-    ) -> Result<Reply, Failure> {
+    ) -> Result<Responder, Failure> {
         let Self { host, nonce, .. } = self;
         // Subscribe only now, because a tracker that was already on the host could send until its
         // credentials were replaced.
@@ -148,32 +148,33 @@ impl PendingHost {
         let given_up = Instant::now() + LIVE_LIMIT;
         let (mut is_live, mut waiting, mut held_until) = (false, None, given_up);
         loop {
-            if let Some(reply) = waiting.take_if(|reply: &mut Reply| is_live && reply.is_awaited())
+            if let Some(responder) =
+                waiting.take_if(|responder: &mut Responder| is_live && responder.is_awaited())
             {
-                return Ok(reply);
+                return Ok(responder);
             }
             tokio::select! {
                 analysis = analyses.next(), if !is_live => {
                     analysis.ok_or_else(closed)?;
                     is_live = true;
                 }
-                (request, reply) = offer.next() => match request {
-                    Request::Installer(asked) => reply.send(refusal(asked.runner, USED)),
+                (request, responder) = offer.next() => match request {
+                    Request::Installer(asked) => responder.send(refusal(asked.runner, USED)),
                     Request::Step(proof) => match offer.step(&proof, nonce) {
                         Some(Step::Started) => {
-                            (waiting, held_until) = (Some(reply), Instant::now() + HOLD_LIMIT);
+                            (waiting, held_until) = (Some(responder), Instant::now() + HOLD_LIMIT);
                         }
                         Some(Step::Failed) => {
                             let reason = format!("the installer on {host} failed, and says why there");
                             return Err(wanted.unfinished(&reason));
                         }
-                        Some(Step::Ready) => reply.send(offer.consent(Step::Ready, nonce)),
-                        None => reply.send(USED),
+                        Some(Step::Ready) => responder.send(offer.consent(Step::Ready, nonce)),
+                        None => responder.send(USED),
                     },
                 },
                 () = sleep_until(held_until), if waiting.is_some() => {
-                    if let Some(reply) = waiting.take() {
-                        reply.send("wait");
+                    if let Some(responder) = waiting.take() {
+                        responder.send("wait");
                     }
                 }
                 () = sleep_until(given_up) => {

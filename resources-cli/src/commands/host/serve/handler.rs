@@ -26,7 +26,7 @@ use crate::hub::record::Record;
 /// The request handler. It runs on one thread, so the board cannot change through another request
 /// between a read and the next `await`.
 #[derive(Debug)]
-pub(super) struct Service {
+pub(super) struct RequestHandler {
     pub(super) site: Site,
     /// The operator's flags.
     pub(super) args: OfferArgs,
@@ -40,8 +40,8 @@ fn failed(failure: Failure) -> MachineRefusal {
     MachineRefusal::Failed(failure.to_string())
 }
 
-impl Service {
-    pub(super) async fn answer(
+impl RequestHandler {
+    pub(super) async fn handle(
         self: &Arc<Self>,
         request: MachineRequest,
     ) -> Result<Value, MachineRefusal> {
@@ -240,15 +240,15 @@ mod tests {
     async fn a_removal_that_waits_for_another_is_refused_in_time() {
         let dir = tempfile::tempdir().unwrap();
         let Flags { bus, args } = Flags::parse_from(["serve", "--broker-url=memory:"]);
-        let service = Service {
+        let handler = RequestHandler {
             site: Site { bus, tls_dir: dir.path().join("tls") },
             args,
             board: Board::new(),
             removing: Mutex::new(()),
             stop: CancellationToken::new(),
         };
-        let (_other, host) = (service.removing.lock().await, HostName::new("a").unwrap());
-        let answer = timeout(MachineRequest::HOLD_LIMIT * 2, service.remove("ada", &host)).await;
-        assert!(answer.unwrap().unwrap_err().to_string().contains("nothing was removed"));
+        let (_other, host) = (handler.removing.lock().await, HostName::new("a").unwrap());
+        let response = timeout(MachineRequest::HOLD_LIMIT * 2, handler.remove("ada", &host)).await;
+        assert!(response.unwrap().unwrap_err().to_string().contains("nothing was removed"));
     }
 }
