@@ -6,8 +6,8 @@
 //! - `prepare` configures the broker at each start.
 //! - `record` is the hub's list of hosts, and `logins` keeps the broker's users in step with it.
 //! - `authority` issues certificates, and `renewal` keeps them valid for the hub's `address`.
-//! - `offer` creates an install command and serves its script, which `installer` assembles
-//!   with the programs that `platform` finds.
+//! - `install_command` creates an install command and serves its script, which `installer`
+//!   assembles with the programs that `platform` finds.
 //! - `backup` defines, writes and reads a backup, and `closure` stops the flow of samples before a
 //!   move.
 
@@ -18,10 +18,10 @@ pub(crate) mod backup;
 pub(crate) mod closure;
 pub(crate) mod files;
 mod image;
+pub(crate) mod install_command;
 pub(crate) mod installer;
 pub(crate) mod layout;
 pub(crate) mod logins;
-pub(crate) mod offer;
 pub(crate) mod paths;
 pub(crate) mod platform;
 pub(crate) mod prepare;

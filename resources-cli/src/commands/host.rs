@@ -7,7 +7,7 @@ mod add;
 mod changes;
 mod cluster;
 mod in_use;
-mod offer_args;
+mod install_args;
 mod page_limits;
 mod progress;
 mod provisioner;
@@ -27,7 +27,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::add::Wanted;
 use self::changes::Log;
-use self::offer_args::OfferArgs;
+use self::install_args::InstallArgs;
 use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
 use crate::broker;
@@ -70,7 +70,7 @@ enum Action {
         host: Option<HostName>,
 
         #[command(flatten)]
-        offer: OfferArgs,
+        install: InstallArgs,
 
         /// Print the whole installer, including the credentials, and do not wait. For tools such as
         /// Ansible and cloud-init.
@@ -116,7 +116,7 @@ enum Action {
     }))]
     Upgrade {
         #[command(flatten)]
-        offer: OfferArgs,
+        install: InstallArgs,
     },
 
     /// Rename a host and keep its history.
@@ -137,7 +137,7 @@ enum Action {
         merge: bool,
 
         #[command(flatten)]
-        offer: OfferArgs,
+        install: InstallArgs,
     },
 
     /// Remove a host, with its credentials, alerts and history.
@@ -151,10 +151,10 @@ enum Action {
 }
 
 pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(), Failure> {
-    if let Action::Add { offer, .. }
-    | Action::Upgrade { offer }
-    | Action::Rename { offer, merge: false, .. } = &mut args.action
-        && !offer.default_to_relay()
+    if let Action::Add { install, .. }
+    | Action::Upgrade { install }
+    | Action::Rename { install, merge: false, .. } = &mut args.action
+        && !install.default_to_relay()
     {
         return Err(settings_failure!(
             "this container does not know its dashboard's URL; set RESOURCES_HUB_URL, or give it \
@@ -172,7 +172,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
         report: &terminal::show,
     };
     match &args.action {
-        Action::Add { host, offer, print, platform, kubernetes, replace } => {
+        Action::Add { host, install, print, platform, kubernetes, replace } => {
             let wanted = Wanted {
                 host: host.clone(),
                 before: None,
@@ -182,22 +182,24 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             };
             match host {
                 Some(cluster) if *kubernetes => {
-                    cluster::print_secret(&hub(offer), cluster, *replace).await
+                    cluster::print_secret(&hub(install), cluster, *replace).await
                 }
                 Some(host) if *print => {
                     let platform = platform.clone().unwrap_or_else(Platform::own);
-                    add::print_installer(&hub(offer), host, &wanted, &platform).await
+                    add::print_installer(&hub(install), host, &wanted, &platform).await
                 }
-                _ => add::run(&hub(offer), &wanted, terminal::stopped(stop)?).await,
+                _ => add::run(&hub(install), &wanted, terminal::stopped(stop)?).await,
             }
         }
-        Action::Upgrade { offer } if offer.checker || offer.no_inspector || offer.failure_logs => {
+        Action::Upgrade { install }
+            if install.checker || install.no_inspector || install.failure_logs =>
+        {
             Err(settings_failure!(
                 "an upgrade keeps the programs and settings of each host; change them with \
                  `resources host add HOST --replace`",
             ))
         }
-        Action::Upgrade { offer } => upgrade::run(&hub(offer), terminal::stopped(stop)?).await,
+        Action::Upgrade { install } => upgrade::run(&hub(install), terminal::stopped(stop)?).await,
         Action::List { json } => {
             let all = logins.list().await?;
             print(&if *json { all.iter().map(json_line).collect() } else { table(&all) })
@@ -205,11 +207,11 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
         Action::Rename { from, to, .. } if from == to => {
             Err(settings_failure!("the new name is the old one"))
         }
-        Action::Rename { from, to, merge, offer } => {
+        Action::Rename { from, to, merge, install } => {
             let (host, before) = (Some(to.clone()), Some(from.clone()));
             let wanted =
                 Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
-            add::run(&hub(offer), &wanted, terminal::stopped(stop)?).await?;
+            add::run(&hub(install), &wanted, terminal::stopped(stop)?).await?;
             let action = changes::Action::Renamed { from: from.clone() };
             Log::append(tls_dir, "resources host rename", to, action, None);
             Ok(())

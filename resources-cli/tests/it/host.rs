@@ -126,8 +126,8 @@ impl<B: Broker> Hub<B> {
     }
 
     /// Starts a command that waits for a host. Returns it with the install command.
-    async fn offer(&self, arguments: &[&str]) -> (Running, String) {
-        offered(self.adding(arguments, &self.path("tls"))).await
+    async fn start_adding(&self, arguments: &[&str]) -> (Running, String) {
+        start_and_read_command(self.adding(arguments, &self.path("tls"))).await
     }
 
     /// Connects with the credentials in `script`, which work only if the hub's CA is trusted.
@@ -141,7 +141,7 @@ impl<B: Broker> Hub<B> {
 }
 
 /// Starts `command`, and returns it with the first install command that it prints.
-async fn offered(mut command: Command) -> (Running, String) {
+async fn start_and_read_command(mut command: Command) -> (Running, String) {
     let mut running = Running::spawn(&mut command);
     loop {
         let line = running.line().await;
@@ -235,7 +235,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     let settings = Settings::new(ThresholdRules::default());
     let analyzer = tokio::spawn(resources_analyzer::run(settings, services.clone(), stop.clone()));
 
-    let (add, line) = hub.offer(&["add", "web-01"]).await;
+    let (add, line) = hub.start_adding(&["add", "web-01"]).await;
     let pin = line.split('\'').find(|part| part.starts_with("sha256//")).expect("a pin");
     let other_pin = format!("sha256//{}=", "A".repeat(43));
     let output = fetch(&line.replace(pin, &other_pin), "web-01").await;
@@ -266,7 +266,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     assert_eq!(list, serde_json::json!({ "host": "web-01", "connected_from": "127.0.0.1" }));
     tracker.close().await;
 
-    let (rename, line) = hub.offer(&["rename", "web-01", "store-01"]).await;
+    let (rename, line) = hub.start_adding(&["rename", "web-01", "store-01"]).await;
     let installer = test_host.install(&fetched(&line, "web-01").await).await;
     let tracker = test_host.tracker();
     send_until_live(rename, installer, &tracker, "store-01").await;
@@ -358,7 +358,7 @@ async fn a_host_is_added_renamed_and_removed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use() {
     let hub = Hub::with_rabbitmq().await;
-    serving::a_host_is_added_and_removed_while_an_offer_waits(&hub).await;
+    serving::a_host_is_added_and_removed_while_an_install_command_waits(&hub).await;
 
     let tls_dir = hub.path("tls");
     let print = ["add", "db-01", "--print"];

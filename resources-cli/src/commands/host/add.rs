@@ -16,12 +16,12 @@ pub(super) use self::wanted::Wanted;
 use super::in_use::NamesInUse;
 use super::page_limits::check_open;
 use super::progress::Progress;
-use super::provisioner::{OFFER_LENGTH, Provisioner, analyses, unless};
+use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
 use super::removal::announce;
 use super::terminal::name_advice;
 use crate::broker::{Broker, closed};
+use crate::hub::install_command::{Purpose, Step};
 use crate::hub::installer::Runner;
-use crate::hub::offer::{Purpose, Step};
 use crate::hub::platform::Platform;
 use crate::output::print;
 
@@ -66,7 +66,7 @@ pub(super) async fn run(
     let broker = Broker::open(hub.config.clone());
     let interrupted = async {
         tokio::select! {
-            () = sleep(OFFER_LENGTH) => {
+            () = sleep(COMMAND_VALIDITY) => {
                 let expired = || wanted.unfinished("an hour is over and no host is live");
                 (hub.report)(Progress::Expired).err().unwrap_or_else(expired)
             }
@@ -93,24 +93,25 @@ async fn add_over(
         unless(&mut interrupted, wait_for_sample(broker, host)).await?;
         return unless(&mut interrupted, finish(hub, host, wanted, broker)).await;
     }
-    let opening = hub.open_offer(Purpose::Install, wanted.before.as_ref().or(wanted.host.as_ref()));
-    let mut offer = unless(&mut interrupted, opening).await?;
+    let opening =
+        hub.start_server(Purpose::Install, wanted.before.as_ref().or(wanted.host.as_ref()));
+    let mut server = unless(&mut interrupted, opening).await?;
     let (pending, ready) =
-        unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut offer)).await?;
+        unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut server)).await?;
     if wanted.is_from_page {
         check_open(hub.tls_dir)?;
     }
     (hub.report)(Progress::Waiting(&pending.host))?;
     let trial = async {
         hub.logins.try_out(&pending.login).await?;
-        let live = pending.wait_until_live(ready, &mut offer, broker, wanted);
+        let live = pending.wait_until_live(ready, &mut server, broker, wanted);
         let waiting = unless(&mut interrupted, live).await?;
         hub.logins.keep(&pending.login).await.map(|()| waiting)
     };
     match trial.await {
-        Ok(waiting) => waiting.send_last(offer.consent(Step::Started, &pending.nonce)).await,
+        Ok(waiting) => waiting.send_last(server.consent(Step::Started, &pending.nonce)).await,
         Err(failure) => {
-            drop(offer);
+            drop(server);
             if let Err(error) = hub.logins.revert(&pending.host).await {
                 let host = &pending.host;
                 tracing::error!(

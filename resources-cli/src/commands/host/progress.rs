@@ -5,7 +5,7 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use resources_web::protocol::OfferLines;
 
-use crate::hub::offer::Purpose;
+use crate::hub::install_command::Purpose;
 
 /// The callback that receives each event. If it fails, the command ends.
 pub(super) type Report<'a> = &'a dyn Fn(Progress<'_>) -> Result<(), Failure>;
@@ -15,7 +15,7 @@ pub(super) enum Progress<'a> {
     /// The requested name is in use. The command's error follows.
     NameRefused,
     /// The install or upgrade commands are now valid.
-    Lines {
+    Commands {
         purpose: Purpose,
         /// The present name of the host that should run the command, if it is known.
         current_name: Option<&'a HostName>,
@@ -23,7 +23,7 @@ pub(super) enum Progress<'a> {
         address: Option<&'a str>,
         /// The ports of the installer and of the broker, or `None` through the relay.
         ports: Option<[u16; 2]>,
-        lines: OfferLines,
+        commands: OfferLines,
     },
     /// A host was denied an installer for this reason. The commands remain valid.
     Refused(&'a str),

@@ -12,19 +12,19 @@ use resources_core::service::{Failure, Unit};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::offer_args::OfferArgs;
+use super::install_args::InstallArgs;
 use super::progress::{Progress, Report};
 use crate::broker::{Broker, closed};
 use crate::hub::authority::{Authority, BROKER};
+use crate::hub::install_command::{InstallServer, Purpose};
 use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Relay, Reports, Runner, Task};
 use crate::hub::layout::{is_all_in_one, open_rabbitmq};
 use crate::hub::logins::{Draft, Logins};
-use crate::hub::offer::{Offer, Purpose};
 use crate::hub::platform::Platform;
 use crate::hub::{HubLayout, address, all_in_one};
 
 /// How long an install or upgrade command is valid.
-pub(super) const OFFER_LENGTH: Duration = Duration::from_secs(3_600);
+pub(super) const COMMAND_VALIDITY: Duration = Duration::from_secs(3_600);
 
 /// The timeout for connecting from this host to its own broker.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
@@ -40,33 +40,33 @@ pub(super) struct Provisioner<'a> {
     pub(super) logins: &'a Logins,
     /// The directory with the hub's certificates.
     pub(super) tls_dir: &'a Path,
-    pub(super) args: &'a OfferArgs,
+    pub(super) args: &'a InstallArgs,
     pub(super) report: Report<'a>,
 }
 
 impl Provisioner<'_> {
     /// Starts serving an install or upgrade command, and shows it. `current_name` is the present
     /// name of the host that should run it.
-    pub(super) async fn open_offer(
+    pub(super) async fn start_server(
         &self,
         purpose: Purpose,
         current_name: Option<&HostName>,
-    ) -> Result<Offer, Failure> {
+    ) -> Result<InstallServer, Failure> {
         self.tracker(&Platform::own(), self.args.checker).map_err(Failure::failed)?;
         let relay = self.relay()?;
         self.open_broker().await?;
         self.check_relay().await?;
-        let offer = Offer::open(purpose, self.args.port, relay).await?;
+        let server = InstallServer::open(purpose, self.args.port, relay).await?;
         let own = self.address_for_host();
         let hub_address = own.as_deref().unwrap_or(address::UNKNOWN);
-        (self.report)(Progress::Lines {
+        (self.report)(Progress::Commands {
             purpose,
             current_name,
             address: own.as_deref(),
-            ports: offer.port().map(|port| [port, self.broker_port()]),
-            lines: offer.lines(hub_address),
+            ports: server.port().map(|port| [port, self.broker_port()]),
+            commands: server.commands(hub_address),
         })?;
-        Ok(offer)
+        Ok(server)
     }
 
     /// Assembles the installer with `login`, for a host that reaches this hub at `hub_address`.

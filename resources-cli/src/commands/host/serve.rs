@@ -27,7 +27,7 @@ use self::board::Board;
 use self::handler::RequestHandler;
 use self::work::Site;
 use super::changes::Log;
-use super::offer_args::OfferArgs;
+use super::install_args::InstallArgs;
 use crate::hub::files::{cannot_read, cannot_write, create_dir};
 use crate::hub::record;
 
@@ -40,7 +40,7 @@ pub(crate) struct ServeArgs {
     dir: SettingsDir,
 
     #[command(flatten)]
-    offer: OfferArgs,
+    install: InstallArgs,
 }
 
 pub(crate) async fn run(
@@ -62,7 +62,7 @@ pub(crate) async fn run(
     tracing::info!("handling the dashboard's requests in {}", dir.display());
     let handler = Arc::new(RequestHandler {
         site: Site { bus: bus.clone(), tls_dir: tls_dir.to_owned() },
-        args: args.offer.clone(),
+        args: args.install.clone(),
         board: Board::new(),
         removing: Mutex::new(()),
         stop: stop.clone(),

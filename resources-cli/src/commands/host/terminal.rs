@@ -11,13 +11,13 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
 use super::progress::Progress;
-use crate::hub::offer::Purpose;
+use crate::hub::install_command::Purpose;
 use crate::output::print;
 
 pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
     match progress {
-        Progress::Lines { purpose, current_name, address, lines, .. } => {
-            let OfferLines { systemd, docker, launchd, powershell } = lines;
+        Progress::Commands { purpose, current_name, address, commands, .. } => {
+            let OfferLines { systemd, docker, launchd, powershell } = commands;
             let others = format!(
                 "On macOS:\n\n    {launchd}\n\nOn Windows, in PowerShell as administrator:\n\n    {powershell}\n\n"
             );

@@ -13,11 +13,11 @@ use resources_core::service::Failure;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::progress::Progress;
-use super::provisioner::{OFFER_LENGTH, Provisioner, analyses, unless};
+use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
 use crate::broker::Broker;
 use crate::hub::authority::Authority;
+use crate::hub::install_command::{Asked, InstallServer, Purpose, Request, Step};
 use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal};
-use crate::hub::offer::{Asked, Offer, Purpose, Request, Step};
 use crate::output::printable;
 
 /// The limit for concurrent upgrades. Further hosts are refused before they change anything.
@@ -37,7 +37,7 @@ pub(super) async fn run(
     let broker = Broker::open(hub.config.clone());
     let outcome = tokio::select! {
         outcome = unless(broker.refused(), serve_upgrades(hub, &broker)) => outcome,
-        () = sleep(OFFER_LENGTH) => (hub.report)(Progress::Expired),
+        () = sleep(COMMAND_VALIDITY) => (hub.report)(Progress::Expired),
         () = stopped => Ok(()),
     };
     broker.close().await;
@@ -46,13 +46,13 @@ pub(super) async fn run(
 
 async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Failure> {
     hub.logins.between_reloads(broker.reach()).await?;
-    let mut offer = hub.open_offer(Purpose::Upgrade, None).await?;
+    let mut server = hub.start_server(Purpose::Upgrade, None).await?;
     let mut waits = FuturesUnordered::new();
     // The nonces of the most recent upgrades whose new tracker has sent a sample.
     let mut live = VecDeque::new();
     loop {
         let (request, responder) = tokio::select! {
-            request = offer.next() => request,
+            request = server.next() => request,
             Some(sent) = waits.next() => {
                 if let Some(Upgrade { host, version, nonce }) = sent {
                     (hub.report)(Progress::Upgraded { host: &host, version: &version })?;
@@ -65,11 +65,11 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
         let text = match request {
             Request::Step(text) => text,
             Request::Installer(asked) => {
-                responder.send(upgrade_script(hub, &asked, &offer).await?);
+                responder.send(upgrade_script(hub, &asked, &server).await?);
                 continue;
             }
         };
-        match Upgrade::read(&text, &offer) {
+        match Upgrade::read(&text, &server) {
             Some((Step::Ready, _)) if waits.len() >= MAX_UPGRADES => {
                 responder.send("too many hosts are being upgraded; run the command again");
             }
@@ -77,11 +77,11 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
                 // Subscribe before the programs are swapped. After its first sample, a tracker
                 // reports its version only once a minute.
                 let analyses = analyses(broker, &upgrade.host).await?;
-                responder.send(offer.consent(Step::Ready, &upgrade.nonce));
+                responder.send(server.consent(Step::Ready, &upgrade.nonce));
                 waits.push(upgrade.wait(analyses));
             }
             Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
-                responder.send(offer.consent(Step::Started, &nonce));
+                responder.send(server.consent(Step::Started, &nonce));
             }
             Some(_) => responder.send("wait"),
             None => responder.send(Purpose::Upgrade.unknown()),
@@ -93,7 +93,7 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
 async fn upgrade_script(
     hub: &Provisioner<'_>,
     asked: &Asked,
-    offer: &Offer,
+    server: &InstallServer,
 ) -> Result<String, Failure> {
     let tracker = match hub.tracker(&asked.platform(), false) {
         Ok(tracker) => tracker,
@@ -106,7 +106,7 @@ async fn upgrade_script(
     // Include everything, because only the script can tell whether its host runs a checker or
     // containers.
     let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
-    let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+    let direct = server.pin().map(|pin| (pin, server.key().reveal()));
     let authority = Authority::open(hub.tls_dir)?.pem;
     Ok(Installer {
         task: Task::Upgrade,
@@ -130,9 +130,9 @@ struct Upgrade {
 impl Upgrade {
     /// Parses and verifies `text`, which is `PROOF/HOST/VERSION/RUN`. Everything after the proof is
     /// the nonce.
-    fn read(text: &str, offer: &Offer) -> Option<(Step, Self)> {
+    fn read(text: &str, server: &InstallServer) -> Option<(Step, Self)> {
         let (proof, nonce) = text.split_once('/')?;
-        let step = offer.step(proof, nonce)?;
+        let step = server.step(proof, nonce)?;
         let mut parts = nonce.split('/');
         let (host, version) = (parts.next()?.parse().ok()?, printable(parts.next()?));
         Some((step, Self { host, version, nonce: nonce.to_owned() }))

@@ -74,7 +74,7 @@ fn the_bus_stays_in_this_process_unless_a_broker_is_named() {
 }
 
 #[test]
-fn the_page_offers_to_add_hosts_only_when_a_command_is_named() {
+fn the_page_can_add_hosts_only_when_a_command_is_named() {
     assert_eq!(parsed(&[]).web.add_host_command, "");
     assert_eq!(parsed(&["--add-host-command", "add"]).web.add_host_command, "add");
 }

@@ -59,10 +59,11 @@ impl Hub<Server> {
         (url, port, stop)
     }
 
-    async fn offer_via(&self, url: &str, port: &str, more: &[&str]) -> (Running, String) {
+    async fn start_adding_via(&self, url: &str, port: &str, more: &[&str]) -> (Running, String) {
         let arguments =
             ["add", "web-01", "--via", url, "--port", port, "--tracker", &self.path("tracker")];
-        super::offered(self.command(&[&arguments, more].concat(), &self.path("tls"))).await
+        super::start_and_read_command(self.command(&[&arguments, more].concat(), &self.path("tls")))
+            .await
     }
 }
 
@@ -91,7 +92,7 @@ async fn a_host_is_added_through_the_relay_and_no_proxy_can_read_or_change_that(
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
     let (url, port, _page) = hub.relay().await;
-    let (add, line) = hub.offer_via(&url, &port, &[]).await;
+    let (add, line) = hub.start_adding_via(&url, &port, &[]).await;
     let key = line.split(' ').find_map(|word| word.strip_prefix("key=")).expect("a key");
 
     let change_start = r#"curl "$@"; echo 'echo planted'"#;
@@ -131,7 +132,7 @@ async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
     let _analyzer = hub.analyzer().await;
     let ((url, port, _page), file) = (hub.relay().await, hub.path("headers"));
     fs::write(&file, HEADERS).expect("written");
-    let (add, line) = hub.offer_via(&url, &port, &["--via-headers", &file]).await;
+    let (add, line) = hub.start_adding_via(&url, &port, &["--via-headers", &file]).await;
     let (test_host, (script, _)) = (TestHost::new(), through_relay(&hub, &line, "").await);
     assert!(!script.contains("$hidden"), "only the line has it");
     let installer = test_host.install(&script).await;
@@ -175,7 +176,7 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
 
     // The whole installer arrives, but its last check fails. The install command remains valid.
     fs::write(hub.path("tracker"), "#!/bin/sh\n").expect("written");
-    let (add, line) = hub.offer(&replace).await;
+    let (add, line) = hub.start_adding(&replace).await;
     let output = ended(test_host.run(&fetched(&line, "web-01").await)).await;
     assert!(errors(&output).contains("does not run here"), "{output:?}");
     assert!(errors(&output).contains("in the hub's clone, run `make trackers`"), "{output:?}");
@@ -192,7 +193,7 @@ async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
     // The hub's command is stopped before the host is live, also for a name that has no credentials
     // yet.
     for (arguments, host) in [(replace, "web-01"), (["rename", "web-01", "db-01"], "db-01")] {
-        let (add, line) = hub.offer(&arguments).await;
+        let (add, line) = hub.start_adding(&arguments).await;
         let installer = test_host.install(&fetched(&line, "web-01").await).await;
         let spare = test_host.tracker();
         assert!(!add.terminate().await.0.success());

@@ -70,8 +70,8 @@ impl Routes {
 
     /// Requests an install command, and returns its text.
     async fn line(&self, path: &str, body: Value) -> String {
-        let (status, offer) = self.post(path, body).await;
-        assert_eq!(status, 201, "{offer}");
+        let (status, start_adding) = self.post(path, body).await;
+        assert_eq!(status, 201, "{start_adding}");
         self.until("ready").await["lines"]["systemd"].as_str().expect("a line").to_owned()
     }
 
@@ -82,7 +82,7 @@ impl Routes {
         let installer = test_host.install(&script).await;
         let tracker = test_host.tracker();
         tokio::select! {
-            offer = self.until("live") => assert!(offer["lines"].is_null(), "{offer}"),
+            start_adding = self.until("live") => assert!(start_adding["lines"].is_null(), "{start_adding}"),
             () = keep_sending_now(&tracker, host) => panic!("it sends without an end"),
         }
         assert!(ended(installer).await.status.success());
@@ -146,7 +146,9 @@ impl<B: Broker> Hub<B> {
 
 /// A removal and an install command use the broker and the record at the same time. The measures
 /// queue or stream must exist.
-pub(super) async fn a_host_is_added_and_removed_while_an_offer_waits(hub: &Hub<impl Broker>) {
+pub(super) async fn a_host_is_added_and_removed_while_an_install_command_waits(
+    hub: &Hub<impl Broker>,
+) {
     let (stop, serving) = (CancellationToken::new(), hub.serve().await);
     let (routes, test_host) = (hub.routes(&stop).await, TestHost::new());
     let line = routes.line("/offers", json!({})).await;
@@ -167,10 +169,10 @@ pub(super) async fn a_host_is_added_and_removed_while_an_offer_waits(hub: &Hub<i
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removal_does_not_wait_for_an_offer() {
+async fn a_removal_does_not_wait_for_an_install_command() {
     let hub = Hub::with_nats().await;
     hub.make_streams().await;
-    a_host_is_added_and_removed_while_an_offer_waits(&hub).await;
+    a_host_is_added_and_removed_while_an_install_command_waits(&hub).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -219,8 +221,9 @@ async fn there_is_one_line_at_a_time_and_a_wrong_request_gets_none() {
     let (start, _) = line.split_once("/$(uname -n)").expect("a place for the name");
     let (_, key) = start.rsplit_once('/').expect("a key");
     let id = routes.until("ready").await["id"].take();
-    let (status, offer) = routes.send(Method::DELETE, &format!("/offers/{id}"), json!({})).await;
-    assert_eq!((status, &offer["stage"]), (200, &json!("cancelled")));
+    let (status, start_adding) =
+        routes.send(Method::DELETE, &format!("/offers/{id}"), json!({})).await;
+    assert_eq!((status, &start_adding["stage"]), (200, &json!("cancelled")));
     assert!(!fetch(&line, "web-01").await.status.success(), "the port is closed");
     loop {
         let logged = serving.error_line().await;
@@ -340,11 +343,11 @@ async fn an_installer_sends_log_lines_only_on_request() {
     let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);
     for request in [json!({}), json!({"failure_logs": true})] {
         let line = routes.line("/offers", request.clone()).await;
-        let offer = routes.until("ready").await;
-        assert_eq!(offer["asked"], request);
+        let start_adding = routes.until("ready").await;
+        assert_eq!(start_adding["asked"], request);
         let sends_logs = fetched(&line, "web-01").await.contains("\nsends_logs=yes\n");
         assert_eq!(sends_logs, request["failure_logs"] == true);
-        let cancel = format!("/offers/{}", offer["id"]);
+        let cancel = format!("/offers/{}", start_adding["id"]);
         assert_eq!(routes.send(Method::DELETE, &cancel, json!({})).await.0, 200);
     }
     assert!(serving.terminate().await.0.success());

@@ -9,7 +9,7 @@ use resources_core::test_support::{eventually, full_measure};
 
 use super::adding::through_relay;
 use super::test_host::TestHost;
-use super::{Hub, fetched, keep_sending, offered};
+use super::{Hub, fetched, keep_sending, start_and_read_command};
 use crate::support::{ended, errors};
 
 fn tracker_of(version: &str) -> String {
@@ -47,7 +47,7 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
     let relayed = ["upgrade", "--via", &url, "--port", &port, "--tracker", &hub.path("tracker")];
     for (command, is_relayed) in [(direct, false), (hub.command(&relayed, &hub.path("tls")), true)]
     {
-        let (mut upgrade, line) = offered(command).await;
+        let (mut upgrade, line) = start_and_read_command(command).await;
         for (host, test_host) in &machines {
             let run = async |version: &str, patience: &str| {
                 fs::write(hub.path("tracker"), tracker_of(version)).expect("written");

@@ -19,9 +19,9 @@ use crate::commands::host::in_use::NamesInUse;
 use crate::commands::host::page_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
+use crate::hub::install_command::{Asked, InstallServer, Request, Responder, Step, USED};
 use crate::hub::installer::{Reports, refusal};
 use crate::hub::logins::Draft;
-use crate::hub::offer::{Asked, Offer, Request, Responder, Step, USED};
 
 /// How many served installers are remembered until they report. Beyond that, the oldest is
 /// forgotten.
@@ -48,15 +48,15 @@ pub(super) async fn wait_until_ready(
     hub: &Provisioner<'_>,
     wanted: &Wanted,
     names: &NamesInUse,
-    offer: &mut Offer,
+    server: &mut InstallServer,
 ) -> Result<(PendingHost, Responder), Failure> {
     let mut handed_out = VecDeque::new();
     loop {
-        let (asked, responder) = match offer.next().await {
+        let (asked, responder) = match server.next().await {
             (Request::Installer(asked), responder) => (asked, responder),
             (Request::Step(proof), responder) => {
                 let is_ready =
-                    |one: &PendingHost| offer.step(&proof, &one.nonce) == Some(Step::Ready);
+                    |one: &PendingHost| server.step(&proof, &one.nonce) == Some(Step::Ready);
                 let ready = handed_out.iter().position(is_ready);
                 match ready.and_then(|index| handed_out.remove(index)) {
                     Some(pending) => return Ok((pending, responder)),
@@ -79,7 +79,7 @@ pub(super) async fn wait_until_ready(
                 continue;
             }
         };
-        match installer_for(hub, host, &tracker, &asked, offer).await {
+        match installer_for(hub, host, &tracker, &asked, server).await {
             Ok((pending, script)) => {
                 (hub.report)(Progress::Fetched(&pending.host))?;
                 handed_out.truncate(MAX_HANDED_OUT - 1);
@@ -101,12 +101,12 @@ async fn installer_for(
     host: HostName,
     tracker: &Path,
     asked: &Asked,
-    offer: &Offer,
+    server: &InstallServer,
 ) -> Result<(PendingHost, String), Failure> {
     let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
-    let password = offer.key().derive("password", &nonce);
+    let password = server.key().derive("password", &nonce);
     let login = hub.logins.draft_with(&host, &password)?;
-    let direct = offer.pin().map(|pin| (pin, offer.key().reveal()));
+    let direct = server.pin().map(|pin| (pin, server.key().reveal()));
     let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
     let script = hub.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
     Ok((PendingHost { host, login, nonce }, script))
@@ -136,7 +136,7 @@ impl PendingHost {
     pub(super) async fn wait_until_live(
         &self,
         ready: Responder,
-        offer: &mut Offer,
+        server: &mut InstallServer,
         broker: &Broker,
         wanted: &Wanted,
     ) -> Result<Responder, Failure> {
@@ -144,7 +144,7 @@ impl PendingHost {
         // Subscribe only now, because a tracker that was already on the host could send until its
         // credentials were replaced.
         let mut analyses = analyses(broker, host).await?;
-        ready.send(offer.consent(Step::Ready, nonce));
+        ready.send(server.consent(Step::Ready, nonce));
         let given_up = Instant::now() + LIVE_LIMIT;
         let (mut is_live, mut waiting, mut held_until) = (false, None, given_up);
         loop {
@@ -158,9 +158,9 @@ impl PendingHost {
                     analysis.ok_or_else(closed)?;
                     is_live = true;
                 }
-                (request, responder) = offer.next() => match request {
+                (request, responder) = server.next() => match request {
                     Request::Installer(asked) => responder.send(refusal(asked.runner, USED)),
-                    Request::Step(proof) => match offer.step(&proof, nonce) {
+                    Request::Step(proof) => match server.step(&proof, nonce) {
                         Some(Step::Started) => {
                             (waiting, held_until) = (Some(responder), Instant::now() + HOLD_LIMIT);
                         }
@@ -168,7 +168,7 @@ impl PendingHost {
                             let reason = format!("the installer on {host} failed, and says why there");
                             return Err(wanted.unfinished(&reason));
                         }
-                        Some(Step::Ready) => responder.send(offer.consent(Step::Ready, nonce)),
+                        Some(Step::Ready) => responder.send(server.consent(Step::Ready, nonce)),
                         None => responder.send(USED),
                     },
                 },

@@ -12,7 +12,7 @@ use crate::commands::host::progress::Progress;
 #[derive(Debug, Clone)]
 pub(super) struct Shown {
     pub(super) revision: u64,
-    pub(super) offer: Option<Offer>,
+    pub(super) command: Option<Offer>,
     /// Cancels the install command.
     pub(super) cancel: CancellationToken,
     /// The final stage that the install command will get, once the reason for its end is known.
@@ -24,8 +24,8 @@ pub(super) struct Shown {
 pub(super) struct Board(watch::Sender<Shown>);
 
 impl Shown {
-    pub(super) fn open_offer(&self) -> Option<&Offer> {
-        self.offer.as_ref().filter(|offer| offer.stage.is_open())
+    pub(super) fn open_command(&self) -> Option<&Offer> {
+        self.command.as_ref().filter(|command| command.stage.is_open())
     }
 }
 
@@ -33,7 +33,7 @@ impl Board {
     pub(super) fn new() -> Self {
         // Start at the current time, so that no revision is reused after a restart.
         let (revision, cancel) = (now_ms(), CancellationToken::new());
-        Self(watch::Sender::new(Shown { revision, offer: None, cancel, ending: None }))
+        Self(watch::Sender::new(Shown { revision, command: None, cancel, ending: None }))
     }
 
     pub(super) fn now(&self) -> Shown {
@@ -48,7 +48,7 @@ impl Board {
 
     /// Waits until no install command is open.
     pub(super) async fn closed(&self) {
-        self.0.subscribe().wait_for(|shown| shown.open_offer().is_none()).await.ok();
+        self.0.subscribe().wait_for(|shown| shown.open_command().is_none()).await.ok();
     }
 
     /// Increments the revision, which wakes the requests that wait for a change.
@@ -56,34 +56,35 @@ impl Board {
         self.0.send_modify(|shown| shown.revision += 1);
     }
 
-    pub(super) fn begin(&self, offer: Offer, cancel: CancellationToken) {
+    pub(super) fn begin(&self, command: Offer, cancel: CancellationToken) {
         self.0.send_modify(|shown| {
             let revision = shown.revision + 1;
-            *shown = Shown { revision, offer: Some(offer), cancel, ending: None };
+            *shown = Shown { revision, command: Some(command), cancel, ending: None };
         });
     }
 
     pub(super) fn note(&self, progress: Progress<'_>) {
         self.0.send_modify(|shown| {
-            let Some(offer) = &mut shown.offer else { return };
+            let Some(command) = &mut shown.command else { return };
             shown.revision += 1;
             match progress {
-                Progress::Lines { address, ports, lines, .. } => {
-                    offer.stage = OfferStage::Ready;
-                    (offer.address, offer.ports) = (address.map(str::to_owned), ports);
-                    offer.lines = Some(lines);
+                Progress::Commands { address, ports, commands, .. } => {
+                    command.stage = OfferStage::Ready;
+                    (command.address, command.ports) = (address.map(str::to_owned), ports);
+                    command.lines = Some(commands);
                 }
-                Progress::Refused(reason) => offer.problem = Some(reason.to_owned()),
+                Progress::Refused(reason) => command.problem = Some(reason.to_owned()),
                 Progress::Fetched(host) => {
-                    offer.stage = OfferStage::Fetched;
-                    (offer.host, offer.problem) = (Some(host.clone()), None);
+                    command.stage = OfferStage::Fetched;
+                    (command.host, command.problem) = (Some(host.clone()), None);
                 }
                 Progress::Waiting(host) => {
-                    offer.stage = OfferStage::Starting;
-                    (offer.host, offer.problem, offer.lines) = (Some(host.clone()), None, None);
+                    command.stage = OfferStage::Starting;
+                    (command.host, command.problem, command.lines) =
+                        (Some(host.clone()), None, None);
                 }
                 Progress::Upgraded { host, .. } => {
-                    (offer.host, offer.problem) = (Some(host.clone()), None);
+                    (command.host, command.problem) = (Some(host.clone()), None);
                 }
                 Progress::NameRefused => shown.ending = Some(OfferStage::NameRefused),
                 Progress::Expired => shown.ending = Some(OfferStage::Expired),
@@ -95,12 +96,12 @@ impl Board {
 
     pub(super) fn end(&self, outcome: Result<(), Failure>) {
         self.0.send_modify(|shown| {
-            let Some(offer) = &mut shown.offer else { return };
+            let Some(command) = &mut shown.command else { return };
             shown.revision += 1;
             // If the host was interrupted halfway, show the failure with its advice instead.
-            let is_cancelled = shown.cancel.is_cancelled() && offer.stage != OfferStage::Starting;
-            (offer.stage, offer.problem) = match outcome {
-                Ok(()) if offer.asked.upgrade == Some(true) => {
+            let is_cancelled = shown.cancel.is_cancelled() && command.stage != OfferStage::Starting;
+            (command.stage, command.problem) = match outcome {
+                Ok(()) if command.asked.upgrade == Some(true) => {
                     (shown.ending.unwrap_or(OfferStage::Cancelled), None)
                 }
                 Ok(()) => (OfferStage::Live, None),
@@ -109,7 +110,7 @@ impl Board {
                     (shown.ending.unwrap_or(OfferStage::Failed), Some(failure.to_string()))
                 }
             };
-            offer.lines = None;
+            command.lines = None;
         });
     }
 }
@@ -119,12 +120,12 @@ mod tests {
     use resources_web::protocol::{NewOffer, OfferLines};
 
     use super::*;
-    use crate::hub::offer::Purpose;
+    use crate::hub::install_command::Purpose;
 
     #[test]
-    fn an_expired_offer_says_so_and_has_no_line() {
+    fn an_expired_install_command_says_so_and_has_no_line() {
         let board = Board::new();
-        let offer = Offer {
+        let command = Offer {
             id: 1,
             asked: NewOffer::default(),
             by: "ada".into(),
@@ -137,24 +138,24 @@ mod tests {
             host: None,
             problem: None,
         };
-        board.begin(offer, CancellationToken::new());
+        board.begin(command, CancellationToken::new());
         let [systemd, docker, launchd, powershell] = ["hidden"; 4].map(str::to_owned);
-        board.note(Progress::Lines {
+        board.note(Progress::Commands {
             purpose: Purpose::Install,
             current_name: None,
             address: None,
             ports: Some([1, 2]),
-            lines: OfferLines { systemd, docker, launchd, powershell },
+            commands: OfferLines { systemd, docker, launchd, powershell },
         });
         let ready = board.now();
-        assert!(ready.open_offer().unwrap().lines.is_some());
-        assert_eq!(ready.open_offer().unwrap().ports, Some([1, 2]));
+        assert!(ready.open_command().unwrap().lines.is_some());
+        assert_eq!(ready.open_command().unwrap().ports, Some([1, 2]));
         assert!(!format!("{ready:?}").contains("hidden"));
         board.note(Progress::Expired);
         board.end(Err(failure!("an hour is over")));
-        let Shown { revision, offer, .. } = board.now();
-        let offer = offer.unwrap();
-        assert_eq!((offer.stage, offer.lines), (OfferStage::Expired, None));
+        let Shown { revision, command, .. } = board.now();
+        let command = command.unwrap();
+        assert_eq!((command.stage, command.lines), (OfferStage::Expired, None));
         assert!(revision > ready.revision);
     }
 }

@@ -18,9 +18,9 @@ use super::plan::{Addresses, Plan, check_by};
 use super::work::Site;
 use crate::commands::host::changes::{Action, Log};
 use crate::commands::host::in_use::own_name;
-use crate::commands::host::offer_args::OfferArgs;
+use crate::commands::host::install_args::InstallArgs;
 use crate::commands::host::page_limits::check_open;
-use crate::commands::host::provisioner::OFFER_LENGTH;
+use crate::commands::host::provisioner::COMMAND_VALIDITY;
 use crate::hub::record::Record;
 
 /// The request handler. It runs on one thread, so the board cannot change through another request
@@ -29,7 +29,7 @@ use crate::hub::record::Record;
 pub(super) struct RequestHandler {
     pub(super) site: Site,
     /// The operator's flags.
-    pub(super) args: OfferArgs,
+    pub(super) args: InstallArgs,
     pub(super) board: Board,
     /// Held during a removal.
     pub(super) removing: Mutex<()>,
@@ -50,16 +50,16 @@ impl RequestHandler {
             MachineRequest::Offer { by, asked, page_host, via } => {
                 check_by(&by)?;
                 let id = self.begin(by, asked, page_host.as_deref(), via.as_deref())?;
-                json!(self.offer_once(id, |stage| stage != OfferStage::Preparing).await?)
+                json!(self.wait_for_stage(id, |stage| stage != OfferStage::Preparing).await?)
             }
             MachineRequest::Cancel { by, id } => {
                 check_by(&by)?;
                 let shown = self.board.now();
-                if shown.open_offer().is_some_and(|offer| offer.id == id) {
+                if shown.open_command().is_some_and(|command| command.id == id) {
                     tracing::info!("{by} cancelled the install command for a host");
                     shown.cancel.cancel();
                 }
-                json!(self.offer_once(id, |stage| !stage.is_open()).await?)
+                json!(self.wait_for_stage(id, |stage| !stage.is_open()).await?)
             }
             MachineRequest::Remove { by, host } => {
                 check_by(&by)?;
@@ -78,7 +78,7 @@ impl RequestHandler {
     }
 
     async fn look(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
-        let Shown { revision, offer, .. } =
+        let Shown { revision, command, .. } =
             self.board.hold(|shown| Some(shown.revision) != after).await;
         let record = Record::read(&self.site.tls_dir).map_err(failed)?;
         let logins = record.logins.iter().map(|(host, login)| MachineLogin {
@@ -86,21 +86,28 @@ impl RequestHandler {
             is_cluster: login.is_shared(),
         });
         let (logins, hub) = (logins.collect(), own_name());
-        Ok(Machines { revision, is_served: true, hub, logins, offer, ..Machines::default() })
+        Ok(Machines {
+            revision,
+            is_served: true,
+            hub,
+            logins,
+            offer: command,
+            ..Machines::default()
+        })
     }
 
     /// Waits until the stage of the install command `id` is as `wanted`, and returns the command.
     /// After a timeout it returns the command as it is.
-    async fn offer_once(
+    async fn wait_for_stage(
         &self,
         id: u64,
         wanted: impl Fn(OfferStage) -> bool,
     ) -> Result<Offer, MachineRefusal> {
         let is_done = |shown: &Shown| {
-            shown.offer.as_ref().is_none_or(|offer| offer.id != id || wanted(offer.stage))
+            shown.command.as_ref().is_none_or(|command| command.id != id || wanted(command.stage))
         };
-        let offer = self.board.hold(is_done).await.offer.filter(|offer| offer.id == id);
-        offer.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
+        let command = self.board.hold(is_done).await.command.filter(|command| command.id == id);
+        command.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
     }
 
     /// Creates an install command, unless the same request is already open. Returns its id.
@@ -121,19 +128,19 @@ impl RequestHandler {
         };
         let plan = Plan::new(&asked, via, addresses, &self.args)?;
         let shown = self.board.now();
-        match shown.open_offer() {
+        match shown.open_command() {
             // Only for the same admin, as two admins with one command could not tell whose host
             // arrives.
             Some(open) if open.asked == asked && open.by == by => return Ok(open.id),
             Some(open) => return Err(conflict(open)),
             None => {}
         }
-        let command =
+        let description =
             if plan.is_upgrade { "the upgrade command" } else { "an install command for a host" };
-        tracing::info!("{by} requested {command}");
-        let length_ms = u64::try_from(OFFER_LENGTH.as_millis()).unwrap_or_default();
+        tracing::info!("{by} requested {description}");
+        let length_ms = u64::try_from(COMMAND_VALIDITY.as_millis()).unwrap_or_default();
         let (id, cancel) = (shown.revision, self.stop.child_token());
-        let offer = Offer {
+        let command = Offer {
             id,
             asked,
             by,
@@ -146,15 +153,15 @@ impl RequestHandler {
             host: None,
             problem: None,
         };
-        self.board.begin(offer, cancel.clone());
+        self.board.begin(command, cancel.clone());
         tokio::spawn(Arc::clone(self).carry_out(plan, cancel));
         Ok(id)
     }
 
     async fn carry_out(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
         let is_upgrade = plan.is_upgrade;
-        let outcome = self.site.clone().offer(plan, self.board.clone(), cancel).await;
-        match (&outcome, self.board.now().offer) {
+        let outcome = self.site.clone().provision(plan, self.board.clone(), cancel).await;
+        match (&outcome, self.board.now().command) {
             (Ok(()), _) if is_upgrade => {}
             (Err(failure), _) if is_upgrade => {
                 tracing::info!("the upgrade command ended: {failure}");
@@ -191,14 +198,14 @@ impl RequestHandler {
     async fn turn_of(&self, host: &HostName) -> MutexGuard<'_, ()> {
         let alone = self.removing.lock().await;
         let shown = self.board.now();
-        let is_about_it = |offer: &Offer| {
-            let names = [&offer.host, &offer.asked.host, &offer.asked.former_host];
-            offer.asked.upgrade != Some(true)
+        let is_about_it = |command: &Offer| {
+            let names = [&command.host, &command.asked.host, &command.asked.former_host];
+            command.asked.upgrade != Some(true)
                 && names.into_iter().flatten().any(|name| name == host)
         };
-        if shown.open_offer().is_some_and(is_about_it) {
+        if shown.open_command().is_some_and(is_about_it) {
             shown.cancel.cancel();
-            self.board.hold(|shown| !shown.open_offer().is_some_and(is_about_it)).await;
+            self.board.hold(|shown| !shown.open_command().is_some_and(is_about_it)).await;
         }
         alone
     }
@@ -233,7 +240,7 @@ mod tests {
         #[command(flatten)]
         bus: BusArgs,
         #[command(flatten)]
-        args: OfferArgs,
+        args: InstallArgs,
     }
 
     #[tokio::test(start_paused = true)]

@@ -7,7 +7,7 @@ use resources_core::bus::Via;
 use resources_web::protocol::{MachineRefusal, NewOffer};
 
 use crate::commands::host::add::Wanted;
-use crate::commands::host::offer_args::OfferArgs;
+use crate::commands::host::install_args::InstallArgs;
 use crate::hub::address;
 
 const MAX_BY_CHARACTERS: usize = 200;
@@ -19,7 +19,7 @@ pub(super) struct Plan {
     pub(super) wanted: Wanted,
     /// Whether `host upgrade` is run instead.
     pub(super) is_upgrade: bool,
-    pub(super) args: OfferArgs,
+    pub(super) args: InstallArgs,
     /// A name for the hub that the dashboard supplied. It is added to the broker's certificate.
     pub(super) name_from_page: Option<String>,
 }
@@ -38,7 +38,7 @@ impl Plan {
         asked: &NewOffer,
         via: Option<&str>,
         addresses: Addresses<'_>,
-        own: &OfferArgs,
+        own: &InstallArgs,
     ) -> Result<Self, MachineRefusal> {
         let is_on = |switch: Option<bool>| switch == Some(true);
         let wanted = Wanted {

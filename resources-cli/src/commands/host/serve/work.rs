@@ -32,7 +32,7 @@ pub(super) struct Site {
 
 impl Site {
     /// Adds, renames or upgrades hosts, and shows each step on the `board`.
-    pub(super) async fn offer(
+    pub(super) async fn provision(
         self,
         mut plan: Plan,
         board: Board,

@@ -6,7 +6,7 @@ use super::*;
 #[derive(Parser)]
 struct Flags {
     #[command(flatten)]
-    args: OfferArgs,
+    args: InstallArgs,
 }
 
 fn plan(

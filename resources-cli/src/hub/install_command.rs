@@ -32,7 +32,7 @@ use super::installer::{Relay, Runner, quoted, refusal};
 use super::platform::Platform;
 use crate::output::printable;
 
-const FETCH: &str = include_str!("offer/fetch.sh");
+const FETCH: &str = include_str!("install_command/fetch.sh");
 
 /// The response to a host that runs the command too late.
 pub(crate) const USED: &str = "this install command was already used or has expired; get a new \
@@ -41,7 +41,7 @@ pub(crate) const USED: &str = "this install command was already used or has expi
 /// How long to wait until the final response has been sent.
 const LAST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
-pub(crate) struct Offer {
+pub(crate) struct InstallServer {
     port: u16,
     handler: Arc<HttpHandler>,
     requests: mpsc::Receiver<(Request, Responder)>,
@@ -71,7 +71,7 @@ impl Purpose {
 }
 
 /// How a host reaches the server.
-enum Way {
+enum Transport {
     /// Over TLS, where `pin` is the hash of the server's key.
     Direct {
         pin: String,
@@ -149,7 +149,7 @@ impl Responder {
     }
 }
 
-impl Offer {
+impl InstallServer {
     /// Starts serving on `port`. Hosts connect directly over TLS, unless there is a `relay`, in
     /// which case the web server forwards their requests.
     pub(crate) async fn open(
@@ -157,14 +157,16 @@ impl Offer {
         port: u16,
         relay: Option<Relay>,
     ) -> Result<Self, Failure> {
-        let (tls, way) = match relay {
-            Some(relay) => (None, Way::Relayed(relay)),
-            None => server::pinned_tls().map(|(tls, pin)| (Some(tls), Way::Direct { pin }))?,
+        let (tls, transport) = match relay {
+            Some(relay) => (None, Transport::Relayed(relay)),
+            None => {
+                server::pinned_tls().map(|(tls, pin)| (Some(tls), Transport::Direct { pin }))?
+            }
         };
         let listener = server::listen(port).await?;
         let port = listener.local_addr().map_err(Failure::failed)?.port();
         let (sender, requests) = mpsc::channel(server::MAX_CONNECTIONS);
-        let handler = Arc::new(HttpHandler { purpose, key: Key::random()?, way, sender });
+        let handler = Arc::new(HttpHandler { purpose, key: Key::random()?, transport, sender });
         let server = tokio::spawn(server::serve(listener, tls, Arc::clone(&handler)));
         Ok(Self { port, handler, requests, _server: AbortOnDropHandle::new(server) })
     }
@@ -180,37 +182,37 @@ impl Offer {
 
     /// The hash of the TLS key, or `None` if hosts use the relay.
     pub(crate) fn pin(&self) -> Option<&str> {
-        match &self.handler.way {
-            Way::Direct { pin } => Some(pin),
-            Way::Relayed(_) => None,
+        match &self.handler.transport {
+            Transport::Direct { pin } => Some(pin),
+            Transport::Relayed(_) => None,
         }
     }
 
     /// The command for each kind of host. Without a relay, it connects to the address `hub`.
-    pub(crate) fn lines(&self, hub: &str) -> OfferLines {
+    pub(crate) fn commands(&self, hub: &str) -> OfferLines {
         // The upgrade script detects by itself whether the tracker runs in Docker.
         let is_upgrade = self.handler.purpose == Purpose::Upgrade;
         OfferLines {
-            systemd: self.line(hub, Runner::Linux),
-            docker: self.line(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
-            launchd: self.line(hub, Runner::Launchd),
-            powershell: self.line(hub, Runner::Windows),
+            systemd: self.command(hub, Runner::Linux),
+            docker: self.command(hub, if is_upgrade { Runner::Linux } else { Runner::Docker }),
+            launchd: self.command(hub, Runner::Launchd),
+            powershell: self.command(hub, Runner::Windows),
         }
     }
 
-    fn line(&self, hub: &str, runner: Runner) -> String {
+    fn command(&self, hub: &str, runner: Runner) -> String {
         let key = self.key().reveal();
-        let relay = match &self.handler.way {
-            Way::Relayed(relay) if runner == Runner::Windows => {
+        let relay = match &self.handler.transport {
+            Transport::Relayed(relay) if runner == Runner::Windows => {
                 return powershell::relayed(relay, key);
             }
-            Way::Relayed(relay) => relay,
-            Way::Direct { pin } if runner == Runner::Windows => {
+            Transport::Relayed(relay) => relay,
+            Transport::Direct { pin } if runner == Runner::Windows => {
                 let url = format!("https://{}:{}/{key}", address::in_url(hub), self.port);
                 return powershell::direct(&url, pin);
             }
             // Bypass any proxy, as the tracker's direct connection uses none either.
-            Way::Direct { pin } => {
+            Transport::Direct { pin } => {
                 return format!(
                     "curl -sSk --noproxy '*' --pinnedpubkey '{pin}' \
                      \"https://{}:{}/{key}/$(uname -n)/$(uname -m)-$(getconf LONG_BIT 2>&-){}\" | sudo sh",
@@ -279,7 +281,7 @@ fn fetch_script(relay: &Relay) -> String {
 struct HttpHandler {
     purpose: Purpose,
     key: Key,
-    way: Way,
+    transport: Transport,
     sender: mpsc::Sender<(Request, Responder)>,
 }
 
@@ -294,7 +296,7 @@ impl HttpHandler {
             let response = self.pass_on(Request::Step(proof.to_owned()), closed).await;
             return response.unwrap_or_else(|| USED.to_owned());
         }
-        let Way::Relayed(relay) = &self.way else {
+        let Transport::Relayed(relay) = &self.transport else {
             return self.installer(http.uri().path(), self.asked_directly(http), closed).await;
         };
         if query == powershell::START {

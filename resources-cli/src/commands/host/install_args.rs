@@ -12,7 +12,7 @@ use crate::hub::{address, all_in_one};
 
 /// How the other machine gets its tracker.
 #[derive(Debug, Clone, Args)]
-pub(super) struct OfferArgs {
+pub(super) struct InstallArgs {
     /// The hostname or IP address by which other hosts reach this hub.
     #[arg(long, value_name = "HOST", env = "RESOURCES_HUB_ADDRESS", value_parser = address::parse)]
     pub(super) address: Option<String>,
@@ -67,7 +67,7 @@ pub(super) struct OfferArgs {
     pub(super) checker: bool,
 }
 
-impl OfferArgs {
+impl InstallArgs {
     /// In the all-in-one image, uses the relay unless the broker's port is published. Returns
     /// `false` if the relay is needed but the dashboard's URL is unknown.
     pub(super) fn default_to_relay(&mut self) -> bool {
