@@ -151,7 +151,7 @@ fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
     };
     Ok(Manifest {
         made_ms: now_ms(),
-        place: hub.layout,
+        layout: hub.layout,
         broker,
         host: hub.host_name()?,
         authority: read(&Path::new(TLS_DIR).join(AUTHORITY))?,

@@ -12,8 +12,8 @@ use tokio_util::sync::CancellationToken;
 use super::backup::create_work_dir;
 use crate::hub::authority::TLS_DIR;
 use crate::hub::backup::contents::OLD;
-use crate::hub::backup::placing::Placed;
 use crate::hub::backup::progress::{self, Counter};
+use crate::hub::backup::staging::StagedFiles;
 use crate::hub::backup::{BrokerKind, Manifest, archive};
 use crate::hub::files::cannot_read;
 use crate::hub::layout::LocalHub;
@@ -44,10 +44,10 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
     let locks = hub.lock_for_restore()?;
     let unchanged = |failure| failure!("{failure}. Nothing was changed");
     let unpacked = stop.run_until_cancelled(unpack(&args, hub)).await;
-    let (manifest, placed) = unpacked.unwrap_or(Err(failure!("stopped"))).map_err(unchanged)?;
+    let (manifest, staged) = unpacked.unwrap_or(Err(failure!("stopped"))).map_err(unchanged)?;
 
     // From here on, a stop signal is ignored, so that the restore cannot end halfway.
-    let next_steps = hub.restore(&manifest, placed, &locks).await?;
+    let next_steps = hub.restore(&manifest, staged, &locks).await?;
     let record = Record::read(Path::new(TLS_DIR))?;
     let address = record.address.as_deref().unwrap_or("the address of the old hub");
     print(&format!(
@@ -59,7 +59,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
 }
 
 /// Verifies the backup, and stages its files next to their destinations.
-async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, Placed), Failure> {
+async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, StagedFiles), Failure> {
     let (input, total): (Box<dyn Read + Send>, _) = if args.file != Path::new("-") {
         let file = File::open(&args.file).map_err(|error| cannot_read(&args.file, &error))?;
         let bytes = file.metadata().ok().map(|found| found.len());
@@ -91,8 +91,8 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, Placed),
         // Check now that RabbitMQ responds, because the restore needs it later.
         Contents::read().await?;
     }
-    let placed = hub.stage(&manifest, work.path()).await?;
-    Ok((manifest, placed))
+    let staged = hub.stage(&manifest, work.path()).await?;
+    Ok((manifest, staged))
 }
 
 /// Checks that the backup suits this hub's layout, and that its kind of broker is installed.

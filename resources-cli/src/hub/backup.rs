@@ -6,8 +6,8 @@
 
 pub(crate) mod archive;
 pub(crate) mod contents;
-pub(crate) mod placing;
 pub(crate) mod progress;
+pub(crate) mod staging;
 
 use std::path::PathBuf;
 
@@ -23,7 +23,8 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Manifest {
     pub(crate) made_ms: u64,
-    pub(crate) place: HubLayout,
+    #[serde(rename = "place")]
+    pub(crate) layout: HubLayout,
     /// The broker that the package ran, if any.
     pub(crate) broker: Option<BrokerKind>,
     /// The name under which the hub appears in its own dashboard.

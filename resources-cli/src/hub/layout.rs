@@ -15,7 +15,7 @@ use resources_core::service::{Failure, FileLock, Unit};
 use super::all_in_one::{self, volume};
 use super::authority::TLS_DIR;
 use super::backup::contents::{self, DROP_IN_DIR, Root};
-use super::backup::placing::Placed;
+use super::backup::staging::StagedFiles;
 use super::backup::{BrokerKind, Manifest};
 use super::paths::{
     BROKER_URL_FILE, COMPOSE_DIR, HUB, OBSERVER_STATE_DIR, PAGE_SETTINGS, SERVICES, SETTINGS_DIR,
@@ -198,8 +198,8 @@ impl LocalHub {
     /// Checks that this hub can restore the backup. A backup can change its layout only between the
     /// package and the all-in-one image, which have the same paths.
     pub(crate) fn check_restorable(self, manifest: &Manifest) -> Result<(), Failure> {
-        let source = manifest.place.name();
-        let reason = match (manifest.place, self.layout) {
+        let source = manifest.layout.name();
+        let reason = match (manifest.layout, self.layout) {
             (HubLayout::Package, HubLayout::Container)
                 if manifest.broker != Some(BrokerKind::Nats) =>
             {
@@ -252,7 +252,7 @@ impl LocalHub {
         self,
         manifest: &Manifest,
         work_dir: &Path,
-    ) -> Result<Placed, Failure> {
+    ) -> Result<StagedFiles, Failure> {
         let skipped_dir = match self.layout {
             HubLayout::Package | HubLayout::Compose => None,
             HubLayout::Container => {
@@ -260,7 +260,7 @@ impl LocalHub {
                 Some(Path::new(DROP_IN_DIR))
             }
         };
-        Placed::new(manifest, work_dir, &self.roots(), skipped_dir)
+        StagedFiles::new(manifest, work_dir, &self.roots(), skipped_dir)
     }
 
     /// Replaces the hub's files with the staged ones, and starts the hub if this layout can.
@@ -268,21 +268,21 @@ impl LocalHub {
     pub(crate) async fn restore(
         self,
         manifest: &Manifest,
-        placed: Placed,
+        staged: StagedFiles,
         locks: &RestoreLocks,
     ) -> Result<String, Failure> {
         let next_steps = match self.layout {
-            HubLayout::Package => restore::into_package(self, manifest, placed).await?,
+            HubLayout::Package => restore::into_package(self, manifest, staged).await?,
             HubLayout::Container => {
                 let is_running = locks.volume.is_none();
-                restore::into_container(self, manifest, placed, is_running).await?
+                restore::into_container(self, manifest, staged, is_running).await?
             }
             HubLayout::Compose => {
-                placed.swap_in()?;
+                staged.swap_in()?;
                 "Start it with: docker compose up -d --wait\n".to_owned()
             }
         };
-        let after_layout_change = match (manifest.place, self.layout) {
+        let after_layout_change = match (manifest.layout, self.layout) {
             (HubLayout::Container, HubLayout::Package) => {
                 "Run `sudo resources setup --relay` with the address and port that the hosts use.\n"
             }

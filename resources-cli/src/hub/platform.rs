@@ -85,11 +85,14 @@ impl Platform {
                 "the hub has no tracker for {self}; build one, and name it with --tracker on the hub"
             );
         }
-        let place = HubLayout::find();
+        let layout = HubLayout::find();
         if self.system() == "linux" {
-            return format!("the hub has no tracker for {self}; {}", static_trackers_advice(place));
+            return format!(
+                "the hub has no tracker for {self}; {}",
+                static_trackers_advice(layout)
+            );
         }
-        let (directory, then) = match place {
+        let (directory, then) = match layout {
             None | Some(HubLayout::Package) => (TRACKERS, ""),
             Some(HubLayout::Compose) => ("deploy/trackers", ""),
             Some(HubLayout::Container) => ("deploy/trackers", ", and build the image again"),
@@ -103,8 +106,8 @@ impl Platform {
 }
 
 /// Explains how a hub that was built from source gets the static trackers for all Linux platforms.
-pub(crate) fn static_trackers_advice(place: Option<HubLayout>) -> &'static str {
-    match place {
+pub(crate) fn static_trackers_advice(layout: Option<HubLayout>) -> &'static str {
+    match layout {
         Some(HubLayout::Compose) => {
             "in the hub's clone, run `docker compose run --rm --build trackers`, and try again"
         }
@@ -149,8 +152,8 @@ mod tests {
     #[test]
     fn a_missing_tracker_for_linux_is_built_by_a_documented_command() {
         let guide = include_str!("../../../docs/systems.md");
-        for place in [None, Some(HubLayout::Compose), Some(HubLayout::Container)] {
-            let command = static_trackers_advice(place).split('`').nth(1).unwrap();
+        for layout in [None, Some(HubLayout::Compose), Some(HubLayout::Container)] {
+            let command = static_trackers_advice(layout).split('`').nth(1).unwrap();
             assert!(guide.contains(command), "{command}");
         }
         let advice = Platform::released("linux-armv6").advice(Path::new("resources"));

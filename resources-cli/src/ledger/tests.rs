@@ -108,8 +108,8 @@ fn an_unfinished_last_line_is_skipped_and_any_other_is_an_error() {
     ] {
         std::fs::write(&path, &text).unwrap();
         let error = read(&path).unwrap_err().to_string();
-        let place = format!("line {number}: ");
-        assert!(error.contains(&place) && error.contains("--ledger"), "{text}: {error}");
+        let position = format!("line {number}: ");
+        assert!(error.contains(&position) && error.contains("--ledger"), "{text}: {error}");
     }
     let error = read(&dir.path().join("none")).unwrap_err().to_string();
     assert!(error.contains("cannot read the ledger"), "{error}");

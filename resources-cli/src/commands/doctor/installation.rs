@@ -122,7 +122,7 @@ fn url_of(unit: &Unit) -> Option<String> {
 
 /// The part of a broker URL that has the nodes and the virtual host, without credentials or query.
 fn without_login(url: &str) -> String {
-    let url = url.trim().rsplit_once('@').map_or(url.trim(), |(_, place)| place);
+    let url = url.trim().rsplit_once('@').map_or(url.trim(), |(_, nodes)| nodes);
     url.split('?').next().unwrap_or_default().to_owned()
 }
 

@@ -215,7 +215,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_place_of_the_server_follows_the_settings_of_its_unit() {
+    fn the_endpoint_of_the_server_follows_the_settings_of_its_unit() {
         let endpoint = |variables: &str| {
             let shown = format!("LoadState=loaded\nEnvironment={variables}");
             let unit = Unit::from_properties("resources-web.service", &shown).unwrap().unwrap();

@@ -216,7 +216,7 @@ impl Provisioner<'_> {
             tls,
             ..BusConfig::in_memory(crate::NAME)
         };
-        let place = HubLayout::find();
+        let layout = HubLayout::find();
         let is_renewed =
             is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_page)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
@@ -246,11 +246,11 @@ impl Provisioner<'_> {
             let has_url = std::env::var_os("RESOURCES_HUB_URL").is_some_and(|url| !url.is_empty());
             return Err(failure!(
                 "hosts could not use {via}: {reason}{}",
-                remedy_in_container(place, &reason, has_url)
+                remedy_in_container(layout, &reason, has_url)
             ));
         }
         // Only warn, because a hub often cannot reach its own public address.
-        let once = match place {
+        let once = match layout {
             Some(HubLayout::Container) => "",
             Some(HubLayout::Compose) => " once `./open-hub.sh ADDRESS --relay` has turned it on",
             _ => " once `resources setup --relay` has turned it on",
@@ -277,10 +277,10 @@ impl Provisioner<'_> {
 }
 
 /// The advice for a hub in containers whose relay responded, but failed with `reason`.
-fn remedy_in_container(place: Option<HubLayout>, reason: &str, has_url: bool) -> &'static str {
+fn remedy_in_container(layout: Option<HubLayout>, reason: &str, has_url: bool) -> &'static str {
     // This is the name of an error variant of rustls.
     let has_private_certificate = reason.contains("UnknownIssuer");
-    match place {
+    match layout {
         Some(HubLayout::Container | HubLayout::Compose) if has_private_certificate => {
             ", on each host and on the hub, which needs the file mounted in /etc/ssl/certs of its \
              container; see docs/reverse-proxy.md"

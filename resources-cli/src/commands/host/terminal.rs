@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_advised_in_place_of_an_address() {
+    fn a_name_is_advised_instead_of_an_address() {
         for address in ["192.0.2.1", "2001:db8::1"] {
             assert!(name_advice(address).unwrap().contains("--address hub.example.com"));
         }

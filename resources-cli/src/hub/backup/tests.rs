@@ -6,8 +6,8 @@ use resources_core::service::Failure;
 use tempfile::TempDir;
 
 use super::contents::Root;
-use super::placing::Placed;
 use super::progress::Counter;
+use super::staging::StagedFiles;
 use super::*;
 use crate::hub::files::{list, name};
 use crate::hub::layout::LocalHub;
@@ -57,8 +57,8 @@ impl Hub {
 
     fn manifest(&self) -> Manifest {
         let entries = contents::entries(&self.roots(), &[self.path("etc/rules")]).unwrap();
-        let place = HubLayout::Package;
-        Manifest { made_ms: 1, place, broker: None, host: None, authority: None, entries }
+        let layout = HubLayout::Package;
+        Manifest { made_ms: 1, layout, broker: None, host: None, authority: None, entries }
     }
 
     fn backup(&self, made_by: (u32, &str)) -> Vec<u8> {
@@ -69,9 +69,9 @@ impl Hub {
         file
     }
 
-    fn place(&self, file: &[u8]) -> Result<Placed, Failure> {
+    fn stage(&self, file: &[u8]) -> Result<StagedFiles, Failure> {
         let work = tempfile::tempdir().unwrap();
-        Placed::new(
+        StagedFiles::new(
             &archive::read(file, work.path(), |_| Ok(()))?,
             work.path(),
             &self.roots(),
@@ -91,7 +91,7 @@ fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
     fs::write(hub.path("state/history-wal"), "later").unwrap();
     hub.set_mode("etc/tls/key", 0o666);
 
-    hub.place(&file).unwrap().swap_in().unwrap();
+    hub.stage(&file).unwrap().swap_in().unwrap();
     assert_eq!(hub.names("etc"), [".replaced", "rules", "tls"]);
     assert_eq!(
         (hub.names("etc/tls"), hub.names("state")),
@@ -120,7 +120,7 @@ fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
     let base = Hub::new().manifest();
     let refusal = |from, broker, file: &str, to| {
         let entries = vec![Entry { path: file.into(), ..base.entries[0].clone() }];
-        let manifest = Manifest { place: from, broker, entries, ..base.clone() };
+        let manifest = Manifest { layout: from, broker, entries, ..base.clone() };
         LocalHub { layout: to }.check_restorable(&manifest).err().map(|failure| failure.to_string())
     };
     let rules = "/etc/resources/rules.toml";
@@ -151,7 +151,7 @@ fn a_link_of_another_program_is_not_replaced() {
     let file = hub.backup(OWN);
     fs::rename(hub.path("elsewhere/rules"), hub.path("elsewhere/renewed")).unwrap();
     symlink("renewed", hub.path("elsewhere/rules")).unwrap();
-    hub.place(&file).unwrap().swap_in().unwrap();
+    hub.stage(&file).unwrap().swap_in().unwrap();
     assert!(hub.path("elsewhere/rules").is_symlink());
 }
 
@@ -160,12 +160,12 @@ fn files_that_are_not_swapped_in_leave_no_trace() {
     let hub = Hub::new();
     let all = || ["etc", "state", "elsewhere"].map(|dir| hub.names(dir));
     let before = all();
-    drop(hub.place(&hub.backup(OWN)).unwrap());
+    drop(hub.stage(&hub.backup(OWN)).unwrap());
     assert_eq!(all(), before);
 
     let mut manifest = hub.manifest();
     manifest.entries[0].owner = Some(Owner { user: "0".into(), group: "no-such-group".into() });
-    let error = Placed::new(&manifest, Path::new("/nowhere"), &hub.roots(), None).unwrap_err();
+    let error = StagedFiles::new(&manifest, Path::new("/nowhere"), &hub.roots(), None).unwrap_err();
     assert!(error.to_string().contains("no-such-group"), "{error}");
     assert_eq!(all(), before);
 }
@@ -179,8 +179,8 @@ fn a_backup_with_any_byte_changed_or_missing_is_refused() {
     let read = |file: &[u8]| archive::read(file, work.path(), |_| Ok(()));
     let whole = read(&file).unwrap();
     let mut random = fastrand::Rng::with_seed(1);
-    let places: Vec<_> = (0..40).map(|_| random.usize(HEAD_BYTES..file.len())).collect();
-    for at in places.into_iter().chain([file.len() - 1]) {
+    let positions: Vec<_> = (0..40).map(|_| random.usize(HEAD_BYTES..file.len())).collect();
+    for at in positions.into_iter().chain([file.len() - 1]) {
         assert!(read(&file[..at]).is_err(), "cut at {at}");
         let mut changed = file.clone();
         changed[at] ^= random.u8(1..);
@@ -200,7 +200,7 @@ fn a_backup_whose_writer_failed_is_refused() {
     let hub = Hub::new();
     let (manifest, work, mut file) = (hub.manifest(), tempfile::tempdir().unwrap(), Vec::new());
     archive::write(&manifest, work.path(), &mut file, &Counter::default()).unwrap_err();
-    let error = hub.place(&file).unwrap_err().to_string();
+    let error = hub.stage(&file).unwrap_err().to_string();
     assert!(error.contains("damaged") && error.contains("key is missing"), "{error}");
 }
 
@@ -208,10 +208,10 @@ fn a_backup_whose_writer_failed_is_refused() {
 fn only_a_newer_backup_is_refused() {
     let hub = Hub::new();
     for made_by in [(FORMAT + 1, VERSION), (FORMAT, "1000.0.0-rc.1")] {
-        let error = hub.place(&hub.backup(made_by)).unwrap_err().to_string();
+        let error = hub.stage(&hub.backup(made_by)).unwrap_err().to_string();
         assert!(error.contains("upgrade this hub first"), "{error}");
     }
-    hub.place(&hub.backup((FORMAT, "0.1.1000"))).unwrap();
+    hub.stage(&hub.backup((FORMAT, "0.1.1000"))).unwrap();
 }
 
 #[test]
@@ -237,7 +237,7 @@ fn a_backup_has_the_settings_and_logs_of_the_page_and_none_of_its_requests() {
     }
     symlink(hub.path("etc/tls/key"), hub.path("etc/settings/checks/checks.toml")).unwrap();
 
-    hub.place(&hub.backup(OWN)).unwrap().swap_in().unwrap();
+    hub.stage(&hub.backup(OWN)).unwrap().swap_in().unwrap();
     assert_eq!(hub.names("etc/settings/rules"), ["changes.json", "rules.toml"]);
     assert_eq!(hub.text("etc/settings/rules/rules.toml"), "etc/settings/rules/rules.toml");
     let modes = ["etc/settings/rules", "etc/settings/rules/rules.toml"].map(|name| hub.mode(name));
@@ -278,7 +278,7 @@ fn a_mount_directly_in_a_root_is_refused() {
     let root = dir.path().canonicalize().unwrap();
     let check = |below: &str| {
         let mounts = format!("36 35 98:0 / {}{below} rw - ext4 /dev/sda rw\n", root.display());
-        placing::check_unmounted(&root, &mounts).map_err(|failure| failure.to_string())
+        staging::check_unmounted(&root, &mounts).map_err(|failure| failure.to_string())
     };
     assert!(check("").is_ok() && check("/tls/own.pem").is_ok());
     assert!(check("/rules.toml").unwrap_err().contains("rules.toml is a mount"));

@@ -10,7 +10,7 @@ use resources_core::service::{Failure, FileLock};
 use super::{LocalHub, open_rabbitmq};
 use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::Manifest;
-use crate::hub::backup::placing::Placed;
+use crate::hub::backup::staging::StagedFiles;
 use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::logins::Logins;
 use crate::hub::logins::rabbitmq::services::Contents;
@@ -33,13 +33,13 @@ const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_che
 pub(super) async fn into_package(
     hub: LocalHub,
     manifest: &Manifest,
-    placed: Placed,
+    staged: StagedFiles,
 ) -> Result<String, Failure> {
     hub.stop_services(&SERVICES).await?;
     hub.stop_services(&[NATS_UNIT]).await?;
     let lock = prepare::alone()?;
     let previous_broker = Owned::read()?;
-    swap_in(manifest, placed, &previous_broker).await?;
+    swap_in(manifest, staged, &previous_broker).await?;
     // Starting the hub takes this lock again.
     drop(lock);
 
@@ -53,14 +53,14 @@ pub(super) async fn into_package(
 pub(super) async fn into_container(
     hub: LocalHub,
     manifest: &Manifest,
-    placed: Placed,
+    staged: StagedFiles,
     is_running: bool,
 ) -> Result<String, Failure> {
     if is_running {
         hub.stop_services(&SERVICES).await?;
         hub.stop_services(&[NATS_UNIT]).await?;
     }
-    swap_in(manifest, placed, &Owned::Nats).await?;
+    swap_in(manifest, staged, &Owned::Nats).await?;
     Ok(format!("{}Now start or restart the hub's container.\n", keep_name(hub, manifest)?))
 }
 
@@ -110,13 +110,13 @@ pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
 }
 
 /// Replaces the files of a stopped hub that uses `broker`.
-async fn swap_in(manifest: &Manifest, placed: Placed, broker: &Owned) -> Result<(), Failure> {
+async fn swap_in(manifest: &Manifest, staged: StagedFiles, broker: &Owned) -> Result<(), Failure> {
     // Keep the broker's messages only for a backup of this same hub, where they let history catch
     // up. Otherwise they are about the wrong hosts.
     if read(&Path::new(TLS_DIR).join(AUTHORITY))? != manifest.authority {
         delete_messages(broker).await?;
     }
-    placed.swap_in()
+    staged.swap_in()
 }
 
 /// Deletes the samples that wait at the broker and in the spool of the hub's tracker.

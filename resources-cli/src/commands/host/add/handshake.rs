@@ -87,8 +87,9 @@ pub(super) async fn wait_until_ready(
                 responder.send(script);
             }
             Err(failure) => {
-                let place = wanted.remedy("terminal", "dashboard");
-                let reason = format!("the hub cannot create the installer; its {place} says why");
+                let user_interface = wanted.remedy("terminal", "dashboard");
+                let reason =
+                    format!("the hub cannot create the installer; its {user_interface} says why");
                 responder.send_last(refusal(asked.runner, &reason)).await;
                 return Err(failure);
             }

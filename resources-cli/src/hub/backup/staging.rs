@@ -19,13 +19,13 @@ use crate::hub::system::Names;
 /// Files that are staged next to their destinations. Dropping this deletes them, unless they have
 /// been swapped in.
 #[derive(Debug)]
-pub(crate) struct Placed {
+pub(crate) struct StagedFiles {
     roots: Vec<PathBuf>,
     /// The destinations of the files that lie outside of the roots.
     others: Vec<PathBuf>,
 }
 
-impl Placed {
+impl StagedFiles {
     /// Moves the unpacked files from `dir` next to their destinations, and sets their owners and
     /// modes. Entries below `skipped_dir` are left out.
     pub(crate) fn new(
@@ -35,9 +35,9 @@ impl Placed {
         skipped_dir: Option<&Path>,
     ) -> Result<Self, Failure> {
         let roots = roots.iter().map(|root| root.path.clone()).collect();
-        let mut placed = Self { roots, others: Vec::new() };
+        let mut staged = Self { roots, others: Vec::new() };
         let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-        for root in &placed.roots {
+        for root in &staged.roots {
             create_dir(root)?;
             check_unmounted(root, &mounts)?;
             make_private(&root.join(NEW))?;
@@ -50,14 +50,14 @@ impl Placed {
             let in_root = |root: &'_ PathBuf| {
                 Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
             };
-            let found = placed.roots.iter().find_map(in_root);
+            let found = staged.roots.iter().find_map(in_root);
             // Keep a link that another program, such as certbot, maintains.
             if found.is_none() && entry.path.is_symlink() && entry.path.exists() {
                 tracing::warn!("{} is a link to a file here, and stays so", entry.path.display());
                 continue;
             }
             let (home, waiting) = found.unwrap_or_else(|| {
-                placed.others.push(entry.path.clone());
+                staged.others.push(entry.path.clone());
                 (entry.path.parent().unwrap_or(&entry.path).to_owned(), with_end(&entry.path, NEW))
             });
             create_dir(&home)?;
@@ -72,7 +72,7 @@ impl Placed {
             put(entry, &dir.join(number.to_string()), &waiting, owner)
                 .map_err(|error| cannot_write(&waiting, &error))?;
         }
-        Ok(placed)
+        Ok(staged)
     }
 
     /// Renames the staged files to their destinations. The services must be stopped.
@@ -103,7 +103,7 @@ impl Placed {
     }
 }
 
-impl Drop for Placed {
+impl Drop for StagedFiles {
     fn drop(&mut self) {
         let others = self.others.iter().map(|path| with_end(path, NEW));
         for waiting in self.roots.iter().map(|root| root.join(NEW)).chain(others) {
