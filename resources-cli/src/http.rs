@@ -218,10 +218,10 @@ impl ApiClient {
     }
 }
 
-/// Suggests a value for `--web`. `page` is the target of the server's redirect, if it has one.
-fn address_advice(page: Option<&Url>) -> String {
-    match page {
-        Some(page) => format!("try --web {page}, where the server redirects"),
+/// Suggests a value for `--web`. `target` is the target of the server's redirect, if it has one.
+fn address_advice(target: Option<&Url>) -> String {
+    match target {
+        Some(target) => format!("try --web {target}, where the server redirects"),
         None => {
             "give --web the dashboard's URL as a browser shows it, including its path".to_owned()
         }
@@ -271,9 +271,9 @@ mod tests {
     }
 
     #[test]
-    fn without_an_api_the_address_of_the_page_is_advised() {
-        let page = Url::parse("http://a/monitor/").unwrap();
-        assert!(address_advice(Some(&page)).contains("--web http://a/monitor/"));
+    fn without_an_api_the_address_of_the_dashboard_is_advised() {
+        let target = Url::parse("http://a/monitor/").unwrap();
+        assert!(address_advice(Some(&target)).contains("--web http://a/monitor/"));
         assert!(address_advice(None).contains("including its path"));
     }
 

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use crate::hub::layout::is_all_in_one;
-use crate::hub::paths::PAGE_SETTINGS;
+use crate::hub::paths::DASHBOARD_SETTINGS_DIR;
 use crate::output::{json_line, print, printable};
 
 /// How many checks run concurrently. More would delay each other and inflate the response times.
@@ -104,9 +104,9 @@ fn select(
         let of_unit =
             unit.filter(|_| source.is_optional).and_then(|it| it.path("RESOURCES_SETTINGS_DIR"));
         let is_container = source.is_optional && is_all_in_one();
-        let of_hub = of_unit.or_else(|| is_container.then(|| PAGE_SETTINGS.into()));
-        let page = SettingsDir { settings_dir: settings_dir.clone().or(of_hub) };
-        editing::read(&ChecksFile, Some(&source), &page)?
+        let of_hub = of_unit.or_else(|| is_container.then(|| DASHBOARD_SETTINGS_DIR.into()));
+        let dashboard_settings = SettingsDir { settings_dir: settings_dir.clone().or(of_hub) };
+        editing::read(&ChecksFile, Some(&source), &dashboard_settings)?
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);
     if let Some(name) = names.iter().find(|name| !is_known(name)) {

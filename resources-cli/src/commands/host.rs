@@ -6,9 +6,9 @@
 mod add;
 mod changes;
 mod cluster;
+mod dashboard_limits;
 mod in_use;
 mod install_args;
-mod page_limits;
 mod progress;
 mod provisioner;
 mod removal;
@@ -178,7 +178,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                 before: None,
                 is_live: false,
                 replaces: *replace,
-                is_from_page: false,
+                is_from_dashboard: false,
             };
             match host {
                 Some(cluster) if *kubernetes => {
@@ -210,7 +210,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
         Action::Rename { from, to, merge, install } => {
             let (host, before) = (Some(to.clone()), Some(from.clone()));
             let wanted =
-                Wanted { host, before, is_live: *merge, replaces: false, is_from_page: false };
+                Wanted { host, before, is_live: *merge, replaces: false, is_from_dashboard: false };
             add::run(&hub(install), &wanted, terminal::stopped(stop)?).await?;
             let action = changes::Action::Renamed { from: from.clone() };
             Log::append(tls_dir, "resources host rename", to, action, None);

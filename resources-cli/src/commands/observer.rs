@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};
 use crate::hub::layout::is_all_in_one;
-use crate::hub::paths::{PAGE_SETTINGS, SETTINGS_DIR};
+use crate::hub::paths::{DASHBOARD_SETTINGS_DIR, SETTINGS_DIR};
 use crate::output::print;
 
 /// The timeout for testing a channel that has no timeout of its own.
@@ -99,7 +99,7 @@ fn read_rules(named: Option<&Path>, dashboard_settings: &SettingsDir) -> Result<
         return check_rules_with_page(named, None, dashboard_settings);
     }
     let settings_dir =
-        dashboard_settings.settings_dir.clone().or_else(|| Some(PAGE_SETTINGS.into()));
+        dashboard_settings.settings_dir.clone().or_else(|| Some(DASHBOARD_SETTINGS_DIR.into()));
     let file = Path::new(SETTINGS_DIR).join("rules.toml");
     let mut checked = check_rules_with_page(None, Some(&file), &SettingsDir { settings_dir })?;
     checked.is_of_service = true;

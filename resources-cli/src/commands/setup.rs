@@ -4,7 +4,7 @@
 //! This file handles the package, and `compose` handles Docker Compose.
 
 mod compose;
-mod page;
+mod dashboard;
 mod questions;
 
 use std::net::{IpAddr, SocketAddr};
@@ -20,7 +20,7 @@ use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use self::page::{Https, Page};
+use self::dashboard::{DashboardAccess, Https};
 use self::questions::Questions;
 use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
@@ -34,7 +34,9 @@ use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, bus_in};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
-use crate::hub::renewal::{PAGE_GROUP, certify_dashboard, copy_for_page, page_copy};
+use crate::hub::renewal::{
+    DASHBOARD_GROUP, certify_dashboard, copy_operator_certificate, operator_certificate_dir,
+};
 use crate::hub::system::{Names, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::print;
@@ -171,8 +173,8 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     let mut users = Users::open(&users).map_err(unusable)?;
 
     let mut questions = Questions::new(&args, &stop);
-    let page = questions.page(&Record::read(Path::new(TLS_DIR))?, &unit).await?;
-    check(&page, &args).await?;
+    let dashboard = questions.dashboard(&Record::read(Path::new(TLS_DIR))?, &unit).await?;
+    check(&dashboard, &args).await?;
     let admin = match questions.admin(&users).await? {
         Some(name) => {
             users.check_free(&name).map_err(Failure::failed)?;
@@ -189,37 +191,38 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     if let Some((password, name)) = &admin {
         edit(&mut users, name, Edit::AddUser(Role::Admin, password))?;
     }
-    let fingerprint = apply(&page).await?;
-    print(&summary(&page, &fingerprint))
+    let fingerprint = apply(&dashboard).await?;
+    print(&summary(&dashboard, &fingerprint))
 }
 
 /// Detects settings that would fail, before anything is changed.
-async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
+async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Failure> {
     if args.trusted_proxy.as_deref() == Some(Network::LOCAL_SUBNETS) {
         return Err(settings_failure!(
             "outside of a container, local-subnets would trust your whole network; give \
              --trusted-proxy the proxy's address",
         ));
     }
-    if let Https::Files(files) = &page.https {
+    if let Https::Files(files) = &dashboard.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;
-        if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &page.address) {
+        if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &dashboard.address) {
             return Err(settings_failure!(
                 "{} is not a certificate for {}; use one of its names as the address",
                 files.certificate.display(),
-                page.address
+                dashboard.address
             ));
         }
     }
-    if page.port != page.former.port() && TcpStream::connect(("127.0.0.1", page.port)).await.is_ok()
+    if dashboard.port != dashboard.former.port()
+        && TcpStream::connect(("127.0.0.1", dashboard.port)).await.is_ok()
     {
         return Err(settings_failure!(
             "another program has port {}; choose another one with --port",
-            page.port
+            dashboard.port
         ));
     }
     match Owned::read()? {
-        Owned::RabbitMq(_) if page.relay => {
+        Owned::RabbitMq(_) if dashboard.relay => {
             prepare::rabbitmq::check_guest(&Contents::read().await?)
         }
         Owned::No if args.relay => Err(settings_failure!(
@@ -230,14 +233,14 @@ async fn check(page: &Page, args: &SetupArgs) -> Result<(), Failure> {
 }
 
 /// Stores the settings, and restarts the web server with them. Returns the CA's fingerprint.
-async fn apply(page: &Page) -> Result<String, Failure> {
+async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    let fingerprint = provide_certificate(page, tls_dir)?;
+    let fingerprint = provide_certificate(dashboard, tls_dir)?;
     {
         let mut editor = Editor::open(tls_dir)?;
-        editor.record.address = Some(page.address.clone());
-        editor.record.relay = page.relay;
-        editor.record.page_files = page.https.files().cloned();
+        editor.record.address = Some(dashboard.address.clone());
+        editor.record.relay = dashboard.relay;
+        editor.record.operator_certificate = dashboard.https.files().cloned();
         editor.store()?;
     }
     // This adds the address to the broker's certificate, and secures the broker for the relay.
@@ -247,30 +250,33 @@ async fn apply(page: &Page) -> Result<String, Failure> {
         Owned::No => None,
         _ => Some(Logins::new(&bus_in(BROKER_URL_FILE)?).tls_port()),
     };
-    let variables = page.variables(tls_dir, broker_port);
+    let variables = dashboard.variables(tls_dir, broker_port);
     set_variables(&Path::new(SETTINGS_DIR).join("web.env"), &variables)?;
     let drop_in = Path::new(DROP_IN);
     drop_in.parent().map_or(Ok(()), create_dir)?;
-    update(drop_in, &page.drop_in(PAGE_GROUP), 0o644)?;
+    update(drop_in, &dashboard.drop_in(DASHBOARD_GROUP), 0o644)?;
     systemctl("daemon-reload", &[]).await?;
     check_in_force(&variables)?;
     systemctl("restart", &[WEB]).await?;
-    wait_until_listening(page.listen()).await?;
+    wait_until_listening(dashboard.listen()).await?;
     Ok(fingerprint)
 }
 
 /// Installs the certificate where the web server reads it. Returns the CA's fingerprint.
-fn provide_certificate(page: &Page, tls_dir: &Path) -> Result<String, Failure> {
-    match &page.https {
-        Https::Hub => drop(certify_dashboard(tls_dir, [page.address.clone()])?),
+fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<String, Failure> {
+    match &dashboard.https {
+        Https::Hub => drop(certify_dashboard(tls_dir, [dashboard.address.clone()])?),
         Https::Files(files) => {
-            create_shared_dir(&page_copy(tls_dir), Names::groups().id(PAGE_GROUP)?)?;
-            copy_for_page(tls_dir, files)?;
+            create_shared_dir(
+                &operator_certificate_dir(tls_dir),
+                Names::groups().id(DASHBOARD_GROUP)?,
+            )?;
+            copy_operator_certificate(tls_dir, files)?;
         }
         Https::Proxy { .. } => {}
     }
-    if page.https.files().is_none() {
-        delete(&page_copy(tls_dir))?;
+    if dashboard.https.files().is_none() {
+        delete(&operator_certificate_dir(tls_dir))?;
     }
     Authority::open(tls_dir)?.fingerprint()
 }
@@ -300,20 +306,23 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
         .map_err(|_| failure!("the dashboard does not start; `journalctl -u {WEB}` says why"))
 }
 
-fn summary(page: &Page, fingerprint: &str) -> String {
-    let url = page.url();
-    let https = match &page.https {
+fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {
+    let url = dashboard.url();
+    let https = match &dashboard.https {
         Https::Hub => format!("Browsers warn until they trust {TLS_DIR}/{AUTHORITY}.\n"),
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(
             "Configure the reverse proxy to forward requests and WebSockets to port {} of this \
              host. nginx.conf and the Caddyfile in /usr/share/doc/resources/examples are for \
              --base-path /monitor.\n",
-            page.port
+            dashboard.port
         ),
     };
-    let via =
-        if page.relay { format!(" [--via {}]", url.trim_end_matches('/')) } else { String::new() };
+    let via = if dashboard.relay {
+        format!(" [--via {}]", url.trim_end_matches('/'))
+    } else {
+        String::new()
+    };
     format!(
         "{https}The hub's certificate authority: SHA-256 {fingerprint}\n\
          To add a host from a terminal: sudo resources host add NAME{via}\n\n\

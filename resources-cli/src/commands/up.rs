@@ -199,10 +199,10 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     if is_alone && observer.is_none() {
         server.expect_no_observer();
     }
-    let page = format!("http://{}{}", reachable(server.address()), server.base_path());
+    let dashboard_url = format!("http://{}{}", reachable(server.address()), server.base_path());
     let status_page = server.has_status_page().then(|| match server.status_address() {
         Some(address) => format!("The status page is at http://{}/\n", reachable(address)),
-        None => format!("The status page is at {page}status/\n"),
+        None => format!("The status page is at {dashboard_url}status/\n"),
     });
 
     let stop_parts = CancellationToken::new();
@@ -236,7 +236,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         let simulation = fleet::run(fleet, bus.clone(), stop_parts.clone());
         parts.spawn(named("simulation", simulation));
     }
-    print(&format!("Open {page}\n{}{}", status_page.unwrap_or_default(), dirs.note()))?;
+    print(&format!("Open {dashboard_url}\n{}{}", status_page.unwrap_or_default(), dirs.note()))?;
 
     let early = wait_for_stop(&mut parts, &broker, &stop).await;
     stop_tracker.cancel();

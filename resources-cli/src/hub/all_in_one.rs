@@ -29,7 +29,7 @@ use self::volume::{HOST, LOCAL_NAMES};
 use super::authority::{Authority, TLS_DIR};
 use super::prepare::NATS_PORT;
 use super::record::{Editor, Record};
-use super::renewal::{PAGE_CERTIFICATE, certify_dashboard, keep_renewing};
+use super::renewal::{DASHBOARD_CERTIFICATE, certify_dashboard, keep_renewing};
 use super::variables::variable;
 use crate::http::{ApiClient, parse_base};
 use crate::output::say;
@@ -146,10 +146,10 @@ pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
 ///
 /// The web server holds this certificate's key, and browsers may trust the hub's CA. A request from
 /// the dashboard can therefore add a name only while the certificate has none but the local ones.
-pub(crate) fn certify_url(url: &Via, is_from_page: bool) -> Result<bool, Failure> {
+pub(crate) fn certify_url(url: &Via, is_from_dashboard: bool) -> Result<bool, Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    let names = Authority::open(tls_dir)?.certificate(PAGE_CERTIFICATE)?.names;
-    if is_from_page && names.iter().any(|name| !LOCAL_NAMES.contains(&name.as_str())) {
+    let names = Authority::open(tls_dir)?.certificate(DASHBOARD_CERTIFICATE)?.names;
+    if is_from_dashboard && names.iter().any(|name| !LOCAL_NAMES.contains(&name.as_str())) {
         return Ok(false);
     }
     certify_dashboard(tls_dir, [url.host().to_owned()])

@@ -18,8 +18,8 @@ use super::backup::contents::{self, DROP_IN_DIR, Root};
 use super::backup::staging::StagedFiles;
 use super::backup::{BrokerKind, Manifest};
 use super::paths::{
-    BROKER_URL_FILE, COMPOSE_DIR, HUB, OBSERVER_STATE_DIR, PAGE_SETTINGS, SERVICES, SETTINGS_DIR,
-    WEB_STATE_DIR, bus_in,
+    BROKER_URL_FILE, COMPOSE_DIR, DASHBOARD_SETTINGS_DIR, HUB, OBSERVER_STATE_DIR, SERVICES,
+    SETTINGS_DIR, WEB_STATE_DIR, bus_in,
 };
 use super::prepare::rabbitmq::{self, Opening};
 use super::prepare::{self, container};
@@ -174,7 +174,8 @@ impl LocalHub {
             // Each of these directories is a separate volume.
             HubLayout::Compose => {
                 let hub = ["hub", "nats", "tls"].map(|name| Path::new(SETTINGS_DIR).join(name));
-                let dashboard = Part::ALL.map(|part| Path::new(PAGE_SETTINGS).join(part.name()));
+                let dashboard =
+                    Part::ALL.map(|part| Path::new(DASHBOARD_SETTINGS_DIR).join(part.name()));
                 hub.into_iter().chain(dashboard).collect()
             }
         };

@@ -11,7 +11,7 @@ use super::files::cannot_read;
 pub(crate) const SETTINGS_DIR: &str = "/etc/resources";
 
 /// The directory of the settings that are made in the dashboard.
-pub(crate) const PAGE_SETTINGS: &str = "/etc/resources/settings";
+pub(crate) const DASHBOARD_SETTINGS_DIR: &str = "/etc/resources/settings";
 
 /// The file with the broker URL of the package's services. Only root can read it.
 pub(crate) const BROKER_URL_FILE: &str = "/etc/resources/broker-url";

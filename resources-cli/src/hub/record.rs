@@ -30,15 +30,15 @@ pub(crate) struct Record {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) via: Option<String>,
     /// The operator's own certificate and key, of which the dashboard uses a copy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) page_files: Option<PageFiles>,
+    #[serde(rename = "page_files", default, skip_serializing_if = "Option::is_none")]
+    pub(crate) operator_certificate: Option<OperatorCertificate>,
     /// The trackers' credentials, by host.
     #[serde(default)]
     pub(crate) logins: BTreeMap<String, Stored>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct PageFiles {
+pub(crate) struct OperatorCertificate {
     pub(crate) certificate: PathBuf,
     pub(crate) key: PathBuf,
 }

@@ -11,14 +11,14 @@ use super::address;
 use super::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
 use super::files::{cannot_read, create_shared_dir, update};
 use super::logins::reload_nats;
-use super::record::{PageFiles, Record};
+use super::record::{OperatorCertificate, Record};
 use super::system::Names;
 
 /// The name of the dashboard's certificate.
-pub(crate) const PAGE_CERTIFICATE: &str = "page";
+pub(crate) const DASHBOARD_CERTIFICATE: &str = "page";
 
 /// The group that can read the dashboard's private key. The web server is a member.
-pub(crate) const PAGE_GROUP: &str = "resources-page";
+pub(crate) const DASHBOARD_GROUP: &str = "resources-page";
 
 /// How often a container checks whether certificates are due.
 const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
@@ -53,7 +53,9 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
             renewed.push(certificate);
         }
     }
-    if let Some(Err(failure)) = record.page_files.map(|files| copy_for_page(tls_dir, &files)) {
+    if let Some(Err(failure)) =
+        record.operator_certificate.map(|files| copy_operator_certificate(tls_dir, &files))
+    {
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
     // Update the list even if nothing was renewed, for certificates from an older version or a
@@ -83,8 +85,8 @@ pub(crate) fn certify_dashboard(
     names: impl IntoIterator<Item = String>,
 ) -> Result<bool, Failure> {
     let authority = Authority::open(tls_dir)?;
-    create_shared_dir(&tls_dir.join(PAGE_CERTIFICATE), Names::groups().id(PAGE_GROUP)?)?;
-    let mut certificate = authority.certificate(PAGE_CERTIFICATE)?;
+    create_shared_dir(&tls_dir.join(DASHBOARD_CERTIFICATE), Names::groups().id(DASHBOARD_GROUP)?)?;
+    let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
     certificate.names.extend(names);
     if !certificate.is_due() {
         return Ok(false);
@@ -109,18 +111,21 @@ fn own_names() -> Vec<String> {
 }
 
 /// The directory with the dashboard's copy of the operator's certificate.
-pub(crate) fn page_copy(tls_dir: &Path) -> PathBuf {
+pub(crate) fn operator_certificate_dir(tls_dir: &Path) -> PathBuf {
     tls_dir.with_file_name("page-tls")
 }
 
 /// Copies the operator's certificate and key for the dashboard, as usually only root can read the
 /// originals.
-pub(crate) fn copy_for_page(tls_dir: &Path, files: &PageFiles) -> Result<(), Failure> {
+pub(crate) fn copy_operator_certificate(
+    tls_dir: &Path,
+    files: &OperatorCertificate,
+) -> Result<(), Failure> {
     let read = |path: &Path| read_text(path).map_err(|error| cannot_read(path, &error));
     let (certificate, key) = (read(&files.certificate)?, read(&files.key)?);
     // The web server would not restart with a certificate and a key that do not match.
     resources_web::check_certificate(&files.certificate, &files.key)?;
-    let dir = page_copy(tls_dir);
+    let dir = operator_certificate_dir(tls_dir);
     update(&dir.join("key.pem"), &key, 0o640)?;
     update(&dir.join("certificate.pem"), &certificate, 0o644).map(drop)
 }
@@ -168,15 +173,15 @@ mod tests {
     }
 
     #[test]
-    fn the_page_gets_renewed_files_only_when_they_fit() {
+    fn the_dashboard_gets_renewed_files_only_when_they_fit() {
         let dir = tempfile::tempdir().unwrap();
         let tls = dir.path().join("tls");
         let [certificate, key] = ["own.pem", "own.key"].map(|name| dir.path().join(name));
         let mut editor = Editor::open(&tls).unwrap();
-        editor.record.page_files =
-            Some(PageFiles { certificate: certificate.clone(), key: key.clone() });
+        editor.record.operator_certificate =
+            Some(OperatorCertificate { certificate: certificate.clone(), key: key.clone() });
         editor.store().unwrap();
-        fs::create_dir(page_copy(&tls)).unwrap();
+        fs::create_dir(operator_certificate_dir(&tls)).unwrap();
         let [old, new] = [(); 2].map(|()| rcgen::generate_simple_self_signed([]).unwrap());
         for (signed, signing, expected) in
             [(&old, &old, &old), (&new, &old, &old), (&new, &new, &new)]
@@ -184,7 +189,8 @@ mod tests {
             fs::write(&certificate, signed.cert.pem()).unwrap();
             fs::write(&key, signing.signing_key.serialize_pem()).unwrap();
             renew(&tls, Renew::Due).unwrap();
-            let copy = fs::read_to_string(page_copy(&tls).join("certificate.pem")).unwrap();
+            let copy =
+                fs::read_to_string(operator_certificate_dir(&tls).join("certificate.pem")).unwrap();
             assert_eq!(copy, expected.cert.pem());
         }
     }

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::ALONE;
 use super::faults::{Span, say};
-use super::present::{OpenPage, SLACK_MS};
+use super::present::{OpenDashboard, SLACK_MS};
 use super::settings::Settings;
 use super::stage::Stage;
 
@@ -53,12 +53,12 @@ async fn lose_each(stage: &mut Stage) {
 
 /// Losing one node must go unnoticed: no alert is raised, and the dashboard stays up to date.
 async fn lose_one(stage: &mut Stage, number: usize) {
-    let mut page = OpenPage::up_to_date(stage).await;
+    let mut dashboard = OpenDashboard::up_to_date(stage).await;
     let lose = async {
         stage.broker.rabbitmq().lose(&[number], AWAY).await;
         stage.broker.rabbitmq().be_whole().await;
     };
-    let (oldest_ms, host) = page.oldest_during(lose).await;
+    let (oldest_ms, host) = dashboard.oldest_during(lose).await;
     say(&format_args!(
         "node {number} was killed for {AWAY:?}: the newest sample of {host} was {oldest_ms} ms old"
     ));

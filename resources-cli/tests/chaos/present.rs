@@ -40,11 +40,11 @@ const POLL_EVERY: Duration = Duration::from_millis(20);
 
 /// The state that an open dashboard has received.
 #[derive(Default)]
-struct Page {
+struct Dashboard {
     view: View,
 }
 
-impl Page {
+impl Dashboard {
     /// Applies a message. Returns when it was sent.
     fn read(&mut self, message: &str) -> u64 {
         let update = self.view.read(message).expect("a message of the server");
@@ -73,20 +73,20 @@ impl Page {
 }
 
 /// A dashboard and its WebSocket.
-pub(crate) struct OpenPage {
+pub(crate) struct OpenDashboard {
     socket: WebSocketStream<MaybeTlsStream<TcpStream>>,
-    page: Page,
+    dashboard: Dashboard,
 }
 
-impl OpenPage {
+impl OpenDashboard {
     /// Opens the dashboard, and waits until it is up to date for all hosts.
     pub(crate) async fn up_to_date(stage: &Stage) -> Self {
         let socket = open(stage).await.expect("the page is served");
-        let mut this = Self { socket, page: Page::default() };
+        let mut this = Self { socket, dashboard: Dashboard::default() };
         let is_up_to_date = async {
             loop {
-                let now_ms = this.page.read(&next_text(&mut this.socket).await);
-                if this.page.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
+                let now_ms = this.dashboard.read(&next_text(&mut this.socket).await);
+                if this.dashboard.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
                     break;
                 }
             }
@@ -110,9 +110,9 @@ impl OpenPage {
                 }
                 text = next_text(&mut self.socket) => text,
             };
-            let (at_ms, host) = self.page.oldest();
+            let (at_ms, host) = self.dashboard.oldest();
             let host = host.to_owned();
-            let now_ms = self.page.read(&text);
+            let now_ms = self.dashboard.read(&text);
             oldest = oldest.max((now_ms.saturating_sub(at_ms), host));
         }
         oldest
@@ -121,7 +121,7 @@ impl OpenPage {
 
 /// Opens a WebSocket to the web server. Returns `None` while it does not respond.
 async fn open(stage: &Stage) -> Option<WebSocketStream<MaybeTlsStream<TcpStream>>> {
-    let address = format!("{}ws", stage.page.replacen("http", "ws", 1));
+    let address = format!("{}ws", stage.dashboard.replacen("http", "ws", 1));
     connect_async(&address).await.ok().map(|(socket, _)| socket)
 }
 
@@ -137,7 +137,7 @@ async fn next_text(socket: &mut WebSocketStream<MaybeTlsStream<TcpStream>>) -> U
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "its limit is that of a release build; `make chaos` runs it"]
-async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
+async fn the_dashboard_has_a_thousand_hosts_within_3_s_of_a_restart() {
     let _alone = ALONE.lock().await;
     let settings = Settings { hosts: 1_000, interval: "1s".to_owned(), ..Settings::short() };
     let mut stage = Stage::start(&settings).await;
@@ -153,10 +153,10 @@ async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
         }
     };
     say(&format_args!("the web server answered after {:?}", begun.elapsed()));
-    let mut page = Page::default();
+    let mut dashboard = Dashboard::default();
     loop {
-        let now_ms = page.read(&next_text(&mut socket).await);
-        if page.len() == 1_002 && page.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
+        let now_ms = dashboard.read(&next_text(&mut socket).await);
+        if dashboard.len() == 1_002 && dashboard.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
             break;
         }
     }
@@ -167,7 +167,7 @@ async fn the_page_has_a_thousand_hosts_within_3_s_of_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
+async fn the_dashboard_is_up_to_date_while_a_backlog_is_sent() {
     let _alone = ALONE.lock().await;
     let mut stage = Stage::start(&Settings::short()).await;
     // The programs reconnect at different times. If the last one returns after the others' backlog
@@ -184,20 +184,20 @@ async fn the_page_is_up_to_date_while_a_backlog_is_sent() {
 
 /// Watches the dashboard once it is up to date, and panics if it falls behind.
 async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
-    let OpenPage { mut socket, mut page } = OpenPage::up_to_date(stage).await;
+    let OpenDashboard { mut socket, mut dashboard } = OpenDashboard::up_to_date(stage).await;
     let late_before = late_samples(stage).await;
     let mut worst = 0;
     let end = Instant::now() + WATCHED;
     while Instant::now() < end {
-        let now_ms = page.read(&next_text(&mut socket).await);
-        let (behind_ms, host) = page.furthest_behind(now_ms);
+        let now_ms = dashboard.read(&next_text(&mut socket).await);
+        let (behind_ms, host) = dashboard.furthest_behind(now_ms);
         assert!(behind_ms <= MOST_BEHIND_MS + SLACK_MS, "{host} is {behind_ms} ms behind");
         worst = worst.max(behind_ms);
     }
     let late = late_samples(stage).await - late_before;
     say(&format_args!(
         "while {late} late samples came, the page was at most {worst} ms behind for any of {} hosts",
-        page.len()
+        dashboard.len()
     ));
     late
 }
@@ -206,7 +206,7 @@ async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
 /// sparklines.
 async fn late_samples(stage: &Stage) -> u64 {
     let mut socket = open(stage).await.expect("the page is served");
-    let mut page = Page::default();
-    page.read(&next_text(&mut socket).await);
-    page.view.hosts().values().filter_map(|host| host.info.late_samples).sum()
+    let mut dashboard = Dashboard::default();
+    dashboard.read(&next_text(&mut socket).await);
+    dashboard.view.hosts().values().filter_map(|host| host.info.late_samples).sum()
 }

@@ -61,7 +61,7 @@ pub(crate) struct Stage {
     /// Receives every alert.
     hook: Hook,
     /// Address of the web server.
-    pub(crate) page: String,
+    pub(crate) dashboard: String,
     dir: PathBuf,
 }
 
@@ -93,7 +93,7 @@ impl Stage {
         observer.must_log("is up", "analyses link").await;
         let mut programs = programs(settings, &dir, url, &listen);
         programs.push(observer);
-        let page = format!("http://{listen}/");
+        let dashboard = format!("http://{listen}/");
         let episodes = settings.episodes.map(|_| dir.join(EPISODES));
         let episodes_end = settings.episodes.map(|time| Instant::now() + time);
         let faults = Vec::new();
@@ -108,7 +108,7 @@ impl Stage {
             episodes_end,
             send_every: settings.send_every.longest(),
             hook,
-            page,
+            dashboard,
             dir,
         };
         stage.receive_analyses_of_all().await;
@@ -220,7 +220,10 @@ impl Stage {
     /// Panics unless history has every sample exactly once.
     async fn audit(&self, ledgers: &[PathBuf]) {
         let mut command = Command::new(env!("CARGO_BIN_EXE_resources"));
-        command.args(["audit", "--within", "5m", "--web", &self.page]).args(ledgers).env_clear();
+        command
+            .args(["audit", "--within", "5m", "--web", &self.dashboard])
+            .args(ledgers)
+            .env_clear();
         let audit = command.kill_on_drop(true).output().await.expect("the program starts");
         let (table, verdict) =
             (String::from_utf8_lossy(&audit.stdout), String::from_utf8_lossy(&audit.stderr));

@@ -11,7 +11,7 @@ use axum::routing::get;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
-use crate::support::{errors, redirecting_page, run};
+use crate::support::{errors, redirecting_server, run};
 
 /// Computes the server's response to the nth request about a host, counted from 0.
 type MakeResponse = fn(&str, u32) -> Value;
@@ -66,7 +66,7 @@ async fn a_history_with_each_sample_once_is_exact() {
 async fn a_redirect_is_an_error_that_names_its_target() {
     let dir = tempfile::tempdir().expect("a folder");
     let ledger = write_ledger(dir.path());
-    let output = run(&["audit", "--web", &redirecting_page().await, &ledger]).await;
+    let output = run(&["audit", "--web", &redirecting_server().await, &ledger]).await;
     assert_eq!(output.status.code(), Some(1));
     let error = errors(&output);
     assert!(error.contains("redirects to https://hub.example.com/monitor/api"), "{error}");

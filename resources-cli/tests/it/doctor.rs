@@ -16,7 +16,7 @@ use resources_web::{Server, WebArgs};
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
 
-use crate::support::{Broker, errors, must_fit_nats, over_both_brokers, redirecting_page, run};
+use crate::support::{Broker, errors, must_fit_nats, over_both_brokers, redirecting_server, run};
 
 over_both_brokers! {
     an_installation_is_checked_from_its_first_start_on
@@ -213,7 +213,7 @@ async fn an_unreachable_broker_and_server_are_one_line_each() {
 
 #[tokio::test]
 async fn an_address_without_https_is_reported_with_the_right_one() {
-    let web = redirecting_page().await;
+    let web = redirecting_server().await;
     let output =
         run(&["doctor", "--json", "--broker-url", "amqp://127.0.0.1:1/", "--web", &web]).await;
     let report = serde_json::from_slice(&output.stdout).expect("a report");

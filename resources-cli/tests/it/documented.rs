@@ -23,7 +23,7 @@ const COMMANDS: [&str; 8] =
 const READY: [&str; 3] = ["Open http://", "listening to ", "sampled "];
 
 /// The dashboard's address in the documentation.
-const PAGE: [&str; 2] = ["127.0.0.1:8888", "localhost:8888"];
+const DASHBOARD_ADDRESSES: [&str; 2] = ["127.0.0.1:8888", "localhost:8888"];
 
 /// The environment of the examples: an installation's dashboard, its broker, and some files.
 struct Stage {
@@ -69,7 +69,7 @@ fn examples(page: &str) -> Vec<&str> {
         let Some((before, after)) = line.split_once("resources ") else {
             // Skip examples with cookies, which need a dashboard with users.
             return line.starts_with("curl ")
-                && line.contains(PAGE[0])
+                && line.contains(DASHBOARD_ADDRESSES[0])
                 && !line.contains("cookies");
         };
         let is_first = before.is_empty() || (before.ends_with("| ") && !before.contains("docker"));
@@ -82,7 +82,8 @@ impl Stage {
     async fn run(&self, example: &str, dir: &Path) -> Outcome {
         let audit = format!("resources audit --web http://{}/ ", self.page);
         let example = example.replace("resources audit ", &audit);
-        let example = PAGE.iter().fold(example, |text, page| text.replace(page, &self.page));
+        let example =
+            DASHBOARD_ADDRESSES.iter().fold(example, |text, page| text.replace(page, &self.page));
         // Shrink the fleet, which would starve the other tests of CPU.
         let example =
             example.replace("--hosts 200", "--hosts 5").replace("--hosts 500", "--hosts 5");

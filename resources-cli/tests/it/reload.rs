@@ -113,8 +113,8 @@ async fn a_reload_loses_no_notification_and_sends_none_twice() {
     let is_shown = |text: &str| text.contains("rules, line 2") && !text.contains("Hunter2");
     shows(&address, "/api/v1/alerting", is_shown).await;
     let no_broker = format!("nats://127.0.0.1:{}", free_port());
-    let page = format!("http://{address}");
-    let found = run(&["doctor", "--broker-url", &no_broker, "--web", &page]).await.stdout;
+    let dashboard = format!("http://{address}");
+    let found = run(&["doctor", "--broker-url", &no_broker, "--web", &dashboard]).await.stdout;
     let found = String::from_utf8(found).expect("UTF-8");
     assert!(found.contains("wrong    rules") && is_shown(&found), "{found}");
 

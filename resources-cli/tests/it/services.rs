@@ -152,7 +152,7 @@ impl Installation {
 }
 
 #[tokio::test]
-async fn a_sample_leads_to_the_page_an_alert_and_its_reaction() {
+async fn a_sample_leads_to_the_dashboard_an_alert_and_its_reaction() {
     let broker = Broker::over(Nats::start());
     let mut pager = broker.listen(&["paged", "--count", "1"]).await;
     let installation = Installation::start(&broker).await;
@@ -175,9 +175,9 @@ async fn a_sample_leads_to_the_page_an_alert_and_its_reaction() {
         eventually(&name, async || service.metric(&name).await > 0).await;
     }
 
-    let page = format!("http://{}/", web.address);
+    let dashboard = format!("http://{}/", web.address);
     let health_file = observer.health_file.to_str().expect("UTF-8");
-    let doctor = ["doctor", "--watch", "1s", "--web", &page, "--health-file", health_file];
+    let doctor = ["doctor", "--watch", "1s", "--web", &dashboard, "--health-file", health_file];
     eventually("the doctor finds nothing", async || {
         let lines = String::from_utf8(run(&broker.with(&doctor)).await.stdout).expect("UTF-8");
         must_fit_nats(&lines);
@@ -219,8 +219,8 @@ async fn services_show_an_outage_and_lose_no_sample_in_it() {
     }
 
     assert_eq!(simulation.terminate().await.0.code(), Some(0), "all are confirmed");
-    let page = format!("http://{}/", installation.web().address);
-    let audit = run(&["audit", "--within", "2m", "--web", &page, ledger]).await;
+    let dashboard = format!("http://{}/", installation.web().address);
+    let audit = run(&["audit", "--within", "2m", "--web", &dashboard, ledger]).await;
     assert!(audit.status.success(), "{}", errors(&audit));
     installation.stop().await;
 }

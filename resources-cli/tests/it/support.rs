@@ -43,7 +43,7 @@ pub(crate) async fn ended(child: Child) -> Output {
 }
 
 /// Starts a server that redirects to `https://hub.example.com`, and returns its address.
-pub(crate) async fn redirecting_page() -> String {
+pub(crate) async fn redirecting_server() -> String {
     let to_https =
         async |uri: Uri| Redirect::temporary(&format!("https://hub.example.com{}", uri.path()));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");

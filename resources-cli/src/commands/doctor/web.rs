@@ -81,15 +81,15 @@ pub(super) async fn client(
     let base = |start: String| parse_base(&(start + &path)).map_err(Failure::failed);
     let by_address = base(format!("{scheme}://localhost:{}", listen.port()))?;
     let by_address = ApiClient::for_local_server(by_address, reachable(listen));
-    let page = format!("{scheme}://{listen}{path}");
+    let dashboard_url = format!("{scheme}://{listen}{path}");
     if let Err(ApiError::Unreachable { reason, .. }) =
         by_address.get::<IgnoredAny>(&["healthz"]).await
     {
-        let text = format!("{name} does not respond at {page}: {reason}");
+        let text = format!("{name} does not respond at {dashboard_url}: {reason}");
         findings.wrong("web", text, &format!("see `journalctl -u {name}`"));
         return Ok(None);
     }
-    findings.ok("web", format!("{name} serves {page}"));
+    findings.ok("web", format!("{name} serves {dashboard_url}"));
     let (socket, base) = (running.path("RESOURCES_LOCAL_SOCKET"), base("http://localhost".into())?);
     let Some(by_socket) = socket.and_then(|socket| ApiClient::over_socket(base, &socket)) else {
         return by_address.sending(token).map(Some);

@@ -13,8 +13,8 @@ use tokio::time::sleep;
 
 use self::handshake::wait_until_ready;
 pub(super) use self::wanted::Wanted;
+use super::dashboard_limits::check_open;
 use super::in_use::NamesInUse;
-use super::page_limits::check_open;
 use super::progress::Progress;
 use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
 use super::removal::announce;
@@ -98,7 +98,7 @@ async fn add_over(
     let mut server = unless(&mut interrupted, opening).await?;
     let (pending, ready) =
         unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut server)).await?;
-    if wanted.is_from_page {
+    if wanted.is_from_dashboard {
         check_open(hub.tls_dir)?;
     }
     (hub.report)(Progress::Waiting(&pending.host))?;

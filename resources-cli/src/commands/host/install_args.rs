@@ -26,7 +26,7 @@ pub(super) struct InstallArgs {
 
     /// Whether `via` comes from the web server's request rather than from the operator.
     #[arg(skip)]
-    pub(super) is_via_from_page: bool,
+    pub(super) is_via_from_dashboard: bool,
 
     /// A file of `Name: value` lines with the headers that the dashboard's reverse proxy requires.
     #[arg(long, value_name = "FILE", requires = "via")]

@@ -218,7 +218,7 @@ impl Provisioner<'_> {
         };
         let layout = HubLayout::find();
         let is_renewed =
-            is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_page)?;
+            is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_dashboard)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
         let error = loop {
             match self.logins.between_reloads(Inspector::certificate(&config)).await {

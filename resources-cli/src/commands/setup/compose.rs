@@ -10,7 +10,7 @@ use resources_accounts::Secret;
 use resources_core::service::Failure;
 use resources_web::Network;
 
-use super::page::{Https, Page};
+use super::dashboard::{DashboardAccess, Https};
 use super::questions::DEFAULT_LISTEN;
 use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
 use crate::hub::address::in_url;
@@ -43,24 +43,29 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     }
     let settings = |name: &str| Some(variable(name, "")).filter(|value| !value.is_empty());
     let address = args.address.clone().or(Record::read(tls_dir)?.address);
-    let page = page(args, address.ok_or_else(|| settings_failure!("give --address"))?, &settings)?;
-    warn_of_bare_address(&page.address);
-    let variables = variables(args, &page, &settings)?;
+    let dashboard =
+        dashboard(args, address.ok_or_else(|| settings_failure!("give --address"))?, &settings)?;
+    warn_of_bare_address(&dashboard.address);
+    let variables = variables(args, &dashboard, &settings)?;
 
-    let fingerprint = provide_certificate(&page, tls_dir)?;
+    let fingerprint = provide_certificate(&dashboard, tls_dir)?;
     let mut editor = Editor::open(tls_dir)?;
-    editor.record.address = Some(page.address.clone());
+    editor.record.address = Some(dashboard.address.clone());
     editor.store()?;
     let has_new_password = variables.iter().any(|(name, _)| *name == PASSWORD);
     let file = project.join(".env");
     prepare_file(&file, project, has_new_password)?;
     set_variables(&file, &variables)?;
     say("Saved the settings in .env. They apply from the next `docker compose up -d`.\n");
-    print(&summary(&page, &fingerprint, has_new_password))
+    print(&summary(&dashboard, &fingerprint, has_new_password))
 }
 
 /// Takes each setting from its flag, or else keeps its current value.
-fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Page, Failure> {
+fn dashboard(
+    args: &SetupArgs,
+    address: String,
+    settings: Settings<'_>,
+) -> Result<DashboardAccess, Failure> {
     if args.admin.is_some() {
         return Err(settings_failure!(
             "with Docker Compose, leave out --admin: the hub prints a code, with which you create the \
@@ -91,7 +96,7 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
             ));
         }
     };
-    Ok(Page {
+    Ok(DashboardAccess {
         address,
         https,
         port: args.port.unwrap_or(former.port()),
@@ -103,28 +108,32 @@ fn page(args: &SetupArgs, address: String, settings: Settings<'_>) -> Result<Pag
 }
 
 /// The variables for `.env`. A value of `None` removes the variable.
-fn variables(args: &SetupArgs, page: &Page, settings: Settings<'_>) -> Result<Variables, Failure> {
+fn variables(
+    args: &SetupArgs,
+    dashboard: &DashboardAccess,
+    settings: Settings<'_>,
+) -> Result<Variables, Failure> {
     // The password is unset with NATS, which generates its own.
     let password = settings("RABBITMQ_DEFAULT_PASS");
     let broker = if password.is_some() { RABBITMQ } else { NATS };
     // Keep only a custom target, because a standard one may name the broker that the hub had
     // before.
     let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
-    let relay = page.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
-    let proxy = match &page.https {
+    let relay = dashboard.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
+    let proxy = match &dashboard.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
         // Stop trusting a local proxy: on a published port, any client can appear to come from
         // Docker's gateway.
-        _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !page.former.ip().is_loopback()),
+        _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !dashboard.former.ip().is_loopback()),
     };
     let mut variables = vec![
-        ("RESOURCES_HUB_ADDRESS", Some(page.address.clone())),
-        ("RESOURCES_WEB_BIND", Some(in_url(&page.listen().ip().to_string()))),
-        ("RESOURCES_WEB_PORT", Some(page.port.to_string())),
+        ("RESOURCES_HUB_ADDRESS", Some(dashboard.address.clone())),
+        ("RESOURCES_WEB_BIND", Some(in_url(&dashboard.listen().ip().to_string()))),
+        ("RESOURCES_WEB_PORT", Some(dashboard.port.to_string())),
         ("RESOURCES_TRUSTED_PROXY", proxy),
         ("RESOURCES_RELAY", relay),
     ];
-    variables.extend(page.access_variables(Path::new(TLS_DIR), true));
+    variables.extend(dashboard.access_variables(Path::new(TLS_DIR), true));
     if args.flash_storage || args.no_flash_storage {
         variables.push(("RESOURCES_FLASH_STORAGE", Some(args.flash_storage.to_string())));
     }
@@ -150,15 +159,15 @@ fn prepare_file(file: &Path, project: &Path, gets_password: bool) -> Result<(), 
     Ok(())
 }
 
-fn summary(page: &Page, fingerprint: &str, has_new_password: bool) -> String {
+fn summary(dashboard: &DashboardAccess, fingerprint: &str, has_new_password: bool) -> String {
     let password = if has_new_password {
         format!("The broker has a new password: {PASSWORD} in .env.\n")
     } else {
         String::new()
     };
-    let port = page.port;
-    let https = match page.https {
-        Https::Proxy { .. } if page.is_local() => format!(
+    let port = dashboard.port;
+    let https = match dashboard.https {
+        Https::Proxy { .. } if dashboard.is_local() => format!(
             "Let the reverse proxy forward to 127.0.0.1:{port}, or from a container to \
              resources-web:8888; see docs/reverse-proxy.md."
         ),
@@ -169,7 +178,7 @@ fn summary(page: &Page, fingerprint: &str, has_new_password: bool) -> String {
             "Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}"
         ),
     };
-    format!("{password}Hosts that you add from now on connect to {}.\n{https}\n", page.address)
+    format!("{password}Hosts that you add from now on connect to {}.\n{https}\n", dashboard.address)
 }
 
 #[cfg(test)]

@@ -11,15 +11,15 @@ use resources_core::service::{Failure, Unit};
 use resources_core::text::parse_switch;
 use tokio_util::sync::CancellationToken;
 
-use super::page::{Https, Page};
+use super::dashboard::{DashboardAccess, Https};
 use super::{SetupArgs, Source, parse_name, warn_of_bare_address};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
 use crate::hub::authority::TLS_DIR;
 use crate::hub::prepare::Owned;
-use crate::hub::record::{PageFiles, Record};
-use crate::hub::renewal::PAGE_CERTIFICATE;
+use crate::hub::record::{OperatorCertificate, Record};
+use crate::hub::renewal::DASHBOARD_CERTIFICATE;
 
 pub(super) const DEFAULT_LISTEN: SocketAddr =
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);
@@ -51,12 +51,16 @@ impl<'a> Questions<'a> {
         }
     }
 
-    pub(super) async fn page(&mut self, record: &Record, unit: &Unit) -> Result<Page, Failure> {
+    pub(super) async fn dashboard(
+        &mut self,
+        record: &Record,
+        unit: &Unit,
+    ) -> Result<DashboardAccess, Failure> {
         let variable = |name: &str| unit.variable(name).map(str::to_owned);
         let listen = variable("RESOURCES_LISTEN").and_then(|text| text.parse::<SocketAddr>().ok());
         let former = listen.unwrap_or(DEFAULT_LISTEN);
         let has_relay = record.relay || variable("RESOURCES_RELAY").is_some();
-        Ok(Page {
+        Ok(DashboardAccess {
             address: self.address(record).await?,
             https: self.https(record, unit).await?,
             port: self.args.port.unwrap_or(former.port()),
@@ -109,7 +113,7 @@ impl<'a> Questions<'a> {
                 let key = self
                     .file("Private key file", "--tls-key", args.tls_key.as_deref(), key)
                     .await?;
-                Https::Files(PageFiles { certificate, key })
+                Https::Files(OperatorCertificate { certificate, key })
             }
         })
     }
@@ -190,11 +194,11 @@ impl<'a> Questions<'a> {
 
 /// The present source of the dashboard's certificate, whether it was set by an earlier setup or by
 /// hand.
-fn former_source(record: &Record, unit: &Unit) -> (Source, Option<PageFiles>) {
+fn former_source(record: &Record, unit: &Unit) -> (Source, Option<OperatorCertificate>) {
     let files = unit.path("RESOURCES_TLS_CERTIFICATE").zip(unit.path("RESOURCES_TLS_KEY"));
-    let files = files.map(|(certificate, key)| PageFiles { certificate, key });
-    match record.page_files.clone().or(files) {
-        Some(files) if files.key.starts_with(Path::new(TLS_DIR).join(PAGE_CERTIFICATE)) => {
+    let files = files.map(|(certificate, key)| OperatorCertificate { certificate, key });
+    match record.operator_certificate.clone().or(files) {
+        Some(files) if files.key.starts_with(Path::new(TLS_DIR).join(DASHBOARD_CERTIFICATE)) => {
             (Source::Hub, None)
         }
         Some(files) => (Source::Files, Some(files)),

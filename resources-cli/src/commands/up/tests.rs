@@ -48,7 +48,7 @@ fn the_state_of_alerts_follows_history_unless_a_file_or_a_broker_is_named() {
 }
 
 #[test]
-fn the_settings_of_the_page_last_when_a_directory_or_a_file_of_history_is_named() {
+fn the_settings_of_the_dashboard_last_when_a_directory_or_a_file_of_history_is_named() {
     for (arguments, expected) in [
         (&["--history", "data/h.sqlite"][..], "data/settings"),
         (&["--history", "data/h.sqlite", "--settings-dir", "mine"], "mine"),
@@ -74,7 +74,7 @@ fn the_bus_stays_in_this_process_unless_a_broker_is_named() {
 }
 
 #[test]
-fn the_page_can_add_hosts_only_when_a_command_is_named() {
+fn the_dashboard_can_add_hosts_only_when_a_command_is_named() {
     assert_eq!(parsed(&[]).web.add_host_command, "");
     assert_eq!(parsed(&["--add-host-command", "add"]).web.add_host_command, "add");
 }

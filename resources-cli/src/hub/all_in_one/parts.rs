@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tokio::process::Command;
 
-use crate::hub::paths::{CHECKER, HUB, NATS_UNIT, PAGE_SETTINGS};
+use crate::hub::paths::{CHECKER, DASHBOARD_SETTINGS_DIR, HUB, NATS_UNIT};
 use crate::hub::prepare::NATS_PORT;
 
 /// The directory for health files and check results. Every container has a tmpfs there, so these
@@ -159,7 +159,7 @@ impl Part {
             ("RESOURCES_LOG", "warn".into()),
             // Return freed memory immediately. An idle process would otherwise keep it.
             ("MIMALLOC_PURGE_DELAY", "0".into()),
-            ("RESOURCES_SETTINGS_DIR", PAGE_SETTINGS.into()),
+            ("RESOURCES_SETTINGS_DIR", DASHBOARD_SETTINGS_DIR.into()),
             ("RESOURCES_RELAY", format!("127.0.0.1:{NATS_PORT}")),
         ];
         common

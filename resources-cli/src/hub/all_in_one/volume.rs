@@ -133,7 +133,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     // The container always has the relay. `resources setup` reads this after a move to the package.
     editor.record.relay = true;
     // After a move from the package, the operator's certificate files are on the old server.
-    editor.record.page_files = None;
+    editor.record.operator_certificate = None;
     editor.store()?;
     prepare_runtime()
 }

@@ -186,7 +186,7 @@ impl Finder {
             let unreadable = |error| cannot_read(path, &error);
             let metadata = path.symlink_metadata().map_err(unreadable)?;
             if is_in_shared_dir(path) {
-                self.add_of_page(path, &metadata, dir)?;
+                self.add_shared(path, &metadata, dir)?;
             } else if metadata.is_dir() {
                 self.add(path, Kind::Directory, &metadata, is_state);
                 self.add_children(path, is_state)?;
@@ -206,7 +206,7 @@ impl Finder {
 
     /// Adds a file of the dashboard's settings. It gets the owner of its `dir`, because the
     /// service that wrote it has another user on the next host.
-    fn add_of_page(&mut self, path: &Path, found: &Metadata, dir: &Path) -> Result<(), Failure> {
+    fn add_shared(&mut self, path: &Path, found: &Metadata, dir: &Path) -> Result<(), Failure> {
         if found.is_file() {
             let dir = dir.metadata().map_err(|error| cannot_read(dir, &error))?;
             let owner = Some(self.owner(&dir));
@@ -239,10 +239,10 @@ pub(crate) fn bytes(manifest: &Manifest) -> u64 {
 pub(crate) fn copy(manifest: &Manifest, dir: &Path) -> Result<(), Failure> {
     for (Entry { path, .. }, copy) in manifest.files() {
         let copy = dir.join(copy);
-        let is_of_page = is_in_shared_dir(path);
-        let copied = match !is_of_page && resources_store::is_database(path) {
+        let is_shared = is_in_shared_dir(path);
+        let copied = match !is_shared && resources_store::is_database(path) {
             true => resources_store::copy_database(path, &copy).map_err(|error| error.to_string()),
-            false if is_of_page => copy_shared(path, &copy).map_err(|error| error.to_string()),
+            false if is_shared => copy_shared(path, &copy).map_err(|error| error.to_string()),
             false if is_named_as_database(path) => Err("its first page is damaged".to_owned()),
             false => fs::copy(path, &copy).map(drop).map_err(|error| error.to_string()),
         };

@@ -223,7 +223,7 @@ fn a_database_without_its_header_fails_the_backup() {
 }
 
 #[test]
-fn a_backup_has_the_settings_and_logs_of_the_page_and_none_of_its_requests() {
+fn a_backup_has_the_settings_and_logs_of_the_dashboard_and_none_of_its_requests() {
     let hub = Hub::new();
     for part in ["rules", "checks", "machines"] {
         fs::create_dir_all(hub.path(&format!("etc/settings/{part}"))).unwrap();
@@ -247,7 +247,7 @@ fn a_backup_has_the_settings_and_logs_of_the_page_and_none_of_its_requests() {
 }
 
 #[test]
-fn a_file_of_the_page_that_becomes_a_link_is_not_followed() {
+fn a_file_of_the_dashboard_that_becomes_a_link_is_not_followed() {
     let (hub, work) = (Hub::new(), tempfile::tempdir().unwrap());
     let file = hub.path("etc/settings/rules/rules.toml");
     fs::create_dir_all(file.parent().unwrap()).unwrap();

@@ -240,7 +240,7 @@ async fn the_certificate_of_a_server_that_demands_tls_is_checked() {
 }
 
 #[tokio::test]
-async fn one_right_shows_the_page_how_many_measures_wait() {
+async fn one_right_shows_the_dashboard_how_many_measures_wait() {
     let broker = Broker::over(Nats::start_with(
         r#"no_auth_user: hub
         authorization { users: [

@@ -35,7 +35,7 @@ impl Hub<Server> {
     }
 
     /// Starts a dashboard with a certificate from the hub's CA, and returns its URL.
-    async fn page(&self, more: &[&str]) -> (String, DropGuard) {
+    async fn dashboard(&self, more: &[&str]) -> (String, DropGuard) {
         let [chain, key] =
             ["certificate", "key"].map(|name| self.path(&format!("tls/broker/{name}.pem")));
         let args = ["web", "--listen=127.0.0.1:0", "--history=off", "--base-path=/monitor"];
@@ -55,7 +55,8 @@ impl Hub<Server> {
         let broker = Url::parse(&self.broker.services_url()).expect("a URL");
         let broker = format!("127.0.0.1:{}", broker.port().expect("a port"));
         let port = free_port().to_string();
-        let (url, stop) = self.page(&["--relay", &broker, "--relay-installer-port", &port]).await;
+        let (url, stop) =
+            self.dashboard(&["--relay", &broker, "--relay-installer-port", &port]).await;
         (url, port, stop)
     }
 
@@ -91,7 +92,7 @@ pub(super) async fn through_relay(hub: &Hub<Server>, line: &str, curl: &str) -> 
 async fn a_host_is_added_through_the_relay_and_no_proxy_can_read_or_change_that() {
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
-    let (url, port, _page) = hub.relay().await;
+    let (url, port, _dashboard) = hub.relay().await;
     let (add, line) = hub.start_adding_via(&url, &port, &[]).await;
     let key = line.split(' ').find_map(|word| word.strip_prefix("key=")).expect("a key");
 
@@ -130,7 +131,7 @@ async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
     const HEADERS: &str = "CF-Access-Client-Id: a'b\\nc\nCF-Access-Client-Secret: $hidden\n";
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
-    let ((url, port, _page), file) = (hub.relay().await, hub.path("headers"));
+    let ((url, port, _dashboard), file) = (hub.relay().await, hub.path("headers"));
     fs::write(&file, HEADERS).expect("written");
     let (add, line) = hub.start_adding_via(&url, &port, &["--via-headers", &file]).await;
     let (test_host, (script, _)) = (TestHost::new(), through_relay(&hub, &line, "").await);
@@ -154,7 +155,7 @@ async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
     let hub = Hub::with_nats().await;
-    let (url, _page) = hub.page(&[]).await;
+    let (url, _dashboard) = hub.dashboard(&[]).await;
     let add = ["add", "web-01", "--replace", "--via", &url];
     for arguments in [&add[..], &[&add[..], &["--print"]].concat()] {
         let refusal = hub.refusal(arguments, &hub.path("tls")).await;

@@ -34,7 +34,7 @@ async fn send_old_then_new(test_host: &TestHost, bus: &Bus, host: &str) {
 async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
-    let (url, port, _page) = hub.relay().await;
+    let (url, port, _dashboard) = hub.relay().await;
     fs::write(hub.path("tracker"), tracker_of("0.0.1")).expect("written");
     let machines = [("web-01", TestHost::new()), ("db-01", TestHost::new())];
     for (host, test_host) in &machines {

@@ -15,8 +15,8 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{LOG_ADVICE, Wanted};
 use crate::broker::{Broker, closed};
+use crate::commands::host::dashboard_limits::check_hub_name;
 use crate::commands::host::in_use::NamesInUse;
-use crate::commands::host::page_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
 use crate::hub::install_command::{Asked, InstallServer, Request, Responder, Step, USED};
@@ -122,7 +122,7 @@ fn admit(
     asked: &Asked,
 ) -> Result<(HostName, PathBuf), String> {
     let tracker = hub.tracker(&asked.platform(), hub.args.checker)?;
-    if wanted.is_from_page {
+    if wanted.is_from_dashboard {
         // Whoever runs the install command chooses this name, and it is added to the broker's
         // certificate.
         let name = hub.broker_name(&asked.hub);

@@ -19,13 +19,13 @@ pub(in crate::commands::host) struct Wanted {
     /// Whether the host may take a name that is in use.
     pub(in crate::commands::host) replaces: bool,
     /// Whether the request comes from the dashboard. Advice then mentions no flags or commands.
-    pub(in crate::commands::host) is_from_page: bool,
+    pub(in crate::commands::host) is_from_dashboard: bool,
 }
 
 impl Wanted {
     /// Chooses the advice for a terminal or for the dashboard.
-    pub(super) fn remedy<'a>(&self, in_terminal: &'a str, on_page: &'a str) -> &'a str {
-        if self.is_from_page { on_page } else { in_terminal }
+    pub(super) fn remedy<'a>(&self, in_terminal: &'a str, in_dashboard: &'a str) -> &'a str {
+        if self.is_from_dashboard { in_dashboard } else { in_terminal }
     }
 
     fn other_name_or_replace(&self) -> String {
@@ -87,7 +87,7 @@ impl Wanted {
     /// The error for a command that ended early for this `reason`. It explains how to continue.
     pub(super) fn unfinished(&self, reason: &str) -> Failure {
         let merge = match (&self.before, &self.host) {
-            (Some(_), Some(_)) if self.is_from_page => {
+            (Some(_), Some(_)) if self.is_from_dashboard => {
                 ", and choose to merge if the host sends under its new name".to_owned()
             }
             (Some(before), Some(host)) => format!(

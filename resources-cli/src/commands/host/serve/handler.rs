@@ -17,9 +17,9 @@ use super::board::{Board, Shown};
 use super::plan::{Addresses, Plan, check_by};
 use super::work::Site;
 use crate::commands::host::changes::{Action, Log};
+use crate::commands::host::dashboard_limits::check_open;
 use crate::commands::host::in_use::own_name;
 use crate::commands::host::install_args::InstallArgs;
-use crate::commands::host::page_limits::check_open;
 use crate::commands::host::provisioner::COMMAND_VALIDITY;
 use crate::hub::record::Record;
 

@@ -21,7 +21,7 @@ pub(super) struct Plan {
     pub(super) is_upgrade: bool,
     pub(super) args: InstallArgs,
     /// A name for the hub that the dashboard supplied. It is added to the broker's certificate.
-    pub(super) name_from_page: Option<String>,
+    pub(super) name_from_dashboard: Option<String>,
 }
 
 /// The candidates for the hub's address when a request gives none, best first.
@@ -46,7 +46,7 @@ impl Plan {
             before: asked.former_host.clone(),
             is_live: is_on(asked.merge),
             replaces: is_on(asked.replace),
-            is_from_page: true,
+            is_from_dashboard: true,
         };
         check_names(&wanted)?;
         let is_upgrade = is_on(asked.upgrade);
@@ -67,7 +67,7 @@ impl Plan {
             ));
         }
         let typed = asked.address.as_deref().map(strict_address).transpose()?;
-        let name_from_page = match via {
+        let name_from_dashboard = match via {
             // The operator's headers are secrets, and must not go to another address.
             _ if own.via.is_some() && typed.is_some() => {
                 let sentence = "this hub has a fixed address for hosts (--via); leave this empty";
@@ -77,7 +77,7 @@ impl Plan {
             Some(via) => {
                 let via = strict_via(via)?;
                 let name = via.host().to_owned();
-                (args.via, args.is_via_from_page) = (Some(via), true);
+                (args.via, args.is_via_from_dashboard) = (Some(via), true);
                 Some(name)
             }
             None => {
@@ -88,7 +88,7 @@ impl Plan {
                 name
             }
         };
-        Ok(Self { wanted, is_upgrade, args, name_from_page })
+        Ok(Self { wanted, is_upgrade, args, name_from_dashboard })
     }
 }
 

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use super::board::Board;
 use super::plan::Plan;
 use crate::broker;
-use crate::commands::host::page_limits::check_hub_name;
+use crate::commands::host::dashboard_limits::check_hub_name;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::Provisioner;
 use crate::commands::host::removal::remove;
@@ -39,7 +39,7 @@ impl Site {
         cancel: CancellationToken,
     ) -> Result<(), Failure> {
         on_own_thread(move || async move {
-            if let Some(name) = &plan.name_from_page {
+            if let Some(name) = &plan.name_from_dashboard {
                 check_hub_name(&self.tls_dir, name)?;
             }
             // If the URL is unknown, the dashboard asks for the hub's address.

@@ -16,8 +16,8 @@ fn set_up(before: &str, flags: &[&str]) -> Result<String, Failure> {
         _ => value_in(before, name).map(str::to_owned),
     };
     let args = CommandLine::parse_from([&["setup"], flags].concat()).args;
-    let page = page(&args, "hub.example.com".to_owned(), &settings)?;
-    Ok(with_variables(before, &variables(&args, &page, &settings)?))
+    let dashboard = dashboard(&args, "hub.example.com".to_owned(), &settings)?;
+    Ok(with_variables(before, &variables(&args, &dashboard, &settings)?))
 }
 
 fn sorted(text: &str) -> Vec<&str> {

@@ -87,7 +87,7 @@ fn the_system_is_sent_again_when_the_link_came_up() {
 }
 
 #[test]
-fn the_first_host_has_every_figure_a_page_can_show() {
+fn the_first_host_has_every_figure_a_dashboard_can_show() {
     let first = &samples(1, 1, 1)[0];
     assert!(first.swap.is_some() && first.disks.len() > 1 && first.networks.len() > 1);
     assert_eq!(first.temperatures.len(), 2);

@@ -15,7 +15,7 @@ fn renamed(is_live: bool) -> Wanted {
         before: Some(host("shop-01")),
         is_live,
         replaces: false,
-        is_from_page: false,
+        is_from_dashboard: false,
     }
 }
 
@@ -55,8 +55,13 @@ fn an_interrupted_rename_says_how_to_finish() {
 
 #[test]
 fn without_a_name_the_host_has_its_own() {
-    let wanted =
-        Wanted { host: None, before: None, is_live: false, replaces: false, is_from_page: false };
+    let wanted = Wanted {
+        host: None,
+        before: None,
+        is_live: false,
+        replaces: false,
+        is_from_dashboard: false,
+    };
     let added = [login("localhost", None)];
     assert_eq!(wanted.choose_name("web-01", &names(&added)), Ok(host("web-01")));
     for name in ["my machine", "localhost"] {
@@ -73,7 +78,7 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
         before: None,
         is_live: false,
         replaces,
-        is_from_page: false,
+        is_from_dashboard: false,
     };
     assert!(add(Some(host("store-01")), false).check(&names).unwrap_err().contains("--replace"));
     assert!(add(None, false).choose_name("store-01", &names).unwrap_err().contains("--replace"));
@@ -90,7 +95,7 @@ fn a_connected_host_keeps_its_login_unless_it_is_replaced() {
         before: None,
         is_live: false,
         replaces,
-        is_from_page: false,
+        is_from_dashboard: false,
     };
     let reason = add("web-1", false).check_connected(&names).unwrap_err();
     assert!(reason.contains("192.0.2.7") && reason.contains("--replace"), "{reason}");
@@ -100,16 +105,16 @@ fn a_connected_host_keeps_its_login_unless_it_is_replaced() {
 }
 
 #[test]
-fn remedies_for_the_page_name_no_flag_and_no_command() {
+fn remedies_for_the_dashboard_name_no_flag_and_no_command() {
     let names = names(&[login("Web-1", Some("192.0.2.7")), login("store-01", None)]);
     let add = |name: Option<&str>| Wanted {
         host: name.map(host),
         before: None,
         is_live: false,
         replaces: false,
-        is_from_page: true,
+        is_from_dashboard: true,
     };
-    let rename = |to| Wanted { host: Some(host(to)), is_from_page: true, ..renamed(false) };
+    let rename = |to| Wanted { host: Some(host(to)), is_from_dashboard: true, ..renamed(false) };
     for reason in [
         add(Some("web-1")).check(&names).unwrap_err(),
         add(Some("Web-1")).check_connected(&names).unwrap_err(),

@@ -4,8 +4,8 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::Path;
 
 use crate::hub::address::in_url;
-use crate::hub::record::PageFiles;
-use crate::hub::renewal::{PAGE_CERTIFICATE, page_copy};
+use crate::hub::record::OperatorCertificate;
+use crate::hub::renewal::{DASHBOARD_CERTIFICATE, operator_certificate_dir};
 
 /// Listening on a lower port needs a capability.
 const FIRST_FREE_PORT: u16 = 1024;
@@ -13,7 +13,7 @@ const FIRST_FREE_PORT: u16 = 1024;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Https {
     Hub,
-    Files(PageFiles),
+    Files(OperatorCertificate),
     /// A reverse proxy terminates TLS. `trusted` lists the addresses of proxies on other hosts.
     Proxy {
         trusted: Option<String>,
@@ -21,7 +21,7 @@ pub(super) enum Https {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Page {
+pub(super) struct DashboardAccess {
     pub(super) address: String,
     pub(super) https: Https,
     pub(super) port: u16,
@@ -34,7 +34,7 @@ pub(super) struct Page {
 }
 
 impl Https {
-    pub(super) const fn files(&self) -> Option<&PageFiles> {
+    pub(super) const fn files(&self) -> Option<&OperatorCertificate> {
         match self {
             Self::Files(files) => Some(files),
             Self::Hub | Self::Proxy { .. } => None,
@@ -42,7 +42,7 @@ impl Https {
     }
 }
 
-impl Page {
+impl DashboardAccess {
     pub(super) fn url(&self) -> String {
         let is_default = self.port == 443 || matches!(self.https, Https::Proxy { .. });
         let port = if is_default { String::new() } else { format!(":{}", self.port) };
@@ -99,8 +99,8 @@ impl Page {
         needs_names: bool,
     ) -> [(&'static str, Option<String>); 5] {
         let dir = match self.https {
-            Https::Hub => Some(tls_dir.join(PAGE_CERTIFICATE)),
-            Https::Files(_) => Some(page_copy(tls_dir)),
+            Https::Hub => Some(tls_dir.join(DASHBOARD_CERTIFICATE)),
+            Https::Files(_) => Some(operator_certificate_dir(tls_dir)),
             Https::Proxy { .. } => None,
         };
         let file = |name: &str| Some(dir.as_ref()?.join(name).display().to_string());
@@ -139,8 +139,8 @@ mod tests {
     use super::*;
     use crate::hub::variables::with_variables;
 
-    fn page(https: Https) -> Page {
-        Page {
+    fn dashboard(https: Https) -> DashboardAccess {
+        DashboardAccess {
             address: "hub.example.com".to_owned(),
             https,
             port: 8888,
@@ -151,13 +151,13 @@ mod tests {
         }
     }
 
-    fn settings(before: &str, page: &Page) -> String {
-        with_variables(before, &page.variables(Path::new("/tls"), Some(5671)))
+    fn settings(before: &str, dashboard: &DashboardAccess) -> String {
+        with_variables(before, &dashboard.variables(Path::new("/tls"), Some(5671)))
     }
 
     #[test]
-    fn behind_a_local_proxy_the_page_is_closed_to_other_hosts_again() {
-        let direct = settings("", &Page { relay: true, ..page(Https::Hub) });
+    fn behind_a_local_proxy_the_dashboard_is_closed_to_other_hosts_again() {
+        let direct = settings("", &DashboardAccess { relay: true, ..dashboard(Https::Hub) });
         assert_eq!(
             direct,
             "RESOURCES_LISTEN=0.0.0.0:8888\n\
@@ -168,7 +168,7 @@ mod tests {
              RESOURCES_RELAY=127.0.0.1:5671\n"
         );
         assert_eq!(
-            settings(&direct, &page(Https::Proxy { trusted: None })),
+            settings(&direct, &dashboard(Https::Proxy { trusted: None })),
             "RESOURCES_LISTEN=127.0.0.1:8888\n\
              RESOURCES_LOGIN=required\n\
              RESOURCES_ALLOWED_HOST=hub.example.com\n"
@@ -177,8 +177,13 @@ mod tests {
 
     #[test]
     fn the_address_and_the_relay_of_the_operator_stay() {
-        let page = Page { former: "10.8.0.1:80".parse().unwrap(), relay: true, ..page(Https::Hub) };
-        let text = with_variables("RESOURCES_RELAY=own:1", &page.variables(Path::new("/"), None));
+        let dashboard = DashboardAccess {
+            former: "10.8.0.1:80".parse().unwrap(),
+            relay: true,
+            ..dashboard(Https::Hub)
+        };
+        let text =
+            with_variables("RESOURCES_RELAY=own:1", &dashboard.variables(Path::new("/"), None));
         assert!(
             text.starts_with("RESOURCES_RELAY=own:1\nRESOURCES_LISTEN=10.8.0.1:8888\n"),
             "{text}"
@@ -188,19 +193,24 @@ mod tests {
     #[test]
     fn names_of_the_operator_stay_allowed() {
         for before in ["old", "old, hub.example.com"] {
-            let page = Page { allowed_hosts: Some(before.to_owned()), ..page(Https::Hub) };
-            assert_eq!(page.allowed_hosts(false).unwrap(), "hub.example.com,old");
+            let dashboard =
+                DashboardAccess { allowed_hosts: Some(before.to_owned()), ..dashboard(Https::Hub) };
+            assert_eq!(dashboard.allowed_hosts(false).unwrap(), "hub.example.com,old");
         }
     }
 
     #[test]
     fn the_url_has_the_port_only_where_browsers_need_it() {
-        let proxy = page(Https::Proxy { trusted: None });
-        let low = Page { port: 443, address: "2001:db8::1".to_owned(), ..page(Https::Hub) };
-        assert_eq!(page(Https::Hub).url(), "https://hub.example.com:8888/");
+        let proxy = dashboard(Https::Proxy { trusted: None });
+        let low = DashboardAccess {
+            port: 443,
+            address: "2001:db8::1".to_owned(),
+            ..dashboard(Https::Hub)
+        };
+        assert_eq!(dashboard(Https::Hub).url(), "https://hub.example.com:8888/");
         assert_eq!(low.url(), "https://[2001:db8::1]/");
         assert!(low.drop_in("a").contains("CAP_") && !proxy.drop_in("a").contains("CAP_"));
-        let below = Page { base_path: Some("/monitor".to_owned()), ..proxy };
+        let below = DashboardAccess { base_path: Some("/monitor".to_owned()), ..proxy };
         assert_eq!(below.url(), "https://hub.example.com/monitor/");
     }
 }
