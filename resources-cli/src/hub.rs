@@ -4,7 +4,8 @@
 //! - `layout` has the operations that differ between the package, Docker Compose and the all-in-one
 //!   image, and `paths` names what they have in common. `all_in_one` runs that image's processes.
 //! - `prepare` configures the broker at each start.
-//! - `record` is the hub's list of hosts, and `logins` keeps the broker's users in step with it.
+//! - `record` is the hub's list of hosts, and `credentials` keeps the broker's users in step with
+//!   it.
 //! - `authority` issues certificates, and `renewal` keeps them valid for the hub's `address`.
 //! - `install_command` creates an install command and serves its script, which `installer`
 //!   assembles with the programs that `platform` finds.
@@ -16,18 +17,18 @@ pub(crate) mod all_in_one;
 pub(crate) mod authority;
 pub(crate) mod backup;
 pub(crate) mod closure;
+pub(crate) mod credentials;
 pub(crate) mod files;
 mod image;
 pub(crate) mod install_command;
 pub(crate) mod installer;
 pub(crate) mod layout;
-pub(crate) mod logins;
 pub(crate) mod paths;
 pub(crate) mod platform;
 pub(crate) mod prepare;
 pub(crate) mod record;
 pub(crate) mod renewal;
-mod stored_login;
+mod stored_credential;
 pub(crate) mod system;
 pub(crate) mod variables;
 

@@ -8,7 +8,7 @@ use resources_core::service::Failure;
 
 use crate::hub::address;
 use crate::hub::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
-use crate::hub::logins::reload_nats;
+use crate::hub::credentials::reload_nats;
 use crate::hub::renewal::{Renew, renew};
 use crate::output::{print, time};
 

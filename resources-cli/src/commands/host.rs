@@ -32,9 +32,9 @@ use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
 use crate::broker;
 use crate::hub::authority::TLS_DIR;
+use crate::hub::credentials::{CredentialStore, RegisteredHost};
 use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::installer::windows::UNINSTALL_COMMAND;
-use crate::hub::logins::{Login, Logins};
 use crate::hub::platform::{self, Platform};
 use crate::output::{json_line, print};
 
@@ -163,10 +163,10 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
     }
     let config = broker::config(&args.bus)?;
     let tls_dir = &args.tls_dir;
-    let logins = Logins::beside(tls_dir, &config);
+    let credentials = CredentialStore::beside(tls_dir, &config);
     let hub = |args| Provisioner {
         config: &config,
-        logins: &logins,
+        credentials: &credentials,
         tls_dir,
         args,
         report: &terminal::show,
@@ -201,7 +201,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
         }
         Action::Upgrade { install } => upgrade::run(&hub(install), terminal::stopped(stop)?).await,
         Action::List { json } => {
-            let all = logins.list().await?;
+            let all = credentials.list().await?;
             print(&if *json { all.iter().map(json_line).collect() } else { table(&all) })
         }
         Action::Rename { from, to, .. } if from == to => {
@@ -217,7 +217,7 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             Ok(())
         }
         Action::Remove { host } => {
-            let removed = remove(&config, &logins, host, &stop).await?;
+            let removed = remove(&config, &credentials, host, &stop).await?;
             Log::append(tls_dir, "resources host remove", host, changes::Action::Removed, None);
             print(&describe_removal(host, removed))
         }
@@ -225,14 +225,14 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
 }
 
 /// Tells the operator what was removed, and what remains to be done.
-fn describe_removal(host: &HostName, Removed { had_login, is_shared }: Removed) -> String {
+fn describe_removal(host: &HostName, Removed { had_credentials, is_shared }: Removed) -> String {
     if is_shared {
         format!(
             "the credentials of the cluster {host} were removed; its trackers can no \
              longer connect\n\
              To delete the history of a node: resources host remove {host}.NODE\n"
         )
-    } else if had_login {
+    } else if had_credentials {
         format!(
             "{host} was removed; its tracker can no longer connect\n\
              To uninstall the tracker, run this on {host}: sudo {UNINSTALLER_PATH}\n\
@@ -247,16 +247,18 @@ fn describe_removal(host: &HostName, Removed { had_login, is_shared }: Removed) 
     }
 }
 
-fn table(logins: &[Login]) -> String {
-    if logins.is_empty() {
+fn table(credentials: &[RegisteredHost]) -> String {
+    if credentials.is_empty() {
         return "no other host was added; see `resources host add --help`\n".to_owned();
     }
-    let hosts =
-        |login: &Login| format!("{}{}", login.host, if login.is_shared { ".*" } else { "" });
-    let width = logins.iter().map(|login| hosts(login).len()).max().unwrap_or(0).max(4);
+    let hosts = |registered: &RegisteredHost| {
+        format!("{}{}", registered.host, if registered.is_shared { ".*" } else { "" })
+    };
+    let width =
+        credentials.iter().map(|registered| hosts(registered).len()).max().unwrap_or(0).max(4);
     let mut text = format!("{:width$}  connected from\n", "host");
-    for login in logins {
-        let (host, from) = (hosts(login), login.connected_from.as_deref().unwrap_or("-"));
+    for registered in credentials {
+        let (host, from) = (hosts(registered), registered.connected_from.as_deref().unwrap_or("-"));
         text += &format!("{host:width$}  {from}\n");
     }
     text
@@ -268,13 +270,17 @@ mod tests {
 
     #[test]
     fn hosts_are_listed_with_their_address() {
-        let login = |host: &str, from: Option<&str>| Login {
+        let registered = |host: &str, from: Option<&str>| RegisteredHost {
             host: host.into(),
             connected_from: from.map(Into::into),
             is_shared: host == "prod",
         };
         assert_eq!(
-            table(&[login("db", None), login("prod", None), login("web-01", Some("192.0.2.7"))]),
+            table(&[
+                registered("db", None),
+                registered("prod", None),
+                registered("web-01", Some("192.0.2.7"))
+            ]),
             "host    connected from\n\
              db      -\n\
              prod.*  -\n\

@@ -98,7 +98,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 LocalHub::find()?;
                 prepare::package().await
             }
-            Action::Prepare => prepare::agree(tls_dir, &config()?).await,
+            Action::Prepare => prepare::synchronize(tls_dir, &config()?).await,
             Action::Serve(own) => serve::run(own, &args.bus, tls_dir, stop.clone()).await,
             Action::Open => {
                 let _alone = LocalHub::find()?.lock_rabbitmq()?;

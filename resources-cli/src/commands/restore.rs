@@ -15,9 +15,9 @@ use crate::hub::backup::contents::OLD;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::staging::StagedFiles;
 use crate::hub::backup::{BrokerKind, Manifest, archive};
+use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::cannot_read;
 use crate::hub::layout::LocalHub;
-use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::WEB_STATE_DIR;
 use crate::hub::prepare::{self, Owned};
 use crate::hub::record::Record;
@@ -54,7 +54,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
         "The hub was restored to its state at {}. Its previous files are kept as {OLD}.\n\
          {next_steps}Hosts with credentials: {}. They reconnect once {address} points to this host.\n",
         time(Some(manifest.made_ms)),
-        record.logins.len()
+        record.credentials.len()
     ))
 }
 
@@ -114,6 +114,6 @@ fn check_compatible(manifest: &Manifest, hub: LocalHub) -> Result<(), Failure> {
 fn is_in_use() -> bool {
     let users = Path::new(WEB_STATE_DIR).join("users.sqlite");
     let has_user = || Users::open(&users).map_or(true, |users| users.has_user().unwrap_or(true));
-    Record::read(Path::new(TLS_DIR)).map_or(true, |record| !record.logins.is_empty())
+    Record::read(Path::new(TLS_DIR)).map_or(true, |record| !record.credentials.is_empty())
         || (users.exists() && has_user())
 }

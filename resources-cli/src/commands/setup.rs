@@ -27,10 +27,10 @@ use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::HubLayout;
 use crate::hub::address;
 use crate::hub::authority::{AUTHORITY, Authority, TLS_DIR, is_for};
+use crate::hub::credentials::CredentialStore;
+use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{create_dir, create_shared_dir, delete, read, update};
 use crate::hub::layout::LocalHub;
-use crate::hub::logins::Logins;
-use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, bus_in};
 use crate::hub::prepare::{self, Owned, flash};
 use crate::hub::record::{Editor, Record};
@@ -248,7 +248,7 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
 
     let broker_port = match Owned::read()? {
         Owned::No => None,
-        _ => Some(Logins::new(&bus_in(BROKER_URL_FILE)?).tls_port()),
+        _ => Some(CredentialStore::new(&bus_in(BROKER_URL_FILE)?).tls_port()),
     };
     let variables = dashboard.variables(tls_dir, broker_port);
     set_variables(&Path::new(SETTINGS_DIR).join("web.env"), &variables)?;

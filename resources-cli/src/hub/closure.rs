@@ -11,8 +11,8 @@ use resources_core::bus::inspect::{Flow, Glimpse, InspectError, Inspector};
 use resources_core::service::Failure;
 use tokio::time::{sleep, timeout};
 
+use super::credentials::CredentialStore;
 use super::files::{delete, write};
-use super::logins::Logins;
 use super::record;
 
 /// How long the services may take to process the broker's backlog.
@@ -26,9 +26,9 @@ const IN_FLIGHT: Duration = Duration::from_secs(3);
 
 /// Makes the broker refuse all hosts until its next start.
 pub(crate) async fn begin(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
-    let logins = Logins::beside(tls_dir, config);
-    logins.check_broker().await?;
-    logins.refuse_all().await?;
+    let credentials = CredentialStore::beside(tls_dir, config);
+    credentials.check_broker().await?;
+    credentials.refuse_all().await?;
     write(&mark(tls_dir), "", 0o600)
 }
 

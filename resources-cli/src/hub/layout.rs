@@ -129,7 +129,7 @@ impl LocalHub {
             }
             HubLayout::Container => {
                 let synchronized =
-                    prepare::agree(Path::new(TLS_DIR), &bus_in(BROKER_URL_FILE)?).await;
+                    prepare::synchronize(Path::new(TLS_DIR), &bus_in(BROKER_URL_FILE)?).await;
                 all_in_one::control().resume(&SERVICES).and(synchronized)
             }
             HubLayout::Compose => Ok(()),

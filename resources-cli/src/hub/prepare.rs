@@ -20,9 +20,9 @@ use resources_core::service::Failure;
 
 use self::rabbitmq::{Opening, erlang_ports};
 use super::authority::TLS_DIR;
+use super::credentials::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
+use super::credentials::{CredentialStore, reload_nats};
 use super::files::{cannot_write, create_dir, delete, list, lock, name, read, write};
-use super::logins::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
-use super::logins::{Logins, reload_nats};
 use super::paths::{BROKER_URL_FILE, CHECKER, HUB, SERVICES, SETTINGS_DIR, bus_in};
 use super::record::Record;
 use super::renewal::{Renew, renew};
@@ -97,10 +97,10 @@ pub(crate) async fn package() -> Result<(), Failure> {
                 tracing::warn!("RabbitMQ's ports 4369 and 25672 were not checked: {failure}");
             }
             let contents = Contents::read().await?;
-            contents.make_login(&password).await?;
+            contents.create_user(&password).await?;
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
-            agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+            synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
             if Record::read(tls_dir)?.relay {
                 rabbitmq::shut_out_guest(&contents).await?;
             }
@@ -108,9 +108,9 @@ pub(crate) async fn package() -> Result<(), Failure> {
         Owned::Nats => {
             // Apply this host's setting, as the NATS files may come from another host's backup.
             flash::configure_nats(flash::is_on())?;
-            agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+            synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
         }
-        Owned::No => return agree_with_broker_of_operator().await,
+        Owned::No => return synchronize_operator_broker().await,
     }
     // Only warn, because the services must start even if renewal fails, as on a full disk.
     match renew(tls_dir, Renew::Due) {
@@ -133,7 +133,7 @@ async fn choose_broker() -> Result<(), Failure> {
         // Do this first, as it may restart RabbitMQ.
         rabbitmq::open(Opening::IfAlone).await?;
         let password = Secret::random().map_err(Failure::failed)?;
-        Contents::read().await?.make_login(password.reveal()).await?;
+        Contents::read().await?.create_user(password.reveal()).await?;
         write(file, &rabbitmq_url(password.reveal()), 0o600)
     }
 }
@@ -148,8 +148,8 @@ pub(super) fn use_own_nats() -> Result<(), Failure> {
 
 /// Synchronizes the broker's credentials with the record, which also ends a
 /// [closure](super::closure).
-pub(crate) async fn agree(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
-    let missing = Logins::beside(tls_dir, config).agree().await?;
+pub(crate) async fn synchronize(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
+    let missing = CredentialStore::beside(tls_dir, config).synchronize().await?;
     if missing > 0 {
         tracing::info!(missing, "added the missing host credentials to the broker");
     }
@@ -158,19 +158,19 @@ pub(crate) async fn agree(tls_dir: &Path, config: &BusConfig) -> Result<(), Fail
 
 /// Synchronizes the credentials at a broker that the operator configured, if it runs on this host
 /// and can be managed from here.
-async fn agree_with_broker_of_operator() -> Result<(), Failure> {
+async fn synchronize_operator_broker() -> Result<(), Failure> {
     let config = bus_in(BROKER_URL_FILE)?;
     let has_tools = match config.url.protocol() {
         Some(Protocol::Nats) => Path::new(SETTINGS_DIR).join("nats/system-url").exists(),
         _ => has_program("rabbitmqctl"),
     };
-    let agreed = async {
-        Logins::new(&config).check_broker().await?;
-        agree(Path::new(TLS_DIR), &config).await
+    let synchronized = async {
+        CredentialStore::new(&config).check_broker().await?;
+        synchronize(Path::new(TLS_DIR), &config).await
     };
     if has_tools
         && config.url.is_local()
-        && let Err(failure) = agreed.await
+        && let Err(failure) = synchronized.await
     {
         tracing::warn!("the broker may lack the credentials of hosts: {failure}");
     }
@@ -189,7 +189,7 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
     }
     if let Owned::RabbitMq(_) = owned {
         delete(Path::new(BROKER_URL_FILE))?;
-        if Contents::delete_login().await.is_err() {
+        if Contents::delete_user().await.is_err() {
             tracing::warn!(
                 "RabbitMQ does not respond; once it runs: rabbitmqctl delete_user {USER}"
             );

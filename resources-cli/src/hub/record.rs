@@ -9,7 +9,7 @@ use resources_core::service::Failure;
 use serde::{Deserialize, Serialize};
 
 use super::files::{cannot_write, lock, read, write};
-use super::stored_login::Stored;
+use super::stored_credential::StoredCredential;
 
 /// The name of the record's directory, which lies next to the certificates' directory.
 pub(crate) const RECORD_DIR: &str = "hub";
@@ -33,8 +33,8 @@ pub(crate) struct Record {
     #[serde(rename = "page_files", default, skip_serializing_if = "Option::is_none")]
     pub(crate) operator_certificate: Option<OperatorCertificate>,
     /// The trackers' credentials, by host.
-    #[serde(default)]
-    pub(crate) logins: BTreeMap<String, Stored>,
+    #[serde(rename = "logins", default)]
+    pub(crate) credentials: BTreeMap<String, StoredCredential>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,8 +9,8 @@ use tokio::time::sleep;
 
 use super::address;
 use super::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
+use super::credentials::reload_nats;
 use super::files::{cannot_read, create_shared_dir, update};
-use super::logins::reload_nats;
 use super::record::{OperatorCertificate, Record};
 use super::system::Names;
 

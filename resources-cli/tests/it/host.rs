@@ -131,7 +131,7 @@ impl<B: Broker> Hub<B> {
     }
 
     /// Connects with the credentials in `script`, which work only if the hub's CA is trusted.
-    async fn login(&self, script: &str) -> Bus {
+    async fn connect_as(&self, script: &str) -> Bus {
         let url = in_installer(script, r#"printf %s "$broker_url""#).await;
         let mut config = bus_config(&url, "resources");
         let authorities = Some(in_installer(script, "authority").await);
@@ -283,7 +283,7 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
         assert!(refusal.contains(reason), "{refusal}");
     }
     tracker.close().await;
-    let tracker = hub.login(&script).await;
+    let tracker = hub.connect_as(&script).await;
     let merging = Running::spawn(&mut hub.adding(&merge, &tls_dir));
     send_until_ended(merging, &tracker, "mail-01").await;
     assert_eq!(successor(&mut removals).await, "mail-01");
@@ -372,7 +372,7 @@ async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use(
     assert!(refusal.contains("other hosts could not use the broker"), "{refusal}");
     let authority = hub.path("tls/authority.pem");
     let trusting = [&print[..], &["--broker-ca-file", &authority]].concat();
-    let db = hub.login(&hub.installer(&trusting, &other).await).await;
+    let db = hub.connect_as(&hub.installer(&trusting, &other).await).await;
     assert!(is_refused(&db, "web-01").await, "it is connected");
     db.close().await;
     // Give the broker a certificate from this hub, which it would otherwise load only within two

@@ -465,7 +465,7 @@ async fn free_disk_mb(config: &BusConfig) -> Option<u64> {
     if !is_local_hub(config) || config.url.protocol() != Some(Protocol::Amqp) {
         return None;
     }
-    crate::hub::logins::free_bytes().await.ok().map(|bytes| bytes / 1_000_000)
+    crate::hub::credentials::free_bytes().await.ok().map(|bytes| bytes / 1_000_000)
 }
 
 #[cfg(not(unix))]

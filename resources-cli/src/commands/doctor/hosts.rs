@@ -247,10 +247,11 @@ pub(super) async fn tracker_connections(config: &BusConfig) -> Connections {
     if !is_local_hub(config) {
         return Connections::new();
     }
-    let logins = crate::hub::logins::Logins::new(config).list().await.unwrap_or_default();
+    let credentials =
+        crate::hub::credentials::CredentialStore::new(config).list().await.unwrap_or_default();
     // A cluster's shared credential does not correspond to any one host.
-    let logins = logins.into_iter().filter(|login| !login.is_shared);
-    logins.map(|login| (login.host, login.connected_from)).collect()
+    let credentials = credentials.into_iter().filter(|registered| !registered.is_shared);
+    credentials.map(|registered| (registered.host, registered.connected_from)).collect()
 }
 
 /// Hubs exist only on Unix.

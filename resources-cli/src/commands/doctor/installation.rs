@@ -74,7 +74,7 @@ impl Installation {
                 findings.warning("settings", text, &format!("run `systemctl restart {name}`"));
             }
             let exchange = running.variable("RESOURCES_EXCHANGE").unwrap_or(DEFAULT_EXCHANGE);
-            let used = (url_of(&running).as_deref().map(without_login), exchange.to_owned());
+            let used = (url_of(&running).as_deref().map(without_credentials), exchange.to_owned());
             let (first_name, first_used) = first.get_or_insert((name, used.clone()));
             if *first_used != used {
                 findings.warning(
@@ -121,7 +121,7 @@ fn url_of(unit: &Unit) -> Option<String> {
 }
 
 /// The part of a broker URL that has the nodes and the virtual host, without credentials or query.
-fn without_login(url: &str) -> String {
+fn without_credentials(url: &str) -> String {
     let url = url.trim().rsplit_once('@').map_or(url.trim(), |(_, nodes)| nodes);
     url.split('?').next().unwrap_or_default().to_owned()
 }
@@ -130,8 +130,8 @@ fn bus_of(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
     let mut bus = given.clone();
     // Prefer the hub's credentials, because a service's own may lack permission to see the other
     // services' queues.
-    let of_hub = read_text(hub_url_file).ok().as_deref().map(without_login);
-    if of_hub.is_some() && of_hub == url_of(unit).as_deref().map(without_login) {
+    let of_hub = read_text(hub_url_file).ok().as_deref().map(without_credentials);
+    if of_hub.is_some() && of_hub == url_of(unit).as_deref().map(without_credentials) {
         bus.broker_url_file = Some(hub_url_file.to_owned());
     } else if let Some(file) = file_of(unit, URL_FILE) {
         bus.broker_url_file = Some(file);
@@ -159,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_broker_is_that_of_the_service_with_the_login_of_the_hub_if_that_fits() {
+    fn the_broker_is_that_of_the_service_with_the_credential_of_the_hub_if_that_fits() {
         let dir = tempfile::tempdir().unwrap();
         let [own, hub] = ["own", "hub"].map(|name| dir.path().join(name));
         let shown = format!(

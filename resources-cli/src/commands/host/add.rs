@@ -46,10 +46,10 @@ pub(super) async fn print_installer(
     hub.open_broker().await?;
     hub.check_relay().await?;
     wanted.check(&names_in_use(hub, wanted).await?).map_err(Failure::failed)?;
-    let login = hub.logins.draft(host)?;
-    let script = hub.script(host, &login, &hub_address, (runner, &tracker), None).await?;
+    let credential = hub.credentials.generate(host)?;
+    let script = hub.script(host, &credential, &hub_address, (runner, &tracker), None).await?;
     // Do this last, as it revokes the host's previous credentials.
-    hub.logins.keep(&login).await?;
+    hub.credentials.commit(&credential).await?;
     if let Some(advice) = name_advice(&hub_address) {
         tracing::warn!("{advice}");
     }
@@ -103,16 +103,16 @@ async fn add_over(
     }
     (hub.report)(Progress::Waiting(&pending.host))?;
     let trial = async {
-        hub.logins.try_out(&pending.login).await?;
+        hub.credentials.activate_on_trial(&pending.credential).await?;
         let live = pending.wait_until_live(ready, &mut server, broker, wanted);
         let waiting = unless(&mut interrupted, live).await?;
-        hub.logins.keep(&pending.login).await.map(|()| waiting)
+        hub.credentials.commit(&pending.credential).await.map(|()| waiting)
     };
     match trial.await {
         Ok(waiting) => waiting.send_last(server.consent(Step::Started, &pending.nonce)).await,
         Err(failure) => {
             drop(server);
-            if let Err(error) = hub.logins.revert(&pending.host).await {
+            if let Err(error) = hub.credentials.revert(&pending.host).await {
                 let host = &pending.host;
                 tracing::error!(
                     "{host} gets its previous credentials back only after a restart of the \
@@ -131,7 +131,7 @@ async fn check(
     broker: &Broker,
     wanted: &Wanted,
 ) -> Result<NamesInUse, Failure> {
-    hub.logins.between_reloads(broker.reach()).await?;
+    hub.credentials.between_reloads(broker.reach()).await?;
     let names = names_in_use(hub, wanted).await?;
     if let Err(reason) = wanted.check(&names).and_then(|()| wanted.check_connected(&names)) {
         (hub.report)(Progress::NameRefused)?;
@@ -141,11 +141,11 @@ async fn check(
 }
 
 async fn names_in_use(hub: &Provisioner<'_>, wanted: &Wanted) -> Result<NamesInUse, Failure> {
-    let mut names = NamesInUse::new(hub.logins.list().await?);
+    let mut names = NamesInUse::new(hub.credentials.list().await?);
     // Reading the stream takes seconds, so skip it when it cannot affect the result.
-    let has_login = wanted.host.as_ref().is_some_and(|host| names.has_login(host));
-    if !has_login && !wanted.replaces && !wanted.is_live {
-        names.read_senders(hub.config, hub.logins).await?;
+    let has_credentials = wanted.host.as_ref().is_some_and(|host| names.has_credentials(host));
+    if !has_credentials && !wanted.replaces && !wanted.is_live {
+        names.read_senders(hub.config, hub.credentials).await?;
     }
     Ok(names)
 }
@@ -159,7 +159,7 @@ async fn finish(
     broker: &Broker,
 ) -> Result<(), Failure> {
     if let Some(before) = &wanted.before {
-        hub.logins.remove(before).await?;
+        hub.credentials.remove(before).await?;
         announce(broker, before, Some(host.clone())).await?;
     }
     hub.remember_relay();

@@ -20,17 +20,17 @@ pub(super) async fn print_secret(
     let hub_address = hub.required_address()?;
     hub.open_broker().await?;
     hub.check_relay().await?;
-    let mut names = NamesInUse::new(hub.logins.list().await?);
+    let mut names = NamesInUse::new(hub.credentials.list().await?);
     if !replaces {
-        names.read_senders(hub.config, hub.logins).await?;
+        names.read_senders(hub.config, hub.credentials).await?;
     }
     names.check_cluster(cluster, replaces).map_err(Failure::failed)?;
-    let login = hub.logins.draft_shared(cluster)?;
+    let credential = hub.credentials.generate_shared(cluster)?;
     let (name, relay) = (hub.broker_name(&hub_address), hub.relay()?);
     let address = format!("{}:{}", address::in_url(name), hub.broker_port());
-    let (url, authority) = (hub.logins.url(&login, &address), hub.authority(name).await?);
+    let (url, authority) = (hub.credentials.url(&credential, &address), hub.authority(name).await?);
     // Do this last, as it revokes the cluster's previous credentials.
-    hub.logins.keep(&login).await?;
+    hub.credentials.commit(&credential).await?;
     print(&secret(cluster, &url, &authority, relay.as_ref()))
 }
 

@@ -11,7 +11,7 @@ use resources_core::service::{Failure, now_ms};
 use resources_model::alert_subject::AlertOwner;
 use tokio::time::timeout;
 
-use crate::hub::logins::{Login, Logins};
+use crate::hub::credentials::{CredentialStore, RegisteredHost};
 
 /// Most trackers send at least once within this time.
 const RECENT: Duration = Duration::from_secs(15);
@@ -39,7 +39,7 @@ pub(super) struct NamesInUse {
     /// The hub's own hostname.
     hub: Option<String>,
     /// The hosts that have credentials.
-    added: Vec<Login>,
+    added: Vec<RegisteredHost>,
     /// The hosts whose samples are in the stream of analyses.
     senders: Senders,
 }
@@ -56,7 +56,7 @@ pub(super) fn own_name() -> Option<String> {
 
 impl NamesInUse {
     /// Starts with the hub's name and the hosts that have credentials.
-    pub(super) fn new(added: Vec<Login>) -> Self {
+    pub(super) fn new(added: Vec<RegisteredHost>) -> Self {
         Self { hub: own_name(), added, senders: Senders::default() }
     }
 
@@ -64,12 +64,12 @@ impl NamesInUse {
     pub(super) async fn read_senders(
         &mut self,
         config: &BusConfig,
-        logins: &Logins,
+        credentials: &CredentialStore,
     ) -> Result<(), Failure> {
         let unknown = |error| failure!("cannot see which hosts send: {error}");
         // Inspect the stream first, because a subscription would create it. If there is no stream,
         // no host has sent anything.
-        let glimpse = logins.between_reloads(async {
+        let glimpse = credentials.between_reloads(async {
             let mut inspector = Inspector::connect(config).await?;
             let glimpse = inspector.glimpse(Duration::ZERO, 1).await;
             inspector.close().await;
@@ -86,13 +86,17 @@ impl NamesInUse {
         Ok(())
     }
 
-    pub(super) fn has_login(&self, host: &HostName) -> bool {
-        self.added.iter().any(|login| login.host == host.as_str())
+    pub(super) fn has_credentials(&self, host: &HostName) -> bool {
+        self.added.iter().any(|registered| registered.host == host.as_str())
     }
 
     /// The address from which a tracker is connected with the credentials of `host`.
     pub(super) fn connected_from(&self, host: &HostName) -> Option<&str> {
-        self.added.iter().find(|login| login.host == host.as_str())?.connected_from.as_deref()
+        self.added
+            .iter()
+            .find(|registered| registered.host == host.as_str())?
+            .connected_from
+            .as_deref()
     }
 
     /// Whether `host` is the hub's own hostname, with or without its domain.
@@ -109,7 +113,7 @@ impl NamesInUse {
     pub(super) fn check_cluster(&self, cluster: &HostName, replaces: bool) -> Result<(), String> {
         let prefix = format!("{cluster}.");
         let is_within = |name: &&str| name.starts_with(&prefix);
-        if self.has_login(cluster) {
+        if self.has_credentials(cluster) {
             let has_shared =
                 self.added.iter().any(|it| it.is_shared && it.host == cluster.as_str());
             match (replaces, has_shared) {
@@ -122,7 +126,8 @@ impl NamesInUse {
                 (true, false) => {}
             }
         }
-        let mut known = self.added.iter().map(|login| &*login.host).chain(self.hub.as_deref());
+        let mut known =
+            self.added.iter().map(|registered| &*registered.host).chain(self.hub.as_deref());
         if let Some(name) = known.find(is_within) {
             return Err(format!("each node could send as {name}; {OTHER_CLUSTER}"));
         }
@@ -148,14 +153,18 @@ impl NamesInUse {
         if self.is_hub(host) {
             return Some(format!("{host} is the name of this hub"));
         }
-        if self.added.iter().any(|login| login.is_shared && login.host == host.as_str()) {
+        if self
+            .added
+            .iter()
+            .any(|registered| registered.is_shared && registered.host == host.as_str())
+        {
             return Some(format!("{host} is the name of a cluster"));
         }
-        if self.has_login(host) {
+        if self.has_credentials(host) {
             return None;
         }
         let is_same = |name: &&str| name.eq_ignore_ascii_case(host.as_str());
-        let added = self.added.iter().map(|login| &*login.host).find(is_same);
+        let added = self.added.iter().map(|registered| &*registered.host).find(is_same);
         let sender = || self.senders.names().find(is_same);
         added.map(|name| format!("a host called {name} was added before")).or_else(|| {
             sender().map(|name| format!("a host called {name} has reported to this hub recently"))
@@ -242,7 +251,8 @@ mod tests {
             let message = Message::json(key.parse().unwrap(), &0, at_ms, TraceParent::begin());
             bus.publisher().publish_until_confirmed(&message.unwrap()).await.unwrap();
         }
-        let added = vec![Login { host: "web".into(), connected_from: None, is_shared: false }];
+        let added =
+            vec![RegisteredHost { host: "web".into(), connected_from: None, is_shared: false }];
         let mut names =
             NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
         names.senders.read_all(&bus).await;

@@ -16,10 +16,10 @@ use super::install_args::InstallArgs;
 use super::progress::{Progress, Report};
 use crate::broker::{Broker, closed};
 use crate::hub::authority::{Authority, BROKER};
+use crate::hub::credentials::{CredentialStore, NewCredential};
 use crate::hub::install_command::{InstallServer, Purpose};
 use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Relay, Reports, Runner, Task};
 use crate::hub::layout::{is_all_in_one, open_rabbitmq};
-use crate::hub::logins::{Draft, Logins};
 use crate::hub::platform::Platform;
 use crate::hub::{HubLayout, address, all_in_one};
 
@@ -37,7 +37,7 @@ const RETRY: Duration = Duration::from_millis(200);
 /// The hub's broker, credentials and certificates, together with the flags of one `host` command.
 pub(super) struct Provisioner<'a> {
     pub(super) config: &'a BusConfig,
-    pub(super) logins: &'a Logins,
+    pub(super) credentials: &'a CredentialStore,
     /// The directory with the hub's certificates.
     pub(super) tls_dir: &'a Path,
     pub(super) args: &'a InstallArgs,
@@ -69,13 +69,13 @@ impl Provisioner<'_> {
         Ok(server)
     }
 
-    /// Assembles the installer with `login`, for a host that reaches this hub at `hub_address`.
-    /// `reports` comes with the password, which is then left out of the script because the host
-    /// derives it.
+    /// Assembles the installer with `credential`, for a host that reaches this hub at
+    /// `hub_address`. `reports` comes with the password, which is then left out of the script
+    /// because the host derives it.
     pub(super) async fn script(
         &self,
         host: &HostName,
-        login: &Draft,
+        credential: &NewCredential,
         hub_address: &str,
         (runner, tracker): (Runner, &Path),
         reports: Option<(Reports<'_>, &str)>,
@@ -85,7 +85,7 @@ impl Provisioner<'_> {
         let (name, relay) = (self.broker_name(hub_address), self.relay()?);
         let authority = &self.authority(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
-        let mut broker_url = self.logins.url(login, &address);
+        let mut broker_url = self.credentials.url(credential, &address);
         if let Some((_, password)) = reports {
             broker_url = broker_url.replace(password, DERIVED_PASSWORD);
         }
@@ -117,7 +117,7 @@ impl Provisioner<'_> {
             authority.renew(&mut certificate)?;
         }
         // Reload in any case, as `resources certificate` may have just renewed the certificate.
-        self.logins.use_new_certificates().await?;
+        self.credentials.use_new_certificates().await?;
         let others = self.config.tls.authorities.as_deref().unwrap_or_default();
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
@@ -134,13 +134,13 @@ impl Provisioner<'_> {
 
     /// The port at which other hosts reach the broker.
     pub(super) fn broker_port(&self) -> u16 {
-        self.args.broker_port.unwrap_or_else(|| self.logins.tls_port())
+        self.args.broker_port.unwrap_or_else(|| self.credentials.tls_port())
     }
 
     /// Opens this hub's broker to other hosts over TLS if necessary, and verifies that they can
     /// trust its certificate.
     pub(super) async fn open_broker(&self) -> Result<(), Failure> {
-        self.logins.check_broker().await?;
+        self.credentials.check_broker().await?;
         let mut way = self.way_to_broker().await;
         if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
             open_rabbitmq(self.tls_dir).await?;
@@ -153,11 +153,11 @@ impl Provisioner<'_> {
                 self.broker_port()
             )
         })?;
-        let url = format!("{}://{}:{port}", self.logins.tls_scheme(), address::in_url(&host));
+        let url = format!("{}://{}:{port}", self.credentials.tls_scheme(), address::in_url(&host));
         let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
         let tls = TlsFiles { authorities: Some(self.authority(&host).await?), identity: None };
         let config = BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) };
-        let shown = self.logins.between_reloads(Inspector::certificate(&config)).await;
+        let shown = self.credentials.between_reloads(Inspector::certificate(&config)).await;
         shown.map(drop).map_err(|error| {
             failure!(
                 "other hosts could not use the broker at {host}:{port}: {error}; if it uses your \
@@ -181,7 +181,7 @@ impl Provisioner<'_> {
         let own = self.args.known_address(self.tls_dir);
         let own = own.map(|address| (address, self.broker_port()));
         // Fall back to loopback, because a container may be unable to reach its host's address.
-        let inside = ("127.0.0.1".to_owned(), self.logins.tls_port());
+        let inside = ("127.0.0.1".to_owned(), self.credentials.tls_port());
         for (host, port) in own.into_iter().chain([inside]) {
             let connecting = TcpStream::connect((host.as_str(), port));
             if matches!(timeout(CONNECT_LIMIT, connecting).await, Ok(Ok(_))) {
@@ -208,7 +208,7 @@ impl Provisioner<'_> {
         if let Some(file) = self.args.via_headers.as_deref().map(Path::to_string_lossy) {
             query.append_pair("via_headers", &file);
         }
-        let (scheme, query) = (self.logins.tls_scheme(), query.finish());
+        let (scheme, query) = (self.credentials.tls_scheme(), query.finish());
         let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::in_url(name)));
         let tls = TlsFiles { authorities: Some(self.authority(name).await?), identity: None };
         let config = BusConfig {
@@ -221,7 +221,7 @@ impl Provisioner<'_> {
             is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_dashboard)?;
         let reloaded = Instant::now() + RELOAD_LIMIT;
         let error = loop {
-            match self.logins.between_reloads(Inspector::certificate(&config)).await {
+            match self.credentials.between_reloads(Inspector::certificate(&config)).await {
                 Ok(_) => return Ok(()),
                 Err(error)
                     if is_renewed

@@ -6,28 +6,28 @@ use resources_core::service::{Failure, now_ms};
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::Broker;
-use crate::hub::logins::Logins;
+use crate::hub::credentials::CredentialStore;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Removed {
-    pub(super) had_login: bool,
+    pub(super) had_credentials: bool,
     /// Whether the credentials belonged to a cluster.
     pub(super) is_shared: bool,
 }
 
 pub(super) async fn remove(
     config: &BusConfig,
-    logins: &Logins,
+    credentials: &CredentialStore,
     host: &HostName,
     stop: &CancellationToken,
 ) -> Result<Removed, Failure> {
     let broker = Broker::open(config.clone());
     let work = async {
-        logins.between_reloads(broker.reach()).await?;
-        let is_shared = logins.is_shared(host)?;
-        let had_login = logins.remove(host).await?;
+        credentials.between_reloads(broker.reach()).await?;
+        let is_shared = credentials.is_shared(host)?;
+        let had_credentials = credentials.remove(host).await?;
         announce(&broker, host, None).await?;
-        Ok::<_, Failure>(Removed { had_login, is_shared })
+        Ok::<_, Failure>(Removed { had_credentials, is_shared })
     };
     let removed = tokio::select! {
         removed = work => removed,

@@ -45,7 +45,7 @@ pub(super) async fn run(
 }
 
 async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Failure> {
-    hub.logins.between_reloads(broker.reach()).await?;
+    hub.credentials.between_reloads(broker.reach()).await?;
     let mut server = hub.start_server(Purpose::Upgrade, None).await?;
     let mut waits = FuturesUnordered::new();
     // The nonces of the most recent upgrades whose new tracker has sent a sample.

@@ -14,7 +14,7 @@ use crate::hub::files::{
     cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
 };
 use crate::hub::paths::{BROKER_URL_FILE, CHECKER, SETTINGS_DIR, bus_in};
-use crate::hub::prepare::{agree, flash, nats, use_own_nats};
+use crate::hub::prepare::{flash, nats, synchronize, use_own_nats};
 use crate::hub::record::{Editor, Record};
 use crate::hub::renewal::certify_dashboard;
 use crate::hub::system::{Names, run, write_for};
@@ -117,7 +117,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     use_own_nats()?;
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
-    agree(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+    synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
     // Leave out the container's hostname, or each new container would change the certificate that
     // browsers have accepted. Include the recorded address, which hosts still use after a move from
     // the package.

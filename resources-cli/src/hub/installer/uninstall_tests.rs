@@ -41,7 +41,7 @@ fn uninstall(files: &[&str], programs: &[(&str, u8)]) -> (TempDir, bool, String)
 }
 
 #[test]
-fn a_service_is_removed_with_its_login_samples_and_user() {
+fn a_service_is_removed_with_its_credential_samples_and_user() {
     let files = [
         "usr/local/bin/resources-tracker",
         "etc/systemd/system/resources-tracker.service",

@@ -11,9 +11,9 @@ use super::{LocalHub, open_rabbitmq};
 use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::Manifest;
 use crate::hub::backup::staging::StagedFiles;
+use crate::hub::credentials::CredentialStore;
+use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{cannot_read, empty, list, name, read};
-use crate::hub::logins::Logins;
-use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::{
     BROKER_URL_FILE, NATS_UNIT, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
     WEB_STATE_DIR, bus_in,
@@ -87,7 +87,9 @@ async fn start_package(
     }
     prepare::package().await?;
     match Owned::read()? {
-        Owned::RabbitMq(_) => Logins::new(&bus_in(BROKER_URL_FILE)?).use_new_certificates().await?,
+        Owned::RabbitMq(_) => {
+            CredentialStore::new(&bus_in(BROKER_URL_FILE)?).use_new_certificates().await?
+        }
         Owned::Nats => systemctl("start", &[NATS_UNIT]).await?,
         Owned::No => {}
     }

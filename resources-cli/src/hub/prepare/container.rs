@@ -12,11 +12,11 @@ use resources_core::service::Failure;
 use tokio::net::TcpStream;
 use tokio::time::sleep;
 
-use super::{agree, flash, nats, rabbitmq};
+use super::{flash, nats, rabbitmq, synchronize};
 use crate::hub::address;
 use crate::hub::authority::{BROKER, TLS_DIR};
+use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::files::{cannot_write, read, update};
-use crate::hub::logins::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, bus_in};
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
 use crate::hub::system::{Names, run, write_for};
@@ -117,14 +117,14 @@ async fn prepare_nats() -> Result<(), Failure> {
     nats::make(settings, NATS_PORT, nats::GROUP)?;
     nats::make_server(settings, NATS_PORT)?;
     let own = settings.join("nats/services-url");
-    agree(Path::new(TLS_DIR), &bus_in(&own)?).await?;
+    synchronize(Path::new(TLS_DIR), &bus_in(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
-    let login = url.rsplit_once('@').map_or("", |(login, _)| login);
+    let credential = url.rsplit_once('@').map_or("", |(credential, _)| credential);
     // The tracker uses the host's network, so it needs the published address.
     let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
     for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
         let file = Path::new(SHARED).join(name);
-        update(&file, &format!("{login}@{address}\n"), 0o440)?;
+        update(&file, &format!("{credential}@{address}\n"), 0o440)?;
         // Set the group even if the text is unchanged, because an older version gave the file to a
         // single user.
         chown(&file, None, Some(Names::groups().id(SERVICES_GROUP)?))
@@ -178,7 +178,7 @@ pub(crate) async fn maintain(config: &BusConfig) {
         // Skip this with the default password, so that the dashboard can still remove hosts and
         // explain why it cannot add one.
         while !has_default_password()
-            && let Err(failure) = agree(Path::new(TLS_DIR), config).await
+            && let Err(failure) = synchronize(Path::new(TLS_DIR), config).await
         {
             tracing::warn!("the broker may lack the credentials of hosts: {failure}");
             sleep(RETRY_AFTER_FAILURE).await;

@@ -12,8 +12,8 @@ use resources_core::service::Failure;
 use resources_core::text::parse_switch;
 
 use super::{Owned, nats, rabbitmq};
+use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{cannot_write, create_dir, delete, empty, list, read, update};
-use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::paths::{BROKER_URL_FILE, NATS_UNIT, SETTINGS_DIR};
 use crate::hub::system::{Names, systemctl};
 use crate::hub::variables::variable;

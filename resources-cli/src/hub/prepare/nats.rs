@@ -8,8 +8,8 @@ use resources_core::service::Failure;
 
 use super::rabbitmq;
 use crate::hub::authority::BROKER;
+use crate::hub::credentials::nats;
 use crate::hub::files::{create_shared_dir, read, write};
-use crate::hub::logins::nats;
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, has_program};
@@ -59,14 +59,18 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
         }
         return Ok(());
     }
-    let login = |name: &str| {
+    let credential = |name: &str| {
         let password = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
         let url = format!("nats://resources-{name}:{password}@localhost:{port}\n");
         write(&dir.join(format!("{name}-url")), &url, 0o600)?;
         nats::hash(&password)
     };
     // Write this file last, because its presence means that the others are complete.
-    write(&dir.join("accounts.conf"), &accounts(&login("system")?, &login("services")?), 0o640)
+    write(
+        &dir.join("accounts.conf"),
+        &accounts(&credential("system")?, &credential("services")?),
+        0o640,
+    )
 }
 
 /// Creates `server.conf` for a server that only Resources uses.

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 
 use crate::hub::authority::{BROKER, TLS_DIR};
+use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, update};
-use crate::hub::logins::rabbitmq::services::Contents;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{Names, run};
 

@@ -137,7 +137,7 @@ async fn only_admins_test_a_channel_and_never_one_that_runs_a_program() {
 }
 
 #[tokio::test]
-async fn a_download_needs_a_login() {
+async fn a_download_needs_sign_in() {
     let Hub { viewer, _program, directory: _directory, .. } = Hub::start("", &[]).await;
     assert_eq!(viewer.get("hosts?format=csv").await.status, 200);
     let stranger = Session { cookie: String::new(), ..viewer };

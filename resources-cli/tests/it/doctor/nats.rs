@@ -182,7 +182,7 @@ async fn a_subject_that_no_stream_takes_is_wrong() {
 }
 
 /// A NATS user that may publish the measures of `web`, and subscribe to `inbox`.
-fn tracker_login(inbox: &str) -> String {
+fn tracker_user(inbox: &str) -> String {
     format!(
         r#"authorization {{ users: [{{ user: tracker-web, password: secret, permissions: {{
             publish: ["resources.measure.web"], subscribe: ["{inbox}"] }} }}] }}"#
@@ -194,22 +194,22 @@ fn as_tracker(nats: Nats, password: &str) -> Broker {
 }
 
 #[tokio::test]
-async fn a_login_without_the_right_to_its_inbox_is_wrong() {
-    let broker = as_tracker(Nats::start_with(&tracker_login("_INBOX.>")), "secret");
+async fn a_credential_without_the_right_to_its_inbox_is_wrong() {
+    let broker = as_tracker(Nats::start_with(&tracker_user("_INBOX.>")), "secret");
     let words = ["no permission for its inbox", "subscribe to `_INBOX_tracker-web.>`"];
     is_wrong(&broker, "broker", &words).await;
 }
 
 #[tokio::test]
 async fn a_wrong_password_is_not_shown() {
-    let broker = as_tracker(Nats::start_with(&tracker_login(">")), "hunter2");
+    let broker = as_tracker(Nats::start_with(&tracker_user(">")), "hunter2");
     is_wrong(&broker, "broker", &["does not accept this login", "check the user"]).await;
     assert!(!diagnose(&broker).await.1.to_string().contains("hunter2"));
 }
 
 #[tokio::test]
-async fn the_login_of_a_tracker_gets_warnings_only() {
-    let broker = as_tracker(Nats::start_with(&tracker_login("_INBOX_tracker-web.>")), "secret");
+async fn the_credential_of_a_tracker_gets_warnings_only() {
+    let broker = as_tracker(Nats::start_with(&tracker_user("_INBOX_tracker-web.>")), "secret");
     let (code, report) = diagnose(&broker).await;
     assert_eq!(code, Some(0), "{report}");
     for check in ["login", "permissions", "analyzers", "rejected", "reading", "alerts", "store"] {
@@ -217,7 +217,7 @@ async fn the_login_of_a_tracker_gets_warnings_only() {
     }
     assert!(!report.to_string().contains("add it to its permissions"), "{report}");
 
-    let broker = as_tracker(Nats::start_plain(&tracker_login("_INBOX_tracker-web.>")), "secret");
+    let broker = as_tracker(Nats::start_plain(&tracker_user("_INBOX_tracker-web.>")), "secret");
     is_wrong(&broker, "broker", &["without JetStream"]).await;
 }
 

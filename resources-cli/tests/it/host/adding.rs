@@ -116,10 +116,10 @@ async fn a_host_is_added_through_the_relay_and_no_proxy_can_read_or_change_that(
     send_until_live(add, installer, &tracker, "web-01").await;
     tracker.close().await;
 
-    let login = Url::parse(test_host.setting("tracker-broker-url").trim()).expect("a URL");
-    assert_eq!(login.query(), Some(&*format!("via={url}")));
+    let credentials = Url::parse(test_host.setting("tracker-broker-url").trim()).expect("a URL");
+    assert_eq!(credentials.query(), Some(&*format!("via={url}")));
     let (_, sent) = script.split_once("#!/bin/sh").expect("the hub's part");
-    assert!(!sent.contains(login.password().expect("a password")) && !sent.contains(key));
+    assert!(!sent.contains(credentials.password().expect("a password")) && !sent.contains(key));
     let proxy = "HTTPS_PROXY=http://anna:a%27b%22$c@127.0.0.1:1\nNO_PROXY=127.0.0.1\n";
     assert_eq!(test_host.setting("proxy.env"), proxy);
     let file = fs::metadata(test_host.path("etc/resources/proxy.env")).expect("a file");
@@ -164,7 +164,7 @@ async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_unfinished_add_leaves_the_running_login_valid_and_no_other() {
+async fn an_unfinished_add_leaves_the_running_credential_valid_and_no_other() {
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
     let test_host = TestHost::new();

@@ -19,7 +19,7 @@ use crate::support::{errors, must_fit_nats, run};
 const DEPLOY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/nats");
 
 /// A user in the services' account that is confined by permissions alone.
-const PLAIN_LOGIN: &str = r#"users: [{user: plain, password: plain, permissions: {
+const PLAIN_USER: &str = r#"users: [{user: plain, password: plain, permissions: {
     publish: ["resources.measure.web-1.eu"], subscribe: ["_INBOX_plain.>"]}}, {user: resources-services"#;
 
 pub(super) struct Server {
@@ -132,7 +132,7 @@ async fn a_tracker_cannot_direct_acknowledgements_to_subjects_of_others() {
         "$JS.API.STREAM.PURGE.resources_alerts",
     ];
     let hub = Hub::with_nats().await;
-    edit(hub.path("nats/accounts.conf"), "users: [{user: resources-services", PLAIN_LOGIN);
+    edit(hub.path("nats/accounts.conf"), "users: [{user: resources-services", PLAIN_USER);
     let tracker = hub.client(&url_in(&hub.add("web-1.eu").await).await).await;
     let request = tracker.request("resources.measure.web-1.eu", "{}".into());
     let without_stream = in_time("an answer", request).await.expect_err("there is no stream");
@@ -167,10 +167,10 @@ async fn a_tracker_cannot_direct_acknowledgements_to_subjects_of_others() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_new_login_ends_the_connections_of_the_old_one_and_no_others() {
+async fn a_new_credential_ends_the_connections_of_the_old_one_and_no_others() {
     let hub = Hub::with_nats().await;
     hub.make_streams().await;
-    let old = hub.login(&hub.add("db").await).await;
+    let old = hub.connect_as(&hub.add("db").await).await;
     let publisher = old.publisher();
     in_time("a confirm", publish(&publisher, "db", 0)).await.expect("it may publish");
     let other = hub.client(&url_in(&hub.add("db.eu").await).await).await;
@@ -189,7 +189,7 @@ async fn a_new_login_ends_the_connections_of_the_old_one_and_no_others() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn hosts_that_are_added_at_once_all_get_a_login_with_a_hashed_password() {
+async fn hosts_that_are_added_at_once_all_get_a_credential_with_a_hashed_password() {
     let hub = Hub::with_nats().await;
     hub.make_streams().await;
     let hosts = ["a", "b", "c", "d"];
@@ -204,7 +204,7 @@ async fn hosts_that_are_added_at_once_all_get_a_login_with_a_hashed_password() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_login_that_cannot_work_is_not_made() {
+async fn a_credential_that_cannot_work_is_not_made() {
     let hub = Hub::with_nats().await;
     let (print, before) = (["add", "db", "--print"], hub.trackers());
     let refused = async |more: &[&str], tls_dir: &str, reason: &str| {

@@ -18,7 +18,7 @@ impl<B: Broker> Hub<B> {
 
     /// Whether the broker accepts a sample of `host` with the credentials in `installer`.
     async fn accepts(&self, host: &str, installer: &str) -> bool {
-        let bus = self.login(installer).await;
+        let bus = self.connect_as(installer).await;
         let publisher = bus.publisher();
         let outcome = async {
             tokio::select! {

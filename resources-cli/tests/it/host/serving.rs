@@ -153,8 +153,8 @@ pub(super) async fn a_host_is_added_and_removed_while_an_install_command_waits(
     let (routes, test_host) = (hub.routes(&stop).await, TestHost::new());
     let line = routes.line("/offers", json!({})).await;
     routes.install(&test_host, &line, "page-01", "page-01").await;
-    let login = json!({"host": "page-01", "is_cluster": false});
-    assert!(routes.get("").await["logins"].as_array().expect("a list").contains(&login));
+    let credentials = json!({"host": "page-01", "is_cluster": false});
+    assert!(routes.get("").await["logins"].as_array().expect("a list").contains(&credentials));
 
     assert_eq!(routes.post("/offers", json!({"host": "page-02"})).await.0, 201);
     let removed = routes.post("/removals", json!({"host": "page-01"})).await;
@@ -176,7 +176,7 @@ async fn a_removal_does_not_wait_for_an_install_command() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_login_on_trial() {
+async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_credential_on_trial() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
     let (routes, serving, test_host) =

@@ -17,7 +17,7 @@ fn found(check: impl FnOnce(&mut Findings)) -> Vec<(&'static str, Status)> {
 }
 
 #[test]
-fn the_login_of_a_tracker_is_a_warning() {
+fn the_credential_of_a_tracker_is_a_warning() {
     let outcome = |url: &str| found(|f| check_user_name(&BrokerUrl::parse(url).unwrap(), f));
     assert_eq!(outcome("amqp://tracker-web-1:secret@hub"), [("login", Status::Warning)]);
     assert_eq!(outcome("amqp://resources:secret@hub"), []);

@@ -64,7 +64,7 @@ fn on_a_hub_the_reason_is_whether_the_tracker_is_connected() {
 }
 
 #[test]
-fn on_a_hub_a_login_without_a_host_in_the_dashboard_is_listed() {
+fn on_a_hub_a_credential_without_a_host_in_the_dashboard_is_listed() {
     let connections = Connections::from([
         ("a".to_owned(), Some("192.0.2.7".to_owned())),
         ("new".to_owned(), None),

@@ -19,9 +19,9 @@ use crate::commands::host::dashboard_limits::check_hub_name;
 use crate::commands::host::in_use::NamesInUse;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
+use crate::hub::credentials::NewCredential;
 use crate::hub::install_command::{Asked, InstallServer, Request, Responder, Step, USED};
 use crate::hub::installer::{Reports, refusal};
-use crate::hub::logins::Draft;
 
 /// How many served installers are remembered until they report. Beyond that, the oldest is
 /// forgotten.
@@ -37,7 +37,7 @@ const HOLD_LIMIT: Duration = Duration::from_secs(20);
 /// A host that has downloaded an installer, and is not yet live.
 pub(super) struct PendingHost {
     pub(super) host: HostName,
-    pub(super) login: Draft,
+    pub(super) credential: NewCredential,
     /// Unique to each installer. The password is derived from it.
     pub(super) nonce: String,
 }
@@ -106,11 +106,12 @@ async fn installer_for(
 ) -> Result<(PendingHost, String), Failure> {
     let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
     let password = server.key().derive("password", &nonce);
-    let login = hub.logins.draft_with(&host, &password)?;
+    let credential = hub.credentials.generate_with_password(&host, &password)?;
     let direct = server.pin().map(|pin| (pin, server.key().reveal()));
     let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
-    let script = hub.script(&host, &login, &asked.hub, (asked.runner, tracker), reports).await?;
-    Ok((PendingHost { host, login, nonce }, script))
+    let script =
+        hub.script(&host, &credential, &asked.hub, (asked.runner, tracker), reports).await?;
+    Ok((PendingHost { host, credential, nonce }, script))
 }
 
 /// Decides whether the requesting host may be added. Returns its name and the tracker for its

@@ -53,7 +53,7 @@ impl Wanted {
                 "{user}; take another name, or {remove} first for a host that is gone"
             ));
         }
-        if !self.is_live && names.has_login(host) {
+        if !self.is_live && names.has_credentials(host) {
             let merge = self.remedy("run this again with --merge", "choose to merge them");
             return Err(format!(
                 "{host} was added before; if it is {before}, which has its new name already, \
@@ -113,7 +113,7 @@ impl Wanted {
             // other's credentials.
             let added = || format!("a host called {name} was added before");
             if let Some(user) =
-                names.has_login(&host).then(added).or_else(|| names.other_user(&host))
+                names.has_credentials(&host).then(added).or_else(|| names.other_user(&host))
             {
                 let command = format!("`resources host add {name} --replace`");
                 let replace = self.remedy(&command, "one that replaces this name");

@@ -81,16 +81,16 @@ impl RequestHandler {
         let Shown { revision, command, .. } =
             self.board.hold(|shown| Some(shown.revision) != after).await;
         let record = Record::read(&self.site.tls_dir).map_err(failed)?;
-        let logins = record.logins.iter().map(|(host, login)| MachineLogin {
+        let credentials = record.credentials.iter().map(|(host, credential)| MachineLogin {
             host: host.clone(),
-            is_cluster: login.is_shared(),
+            is_cluster: credential.is_shared(),
         });
-        let (logins, hub) = (logins.collect(), own_name());
+        let (credentials, hub) = (credentials.collect(), own_name());
         Ok(Machines {
             revision,
             is_served: true,
             hub,
-            logins,
+            logins: credentials,
             offer: command,
             ..Machines::default()
         })
@@ -186,11 +186,11 @@ impl RequestHandler {
             timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
                 failure!("nothing was removed, as the hub is busy with a host; try again")
             })?;
-        let had_login = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
+        let had_credentials = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
         let summary = Log::append(&self.site.tls_dir, by, host, Action::Removed, None);
         tracing::info!("{by}: {summary}");
         self.board.touch();
-        Ok(had_login)
+        Ok(had_credentials)
     }
 
     /// Waits for other removals to finish, and cancels an install command for `host`, which would

@@ -21,7 +21,7 @@ use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::Provisioner;
 use crate::commands::host::removal::remove;
 use crate::commands::host::{add, upgrade};
-use crate::hub::logins::Logins;
+use crate::hub::credentials::CredentialStore;
 
 /// The settings with which a job finds the hub's broker and certificates.
 #[derive(Debug, Clone)]
@@ -45,12 +45,13 @@ impl Site {
             // If the URL is unknown, the dashboard asks for the hub's address.
             plan.args.default_to_relay();
             let (config, tls_dir) = (&broker::config(&self.bus)?, &*self.tls_dir);
-            let logins = &Logins::beside(tls_dir, config);
+            let credentials = &CredentialStore::beside(tls_dir, config);
             let report = |progress: Progress<'_>| -> Result<(), Failure> {
                 board.note(progress);
                 Ok(())
             };
-            let hub = Provisioner { config, logins, tls_dir, args: &plan.args, report: &report };
+            let hub =
+                Provisioner { config, credentials, tls_dir, args: &plan.args, report: &report };
             if plan.is_upgrade {
                 return upgrade::run(&hub, cancel.cancelled()).await;
             }
@@ -67,11 +68,11 @@ impl Site {
     ) -> Result<bool, Failure> {
         on_own_thread(move || async move {
             let config = broker::config(&self.bus)?;
-            let logins = Logins::beside(&self.tls_dir, &config);
-            let removing = remove(&config, &logins, &host, &stop);
+            let credentials = CredentialStore::beside(&self.tls_dir, &config);
+            let removing = remove(&config, &credentials, &host, &stop);
             let late = |_| failure!("the broker did not respond in time; remove it again");
             let removed = timeout(MachineRequest::REMOVAL_LIMIT, removing).await.map_err(late)?;
-            removed.map(|removed| removed.had_login)
+            removed.map(|removed| removed.had_credentials)
         })
         .await
     }

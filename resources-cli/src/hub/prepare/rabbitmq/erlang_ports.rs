@@ -8,8 +8,8 @@ use std::path::Path;
 use resources_core::service::Failure;
 
 use super::{LOOPBACK, Part, RABBITMQ_DIR, configure, has_part, is_configured, remove};
+use crate::hub::credentials::rabbitmq::services::is_only_node;
 use crate::hub::files::{create_dir, delete, read, update, update_own};
-use crate::hub::logins::rabbitmq::services::is_only_node;
 use crate::hub::system::systemctl;
 
 const UNIT: &str = "rabbitmq-server";

@@ -1,12 +1,16 @@
 use super::*;
-use crate::hub::logins::Login;
+use crate::hub::credentials::RegisteredHost;
 
 fn host(name: &str) -> HostName {
     HostName::new(name).unwrap()
 }
 
-fn login(host: &str, connected_from: Option<&str>) -> Login {
-    Login { host: host.into(), connected_from: connected_from.map(Into::into), is_shared: false }
+fn registered(host: &str, connected_from: Option<&str>) -> RegisteredHost {
+    RegisteredHost {
+        host: host.into(),
+        connected_from: connected_from.map(Into::into),
+        is_shared: false,
+    }
 }
 
 fn renamed(is_live: bool) -> Wanted {
@@ -19,9 +23,9 @@ fn renamed(is_live: bool) -> Wanted {
     }
 }
 
-fn names(added: &[Login]) -> NamesInUse {
+fn names(added: &[RegisteredHost]) -> NamesInUse {
     NamesInUse::new(
-        added.iter().map(|one| login(&one.host, one.connected_from.as_deref())).collect(),
+        added.iter().map(|one| registered(&one.host, one.connected_from.as_deref())).collect(),
     )
 }
 
@@ -37,8 +41,8 @@ fn the_wrong_host_is_refused_with_a_way_out() {
 
 #[test]
 fn a_new_name_does_not_mix_two_hosts() {
-    let connected = [login("shop-01", Some("192.0.2.7")), login("store-01", None)];
-    let away = [login("shop-01", None), login("store-01", None)];
+    let connected = [registered("shop-01", Some("192.0.2.7")), registered("store-01", None)];
+    let away = [registered("shop-01", None), registered("store-01", None)];
     assert_eq!(renamed(false).check(&names(&connected[..1])), Ok(()));
     let reason = renamed(false).check(&names(&away)).unwrap_err();
     assert!(reason.contains("--merge"), "{reason}");
@@ -62,7 +66,7 @@ fn without_a_name_the_host_has_its_own() {
         replaces: false,
         is_from_dashboard: false,
     };
-    let added = [login("localhost", None)];
+    let added = [registered("localhost", None)];
     assert_eq!(wanted.choose_name("web-01", &names(&added)), Ok(host("web-01")));
     for name in ["my machine", "localhost"] {
         let reason = wanted.choose_name(name, &names(&added)).unwrap_err();
@@ -72,7 +76,7 @@ fn without_a_name_the_host_has_its_own() {
 
 #[test]
 fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
-    let names = names(&[login("Store-01", None)]);
+    let names = names(&[registered("Store-01", None)]);
     let add = |host: Option<HostName>, replaces| Wanted {
         host,
         before: None,
@@ -88,8 +92,8 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
 }
 
 #[test]
-fn a_connected_host_keeps_its_login_unless_it_is_replaced() {
-    let names = names(&[login("web-1", Some("192.0.2.7")), login("away", None)]);
+fn a_connected_host_keeps_its_credential_unless_it_is_replaced() {
+    let names = names(&[registered("web-1", Some("192.0.2.7")), registered("away", None)]);
     let add = |name, replaces| Wanted {
         host: Some(host(name)),
         before: None,
@@ -106,7 +110,7 @@ fn a_connected_host_keeps_its_login_unless_it_is_replaced() {
 
 #[test]
 fn remedies_for_the_dashboard_name_no_flag_and_no_command() {
-    let names = names(&[login("Web-1", Some("192.0.2.7")), login("store-01", None)]);
+    let names = names(&[registered("Web-1", Some("192.0.2.7")), registered("store-01", None)]);
     let add = |name: Option<&str>| Wanted {
         host: name.map(host),
         before: None,

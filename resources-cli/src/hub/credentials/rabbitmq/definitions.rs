@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::hub::logins::{Found, Held, PREFIX, Stored};
-use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
+use crate::hub::credentials::{BrokerCredentials, BrokerEntry, PREFIX, StoredCredential};
+use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights, TopicRights};
 
 /// The tag that marks a user as managed by the hub's record.
 const TAG: &str = "resources-hub";
@@ -70,7 +70,7 @@ impl Definitions {
 
     /// The trackers' credentials on `vhost`. Users that have other tags, or permissions only on
     /// other virtual hosts, are ignored.
-    pub(super) fn trackers(&self, vhost: &str) -> Held {
+    pub(super) fn trackers(&self, vhost: &str) -> BrokerCredentials {
         let found = |user: &User| {
             let host = user.name.strip_prefix(PREFIX)?;
             let is_marked = match user.tags()[..] {
@@ -80,33 +80,40 @@ impl Definitions {
             };
             let topics = self.topic_permissions.iter();
             let topics = topics.filter(|one| one.user == user.name && one.vhost == vhost);
-            let login = self.rights(&user.name, vhost).map(|rights| {
-                Stored::RabbitMq(RabbitMqLogin {
+            let credential = self.rights(&user.name, vhost).map(|rights| {
+                StoredCredential::RabbitMq(RabbitMqCredential {
                     password: user.password.clone(),
                     rights: rights.clone(),
                     topics: topics.map(|granted| granted.rights.clone()).collect(),
                 })
             });
             let has_rights = || self.permissions.iter().any(|one| one.user == user.name);
-            let is_ours = login.is_some() || (is_marked && !has_rights());
-            is_ours.then(|| (host.to_owned(), Found { login, is_marked }))
+            let is_ours = credential.is_some() || (is_marked && !has_rights());
+            is_ours.then(|| (host.to_owned(), BrokerEntry { credential, is_marked }))
         };
         self.users.iter().filter_map(found).collect()
     }
 
     /// Adds a tracker's user, tagged as managed by the hub.
-    pub(super) fn add_tracker(&mut self, user: &str, vhost: &str, login: &RabbitMqLogin) {
-        self.add(user, vhost, login, &[TAG]);
+    pub(super) fn add_tracker(&mut self, user: &str, vhost: &str, credential: &RabbitMqCredential) {
+        self.add(user, vhost, credential, &[TAG]);
     }
 
-    pub(super) fn add(&mut self, user: &str, vhost: &str, login: &RabbitMqLogin, tags: &[&str]) {
+    pub(super) fn add(
+        &mut self,
+        user: &str,
+        vhost: &str,
+        credential: &RabbitMqCredential,
+        tags: &[&str],
+    ) {
         fn grant<T: Clone>(user: &str, vhost: &str, rights: &T) -> Granted<T> {
             Granted { user: user.to_owned(), vhost: vhost.to_owned(), rights: rights.clone() }
         }
-        let password = login.password.clone();
+        let password = credential.password.clone();
         self.users.push(User { name: user.to_owned(), password, tags: json!(tags) });
-        self.permissions.push(grant(user, vhost, &login.rights));
-        self.topic_permissions.extend(login.topics.iter().map(|topic| grant(user, vhost, topic)));
+        self.permissions.push(grant(user, vhost, &credential.rights));
+        self.topic_permissions
+            .extend(credential.topics.iter().map(|topic| grant(user, vhost, topic)));
     }
 }
 
@@ -138,8 +145,9 @@ mod tests {
             ],
         }))
         .unwrap();
-        let held = definitions.trackers("ours");
-        let found = held.iter().map(|(host, one)| (&**host, one.is_marked, one.login.is_some()));
+        let current = definitions.trackers("ours");
+        let found =
+            current.iter().map(|(host, one)| (&**host, one.is_marked, one.credential.is_some()));
         let expected = [("half", true, false), ("new", true, true), ("old", false, true)];
         assert_eq!(found.collect::<Vec<_>>(), expected);
     }

@@ -7,8 +7,8 @@ use serde::Deserialize;
 use super::control::{run, run_json};
 use super::definitions::{Definitions, Named};
 use super::{delete, export, import};
-use crate::hub::logins::PREFIX;
-use crate::hub::stored_login::{Password, RabbitMqLogin, Rights};
+use crate::hub::credentials::PREFIX;
+use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights};
 
 pub(crate) const USER: &str = "resources-services";
 pub(crate) const VIRTUAL_HOST: &str = "resources";
@@ -51,7 +51,7 @@ impl Contents {
     }
 
     /// Creates the services' user with `password`, and a virtual host for them alone.
-    pub(crate) async fn make_login(&self, password: &str) -> Result<(), Failure> {
+    pub(crate) async fn create_user(&self, password: &str) -> Result<(), Failure> {
         if !self.has_virtual_host() {
             run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION]).await?;
         }
@@ -63,10 +63,10 @@ impl Contents {
         let own = r"^(resources(\..*)?|amq\.gen-.*)$".to_owned();
         let write = r"^(resources(\..*)?|amq\.(direct|gen-.*))$".to_owned();
         let rights = rights.cloned().unwrap_or(Rights { configure: own.clone(), write, read: own });
-        let login =
-            RabbitMqLogin { password: Password::hash(password)?, rights, topics: Vec::new() };
+        let credential =
+            RabbitMqCredential { password: Password::hash(password)?, rights, topics: Vec::new() };
         let mut definitions = Definitions::default();
-        definitions.add(USER, VIRTUAL_HOST, &login, &[]);
+        definitions.add(USER, VIRTUAL_HOST, &credential, &[]);
         import(definitions).await
     }
 
@@ -78,7 +78,7 @@ impl Contents {
         Ok(())
     }
 
-    pub(crate) async fn delete_login() -> Result<(), Failure> {
+    pub(crate) async fn delete_user() -> Result<(), Failure> {
         delete(&[USER.to_owned()]).await
     }
 
@@ -137,10 +137,11 @@ pub(crate) async fn is_only_node() -> Result<bool, Failure> {
 pub(crate) fn administrator(user: &str, password: &str) -> Result<String, Failure> {
     let all = || ".*".to_owned();
     let rights = Rights { configure: all(), write: all(), read: all() };
-    let login = RabbitMqLogin { password: Password::hash(password)?, rights, topics: Vec::new() };
+    let credential =
+        RabbitMqCredential { password: Password::hash(password)?, rights, topics: Vec::new() };
     let vhosts = vec![Named { name: "/".to_owned() }];
     let mut definitions = Definitions { vhosts, ..Definitions::default() };
-    definitions.add(user, "/", &login, &["administrator"]);
+    definitions.add(user, "/", &credential, &["administrator"]);
     serde_json::to_string(&definitions).map_err(Failure::failed)
 }
 

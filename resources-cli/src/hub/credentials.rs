@@ -23,7 +23,7 @@ pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
 use super::authority::TLS_DIR;
 use super::record::{Editor, Record};
-use super::stored_login::Stored;
+use super::stored_credential::StoredCredential;
 
 const PREFIX: &str = "tracker-";
 
@@ -31,13 +31,13 @@ const PREFIX: &str = "tracker-";
 type Connections = BTreeMap<String, String>;
 
 /// The credentials that the broker currently has, by host.
-type Held = BTreeMap<String, Found>;
+type BrokerCredentials = BTreeMap<String, BrokerEntry>;
 
 /// The credential that each listed host should have at the broker. `None` removes it.
-type Wanted<'a> = BTreeMap<&'a str, Option<&'a Stored>>;
+type CredentialChanges<'a> = BTreeMap<&'a str, Option<&'a StoredCredential>>;
 
 #[derive(Debug)]
-pub(crate) struct Logins {
+pub(crate) struct CredentialStore {
     broker: Broker,
     tls_dir: PathBuf,
 }
@@ -49,22 +49,22 @@ enum Broker {
 }
 
 #[derive(Debug)]
-struct Found {
+struct BrokerEntry {
     /// `None` for a user without permissions, which an interrupted command has left.
-    login: Option<Stored>,
+    credential: Option<StoredCredential>,
     is_marked: bool,
 }
 
 /// A newly generated credential, which neither the broker nor the record has yet.
-pub(crate) struct Draft {
+pub(crate) struct NewCredential {
     host: HostName,
     password: String,
-    stored: Stored,
+    stored: StoredCredential,
 }
 
 /// A host that has credentials, and the address from which its tracker is connected.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Login {
+pub(crate) struct RegisteredHost {
     pub(crate) host: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) connected_from: Option<String>,
@@ -73,7 +73,7 @@ pub(crate) struct Login {
     pub(crate) is_shared: bool,
 }
 
-impl Logins {
+impl CredentialStore {
     /// Manages the credentials at the broker that the services reach with `config`.
     pub(crate) fn new(config: &BusConfig) -> Self {
         Self::beside(Path::new(TLS_DIR), config)
@@ -90,107 +90,119 @@ impl Logins {
     }
 
     /// Generates a credential for `host` with a random password, without storing it.
-    pub(crate) fn draft(&self, host: &HostName) -> Result<Draft, Failure> {
-        self.draft_with(host, Secret::random().map_err(Failure::failed)?.reveal())
+    pub(crate) fn generate(&self, host: &HostName) -> Result<NewCredential, Failure> {
+        self.generate_with_password(host, Secret::random().map_err(Failure::failed)?.reveal())
     }
 
-    /// Like [`draft`](Self::draft), with a given `password`, which must be random and safe in a
-    /// URL.
-    pub(crate) fn draft_with(&self, host: &HostName, password: &str) -> Result<Draft, Failure> {
+    /// Like [`generate`](Self::generate), with a given `password`, which must be random and safe in
+    /// a URL.
+    pub(crate) fn generate_with_password(
+        &self,
+        host: &HostName,
+        password: &str,
+    ) -> Result<NewCredential, Failure> {
         let stored = match &self.broker {
-            Broker::RabbitMq(users) => Stored::RabbitMq(users.draft(host, password)?),
-            Broker::Nats(accounts) => Stored::Nats(accounts.draft(host, password)?),
+            Broker::RabbitMq(users) => StoredCredential::RabbitMq(users.generate(host, password)?),
+            Broker::Nats(accounts) => StoredCredential::Nats(accounts.generate(host, password)?),
         };
-        Ok(Draft { host: host.clone(), password: password.to_owned(), stored })
+        Ok(NewCredential { host: host.clone(), password: password.to_owned(), stored })
     }
 
     /// Generates one credential for all hosts `<cluster>.<node>`, without storing it.
-    pub(crate) fn draft_shared(&self, cluster: &HostName) -> Result<Draft, Failure> {
-        let mut draft = self.draft(cluster)?;
-        draft.stored.share();
-        Ok(draft)
+    pub(crate) fn generate_shared(&self, cluster: &HostName) -> Result<NewCredential, Failure> {
+        let mut credential = self.generate(cluster)?;
+        credential.stored.share();
+        Ok(credential)
     }
 
     /// Whether `host` names a cluster with a shared credential.
     pub(crate) fn is_shared(&self, host: &HostName) -> Result<bool, Failure> {
         let record = Record::read(&self.tls_dir)?;
-        Ok(record.logins.get(host.as_str()).is_some_and(Stored::is_shared))
+        Ok(record.credentials.get(host.as_str()).is_some_and(StoredCredential::is_shared))
     }
 
-    /// The broker URL for a tracker that uses `login` and reaches the broker at `address`.
-    pub(crate) fn url(&self, login: &Draft, address: &str) -> String {
+    /// The broker URL for a tracker that uses `credential` and reaches the broker at `address`.
+    pub(crate) fn url(&self, credential: &NewCredential, address: &str) -> String {
         let path = match &self.broker {
             Broker::RabbitMq(users) => users.url_path(),
             Broker::Nats(_) => String::new(),
         };
-        let (scheme, user) = (self.tls_scheme(), user(login.host.as_str()));
-        format!("{scheme}://{user}:{}@{address}{path}", login.password)
+        let (scheme, user) = (self.tls_scheme(), user(credential.host.as_str()));
+        format!("{scheme}://{user}:{}@{address}{path}", credential.password)
     }
 
-    /// Activates `login` at the broker without storing it in the record, so the hub's next start
-    /// reverts it. Connections with the host's previous credential are closed.
-    pub(crate) async fn try_out(&self, login: &Draft) -> Result<(), Failure> {
-        let (mut editor, held) = self.open().await?;
+    /// Activates `credential` at the broker without storing it in the record, so the hub's next
+    /// start reverts it. Connections with the host's previous credential are closed.
+    pub(crate) async fn activate_on_trial(
+        &self,
+        credential: &NewCredential,
+    ) -> Result<(), Failure> {
+        let (mut editor, current) = self.open().await?;
         // Make sure that the record file exists, or the next start would import this credential.
         editor.write()?;
-        self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await
+        self.apply(&current, &[(credential.host.as_str(), Some(&credential.stored))].into()).await
     }
 
-    /// Activates `login` at the broker, and stores it in the record.
-    pub(crate) async fn keep(&self, login: &Draft) -> Result<(), Failure> {
-        let (mut editor, held) = self.open().await?;
-        self.apply(&held, &[(login.host.as_str(), Some(&login.stored))].into()).await?;
-        editor.record.logins.insert(login.host.to_string(), login.stored.clone());
+    /// Activates `credential` at the broker, and stores it in the record.
+    pub(crate) async fn commit(&self, credential: &NewCredential) -> Result<(), Failure> {
+        let (mut editor, current) = self.open().await?;
+        self.apply(&current, &[(credential.host.as_str(), Some(&credential.stored))].into())
+            .await?;
+        editor.record.credentials.insert(credential.host.to_string(), credential.stored.clone());
         editor.store()
     }
 
     /// Resets the broker to the recorded credential of `host`, or to none if there is none.
     pub(crate) async fn revert(&self, host: &HostName) -> Result<(), Failure> {
-        let (editor, held) = self.open().await?;
-        self.apply(&held, &[(host.as_str(), editor.record.logins.get(host.as_str()))].into()).await
+        let (editor, current) = self.open().await?;
+        self.apply(
+            &current,
+            &[(host.as_str(), editor.record.credentials.get(host.as_str()))].into(),
+        )
+        .await
     }
 
     /// Removes the credential of `host`, which closes its connections. Returns whether it had one.
     pub(crate) async fn remove(&self, host: &HostName) -> Result<bool, Failure> {
-        let (mut editor, held) = self.open().await?;
-        let was_held = self.users().await?.contains(&user(host.as_str()));
-        if was_held || matches!(self.broker, Broker::Nats(_)) {
-            self.apply(&held, &[(host.as_str(), None)].into()).await?;
+        let (mut editor, current) = self.open().await?;
+        let was_at_broker = self.users().await?.contains(&user(host.as_str()));
+        if was_at_broker || matches!(self.broker, Broker::Nats(_)) {
+            self.apply(&current, &[(host.as_str(), None)].into()).await?;
         }
-        let was_stored = editor.record.logins.remove(host.as_str()).is_some();
+        let was_stored = editor.record.credentials.remove(host.as_str()).is_some();
         editor.store()?;
-        Ok(was_held || was_stored)
+        Ok(was_at_broker || was_stored)
     }
 
     /// Makes the broker have exactly the recorded credentials, and returns how many it lacked. NATS
     /// does not have to be running.
-    pub(crate) async fn agree(&self) -> Result<usize, Failure> {
-        let (editor, held) = self.open().await?;
-        let wanted = differences(&editor.record, &held);
+    pub(crate) async fn synchronize(&self) -> Result<usize, Failure> {
+        let (editor, current) = self.open().await?;
+        let wanted = differences(&editor.record, &current);
         match &self.broker {
             _ if wanted.is_empty() => {}
-            Broker::RabbitMq(users) => users.apply(&held, &wanted).await?,
+            Broker::RabbitMq(users) => users.apply(&current, &wanted).await?,
             Broker::Nats(accounts) => accounts.apply_if_running(&wanted).await?,
         }
-        Ok(wanted.keys().filter(|host| !held.contains_key(**host)).count())
+        Ok(wanted.keys().filter(|host| !current.contains_key(**host)).count())
     }
 
     /// Makes the broker refuse all hosts, until it is next synchronized with the record.
     pub(crate) async fn refuse_all(&self) -> Result<(), Failure> {
-        let (_editor, held) = self.open().await?;
-        self.apply(&held, &held.keys().map(|host| (host.as_str(), None)).collect()).await
+        let (_editor, current) = self.open().await?;
+        self.apply(&current, &current.keys().map(|host| (host.as_str(), None)).collect()).await
     }
 
     /// All hosts that have credentials, sorted by name.
-    pub(crate) async fn list(&self) -> Result<Vec<Login>, Failure> {
+    pub(crate) async fn list(&self) -> Result<Vec<RegisteredHost>, Failure> {
         let mut users = self.users().await?;
         let connections = match &self.broker {
             Broker::RabbitMq(_) => rabbitmq::connections().await?,
             Broker::Nats(accounts) => accounts.connections().await?,
         };
         let record = Record::read(&self.tls_dir)?;
-        users.extend(record.logins.keys().map(|host| user(host)));
-        Ok(logins(&users, &connections, &record))
+        users.extend(record.credentials.keys().map(|host| user(host)));
+        Ok(registered_hosts(&users, &connections, &record))
     }
 
     async fn users(&self) -> Result<Vec<String>, Failure> {
@@ -202,22 +214,26 @@ impl Logins {
 
     /// Locks the record, reads the broker's credentials, and imports those that were created
     /// elsewhere.
-    async fn open(&self) -> Result<(Editor, Held), Failure> {
+    async fn open(&self) -> Result<(Editor, BrokerCredentials), Failure> {
         let mut editor = Editor::open(&self.tls_dir)?;
-        let held = match &self.broker {
-            Broker::RabbitMq(users) => users.held().await?,
-            Broker::Nats(accounts) => accounts.held()?,
+        let current = match &self.broker {
+            Broker::RabbitMq(users) => users.current().await?,
+            Broker::Nats(accounts) => accounts.current()?,
         };
         // If the record file is missing, the broker has the only copy of each credential.
-        let takes_all = editor.is_missing();
-        take_over(&mut editor.record, &held, takes_all);
+        let imports_all = editor.is_missing();
+        import_into(&mut editor.record, &current, imports_all);
         editor.store()?;
-        Ok((editor, held))
+        Ok((editor, current))
     }
 
-    async fn apply(&self, held: &Held, wanted: &Wanted<'_>) -> Result<(), Failure> {
+    async fn apply(
+        &self,
+        current: &BrokerCredentials,
+        wanted: &CredentialChanges<'_>,
+    ) -> Result<(), Failure> {
         match &self.broker {
-            Broker::RabbitMq(users) => users.apply(held, wanted).await,
+            Broker::RabbitMq(users) => users.apply(current, wanted).await,
             Broker::Nats(accounts) => accounts.apply(wanted).await,
         }
     }
@@ -265,31 +281,32 @@ impl Logins {
     }
 }
 
-/// Imports unmarked credentials into `record`, or all of them with `takes_all`. It also imports
+/// Imports unmarked credentials into `record`, or all of them with `imports_all`. It also imports
 /// permissions that an operator has changed on a recorded credential.
-fn take_over(record: &mut Record, held: &Held, takes_all: bool) {
-    for (host, Found { login, is_marked }) in held {
-        let Some(login) = login else { continue };
-        let is_stored = record.logins.get(host).is_some_and(|one| one.has_password_of(login));
-        if takes_all || is_stored || !is_marked {
-            record.logins.insert(host.clone(), login.clone());
+fn import_into(record: &mut Record, current: &BrokerCredentials, imports_all: bool) {
+    for (host, BrokerEntry { credential, is_marked }) in current {
+        let Some(credential) = credential else { continue };
+        let is_stored =
+            record.credentials.get(host).is_some_and(|one| one.has_password_of(credential));
+        if imports_all || is_stored || !is_marked {
+            record.credentials.insert(host.clone(), credential.clone());
         }
     }
 }
 
 /// The changes that make the broker match `record`.
-fn differences<'a>(record: &'a Record, held: &'a Held) -> Wanted<'a> {
-    let hosts = record.logins.keys().chain(held.keys());
-    let wanted = hosts.map(|host| (host.as_str(), record.logins.get(host)));
-    wanted.filter(|(host, login)| !has(held, host, *login)).collect()
+fn differences<'a>(record: &'a Record, current: &'a BrokerCredentials) -> CredentialChanges<'a> {
+    let hosts = record.credentials.keys().chain(current.keys());
+    let wanted = hosts.map(|host| (host.as_str(), record.credentials.get(host)));
+    wanted.filter(|(host, credential)| !has(current, host, *credential)).collect()
 }
 
-/// Whether the broker's state for `host` is as wanted: the marked `login`, or for `None` no
+/// Whether the broker's state for `host` is as wanted: the marked `credential`, or for `None` no
 /// credential.
-fn has(held: &Held, host: &str, login: Option<&Stored>) -> bool {
-    match (held.get(host), login) {
-        (Some(found), Some(_)) => found.is_marked && found.login.as_ref() == login,
-        (found, login) => found.is_none() && login.is_none(),
+fn has(current: &BrokerCredentials, host: &str, credential: Option<&StoredCredential>) -> bool {
+    match (current.get(host), credential) {
+        (Some(found), Some(_)) => found.is_marked && found.credential.as_ref() == credential,
+        (found, credential) => found.is_none() && credential.is_none(),
     }
 }
 
@@ -297,36 +314,40 @@ fn user(host: &str) -> String {
     format!("{PREFIX}{host}")
 }
 
-fn logins(users: &[String], connections: &Connections, record: &Record) -> Vec<Login> {
-    let login = |user: &String| {
+fn registered_hosts(
+    users: &[String],
+    connections: &Connections,
+    record: &Record,
+) -> Vec<RegisteredHost> {
+    let registered = |user: &String| {
         let host = user.strip_prefix(PREFIX)?.to_owned();
-        let is_shared = record.logins.get(&host).is_some_and(Stored::is_shared);
-        Some(Login { host, connected_from: connections.get(user).cloned(), is_shared })
+        let is_shared = record.credentials.get(&host).is_some_and(StoredCredential::is_shared);
+        Some(RegisteredHost { host, connected_from: connections.get(user).cloned(), is_shared })
     };
-    let mut logins: Vec<_> = users.iter().filter_map(login).collect();
-    logins.sort_unstable_by(|one, other| one.host.cmp(&other.host));
-    logins.dedup();
-    logins
+    let mut hosts: Vec<_> = users.iter().filter_map(registered).collect();
+    hosts.sort_unstable_by(|one, other| one.host.cmp(&other.host));
+    hosts.dedup();
+    hosts
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn stored(hash: &str) -> Stored {
-        Stored::Nats(crate::hub::stored_login::NatsLogin {
+    fn stored(hash: &str) -> StoredCredential {
+        StoredCredential::Nats(crate::hub::stored_credential::NatsCredential {
             password_hash: hash.to_owned(),
             subject: "a".to_owned(),
         })
     }
 
     #[test]
-    fn the_record_decides_about_marked_logins_and_takes_over_the_others() {
+    fn the_record_decides_about_marked_credentials_and_takes_over_the_others() {
         let mut record = Record::default();
         for host in ["same", "lost", "tried", "renewed-by-hand"] {
-            record.logins.insert(host.to_owned(), stored("old"));
+            record.credentials.insert(host.to_owned(), stored("old"));
         }
-        let held = [
+        let current = [
             ("same", "old", true),
             ("tried", "new", true),
             ("removed", "old", true),
@@ -334,10 +355,10 @@ mod tests {
             ("made-by-hand", "new", false),
         ];
         let found = |(host, hash, is_marked): (&str, &str, bool)| {
-            (host.to_owned(), Found { login: Some(stored(hash)), is_marked })
+            (host.to_owned(), BrokerEntry { credential: Some(stored(hash)), is_marked })
         };
-        let held: Held = held.map(found).into();
-        take_over(&mut record, &held, false);
+        let current: BrokerCredentials = current.map(found).into();
+        import_into(&mut record, &current, false);
         let (old, new) = (stored("old"), stored("new"));
         let expected = [
             ("lost", Some(&old)),
@@ -346,7 +367,7 @@ mod tests {
             ("renewed-by-hand", Some(&new)),
             ("made-by-hand", Some(&new)),
         ];
-        assert_eq!(differences(&record, &held), expected.into());
+        assert_eq!(differences(&record, &current), expected.into());
     }
 
     #[test]
@@ -355,10 +376,10 @@ mod tests {
         let connections = [("guest", "127.0.0.1"), ("tracker-web-01", "192.0.2.7")];
         let connections = connections.map(|(user, from)| (user.to_owned(), from.to_owned()));
         assert_eq!(
-            logins(&users, &connections.into(), &Record::default()),
+            registered_hosts(&users, &connections.into(), &Record::default()),
             [
-                Login { host: "old".into(), connected_from: None, is_shared: false },
-                Login {
+                RegisteredHost { host: "old".into(), connected_from: None, is_shared: false },
+                RegisteredHost {
                     host: "web-01".into(),
                     connected_from: Some("192.0.2.7".into()),
                     is_shared: false

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 /// A tracker's password hash and permissions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "broker", rename_all = "lowercase")]
-pub(crate) enum Stored {
-    RabbitMq(RabbitMqLogin),
-    Nats(NatsLogin),
+pub(crate) enum StoredCredential {
+    RabbitMq(RabbitMqCredential),
+    Nats(NatsCredential),
 }
 
 /// The ending of RabbitMQ's routing-key pattern for a single host, and for a cluster.
@@ -22,23 +22,25 @@ const ANY_NODE: &str = r"\..+\.measure$";
 /// The ending of the NATS subject for a cluster.
 const ANY_SUBJECT: &str = ".>";
 
-impl Stored {
+impl StoredCredential {
     /// Widens the permissions from one host to all hosts `<host>.<node>`.
     pub(super) fn share(&mut self) {
         match self {
-            Self::RabbitMq(login) => {
-                for topic in &mut login.topics {
+            Self::RabbitMq(credential) => {
+                for topic in &mut credential.topics {
                     topic.write = topic.write.replace(ONE_HOST, ANY_NODE);
                 }
             }
-            Self::Nats(login) => login.subject += ANY_SUBJECT,
+            Self::Nats(credential) => credential.subject += ANY_SUBJECT,
         }
     }
 
     pub(crate) fn is_shared(&self) -> bool {
         match self {
-            Self::RabbitMq(login) => login.topics.iter().any(|it| it.write.ends_with(ANY_NODE)),
-            Self::Nats(login) => login.subject.ends_with(ANY_SUBJECT),
+            Self::RabbitMq(credential) => {
+                credential.topics.iter().any(|it| it.write.ends_with(ANY_NODE))
+            }
+            Self::Nats(credential) => credential.subject.ends_with(ANY_SUBJECT),
         }
     }
 
@@ -52,7 +54,7 @@ impl Stored {
 
 /// A RabbitMQ user's password hash, and its permissions on one virtual host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RabbitMqLogin {
+pub(crate) struct RabbitMqCredential {
     #[serde(flatten)]
     pub(super) password: Password,
     pub(super) rights: Rights,
@@ -110,7 +112,7 @@ pub(super) struct TopicRights {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct NatsLogin {
+pub(crate) struct NatsCredential {
     pub(super) password_hash: String,
     /// The subject on which the tracker may publish its measures.
     pub(super) subject: String,

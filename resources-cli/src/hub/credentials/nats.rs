@@ -18,10 +18,10 @@ use resources_core::bus::{BrokerUrl, BusConfig, NatsServer, TlsFiles};
 use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, read_text};
 
-use super::{Connections, Held, Stored, Wanted, user};
+use super::{BrokerCredentials, Connections, CredentialChanges, StoredCredential, user};
 use crate::hub::authority::AUTHORITY;
 use crate::hub::files::{cannot_read, lock, read, write};
-use crate::hub::stored_login::NatsLogin;
+use crate::hub::stored_credential::NatsCredential;
 
 const NATS_DIR: &str = "nats";
 const TRACKERS: &str = "trackers.conf";
@@ -47,15 +47,19 @@ impl Accounts {
         Self { dir: tls_dir.with_file_name(NATS_DIR), services: services.clone() }
     }
 
-    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<NatsLogin, Failure> {
+    pub(super) fn generate(
+        &self,
+        host: &HostName,
+        password: &str,
+    ) -> Result<NatsCredential, Failure> {
         let key = RoutingKey::new(host.clone(), Kind::Measure).to_string();
         let subject = self.services.names.subject(&key);
         let subject = subject.ok_or_else(|| failure!("NATS has no subject for {key}"))?;
-        Ok(NatsLogin { password_hash: hash(password)?, subject })
+        Ok(NatsCredential { password_hash: hash(password)?, subject })
     }
 
-    pub(super) fn held(&self) -> Result<Held, Failure> {
-        Ok(trackers::held(&self.read(TRACKERS)?))
+    pub(super) fn current(&self) -> Result<BrokerCredentials, Failure> {
+        Ok(trackers::current(&self.read(TRACKERS)?))
     }
 
     pub(super) fn users(&self) -> Result<Vec<String>, Failure> {
@@ -101,7 +105,7 @@ impl Accounts {
     }
 
     /// Changes the accounts file, and makes the running server load it.
-    pub(super) async fn apply(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
+    pub(super) async fn apply(&self, wanted: &CredentialChanges<'_>) -> Result<(), Failure> {
         let (server, _lock) = self.system().await?;
         if let Some(cluster) = server.cluster() {
             return Err(failure!(
@@ -114,7 +118,10 @@ impl Accounts {
 
     /// Like [`apply`](Self::apply), but also works before the server has started. A NATS cluster is
     /// left unchanged, as its operator manages the accounts.
-    pub(super) async fn apply_if_running(&self, wanted: &Wanted<'_>) -> Result<(), Failure> {
+    pub(super) async fn apply_if_running(
+        &self,
+        wanted: &CredentialChanges<'_>,
+    ) -> Result<(), Failure> {
         let config = system_config(&self.dir, self.services.tls.clone())?;
         let _lock = lock(&self.dir.join(LOCK))?;
         match NatsServer::connect(&config).await {
@@ -128,20 +135,20 @@ impl Accounts {
     async fn replace(
         &self,
         server: Option<&NatsServer>,
-        wanted: &Wanted<'_>,
+        wanted: &CredentialChanges<'_>,
     ) -> Result<(), Failure> {
-        let logins = wanted.iter().filter_map(|(host, stored)| match stored {
-            Some(Stored::Nats(login)) => Some((user(host), Some(login))),
-            Some(Stored::RabbitMq(_)) => None,
+        let credentials = wanted.iter().filter_map(|(host, stored)| match stored {
+            Some(StoredCredential::Nats(credential)) => Some((user(host), Some(credential))),
+            Some(StoredCredential::RabbitMq(_)) => None,
             None => Some((user(host), None)),
         });
-        let logins: trackers::Changes<'_> = logins.collect();
+        let credentials: trackers::Changes<'_> = credentials.collect();
         let (path, before) = (self.dir.join(TRACKERS), self.read(TRACKERS)?);
-        write(&path, &trackers::changed(&before, &logins), 0o640)?;
+        write(&path, &trackers::changed(&before, &credentials), 0o640)?;
         let Some(server) = server else { return Ok(()) };
         // Reload even if the text is unchanged, because an earlier command may have been
         // interrupted here.
-        if let Err(failure) = self.follow(server, &logins).await {
+        if let Err(failure) = self.follow(server, &credentials).await {
             // Restore the old file, because the server would not restart with one that it rejects.
             write(&path, &before, 0o640)?;
             return Err(failure);
@@ -149,14 +156,14 @@ impl Accounts {
         Ok(())
     }
 
-    /// Reloads the server, and verifies that it has added or removed each account in `logins`.
+    /// Reloads the server, and verifies that it has added or removed each account in `credentials`.
     async fn follow(
         &self,
         server: &NatsServer,
-        logins: &trackers::Changes<'_>,
+        credentials: &trackers::Changes<'_>,
     ) -> Result<(), Failure> {
         reload(server).await?;
-        if logins.values().any(Option::is_some) {
+        if credentials.values().any(Option::is_some) {
             // The imports of a new account work only after the next reload (seen with 2.10 and
             // 2.15).
             reload(server).await?;
@@ -165,10 +172,10 @@ impl Accounts {
             .accounts()
             .await
             .map_err(|error| failure!("NATS does not show its accounts: {error}"))?;
-        let differs = |(user, login): &(&String, &Option<&NatsLogin>)| {
-            accounts.contains(&trackers::account(user)) != login.is_some()
+        let differs = |(user, credential): &(&String, &Option<&NatsCredential>)| {
+            accounts.contains(&trackers::account(user)) != credential.is_some()
         };
-        let Some((user, _)) = logins.iter().find(differs) else { return Ok(()) };
+        let Some((user, _)) = credentials.iter().find(differs) else { return Ok(()) };
         Err(failure!(
             "NATS does not take the account of {user} from {}; include that file among its \
              accounts: {MANUAL}",

@@ -16,8 +16,8 @@ use serde::Deserialize;
 
 use self::control::{parse, run, run_json};
 use self::definitions::Definitions;
-use super::{Connections, Held, Stored, Wanted, has, user};
-use crate::hub::stored_login::{Password, RabbitMqLogin, Rights, TopicRights};
+use super::{BrokerCredentials, Connections, CredentialChanges, StoredCredential, has, user};
+use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights, TopicRights};
 
 /// The port on which RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
@@ -79,9 +79,13 @@ impl Users {
         }
     }
 
-    pub(super) fn draft(&self, host: &HostName, password: &str) -> Result<RabbitMqLogin, Failure> {
+    pub(super) fn generate(
+        &self,
+        host: &HostName,
+        password: &str,
+    ) -> Result<RabbitMqCredential, Failure> {
         let (exchange, nothing) = (self.exchange.clone(), || "^$".to_owned());
-        Ok(RabbitMqLogin {
+        Ok(RabbitMqCredential {
             password: Password::hash(password)?,
             rights: Rights { configure: nothing(), write: only(&exchange), read: nothing() },
             topics: vec![TopicRights {
@@ -92,17 +96,23 @@ impl Users {
         })
     }
 
-    pub(super) async fn held(&self) -> Result<Held, Failure> {
+    pub(super) async fn current(&self) -> Result<BrokerCredentials, Failure> {
         Ok(export().await?.trackers(&self.virtual_host))
     }
 
-    pub(super) async fn apply(&self, held: &Held, wanted: &Wanted<'_>) -> Result<(), Failure> {
+    pub(super) async fn apply(
+        &self,
+        current: &BrokerCredentials,
+        wanted: &CredentialChanges<'_>,
+    ) -> Result<(), Failure> {
         let (mut added, mut replaced, mut removed) = (vec![], vec![], vec![]);
         for (host, stored) in wanted {
             match stored {
-                Some(stored @ Stored::RabbitMq(login)) if !has(held, host, Some(stored)) => {
-                    added.push((user(host), login));
-                    let before = held.get(*host).and_then(|found| found.login.as_ref());
+                Some(stored @ StoredCredential::RabbitMq(credential))
+                    if !has(current, host, Some(stored)) =>
+                {
+                    added.push((user(host), credential));
+                    let before = current.get(*host).and_then(|found| found.credential.as_ref());
                     if before.is_some_and(|before| !before.has_password_of(stored)) {
                         replaced.push(user(host));
                     }
@@ -112,10 +122,10 @@ impl Users {
                 None => removed.push(user(host)),
             }
         }
-        for logins in added.chunks(USERS_AT_ONCE) {
+        for credentials in added.chunks(USERS_AT_ONCE) {
             let mut definitions = Definitions::default();
-            for (user, login) in logins {
-                definitions.add_tracker(user, &self.virtual_host, login);
+            for (user, credential) in credentials {
+                definitions.add_tracker(user, &self.virtual_host, credential);
             }
             import(definitions).await?;
         }

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 
 use resources_core::bus::inbox_prefix;
 
-use crate::hub::logins::{Found, Held, PREFIX, Stored};
-use crate::hub::stored_login::NatsLogin;
+use crate::hub::credentials::{BrokerCredentials, BrokerEntry, PREFIX, StoredCredential};
+use crate::hub::stored_credential::NatsCredential;
 
 /// The comment that marks a line as managed by the hub's record.
 const MARK: &str = " # from hub.json";
@@ -19,7 +19,7 @@ const MARK: &str = " # from hub.json";
 const HUB_ACCOUNT: &str = "RESOURCES";
 
 /// The new credential of each listed user. `None` removes the user.
-pub(super) type Changes<'a> = BTreeMap<String, Option<&'a NatsLogin>>;
+pub(super) type Changes<'a> = BTreeMap<String, Option<&'a NatsCredential>>;
 
 /// The account name for `user`. Dots are replaced, because NATS uses the name in subjects, where a
 /// dot is a separator.
@@ -28,13 +28,13 @@ pub(super) fn account(user: &str) -> String {
 }
 
 /// The account line for `user`, who can publish measures and receive their acknowledgements.
-fn line(user: &str, NatsLogin { password_hash, subject }: &NatsLogin) -> String {
+fn line(user: &str, NatsCredential { password_hash, subject }: &NatsCredential) -> String {
     let (account, inbox) = (account(user), inbox_prefix(user));
     let permissions = format!(r#"{{publish: ["{subject}"], subscribe: ["{inbox}.>"]}}"#);
-    let login =
+    let credential =
         format!(r#"{{user: "{user}", password: "{password_hash}", permissions: {permissions}}}"#);
     let import = format!(r#"{{service: {{account: {HUB_ACCOUNT}, subject: "{subject}"}}}}"#);
-    format!("\"{account}\": {{users: [{login}], imports: [{import}]}}")
+    format!("\"{account}\": {{users: [{credential}], imports: [{import}]}}")
 }
 
 /// The users that have a line in `text`.
@@ -43,16 +43,21 @@ pub(super) fn users(text: &str) -> Vec<String> {
 }
 
 /// Parses the credentials in `text`. Lines that an operator wrote in another form are ignored.
-pub(super) fn held(text: &str) -> Held {
+pub(super) fn current(text: &str) -> BrokerCredentials {
     let found = |text: &str| {
         let (user, unmarked) = (user_of(text)?, text.strip_suffix(MARK));
         let value = |key: &str| Some(text.split_once(key)?.1.split_once('"')?.0.to_owned());
-        let login =
-            NatsLogin { password_hash: value("password: \"")?, subject: value("subject: \"")? };
+        let credential = NatsCredential {
+            password_hash: value("password: \"")?,
+            subject: value("subject: \"")?,
+        };
         // Without bcrypt's prefix, the value is a plain-text password.
-        let is_hashed = login.password_hash.starts_with("$2");
-        let is_ours = is_hashed && line(&user, &login) == unmarked.unwrap_or(text);
-        let found = Found { login: Some(Stored::Nats(login)), is_marked: unmarked.is_some() };
+        let is_hashed = credential.password_hash.starts_with("$2");
+        let is_ours = is_hashed && line(&user, &credential) == unmarked.unwrap_or(text);
+        let found = BrokerEntry {
+            credential: Some(StoredCredential::Nats(credential)),
+            is_marked: unmarked.is_some(),
+        };
         Some((user.strip_prefix(PREFIX).filter(|_| is_ours)?.to_owned(), found))
     };
     text.lines().filter_map(found).collect()
@@ -61,7 +66,8 @@ pub(super) fn held(text: &str) -> Held {
 /// Returns `text` with the lines of the users in `changes` replaced or removed.
 pub(super) fn changed(text: &str, changes: &Changes<'_>) -> String {
     let stays = |line: &&str| user_of(line).is_none_or(|user| !changes.contains_key(&user));
-    let new = changes.iter().filter_map(|(user, login)| Some(line(user, (*login)?) + MARK));
+    let new =
+        changes.iter().filter_map(|(user, credential)| Some(line(user, (*credential)?) + MARK));
     text.lines().filter(stays).map(str::to_owned).chain(new).map(|line| line + "\n").collect()
 }
 
@@ -74,8 +80,8 @@ fn user_of(line: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn login() -> NatsLogin {
-        NatsLogin {
+    fn credential() -> NatsCredential {
+        NatsCredential {
             password_hash: "$2b$04$a/b".to_owned(),
             subject: "resources.measure.db".to_owned(),
         }
@@ -83,7 +89,7 @@ mod tests {
 
     #[test]
     fn only_the_line_of_one_user_is_removed() {
-        let [short, long] = ["tracker-db", "tracker-db.eu"].map(|user| line(user, &login()));
+        let [short, long] = ["tracker-db", "tracker-db.eu"].map(|user| line(user, &credential()));
         let text = format!("{short}\n{long}\n# \"tracker-db\" is in the cellar");
         assert_eq!(users(&text), ["tracker-db", "tracker-db.eu"]);
         assert_eq!(
@@ -93,14 +99,20 @@ mod tests {
     }
 
     #[test]
-    fn logins_are_read_from_lines_of_the_hub_alone() {
-        let login = login();
-        let by_hand = line("tracker-wide", &login).replace("publish: [", "publish: [\"more\", ");
-        let plain = line("tracker-plain", &login).replace("$2b$04$", "");
-        let text = [line("tracker-old.eu", &login), by_hand, plain].join("\n");
-        let held = held(&changed(&text, &[("tracker-new".to_owned(), Some(&login))].into()));
-        let marks: Vec<_> = held.iter().map(|(host, one)| (&**host, one.is_marked)).collect();
+    fn credentials_are_read_from_lines_of_the_hub_alone() {
+        let credential = credential();
+        let by_hand =
+            line("tracker-wide", &credential).replace("publish: [", "publish: [\"more\", ");
+        let plain = line("tracker-plain", &credential).replace("$2b$04$", "");
+        let text = [line("tracker-old.eu", &credential), by_hand, plain].join("\n");
+        let current =
+            current(&changed(&text, &[("tracker-new".to_owned(), Some(&credential))].into()));
+        let marks: Vec<_> = current.iter().map(|(host, one)| (&**host, one.is_marked)).collect();
         assert_eq!(marks, [("new", true), ("old.eu", false)]);
-        assert!(held.values().all(|found| found.login == Some(Stored::Nats(login.clone()))));
+        assert!(
+            current
+                .values()
+                .all(|found| found.credential == Some(StoredCredential::Nats(credential.clone())))
+        );
     }
 }
