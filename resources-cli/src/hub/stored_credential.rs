@@ -57,8 +57,9 @@ impl StoredCredential {
 pub(crate) struct RabbitMqCredential {
     #[serde(flatten)]
     pub(super) password: Password,
-    pub(super) rights: Rights,
-    pub(super) topics: Vec<TopicRights>,
+    #[serde(rename = "rights")]
+    pub(super) permissions: Permissions,
+    pub(super) topics: Vec<TopicPermissions>,
 }
 
 const SALTED_SHA256: &str = "rabbit_password_hashing_sha256";
@@ -97,7 +98,7 @@ impl Password {
 
 /// Regular expressions for the names of exchanges and queues.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Rights {
+pub(super) struct Permissions {
     pub(super) configure: String,
     pub(super) write: String,
     pub(super) read: String,
@@ -105,7 +106,7 @@ pub(super) struct Rights {
 
 /// Regular expressions for the routing keys on one exchange.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct TopicRights {
+pub(super) struct TopicPermissions {
     pub(super) exchange: String,
     pub(super) write: String,
     pub(super) read: String,

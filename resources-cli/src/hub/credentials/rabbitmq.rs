@@ -17,7 +17,7 @@ use serde::Deserialize;
 use self::control::{parse, run, run_json};
 use self::definitions::Definitions;
 use super::{BrokerCredentials, Connections, CredentialChanges, StoredCredential, has, user};
-use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights, TopicRights};
+use crate::hub::stored_credential::{Password, Permissions, RabbitMqCredential, TopicPermissions};
 
 /// The port on which RabbitMQ listens for TLS.
 pub(super) const TLS_PORT: u16 = 5671;
@@ -87,8 +87,12 @@ impl Users {
         let (exchange, nothing) = (self.exchange.clone(), || "^$".to_owned());
         Ok(RabbitMqCredential {
             password: Password::hash(password)?,
-            rights: Rights { configure: nothing(), write: only(&exchange), read: nothing() },
-            topics: vec![TopicRights {
+            permissions: Permissions {
+                configure: nothing(),
+                write: only(&exchange),
+                read: nothing(),
+            },
+            topics: vec![TopicPermissions {
                 exchange,
                 write: only(&format!("{host}.measure")),
                 read: nothing(),

@@ -194,7 +194,7 @@ fn as_tracker(nats: Nats, password: &str) -> Broker {
 }
 
 #[tokio::test]
-async fn a_credential_without_the_right_to_its_inbox_is_wrong() {
+async fn a_credential_without_the_permission_for_its_inbox_is_wrong() {
     let broker = as_tracker(Nats::start_with(&tracker_user("_INBOX.>")), "secret");
     let words = ["no permission for its inbox", "subscribe to `_INBOX_tracker-web.>`"];
     is_wrong(&broker, "broker", &words).await;
@@ -240,7 +240,7 @@ async fn the_certificate_of_a_server_that_demands_tls_is_checked() {
 }
 
 #[tokio::test]
-async fn one_right_shows_the_dashboard_how_many_measures_wait() {
+async fn one_permission_shows_the_dashboard_how_many_measures_wait() {
     let broker = Broker::over(Nats::start_with(
         r#"no_auth_user: hub
         authorization { users: [

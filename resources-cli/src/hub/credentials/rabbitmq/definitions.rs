@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::hub::credentials::{BrokerCredentials, BrokerEntry, PREFIX, StoredCredential};
-use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights, TopicRights};
+use crate::hub::stored_credential::{Password, Permissions, RabbitMqCredential, TopicPermissions};
 
 /// The tag that marks a user as managed by the hub's record.
 const TAG: &str = "resources-hub";
@@ -15,8 +15,8 @@ const TAG: &str = "resources-hub";
 pub(super) struct Definitions {
     pub(super) vhosts: Vec<Named>,
     pub(super) users: Vec<User>,
-    pub(super) permissions: Vec<Granted<Rights>>,
-    pub(super) topic_permissions: Vec<Granted<TopicRights>>,
+    pub(super) permissions: Vec<Granted<Permissions>>,
+    pub(super) topic_permissions: Vec<Granted<TopicPermissions>>,
     #[serde(skip_serializing)]
     pub(super) queues: Vec<Queue>,
 }
@@ -45,7 +45,7 @@ pub(super) struct Granted<T> {
     pub(super) user: String,
     pub(super) vhost: String,
     #[serde(flatten)]
-    pub(super) rights: T,
+    pub(super) permissions: T,
 }
 
 impl User {
@@ -63,9 +63,9 @@ impl Definitions {
         self.users.iter().find(|user| user.name == name)
     }
 
-    pub(super) fn rights(&self, user: &str, vhost: &str) -> Option<&Rights> {
+    pub(super) fn permissions(&self, user: &str, vhost: &str) -> Option<&Permissions> {
         let found = self.permissions.iter().find(|one| one.user == user && one.vhost == vhost);
-        found.map(|granted| &granted.rights)
+        found.map(|granted| &granted.permissions)
     }
 
     /// The trackers' credentials on `vhost`. Users that have other tags, or permissions only on
@@ -80,15 +80,15 @@ impl Definitions {
             };
             let topics = self.topic_permissions.iter();
             let topics = topics.filter(|one| one.user == user.name && one.vhost == vhost);
-            let credential = self.rights(&user.name, vhost).map(|rights| {
+            let credential = self.permissions(&user.name, vhost).map(|permissions| {
                 StoredCredential::RabbitMq(RabbitMqCredential {
                     password: user.password.clone(),
-                    rights: rights.clone(),
-                    topics: topics.map(|granted| granted.rights.clone()).collect(),
+                    permissions: permissions.clone(),
+                    topics: topics.map(|granted| granted.permissions.clone()).collect(),
                 })
             });
-            let has_rights = || self.permissions.iter().any(|one| one.user == user.name);
-            let is_ours = credential.is_some() || (is_marked && !has_rights());
+            let has_permissions = || self.permissions.iter().any(|one| one.user == user.name);
+            let is_ours = credential.is_some() || (is_marked && !has_permissions());
             is_ours.then(|| (host.to_owned(), BrokerEntry { credential, is_marked }))
         };
         self.users.iter().filter_map(found).collect()
@@ -106,12 +106,16 @@ impl Definitions {
         credential: &RabbitMqCredential,
         tags: &[&str],
     ) {
-        fn grant<T: Clone>(user: &str, vhost: &str, rights: &T) -> Granted<T> {
-            Granted { user: user.to_owned(), vhost: vhost.to_owned(), rights: rights.clone() }
+        fn grant<T: Clone>(user: &str, vhost: &str, permissions: &T) -> Granted<T> {
+            Granted {
+                user: user.to_owned(),
+                vhost: vhost.to_owned(),
+                permissions: permissions.clone(),
+            }
         }
         let password = credential.password.clone();
         self.users.push(User { name: user.to_owned(), password, tags: json!(tags) });
-        self.permissions.push(grant(user, vhost, &credential.rights));
+        self.permissions.push(grant(user, vhost, &credential.permissions));
         self.topic_permissions
             .extend(credential.topics.iter().map(|topic| grant(user, vhost, topic)));
     }
@@ -125,7 +129,7 @@ mod tests {
     fn users_of_others_are_not_taken_for_trackers() {
         let user =
             |name: &str, tags: Value| json!({"name": name, "password_hash": "", "tags": tags});
-        let right = |user: &str, vhost: &str| json!({"user": user, "vhost": vhost, "configure": "", "write": "", "read": ""});
+        let grant = |user: &str, vhost: &str| json!({"user": user, "vhost": vhost, "configure": "", "write": "", "read": ""});
         let definitions: Definitions = serde_json::from_value(json!({
             "users": [
                 user("guest", json!([])),
@@ -137,11 +141,11 @@ mod tests {
                 user("tracker-unused", json!([])),
             ],
             "permissions": [
-                right("guest", "ours"),
-                right("tracker-old", "ours"),
-                right("tracker-new", "ours"),
-                right("tracker-admin", "ours"),
-                right("tracker-elsewhere", "theirs"),
+                grant("guest", "ours"),
+                grant("tracker-old", "ours"),
+                grant("tracker-new", "ours"),
+                grant("tracker-admin", "ours"),
+                grant("tracker-elsewhere", "theirs"),
             ],
         }))
         .unwrap();

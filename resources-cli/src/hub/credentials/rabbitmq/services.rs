@@ -8,7 +8,7 @@ use super::control::{run, run_json};
 use super::definitions::{Definitions, Named};
 use super::{delete, export, import};
 use crate::hub::credentials::PREFIX;
-use crate::hub::stored_credential::{Password, RabbitMqCredential, Rights};
+use crate::hub::stored_credential::{Password, Permissions, RabbitMqCredential};
 
 pub(crate) const USER: &str = "resources-services";
 pub(crate) const VIRTUAL_HOST: &str = "resources";
@@ -56,15 +56,22 @@ impl Contents {
             run(&["add_vhost", VIRTUAL_HOST, "--description", DESCRIPTION]).await?;
         }
         let has_password = self.0.user(USER).and_then(|user| user.password.is_of(password));
-        let rights = self.0.rights(USER, VIRTUAL_HOST);
-        if has_password == Some(true) && rights.is_some() {
+        let permissions = self.0.permissions(USER, VIRTUAL_HOST);
+        if has_password == Some(true) && permissions.is_some() {
             return Ok(());
         }
         let own = r"^(resources(\..*)?|amq\.gen-.*)$".to_owned();
         let write = r"^(resources(\..*)?|amq\.(direct|gen-.*))$".to_owned();
-        let rights = rights.cloned().unwrap_or(Rights { configure: own.clone(), write, read: own });
-        let credential =
-            RabbitMqCredential { password: Password::hash(password)?, rights, topics: Vec::new() };
+        let permissions = permissions.cloned().unwrap_or(Permissions {
+            configure: own.clone(),
+            write,
+            read: own,
+        });
+        let credential = RabbitMqCredential {
+            password: Password::hash(password)?,
+            permissions,
+            topics: Vec::new(),
+        };
         let mut definitions = Definitions::default();
         definitions.add(USER, VIRTUAL_HOST, &credential, &[]);
         import(definitions).await
@@ -136,9 +143,9 @@ pub(crate) async fn is_only_node() -> Result<bool, Failure> {
 /// The definitions that RabbitMQ loads at startup to make `user` its administrator.
 pub(crate) fn administrator(user: &str, password: &str) -> Result<String, Failure> {
     let all = || ".*".to_owned();
-    let rights = Rights { configure: all(), write: all(), read: all() };
+    let permissions = Permissions { configure: all(), write: all(), read: all() };
     let credential =
-        RabbitMqCredential { password: Password::hash(password)?, rights, topics: Vec::new() };
+        RabbitMqCredential { password: Password::hash(password)?, permissions, topics: Vec::new() };
     let vhosts = vec![Named { name: "/".to_owned() }];
     let mut definitions = Definitions { vhosts, ..Definitions::default() };
     definitions.add(user, "/", &credential, &["administrator"]);
