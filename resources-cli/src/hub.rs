@@ -6,7 +6,8 @@
 //! - `prepare` configures the broker at each start.
 //! - `record` is the hub's list of hosts, and `credentials` keeps the broker's users in step with
 //!   it.
-//! - `authority` issues certificates, and `renewal` keeps them valid for the hub's `address`.
+//! - `certificate_authority` issues certificates, and `renewal` keeps them valid for the hub's
+//!   `address`.
 //! - `install_command` creates an install command and serves its script, which `installer`
 //!   assembles with the programs that `platform` finds.
 //! - `backup` defines, writes and reads a backup, and `closure` stops the flow of samples before a
@@ -14,8 +15,8 @@
 
 pub(crate) mod address;
 pub(crate) mod all_in_one;
-pub(crate) mod authority;
 pub(crate) mod backup;
+pub(crate) mod certificate_authority;
 pub(crate) mod closure;
 pub(crate) mod credentials;
 pub(crate) mod files;

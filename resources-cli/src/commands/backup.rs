@@ -15,9 +15,9 @@ use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker;
-use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents};
+use crate::hub::certificate_authority::{CA_FILE, TLS_DIR};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
 use crate::hub::layout::LocalHub;
@@ -154,7 +154,7 @@ fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
         layout: hub.layout,
         broker,
         host: hub.host_name()?,
-        authority: read(&Path::new(TLS_DIR).join(AUTHORITY))?,
+        authority: read(&Path::new(TLS_DIR).join(CA_FILE))?,
         entries: contents::entries(&hub.roots(), &hub.named_files()?)?,
     })
 }

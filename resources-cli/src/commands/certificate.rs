@@ -7,7 +7,9 @@ use clap::{Args, Subcommand};
 use resources_core::service::Failure;
 
 use crate::hub::address;
-use crate::hub::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
+use crate::hub::certificate_authority::{
+    BROKER_CERTIFICATE, Certificate, CertificateAuthority, TLS_DIR, certificates,
+};
 use crate::hub::credentials::reload_nats;
 use crate::hub::renewal::{Renew, renew};
 use crate::output::{print, time};
@@ -45,7 +47,7 @@ enum Action {
         names: Vec<String>,
 
         /// The certificate's directory: the broker's, or a new one such as `page`.
-        #[arg(long = "for", value_name = "DIR", default_value = BROKER, value_parser = parse_dir_name)]
+        #[arg(long = "for", value_name = "DIR", default_value = BROKER_CERTIFICATE, value_parser = parse_dir_name)]
         name: String,
     },
 }
@@ -90,7 +92,7 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
             })
         }
         Action::Add { names, name } => {
-            let authority = Authority::open(&args.tls_dir)?;
+            let authority = CertificateAuthority::open(&args.tls_dir)?;
             let mut certificate = authority.certificate(name)?;
             certificate.names.extend(names.iter().cloned());
             authority.renew(&mut certificate)?;
@@ -104,7 +106,7 @@ fn table(certificates: &[Certificate]) -> String {
     let mut text = format!("{:width$}  {:20}  names\n", "for", "until");
     for certificate in certificates {
         let names: Vec<_> = certificate.names.iter().map(String::as_str).collect();
-        let until = time(certificate.ends_ms);
+        let until = time(certificate.expires_ms);
         text += &format!("{:width$}  {until:20}  {}\n", certificate.name(), names.join(", "));
     }
     text

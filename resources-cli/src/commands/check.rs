@@ -156,12 +156,12 @@ fn explain(check: &Check, outcome: &Outcome, in_detail: bool) -> String {
     }
     if let Some((left, days)) = value(Number::CertificateLeft).zip(value(Number::CertificateDays)) {
         let expiry = check.expiry(outcome, now_ms());
-        let ends_soon = expiry.is_some_and(|it| it.margin(CERTIFICATE_LEFT_PERCENT) < 1.0);
+        let expires_soon = expiry.is_some_and(|it| it.margin(CERTIFICATE_LEFT_PERCENT) < 1.0);
         let (share, days) = (number(left, 0), number(days.abs(), 0));
         if left < 0.0 {
             lines.push(format!("  the certificate expired {days} days ago"));
-        } else if ends_soon || in_detail {
-            let advice = if ends_soon { "; renew it" } else { "" };
+        } else if expires_soon || in_detail {
+            let advice = if expires_soon { "; renew it" } else { "" };
             lines.push(format!(
                 "  the certificate has {days} days left, {share} % of its lifetime{advice}"
             ));

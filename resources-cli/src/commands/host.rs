@@ -31,7 +31,7 @@ use self::install_args::InstallArgs;
 use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
 use crate::broker;
-use crate::hub::authority::TLS_DIR;
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::credentials::{CredentialStore, RegisteredHost};
 use crate::hub::installer::UNINSTALLER_PATH;
 use crate::hub::installer::windows::UNINSTALL_COMMAND;

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::HubLayout;
-use crate::hub::authority::TLS_DIR;
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::layout::LocalHub;
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::prepare::rabbitmq::{self, Opening};

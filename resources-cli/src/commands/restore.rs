@@ -10,11 +10,11 @@ use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
 use super::backup::create_work_dir;
-use crate::hub::authority::TLS_DIR;
 use crate::hub::backup::contents::OLD;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::staging::StagedFiles;
 use crate::hub::backup::{BrokerKind, Manifest, archive};
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::cannot_read;
 use crate::hub::layout::LocalHub;

@@ -26,7 +26,7 @@ use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::HubLayout;
 use crate::hub::address;
-use crate::hub::authority::{AUTHORITY, Authority, TLS_DIR, is_for};
+use crate::hub::certificate_authority::{CA_FILE, CertificateAuthority, TLS_DIR, is_valid_for};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{create_dir, create_shared_dir, delete, read, update};
@@ -205,7 +205,10 @@ async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Fail
     }
     if let Https::Files(files) = &dashboard.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;
-        if !is_for(read(&files.certificate)?.unwrap_or_default().as_bytes(), &dashboard.address) {
+        if !is_valid_for(
+            read(&files.certificate)?.unwrap_or_default().as_bytes(),
+            &dashboard.address,
+        ) {
             return Err(settings_failure!(
                 "{} is not a certificate for {}; use one of its names as the address",
                 files.certificate.display(),
@@ -278,7 +281,7 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
     if dashboard.https.files().is_none() {
         delete(&operator_certificate_dir(tls_dir))?;
     }
-    Authority::open(tls_dir)?.fingerprint()
+    CertificateAuthority::open(tls_dir)?.fingerprint()
 }
 
 /// Checks that no flag or later file of the operator overrides the `variables`.
@@ -309,7 +312,7 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
 fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {
     let url = dashboard.url();
     let https = match &dashboard.https {
-        Https::Hub => format!("Browsers warn until they trust {TLS_DIR}/{AUTHORITY}.\n"),
+        Https::Hub => format!("Browsers warn until they trust {TLS_DIR}/{CA_FILE}.\n"),
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(
             "Configure the reverse proxy to forward requests and WebSockets to port {} of this \

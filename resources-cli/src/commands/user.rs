@@ -305,7 +305,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accounts_are_listed_with_their_end() {
+    fn accounts_are_listed_with_their_expiry() {
         let account = |name: &str, kind, role, ends_ms| Account {
             name: name.into(),
             kind,

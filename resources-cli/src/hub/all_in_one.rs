@@ -26,7 +26,7 @@ use self::parts::{NATS, RUNTIME_DIR, WEB, WEB_PORT};
 pub(crate) use self::parts::{PARTS, Part};
 use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
-use super::authority::{Authority, TLS_DIR};
+use super::certificate_authority::{CertificateAuthority, TLS_DIR};
 use super::prepare::NATS_PORT;
 use super::record::{Editor, Record};
 use super::renewal::{DASHBOARD_CERTIFICATE, certify_dashboard, keep_renewing};
@@ -107,7 +107,8 @@ async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
 async fn announce(url: Option<Via>, code: &watch::Receiver<Option<String>>) {
     wait_until(async || health().await.is_ok()).await;
     let state = health().await.map_or_else(|why| format!("not ready: {why}"), |()| "ready".into());
-    let fingerprint = Authority::open(Path::new(TLS_DIR)).and_then(|ca| ca.fingerprint());
+    let fingerprint =
+        CertificateAuthority::open(Path::new(TLS_DIR)).and_then(|ca| ca.fingerprint());
     let fingerprint = fingerprint.unwrap_or_else(|failure| failure.to_string());
     let url = url.or_else(|| dashboard_url(None)).map_or_else(
         || {
@@ -148,7 +149,7 @@ pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
 /// the dashboard can therefore add a name only while the certificate has none but the local ones.
 pub(crate) fn certify_url(url: &Via, is_from_dashboard: bool) -> Result<bool, Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    let names = Authority::open(tls_dir)?.certificate(DASHBOARD_CERTIFICATE)?.names;
+    let names = CertificateAuthority::open(tls_dir)?.certificate(DASHBOARD_CERTIFICATE)?.names;
     if is_from_dashboard && names.iter().any(|name| !LOCAL_NAMES.contains(&name.as_str())) {
         return Ok(false);
     }

@@ -21,7 +21,7 @@ use serde::Serialize;
 
 pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
-use super::authority::TLS_DIR;
+use super::certificate_authority::TLS_DIR;
 use super::record::{Editor, Record};
 use super::stored_credential::StoredCredential;
 

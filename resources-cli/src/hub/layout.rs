@@ -13,10 +13,10 @@ use resources_core::editing::Part;
 use resources_core::service::{Failure, FileLock, Unit};
 
 use super::all_in_one::{self, volume};
-use super::authority::TLS_DIR;
 use super::backup::contents::{self, DROP_IN_DIR, Root};
 use super::backup::staging::StagedFiles;
 use super::backup::{BrokerKind, Manifest};
+use super::certificate_authority::TLS_DIR;
 use super::paths::{
     BROKER_URL_FILE, COMPOSE_DIR, DASHBOARD_SETTINGS_DIR, HUB, OBSERVER_STATE_DIR, SERVICES,
     SETTINGS_DIR, WEB_STATE_DIR, bus_in,

@@ -19,7 +19,7 @@ use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
 
 use self::rabbitmq::{Opening, erlang_ports};
-use super::authority::TLS_DIR;
+use super::certificate_authority::TLS_DIR;
 use super::credentials::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
 use super::credentials::{CredentialStore, reload_nats};
 use super::files::{cannot_write, create_dir, delete, list, lock, name, read, write};

@@ -8,7 +8,9 @@ use resources_core::service::{Failure, read_text};
 use tokio::time::sleep;
 
 use super::address;
-use super::authority::{Authority, BROKER, Certificate, TLS_DIR, certificates};
+use super::certificate_authority::{
+    BROKER_CERTIFICATE, Certificate, CertificateAuthority, TLS_DIR, certificates,
+};
 use super::credentials::reload_nats;
 use super::files::{cannot_read, create_shared_dir, update};
 use super::record::{OperatorCertificate, Record};
@@ -35,17 +37,17 @@ pub(crate) enum Renew {
 /// certificate if they do not exist.
 pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Failure> {
     let record = Record::read(tls_dir)?;
-    let authority = Authority::open(tls_dir)?;
+    let authority = CertificateAuthority::open(tls_dir)?;
     let mut certificates = certificates(tls_dir)?;
-    if !certificates.iter().any(|certificate| certificate.name() == BROKER) {
-        certificates.push(authority.certificate(BROKER)?);
+    if !certificates.iter().any(|certificate| certificate.name() == BROKER_CERTIFICATE) {
+        certificates.push(authority.certificate(BROKER_CERTIFICATE)?);
     }
     let mut renewed = Vec::new();
     for mut certificate in certificates {
         if certificate.names.is_empty() {
             certificate.names.extend(own_names());
         }
-        if certificate.name() == BROKER {
+        if certificate.name() == BROKER_CERTIFICATE {
             certificate.names.extend(addresses(&record));
         }
         if which == Renew::All || certificate.is_due() {
@@ -84,7 +86,7 @@ pub(crate) fn certify_dashboard(
     tls_dir: &Path,
     names: impl IntoIterator<Item = String>,
 ) -> Result<bool, Failure> {
-    let authority = Authority::open(tls_dir)?;
+    let authority = CertificateAuthority::open(tls_dir)?;
     create_shared_dir(&tls_dir.join(DASHBOARD_CERTIFICATE), Names::groups().id(DASHBOARD_GROUP)?)?;
     let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
     certificate.names.extend(names);
@@ -134,7 +136,7 @@ pub(crate) fn copy_operator_certificate(
 mod tests {
     use std::fs;
 
-    use super::super::authority::is_for;
+    use super::super::certificate_authority::is_valid_for;
     use super::super::record::Editor;
     use super::*;
 
@@ -143,7 +145,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let tls = dir.path().join("tls");
         let due = || renew(&tls, Renew::Due).unwrap().len();
-        let has = |name| is_for(&fs::read(tls.join("broker/certificate.pem")).unwrap(), name);
+        let has = |name| is_valid_for(&fs::read(tls.join("broker/certificate.pem")).unwrap(), name);
         assert_eq!((due(), due()), (1, 0));
 
         let mut editor = Editor::open(&tls).unwrap();

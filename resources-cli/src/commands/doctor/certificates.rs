@@ -11,7 +11,7 @@ use resources_service::hub_kind::RENEWAL_OVERDUE;
 use super::findings::{Findings, in_words};
 #[cfg(unix)]
 use crate::hub::{
-    authority::{TLS_DIR, is_for},
+    certificate_authority::{TLS_DIR, is_valid_for},
     record::Record,
     renewal::addresses,
 };
@@ -41,12 +41,12 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
     let authorities = config.tls.authorities.as_ref().and_then(|pem| ends(pem.as_bytes()).max());
     // A chain is valid only until its first certificate expires.
     let identity = config.tls.identity.as_ref().and_then(|(chain, _)| ends(chain).min());
-    for (name, end_ms) in [
+    for (name, expires_ms) in [
         ("the certificate in --broker-ca-file", authorities),
         ("the certificate in --broker-cert-file", identity),
     ] {
-        if let Some(end_ms) = end_ms {
-            check_expiry(name, end_ms, now_ms, findings);
+        if let Some(expires_ms) = expires_ms {
+            check_expiry(name, expires_ms, now_ms, findings);
         }
     }
 }
@@ -55,8 +55,8 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
 /// this does nothing elsewhere.
 pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
     let Ok(pem) = std::fs::read(file) else { return };
-    if let Some(end_ms) = certificate_ends_ms(&pem).into_iter().min() {
-        check_expiry("the hub's certificate for other hosts", end_ms, now_ms, findings);
+    if let Some(expires_ms) = certificate_ends_ms(&pem).into_iter().min() {
+        check_expiry("the hub's certificate for other hosts", expires_ms, now_ms, findings);
     }
 }
 
@@ -78,15 +78,15 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
 
 /// Checks the expiry of a certificate that a server has presented.
 pub(super) fn check_presented(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
-    if let Some(end_ms) = certificate_end_ms(der) {
-        check_expiry(name, end_ms, now_ms, findings);
+    if let Some(expires_ms) = certificate_end_ms(der) {
+        check_expiry(name, expires_ms, now_ms, findings);
     }
 }
 
-fn check_expiry(name: &str, end_ms: u64, now_ms: u64, findings: &mut Findings) {
-    let left = Duration::from_secs(end_ms.saturating_sub(now_ms) / 1_000);
+fn check_expiry(name: &str, expires_ms: u64, now_ms: u64, findings: &mut Findings) {
+    let left = Duration::from_secs(expires_ms.saturating_sub(now_ms) / 1_000);
     if left.is_zero() {
-        let ago = Duration::from_secs(now_ms.saturating_sub(end_ms) / 1_000);
+        let ago = Duration::from_secs(now_ms.saturating_sub(expires_ms) / 1_000);
         let text = format!("{name} expired {} ago", in_words(ago));
         findings.wrong("certificate", text, RENEW);
     } else if left < RENEWAL_OVERDUE {
@@ -144,7 +144,7 @@ pub(super) fn check_hub_addresses(findings: &mut Findings) {
 
 #[cfg(unix)]
 fn check_names(pem: &[u8], addresses: &[String], findings: &mut Findings) {
-    for address in addresses.iter().filter(|address| !is_for(pem, address)) {
+    for address in addresses.iter().filter(|address| !is_valid_for(pem, address)) {
         findings.warning(
             "certificate",
             format!("the hub's certificate lacks {address}, so hosts that use this address cannot connect"),

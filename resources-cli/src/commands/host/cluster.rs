@@ -28,7 +28,8 @@ pub(super) async fn print_secret(
     let credential = hub.credentials.generate_shared(cluster)?;
     let (name, relay) = (hub.broker_name(&hub_address), hub.relay()?);
     let address = format!("{}:{}", address::in_url(name), hub.broker_port());
-    let (url, authority) = (hub.credentials.url(&credential, &address), hub.authority(name).await?);
+    let (url, authority) =
+        (hub.credentials.url(&credential, &address), hub.trusted_certificates(name).await?);
     // Do this last, as it revokes the cluster's previous credentials.
     hub.credentials.commit(&credential).await?;
     print(&secret(cluster, &url, &authority, relay.as_ref()))

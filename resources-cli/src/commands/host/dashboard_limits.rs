@@ -4,7 +4,7 @@ use std::path::Path;
 
 use resources_core::service::Failure;
 
-use crate::hub::authority::{Authority, BROKER};
+use crate::hub::certificate_authority::{BROKER_CERTIFICATE, CertificateAuthority};
 use crate::hub::{address, closure};
 
 /// The dashboard cannot add a name to the broker's certificate once that has this many.
@@ -22,7 +22,7 @@ pub(super) fn check_open(tls_dir: &Path) -> Result<(), Failure> {
 
 /// Checks that the broker's certificate already includes `name`, or that the dashboard may add it.
 pub(super) fn check_hub_name(tls_dir: &Path, name: &str) -> Result<(), Failure> {
-    let names = Authority::open(tls_dir)?.certificate(BROKER)?.names;
+    let names = CertificateAuthority::open(tls_dir)?.certificate(BROKER_CERTIFICATE)?.names;
     if names.contains(name) {
         return Ok(());
     }
@@ -51,8 +51,8 @@ mod tests {
         let tls_dir = dir.path().join("tls");
         assert!(check_hub_name(&tls_dir, "new").is_ok());
         assert!(check_hub_name(&tls_dir, "10.1").is_err());
-        let authority = Authority::open(&tls_dir).unwrap();
-        let mut certificate = authority.certificate(BROKER).unwrap();
+        let authority = CertificateAuthority::open(&tls_dir).unwrap();
+        let mut certificate = authority.certificate(BROKER_CERTIFICATE).unwrap();
         certificate.names.extend((0..MAX_CERTIFICATE_NAMES).map(|index| format!("hub-{index}")));
         authority.renew(&mut certificate).unwrap();
         drop(authority);

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::install_args::InstallArgs;
 use super::progress::{Progress, Report};
 use crate::broker::{Broker, closed};
-use crate::hub::authority::{Authority, BROKER};
+use crate::hub::certificate_authority::{BROKER_CERTIFICATE, CertificateAuthority};
 use crate::hub::credentials::{CredentialStore, NewCredential};
 use crate::hub::install_command::{InstallServer, Purpose};
 use crate::hub::installer::{DERIVED_PASSWORD, Installer, Programs, Relay, Reports, Runner, Task};
@@ -83,7 +83,7 @@ impl Provisioner<'_> {
         let programs =
             &Programs::read(tracker, self.args.checker, runner == Runner::Docker).await?;
         let (name, relay) = (self.broker_name(hub_address), self.relay()?);
-        let authority = &self.authority(name).await?;
+        let authority = &self.trusted_certificates(name).await?;
         let address = format!("{}:{}", address::in_url(name), self.broker_port());
         let mut broker_url = self.credentials.url(credential, &address);
         if let Some((_, password)) = reports {
@@ -110,9 +110,9 @@ impl Provisioner<'_> {
     /// Ensures that the broker's certificate includes the name or address `hub_address`, and
     /// returns the CA certificates that a host must trust, in PEM. These include
     /// `--broker-ca-file`, because the broker may use the operator's own certificate.
-    pub(super) async fn authority(&self, hub_address: &str) -> Result<String, Failure> {
-        let authority = Authority::open(self.tls_dir)?;
-        let mut certificate = authority.certificate(BROKER)?;
+    pub(super) async fn trusted_certificates(&self, hub_address: &str) -> Result<String, Failure> {
+        let authority = CertificateAuthority::open(self.tls_dir)?;
+        let mut certificate = authority.certificate(BROKER_CERTIFICATE)?;
         if certificate.names.insert(hub_address.to_owned()) || certificate.is_due() {
             authority.renew(&mut certificate)?;
         }
@@ -155,7 +155,8 @@ impl Provisioner<'_> {
         })?;
         let url = format!("{}://{}:{port}", self.credentials.tls_scheme(), address::in_url(&host));
         let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
-        let tls = TlsFiles { authorities: Some(self.authority(&host).await?), identity: None };
+        let tls =
+            TlsFiles { authorities: Some(self.trusted_certificates(&host).await?), identity: None };
         let config = BusConfig { url, tls, ..BusConfig::in_memory(crate::NAME) };
         let shown = self.credentials.between_reloads(Inspector::certificate(&config)).await;
         shown.map(drop).map_err(|error| {
@@ -210,7 +211,8 @@ impl Provisioner<'_> {
         }
         let (scheme, query) = (self.credentials.tls_scheme(), query.finish());
         let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::in_url(name)));
-        let tls = TlsFiles { authorities: Some(self.authority(name).await?), identity: None };
+        let tls =
+            TlsFiles { authorities: Some(self.trusted_certificates(name).await?), identity: None };
         let config = BusConfig {
             url: url.map_err(Failure::failed)?,
             tls,

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::progress::Progress;
 use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
 use crate::broker::Broker;
-use crate::hub::authority::Authority;
+use crate::hub::certificate_authority::CertificateAuthority;
 use crate::hub::install_command::{Asked, InstallServer, Purpose, Request, Step};
 use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal};
 use crate::output::printable;
@@ -107,7 +107,7 @@ async fn upgrade_script(
     // containers.
     let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
     let direct = server.pin().map(|pin| (pin, server.key().reveal()));
-    let authority = Authority::open(hub.tls_dir)?.pem;
+    let authority = CertificateAuthority::open(hub.tls_dir)?.pem;
     Ok(Installer {
         task: Task::Upgrade,
         runner: asked.runner,

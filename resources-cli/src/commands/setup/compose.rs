@@ -14,7 +14,7 @@ use super::dashboard::{DashboardAccess, Https};
 use super::questions::DEFAULT_LISTEN;
 use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
 use crate::hub::address::in_url;
-use crate::hub::authority::TLS_DIR;
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::credentials::rabbitmq::services::GUEST;
 use crate::hub::files::{cannot_write, write};
 use crate::hub::paths::COMPOSE_DIR;

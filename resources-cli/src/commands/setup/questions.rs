@@ -16,7 +16,7 @@ use super::{SetupArgs, Source, parse_name, warn_of_bare_address};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
-use crate::hub::authority::TLS_DIR;
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::prepare::Owned;
 use crate::hub::record::{OperatorCertificate, Record};
 use crate::hub::renewal::DASHBOARD_CERTIFICATE;

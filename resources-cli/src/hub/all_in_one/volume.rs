@@ -9,7 +9,7 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 
 use super::parts::{PARTS, RUNTIME_DIR};
-use crate::hub::authority::TLS_DIR;
+use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::files::{
     cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
 };

@@ -19,7 +19,7 @@ use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, read_text};
 
 use super::{BrokerCredentials, Connections, CredentialChanges, StoredCredential, user};
-use crate::hub::authority::AUTHORITY;
+use crate::hub::certificate_authority::CA_FILE;
 use crate::hub::files::{cannot_read, lock, read, write};
 use crate::hub::stored_credential::NatsCredential;
 
@@ -209,7 +209,7 @@ pub(crate) async fn reload_nats(tls_dir: &Path) -> Result<Option<String>, Failur
     if !dir.join(SYSTEM_URL).exists() {
         return Ok(None);
     }
-    let tls = TlsFiles { authorities: read(&tls_dir.join(AUTHORITY))?, identity: None };
+    let tls = TlsFiles { authorities: read(&tls_dir.join(CA_FILE))?, identity: None };
     let config = system_config(&dir, tls)?;
     let _lock = lock(&dir.join(LOCK))?;
     match NatsServer::connect(&config).await {

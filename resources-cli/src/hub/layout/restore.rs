@@ -8,9 +8,9 @@ use resources_core::contract::HostName;
 use resources_core::service::{Failure, FileLock};
 
 use super::{LocalHub, open_rabbitmq};
-use crate::hub::authority::{AUTHORITY, TLS_DIR};
 use crate::hub::backup::Manifest;
 use crate::hub::backup::staging::StagedFiles;
+use crate::hub::certificate_authority::{CA_FILE, TLS_DIR};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{cannot_read, empty, list, name, read};
@@ -115,7 +115,7 @@ pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
 async fn swap_in(manifest: &Manifest, staged: StagedFiles, broker: &Owned) -> Result<(), Failure> {
     // Keep the broker's messages only for a backup of this same hub, where they let history catch
     // up. Otherwise they are about the wrong hosts.
-    if read(&Path::new(TLS_DIR).join(AUTHORITY))? != manifest.authority {
+    if read(&Path::new(TLS_DIR).join(CA_FILE))? != manifest.authority {
         delete_messages(broker).await?;
     }
     staged.swap_in()

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 
 use super::{flash, nats, rabbitmq, synchronize};
 use crate::hub::address;
-use crate::hub::authority::{BROKER, TLS_DIR};
+use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::files::{cannot_write, read, update};
 use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, bus_in};
@@ -153,7 +153,7 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
     let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
     rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
-    let dir = Path::new(TLS_DIR).join(BROKER);
+    let dir = Path::new(TLS_DIR).join(BROKER_CERTIFICATE);
     if ["certificate.pem", "key.pem"].iter().all(|name| dir.join(name).is_file()) {
         rabbitmq::configure(rabbitmq::TLS)?;
     } else {

@@ -7,7 +7,7 @@ use resources_accounts::Secret;
 use resources_core::service::Failure;
 
 use super::rabbitmq;
-use crate::hub::authority::BROKER;
+use crate::hub::certificate_authority::BROKER_CERTIFICATE;
 use crate::hub::credentials::nats;
 use crate::hub::files::{create_shared_dir, read, write};
 use crate::hub::paths::SETTINGS_DIR;
@@ -37,7 +37,7 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     }
     let group = Names::groups().id(group)?;
     create_shared_dir(&dir, group)?;
-    create_shared_dir(&tls_dir.join(BROKER), group)?;
+    create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), group)?;
     if let Err(failure) = renew(&tls_dir, Renew::Due) {
         if !dir.join("accounts.conf").exists() {
             return Err(failure);

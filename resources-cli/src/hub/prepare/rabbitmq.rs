@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 
-use crate::hub::authority::{BROKER, TLS_DIR};
+use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::Contents;
 use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, update};
 use crate::hub::renewal::{Renew, renew};
@@ -94,7 +94,7 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
 /// configuration names an unreadable certificate.
 pub(super) fn make_certificate() -> Result<(), Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    create_shared_dir(&tls_dir.join(BROKER), Names::groups().id(GROUP)?)?;
+    create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), Names::groups().id(GROUP)?)?;
     renew(tls_dir, Renew::Due).map(drop)
 }
 

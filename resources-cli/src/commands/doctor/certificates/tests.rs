@@ -5,13 +5,13 @@ use super::*;
 fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
     const DAY_MS: u64 = 24 * 3_600_000;
     let now_ms = 1_800_000_000_000;
-    for (end_ms, status, words) in [
+    for (expires_ms, status, words) in [
         (now_ms + 80 * DAY_MS, Status::Ok, "the broker's certificate is valid for 80 days"),
         (now_ms + 3 * DAY_MS + 7_200_000, Status::Warning, "expires in 3days 2h"),
         (now_ms - DAY_MS, Status::Wrong, "expired 1day ago"),
     ] {
         let mut findings = Findings::default();
-        check_expiry("the broker's certificate", end_ms, now_ms, &mut findings);
+        check_expiry("the broker's certificate", expires_ms, now_ms, &mut findings);
         let finding = &findings.all()[0];
         assert_eq!(finding.status, status);
         assert!(finding.text.contains(words), "{}", finding.text);

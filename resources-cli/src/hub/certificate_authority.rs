@@ -29,31 +29,31 @@ use super::files::{cannot_read, cannot_write, lock, name, read, update, write};
 pub(crate) const TLS_DIR: &str = "/etc/resources/tls";
 
 /// The name of the broker's certificate, which every hub has.
-pub(crate) const BROKER: &str = "broker";
+pub(crate) const BROKER_CERTIFICATE: &str = "broker";
 
-pub(crate) const AUTHORITY: &str = "authority.pem";
-const AUTHORITY_KEY: &str = "authority-key.pem";
-const CERTIFICATE: &str = "certificate.pem";
-const KEY: &str = "key.pem";
-const NAMES: &str = "names";
+pub(crate) const CA_FILE: &str = "authority.pem";
+const CA_KEY_FILE: &str = "authority-key.pem";
+const CERTIFICATE_FILE: &str = "certificate.pem";
+const KEY_FILE: &str = "key.pem";
+const NAMES_FILE: &str = "names";
 const LOCK: &str = "lock";
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long the CA is valid. When it expires, all hosts have to be added again.
-const AUTHORITY_LENGTH: Duration = DAY.saturating_mul(20 * 365);
+const CA_VALIDITY: Duration = DAY.saturating_mul(20 * 365);
 
-const LENGTH: Duration = DAY.saturating_mul(90);
+const VALIDITY: Duration = DAY.saturating_mul(90);
 
 /// A certificate is renewed when it expires within this time.
-const RENEWED_BEFORE: Duration = DAY.saturating_mul(30);
+const RENEWAL_MARGIN: Duration = DAY.saturating_mul(30);
 
 /// Certificates are backdated by this much, for hosts whose clock is behind.
-const BEGUN_BEFORE: Duration = DAY;
+const BACKDATING: Duration = DAY;
 
 /// The hub's CA. It holds a file lock, so that concurrent commands cannot undo each other's
 /// changes.
-pub(crate) struct Authority {
+pub(crate) struct CertificateAuthority {
     dir: PathBuf,
     /// The CA's own certificate, which clients must trust.
     pub(crate) pem: String,
@@ -67,22 +67,22 @@ pub(crate) struct Certificate {
     dir: PathBuf,
     pub(crate) names: BTreeSet<String>,
     /// When it expires. `None` if it has not been issued yet, or if its file is damaged.
-    pub(crate) ends_ms: Option<u64>,
+    pub(crate) expires_ms: Option<u64>,
     pem: String,
 }
 
-impl Authority {
+impl CertificateAuthority {
     /// Opens the CA in `dir`, and creates it if there is none. Blocks while another process has
     /// it open.
     pub(crate) fn open(dir: &Path) -> Result<Self, Failure> {
-        let mut params = params(Vec::new(), AUTHORITY_LENGTH)?;
+        let mut params = params(Vec::new(), CA_VALIDITY)?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params.distinguished_name.push(DnType::CommonName, "Resources hub");
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
         let lock = lock(&dir.join(LOCK))?;
-        let key = key(&dir.join(AUTHORITY_KEY), 0o600)?;
-        let path = dir.join(AUTHORITY);
+        let key = key(&dir.join(CA_KEY_FILE), 0o600)?;
+        let path = dir.join(CA_FILE);
         let pem = match read(&path)? {
             Some(pem) => pem,
             None => {
@@ -104,17 +104,17 @@ impl Authority {
     pub(crate) fn renew(&self, certificate: &mut Certificate) -> Result<(), Failure> {
         let dir = &certificate.dir;
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
-        let key = key(&dir.join(KEY), 0o640)?;
-        let mut params = params(certificate.names.iter().cloned().collect(), LENGTH)?;
+        let key = key(&dir.join(KEY_FILE), 0o640)?;
+        let mut params = params(certificate.names.iter().cloned().collect(), VALIDITY)?;
         params.use_authority_key_identifier_extension = true;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
-        write(&dir.join(CERTIFICATE), &signed.pem(), 0o644)?;
+        write(&dir.join(CERTIFICATE_FILE), &signed.pem(), 0o644)?;
         // Write the names last, because a name in this file is assumed to be in the certificate.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
-        write(&dir.join(NAMES), &names, 0o644)?;
-        certificate.ends_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
+        write(&dir.join(NAMES_FILE), &names, 0o644)?;
+        certificate.expires_ms = certificate_ends_ms(signed.pem().as_bytes()).first().copied();
         certificate.pem = signed.pem();
         self.list_issued()
     }
@@ -130,7 +130,7 @@ impl Authority {
     /// The SHA-256 fingerprint of the CA's certificate, formatted as browsers show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
         let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes())
-            .map_err(|_| failure!("{} is damaged", self.dir.join(AUTHORITY).display()))?;
+            .map_err(|_| failure!("{} is damaged", self.dir.join(CA_FILE).display()))?;
         let hash = digest(&SHA256, &certificate);
         Ok(hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":"))
     }
@@ -138,12 +138,12 @@ impl Authority {
 
 impl Certificate {
     fn open(dir: PathBuf) -> Result<Self, Failure> {
-        let names = read(&dir.join(NAMES))?.unwrap_or_default();
+        let names = read(&dir.join(NAMES_FILE))?.unwrap_or_default();
         let names = names.lines().map(str::trim).filter(|name| !name.is_empty());
-        let pem = read(&dir.join(CERTIFICATE))?.unwrap_or_default();
+        let pem = read(&dir.join(CERTIFICATE_FILE))?.unwrap_or_default();
         Ok(Self {
             names: names.map(str::to_owned).collect(),
-            ends_ms: certificate_ends_ms(pem.as_bytes()).first().copied(),
+            expires_ms: certificate_ends_ms(pem.as_bytes()).first().copied(),
             pem,
             dir,
         })
@@ -156,20 +156,23 @@ impl Certificate {
 
     /// Whether it needs renewal because it is missing, expires soon or lacks one of its names.
     pub(crate) fn is_due(&self) -> bool {
-        let left_ms = self.ends_ms.unwrap_or_default().saturating_sub(now_ms());
-        Duration::from_millis(left_ms) < RENEWED_BEFORE
-            || self.names.iter().any(|name| is_server(name) && !is_for(self.pem.as_bytes(), name))
+        let left_ms = self.expires_ms.unwrap_or_default().saturating_sub(now_ms());
+        Duration::from_millis(left_ms) < RENEWAL_MARGIN
+            || self
+                .names
+                .iter()
+                .any(|name| is_server_name(name) && !is_valid_for(self.pem.as_bytes(), name))
     }
 }
 
 /// Whether `name` is a valid TLS server name. An invalid one would seem to be missing from the
 /// certificate after every renewal.
-fn is_server(name: &str) -> bool {
+fn is_server_name(name: &str) -> bool {
     ServerName::try_from(name).is_ok()
 }
 
 /// Whether clients accept the first certificate in `pem` for this name or address.
-pub(crate) fn is_for(pem: &[u8], name: &str) -> bool {
+pub(crate) fn is_valid_for(pem: &[u8], name: &str) -> bool {
     let accepted = || {
         let certificate = CertificateDer::from_pem_slice(pem).ok()?;
         let certificate = ParsedCertificate::try_from(&certificate).ok()?;
@@ -194,13 +197,13 @@ pub(crate) fn certificates(dir: &Path) -> Result<Vec<Certificate>, Failure> {
 }
 
 /// The parameters that the CA's certificate and server certificates have in common.
-fn params(names: Vec<String>, length: Duration) -> Result<CertificateParams, Failure> {
+fn params(names: Vec<String>, validity: Duration) -> Result<CertificateParams, Failure> {
     let mut params = CertificateParams::new(names)
         .map_err(|error| settings_failure!("a certificate cannot have these names: {error}"))?;
     params.distinguished_name = DistinguishedName::new();
     let now = SystemTime::now();
-    params.not_before = (now - BEGUN_BEFORE).into();
-    params.not_after = (now + length).into();
+    params.not_before = (now - BACKDATING).into();
+    params.not_after = (now + validity).into();
     params.serial_number = Some(SerialNumber::from(now_ms()));
     Ok(params)
 }
@@ -228,30 +231,32 @@ mod tests {
     }
 
     #[test]
-    fn a_renewed_certificate_keeps_its_key_and_its_authority() {
+    fn a_renewed_certificate_keeps_its_key_and_its_ca() {
         let dir = tempfile::tempdir().unwrap();
-        let files = |name: &str| fs::read_to_string(dir.path().join(BROKER).join(name)).unwrap();
+        let files = |name: &str| {
+            fs::read_to_string(dir.path().join(BROKER_CERTIFICATE).join(name)).unwrap()
+        };
         let (pem, names) = {
-            let authority = Authority::open(dir.path()).unwrap();
-            let mut broker = authority.certificate(BROKER).unwrap();
+            let authority = CertificateAuthority::open(dir.path()).unwrap();
+            let mut broker = authority.certificate(BROKER_CERTIFICATE).unwrap();
             assert!(broker.is_due());
             broker.names.extend(["hub.example.com".to_owned(), "192.0.2.1".to_owned()]);
             authority.renew(&mut broker).unwrap();
             assert!(!broker.is_due());
             (authority.pem, broker.names)
         };
-        let before = [files(KEY), files(CERTIFICATE)];
+        let before = [files(KEY_FILE), files(CERTIFICATE_FILE)];
 
-        let again = Authority::open(dir.path()).unwrap();
+        let again = CertificateAuthority::open(dir.path()).unwrap();
         assert_eq!(again.pem, pem);
         let [mut found] = <[_; 1]>::try_from(certificates(dir.path()).unwrap()).unwrap();
-        assert_eq!((found.name(), &found.names), (BROKER.to_owned(), &names));
+        assert_eq!((found.name(), &found.names), (BROKER_CERTIFICATE.to_owned(), &names));
         again.renew(&mut found).unwrap();
-        assert_eq!(files(KEY), before[0]);
-        assert_ne!(files(CERTIFICATE), before[1]);
+        assert_eq!(files(KEY_FILE), before[0]);
+        assert_ne!(files(CERTIFICATE_FILE), before[1]);
 
-        assert_eq!(mode(dir.path().join(AUTHORITY_KEY)), 0o600);
-        assert_eq!(mode(dir.path().join(BROKER).join(KEY)), 0o640);
+        assert_eq!(mode(dir.path().join(CA_KEY_FILE)), 0o600);
+        assert_eq!(mode(dir.path().join(BROKER_CERTIFICATE).join(KEY_FILE)), 0o640);
     }
 
     #[test]
@@ -262,8 +267,8 @@ mod tests {
         std::thread::scope(|scope| {
             for name in added {
                 scope.spawn(move || {
-                    let authority = Authority::open(path).unwrap();
-                    let mut broker = authority.certificate(BROKER).unwrap();
+                    let authority = CertificateAuthority::open(path).unwrap();
+                    let mut broker = authority.certificate(BROKER_CERTIFICATE).unwrap();
                     broker.names.insert(name.to_owned());
                     authority.renew(&mut broker).unwrap();
                 });
@@ -275,22 +280,23 @@ mod tests {
     #[test]
     fn a_name_is_stored_only_with_its_certificate() {
         let dir = tempfile::tempdir().unwrap();
-        let authority = Authority::open(dir.path()).unwrap();
-        let mut broker = authority.certificate(BROKER).unwrap();
+        let authority = CertificateAuthority::open(dir.path()).unwrap();
+        let mut broker = authority.certificate(BROKER_CERTIFICATE).unwrap();
         broker.names.insert("hub".to_owned());
         // A directory in place of the temporary file makes writing the certificate fail.
-        fs::create_dir_all(dir.path().join(BROKER).join(".next-certificate.pem.tmp")).unwrap();
+        fs::create_dir_all(dir.path().join(BROKER_CERTIFICATE).join(".next-certificate.pem.tmp"))
+            .unwrap();
         assert!(authority.renew(&mut broker).is_err());
-        assert!(authority.certificate(BROKER).unwrap().names.is_empty());
+        assert!(authority.certificate(BROKER_CERTIFICATE).unwrap().names.is_empty());
     }
 
     #[test]
     fn a_damaged_key_is_named_and_not_replaced() {
         let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join(AUTHORITY_KEY);
+        let path = dir.path().join(CA_KEY_FILE);
         fs::write(&path, "secret").unwrap();
-        let error = Authority::open(dir.path()).err().unwrap().to_string();
-        assert!(error.contains(AUTHORITY_KEY) && !error.contains("secret"), "{error}");
+        let error = CertificateAuthority::open(dir.path()).err().unwrap().to_string();
+        assert!(error.contains(CA_KEY_FILE) && !error.contains("secret"), "{error}");
         assert_eq!(fs::read_to_string(path).unwrap(), "secret");
     }
 }
