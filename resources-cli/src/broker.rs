@@ -9,10 +9,10 @@ use resources_core::service::{self, Failure};
 
 /// How long a command waits for its connections to close cleanly. It is short because the user is
 /// waiting for the prompt.
-const CLOSE_LIMIT: Duration = Duration::from_secs(3);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How long a command waits for a broker that it cannot work without.
-const REACH_LIMIT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The file in which a hub stores its broker's URL. Only root can read it.
 pub(crate) const HUB_URL_FILE: &str = "/etc/resources/broker-url";
@@ -67,7 +67,7 @@ impl Broker {
             // This cannot fail: the channel's sender lives as long as the publisher.
             _up = link.wait_for(|link| link.state.is_up()) => Ok(()),
             failure = self.refused() => Err(failure),
-            () = tokio::time::sleep(REACH_LIMIT) => Err(self.unreachable(REACH_LIMIT)),
+            () = tokio::time::sleep(CONNECT_TIMEOUT) => Err(self.unreachable(CONNECT_TIMEOUT)),
         }
     }
 
@@ -78,11 +78,11 @@ impl Broker {
         failure!("the broker at {} refused: {reason}", self.url)
     }
 
-    /// The error for a broker that was not reached within `limit`.
-    pub(crate) fn unreachable(&self, limit: Duration) -> Failure {
+    /// The error for a broker that was not reached within `timeout`.
+    pub(crate) fn unreachable(&self, timeout: Duration) -> Failure {
         let reason = self.problem().unwrap_or_else(|| "it does not respond".to_owned());
         let url = &self.url;
-        failure!("cannot reach the broker at {url} within {limit:?}: {reason}")
+        failure!("cannot reach the broker at {url} within {timeout:?}: {reason}")
     }
 
     /// The message for a routing key that no queue, stream or subscriber receives.
@@ -99,7 +99,7 @@ impl Broker {
     }
 
     pub(crate) async fn close(&self) {
-        service::within(CLOSE_LIMIT, "closing the links to the broker", self.bus.close()).await;
+        service::within(CLOSE_TIMEOUT, "closing the links to the broker", self.bus.close()).await;
     }
 }
 

@@ -110,9 +110,9 @@ fn all_examples() -> impl Iterator<Item = (&'static str, &'static str)> {
     EXAMPLES.trim_end().split("\n\n").filter_map(|example| example.split_once('\n'))
 }
 
-fn examples(path: &str, most: usize) -> String {
+fn examples(path: &str, max: usize) -> String {
     let runs_it = |line: &str| format!("{line} ").contains(&format!("{path} "));
-    let examples = all_examples().filter(|(_, line)| runs_it(line)).take(most);
+    let examples = all_examples().filter(|(_, line)| runs_it(line)).take(max);
     let examples: Vec<_> = examples.map(|(what, line)| format!("  {what}\n  {line}")).collect();
     if examples.is_empty() {
         return String::new();

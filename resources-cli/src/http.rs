@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 use url::Url;
 
 /// The timeout of a whole request, including the connection.
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 const MAX_RESPONSE_BYTES: usize = 64 << 20;
 
@@ -83,7 +83,7 @@ pub(crate) fn parse_base(text: &str) -> Result<Url, String> {
 impl ApiClient {
     /// Creates a client for the server at `base`, which must come from [`parse_base`].
     pub(crate) fn new(base: Url) -> Self {
-        let client = client(REQUEST_LIMIT).tls_info(true).build();
+        let client = client(REQUEST_TIMEOUT).tls_info(true).build();
         let client = client.unwrap_or_else(|_| unreachable!("the settings are constant"));
         Self { base, client, token: None }
     }
@@ -111,7 +111,7 @@ impl ApiClient {
             .tls_info(true)
             .resolve("localhost", address)
             .redirect(reqwest::redirect::Policy::none())
-            .timeout(REQUEST_LIMIT)
+            .timeout(REQUEST_TIMEOUT)
             .no_proxy()
             .build();
         let client = client.unwrap_or_else(|_| unreachable!("the settings are constant"));
@@ -123,7 +123,7 @@ impl ApiClient {
     #[cfg(unix)]
     pub(crate) fn over_socket(base: Url, socket: &Path) -> Option<Self> {
         std::os::unix::net::UnixStream::connect(socket).ok()?;
-        let client = client(REQUEST_LIMIT).unix_socket(socket).build().ok()?;
+        let client = client(REQUEST_TIMEOUT).unix_socket(socket).build().ok()?;
         Some(Self { base, client, token: None })
     }
 
@@ -186,7 +186,7 @@ impl ApiClient {
         }
         let unreachable = |error: reqwest::Error| {
             let reason = if error.is_timeout() {
-                format!("no response within {REQUEST_LIMIT:?}")
+                format!("no response within {REQUEST_TIMEOUT:?}")
             } else {
                 cause(error)
             };

@@ -22,7 +22,7 @@ use crate::ledger::Ledger;
 use crate::output::{json_line, print};
 
 /// How often history is polled while it catches up. The API has no event for that.
-const POLL_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Verify that history has every sample of a simulation.
 ///
@@ -79,7 +79,7 @@ pub(crate) async fn run(args: AuditArgs, stop: CancellationToken) -> Result<(), 
 async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Report, ApiError> {
     let deadline = Instant::now() + within;
     let mut caught_up = BTreeSet::new();
-    while Instant::now() + POLL_EVERY < deadline {
+    while Instant::now() + POLL_INTERVAL < deadline {
         let mut behind = false;
         for (host, runs) in &ledger.hosts {
             if caught_up.contains(host) {
@@ -101,7 +101,7 @@ async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Rep
         if !behind {
             break;
         }
-        tokio::time::sleep(POLL_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     let mut report = Report::default();
     for (host, runs) in &ledger.hosts {

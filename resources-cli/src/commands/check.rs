@@ -21,7 +21,7 @@ use crate::hub::paths::DASHBOARD_SETTINGS_DIR;
 use crate::output::{json_line, print, printable};
 
 /// How many checks run concurrently. More would delay each other and inflate the response times.
-const AT_A_TIME: usize = 64;
+const MAX_CONCURRENT: usize = 64;
 
 /// Run checks once and explain the results.
 ///
@@ -64,7 +64,8 @@ pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), 
     let checks = select(&args)?;
     allow_open_files();
     let attempts = stream::iter(&checks).map(async |check| (check, check.attempt().await));
-    let mut attempts = std::pin::pin!(attempts.buffered(AT_A_TIME).take_until(stop.cancelled()));
+    let mut attempts =
+        std::pin::pin!(attempts.buffered(MAX_CONCURRENT).take_until(stop.cancelled()));
     let mut not_passed = 0;
     while let Some((check, outcome)) = attempts.next().await {
         let passes = matches!(outcome.status, Status::Passed | Status::Degraded(_));

@@ -19,7 +19,7 @@ use crate::hub::paths::{DASHBOARD_SETTINGS_DIR, SETTINGS_DIR};
 use crate::output::print;
 
 /// The timeout for testing a channel that has no timeout of its own.
-const LONGEST: Duration = Duration::from_secs(60);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The extra time beyond its own timeout that a channel gets to clean up.
 const SLACK: Duration = Duration::from_secs(5);
@@ -136,7 +136,7 @@ async fn test(args: &TestArgs) -> Result<(), Failure> {
     };
     let broker = Broker::open(config);
     let publisher = broker.bus.isolated_publisher();
-    let limit = reactions.longest_try(&args.name).map_or(LONGEST, |own| own + SLACK);
+    let limit = reactions.longest_try(&args.name).map_or(DEFAULT_TIMEOUT, |own| own + SLACK);
     let outcome = timeout(limit, reactions.test(&args.name, &publisher)).await;
     let result = outcome.unwrap_or_else(|_| {
         let problem = broker::problem(&publisher.link().borrow().state);

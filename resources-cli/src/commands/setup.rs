@@ -46,7 +46,7 @@ const WEB: &str = "resources-web";
 const DROP_IN: &str = "/etc/systemd/system/resources-web.service.d/setup.conf";
 
 /// How long the web server may take to listen. It may migrate its history first.
-const START_LIMIT: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Set up this hub: its address, the first admin and HTTPS.
 ///
@@ -304,7 +304,7 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
             sleep(Duration::from_millis(100)).await;
         }
     };
-    timeout(START_LIMIT, listening)
+    timeout(START_TIMEOUT, listening)
         .await
         .map_err(|_| failure!("the dashboard does not start; `journalctl -u {WEB}` says why"))
 }

@@ -35,7 +35,7 @@ use crate::http::{ApiClient, parse_base};
 use crate::output::say;
 
 /// How long to wait for NATS to load its streams, and again for all parts to become ready.
-const START_LIMIT: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Readiness is polled, because the parts do not signal it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -88,7 +88,7 @@ async fn wait_until(condition: impl AsyncFn() -> bool) {
             sleep(POLL_INTERVAL).await;
         }
     };
-    timeout(START_LIMIT, waiting).await.ok();
+    timeout(START_TIMEOUT, waiting).await.ok();
 }
 
 async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {

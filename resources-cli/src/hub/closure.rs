@@ -16,10 +16,10 @@ use super::files::{delete, write};
 use super::record;
 
 /// How long the services may take to process the broker's backlog.
-const LIMIT: Duration = Duration::from_secs(600);
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// The queue and history are polled, because neither notifies other processes.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Analyzers finish the measures that they have already received within this time.
 const IN_FLIGHT: Duration = Duration::from_secs(3);
@@ -51,11 +51,11 @@ pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Fail
     let drained = async {
         let last = last_analysis(config).await?;
         while resources_history::stored_offset(history).map_err(Failure::failed)? < last {
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     };
-    timeout(LIMIT, drained).await.unwrap_or_else(|_| {
+    timeout(TIMEOUT, drained).await.unwrap_or_else(|_| {
         Err(failure!(
             "samples still wait at the broker after ten minutes; `resources doctor` says why",
         ))
@@ -70,7 +70,7 @@ async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
     while inspector.backlog().await.map_err(unusable)?.is_some_and(|queue| queue.measures > 0)
         || matches!(inspector.flow().await.map_err(unusable)?, Flow::HeldBack(_))
     {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
     sleep(IN_FLIGHT).await;
     let glimpse = inspector.glimpse(IN_FLIGHT, usize::from(u16::MAX)).await.map_err(unusable)?;

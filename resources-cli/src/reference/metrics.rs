@@ -50,7 +50,7 @@ pub(super) fn of_hosts() -> Page {
         ("facts of an item", Item::MOST_FACTS),
         ("characters of an item's name or text", Item::MAX_TEXT),
     ];
-    page.table(["limit", "at most"], limits.map(|(what, most)| [what.into(), most.to_string()]));
+    page.table(["limit", "at most"], limits.map(|(what, max)| [what.into(), max.to_string()]));
     page.text(&format!("No list may have one of these kinds: {}.", codes(List::RESERVED_KINDS)));
     page.text("## Other series of a host in `/metrics`");
     let others = exported.iter().filter(|one| one.family.is_none());

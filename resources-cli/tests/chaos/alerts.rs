@@ -54,7 +54,7 @@ pub(crate) fn rules(hook_url: &str) -> String {
 }
 
 /// How long alerts may take to be cleared after the last fault and episode.
-const CLEAR_LIMIT: Duration = Duration::from_secs(180);
+const CLEAR_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// The host whose alert marks the end of the stream.
 const END: &str = "end-of-alerts";
@@ -158,7 +158,7 @@ pub(crate) async fn all_cleared(url: &str) {
             }
         }
     };
-    let ended = timeout(CLEAR_LIMIT, cleared).await;
+    let ended = timeout(CLEAR_TIMEOUT, cleared).await;
     assert!(ended.is_ok(), "never cleared: {:?}", alerts.active());
     bus.close().await;
 }
@@ -189,7 +189,7 @@ pub(crate) async fn read(url: &str) -> Alerts {
         };
         bus.publisher().publish_until_confirmed(&message).await.expect("the stream stores it");
         loop {
-            let next = timeout(CLEAR_LIMIT, past_reports(&mut stream)).await;
+            let next = timeout(CLEAR_TIMEOUT, past_reports(&mut stream)).await;
             let delivery = next.expect("the observer reads to the end").expect("the bus is open");
             stream.acknowledge_through(delivery.receipt).await;
             let alert = decode(&delivery.topic, &delivery.body);

@@ -19,7 +19,7 @@ use super::stage::{Line, Stage};
 use resources_core::test_support::{Mode, Proxy};
 
 /// The longest fault. It lasts long enough for both sides to consider a silent connection dead.
-const LONGEST: Duration = Duration::from_secs(30);
+const MAX_FAULT_DURATION: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Clone, Copy)]
 enum AtBroker {
@@ -116,7 +116,7 @@ pub(crate) struct Faults {
 
 impl Faults {
     pub(crate) fn new(settings: &Settings) -> Self {
-        let longest = (settings.duration / 15).clamp(Duration::from_secs(1), LONGEST);
+        let longest = (settings.duration / 15).clamp(Duration::from_secs(1), MAX_FAULT_DURATION);
         let rng = Rng::with_seed(settings.seed);
         Self { duration: settings.duration, longest, calms: settings.calms(), rng }
     }

@@ -22,10 +22,10 @@ const SHORT_HEARTBEAT: Duration = Duration::from_secs(2);
 const SLACK: Duration = Duration::from_secs(if cfg!(debug_assertions) { 10 } else { 1 });
 
 /// Every link must reconnect within this time after the broker returns.
-const RETURN_LIMIT: Duration = Duration::from_secs(5);
+const RECONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// After this time, the reconnection backoff has reached its maximum.
-const LONGEST_WAIT_REACHED: Duration = Duration::from_secs(8);
+const MAX_BACKOFF_REACHED: Duration = Duration::from_secs(8);
 
 /// Links that lose their broker at the same time.
 const LINKS: usize = 500;
@@ -82,10 +82,10 @@ async fn a_link_is_back_within_5_s_of_the_broker() {
     let _publisher = bus.publisher();
     until(&bus, "the link is up", LinkState::is_up).await;
     broker.settle().await;
-    broker.be_down_for(LONGEST_WAIT_REACHED).await;
+    broker.be_down_for(MAX_BACKOFF_REACHED).await;
     let back = until(&bus, "the link is back", LinkState::is_up).await;
     say(&format_args!("the link was back {back:.1?} after the broker answered"));
-    assert!(back <= RETURN_LIMIT + SLACK, "{back:?}");
+    assert!(back <= RECONNECT_TIMEOUT + SLACK, "{back:?}");
     bus.close().await;
 }
 
@@ -103,12 +103,12 @@ async fn many_links_are_back_within_5_s_of_the_broker_and_not_all_at_once() {
     while returns.len() < ATTEMPTS {
         let (last, busiest) = reconnect_all(&proxy, &buses).await;
         returns.push((last, busiest));
-        if last <= RETURN_LIMIT + SLACK && busiest <= LINKS / 5 {
+        if last <= RECONNECT_TIMEOUT + SLACK && busiest <= LINKS / 5 {
             break;
         }
     }
     let (last, busiest) = *returns.last().expect("they returned");
-    assert!(last <= RETURN_LIMIT + SLACK, "the last after {last:?}: {returns:?}");
+    assert!(last <= RECONNECT_TIMEOUT + SLACK, "the last after {last:?}: {returns:?}");
     assert!(busiest <= LINKS / 5, "{busiest} of {LINKS} connected within 100 ms: {returns:?}");
     drop(publishers);
     for bus in buses {
@@ -123,7 +123,7 @@ async fn reconnect_all(proxy: &Proxy, buses: &[Bus]) -> (Duration, usize) {
     for bus in buses {
         until(bus, "every link is down", |state| !state.is_up()).await;
     }
-    super::pass(LONGEST_WAIT_REACHED).await;
+    super::pass(MAX_BACKOFF_REACHED).await;
     let before = proxy.accepted().len();
     let returned = Instant::now();
     proxy.set(Mode::Pass);

@@ -18,7 +18,7 @@ use super::stage::Stage;
 use super::{ALONE, pass};
 
 /// The highest allowed age of a host's newest sample in the dashboard.
-const MOST_BEHIND_MS: u64 = 2_000;
+const MAX_BEHIND_MS: u64 = 2_000;
 
 /// How long the broker is down. Sending the backlog takes about half as long.
 const OUTAGE: Duration = Duration::from_secs(25);
@@ -36,7 +36,7 @@ pub(crate) const SLACK_MS: u64 = if cfg!(debug_assertions) { 8_000 } else { 0 };
 const BACKLOG: Duration = Duration::from_secs(60);
 
 /// How often to try connecting to the web server until it responds.
-const POLL_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The state that an open dashboard has received.
 #[derive(Default)]
@@ -86,7 +86,7 @@ impl OpenDashboard {
         let is_up_to_date = async {
             loop {
                 let now_ms = this.dashboard.read(&next_text(&mut this.socket).await);
-                if this.dashboard.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
+                if this.dashboard.furthest_behind(now_ms).0 <= MAX_BEHIND_MS {
                     break;
                 }
             }
@@ -149,14 +149,14 @@ async fn the_dashboard_has_a_thousand_hosts_within_3_s_of_a_restart() {
     let mut socket = loop {
         match open(&stage).await {
             Some(socket) => break socket,
-            None => pass(POLL_EVERY).await,
+            None => pass(POLL_INTERVAL).await,
         }
     };
     say(&format_args!("the web server answered after {:?}", begun.elapsed()));
     let mut dashboard = Dashboard::default();
     loop {
         let now_ms = dashboard.read(&next_text(&mut socket).await);
-        if dashboard.len() == 1_002 && dashboard.furthest_behind(now_ms).0 <= MOST_BEHIND_MS {
+        if dashboard.len() == 1_002 && dashboard.furthest_behind(now_ms).0 <= MAX_BEHIND_MS {
             break;
         }
     }
@@ -191,7 +191,7 @@ async fn late_samples_while_up_to_date(stage: &Stage) -> u64 {
     while Instant::now() < end {
         let now_ms = dashboard.read(&next_text(&mut socket).await);
         let (behind_ms, host) = dashboard.furthest_behind(now_ms);
-        assert!(behind_ms <= MOST_BEHIND_MS + SLACK_MS, "{host} is {behind_ms} ms behind");
+        assert!(behind_ms <= MAX_BEHIND_MS + SLACK_MS, "{host} is {behind_ms} ms behind");
         worst = worst.max(behind_ms);
     }
     let late = late_samples(stage).await - late_before;

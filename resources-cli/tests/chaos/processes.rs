@@ -10,7 +10,7 @@ use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
 /// How long a program may take to end when asked.
-const END_LIMIT: Duration = Duration::from_secs(12 * 60);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(12 * 60);
 
 /// A program that can be killed and restarted. Dropping it kills it.
 #[derive(Debug)]
@@ -67,7 +67,7 @@ impl Program {
     /// Asks it to stop and waits for its end; panics unless it succeeds.
     pub(crate) async fn end(&mut self) {
         self.signal("TERM").await;
-        let status = timeout(END_LIMIT, self.child.wait()).await;
+        let status = timeout(EXIT_TIMEOUT, self.child.wait()).await;
         let status = status.expect("it ends when asked").expect("it can be waited for");
         assert!(status.success(), "{} ended with {status}: see {}", self.name, self.log.display());
     }

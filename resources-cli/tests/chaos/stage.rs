@@ -28,7 +28,7 @@ use super::stalls::Stalls;
 const STUCK: Duration = Duration::from_secs(90);
 
 /// The interval for polling the measures queue.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The name of the file that lists the planned episodes, in the run's directory.
 const EPISODES: &str = "episodes";
@@ -244,7 +244,7 @@ impl Stage {
                 (left, progress) = (now_left, Instant::now());
             }
             assert!(progress.elapsed() < STUCK, "{left} measures stay in the queue");
-            pass(LOOK_EVERY).await;
+            pass(POLL_INTERVAL).await;
         }
     }
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::account::Account;
 
 /// The table lists at most this many of the hosts that differ.
-const LISTED: usize = 50;
+const MAX_LISTED: usize = 50;
 
 /// The comparison of all hosts. `help/audit.txt` documents its JSON form.
 #[derive(Debug, Default, Serialize)]
@@ -46,7 +46,7 @@ impl Report {
     pub(super) fn table(&self) -> String {
         let different = || self.hosts.iter().filter(|host| !host.account.is_exact());
         let total = format!("total of {} hosts", self.hosts.len());
-        let width = different().take(LISTED).map(|line| line.host.len()).max().unwrap_or(0);
+        let width = different().take(MAX_LISTED).map(|line| line.host.len()).max().unwrap_or(0);
         let width = width.max(total.len());
         let mut text = String::new();
         let mut row = |name: &str, columns: [&dyn Display; 4]| {
@@ -58,10 +58,10 @@ impl Report {
             );
         };
         row("host", [&"expected", &"found", &"missing", &"duplicated"]);
-        for HostAccount { host, account } in different().take(LISTED) {
+        for HostAccount { host, account } in different().take(MAX_LISTED) {
             row(host, columns(account));
         }
-        let more = different().count().saturating_sub(LISTED);
+        let more = different().count().saturating_sub(MAX_LISTED);
         if more > 0 {
             row(&format!("… {more} more"), [&""; 4]);
         }
@@ -120,6 +120,6 @@ mod tests {
         for number in 0..60 {
             report.add(&format!("h{number}"), account(2, 1, 0));
         }
-        assert_eq!(report.table().lines().count(), 1 + LISTED + 1 + 1);
+        assert_eq!(report.table().lines().count(), 1 + MAX_LISTED + 1 + 1);
     }
 }

@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::output::json_line;
 
 /// One finding names at most this many hosts.
-const MOST_NAMED: usize = 5;
+const MAX_NAMED: usize = 5;
 
 /// How severe a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -122,7 +122,7 @@ pub(super) fn in_words(time: Duration) -> String {
 
 /// Names the first few `hosts`, and counts the rest.
 pub(super) fn some_of(hosts: &[impl Borrow<str>]) -> String {
-    let (named, others) = hosts.split_at(hosts.len().min(MOST_NAMED));
+    let (named, others) = hosts.split_at(hosts.len().min(MAX_NAMED));
     match others.len() {
         0 => named.join(", "),
         more => format!("{} and {more} more", named.join(", ")),

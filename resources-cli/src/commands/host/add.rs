@@ -26,7 +26,7 @@ use crate::hub::platform::Platform;
 use crate::output::print;
 
 /// If a newly installed host sends nothing for this long, a warning says where to look.
-const FIRST_SAMPLE_LIMIT: Duration = Duration::from_secs(60);
+const FIRST_SAMPLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with Docker \
                           `docker logs resources-tracker`";
@@ -171,7 +171,7 @@ async fn wait_for_sample(broker: &Broker, host: &HostName) -> Result<(), Failure
     let mut analyses = analyses(broker, host).await?;
     let delivery = tokio::select! {
         delivery = analyses.next() => delivery,
-        () = sleep(FIRST_SAMPLE_LIMIT) => {
+        () = sleep(FIRST_SAMPLE_TIMEOUT) => {
             tracing::warn!("{host} sends nothing; {LOG_ADVICE}");
             analyses.next().await
         }

@@ -17,14 +17,14 @@ use crate::hub::credentials::{CredentialStore, RegisteredHost};
 const RECENT: Duration = Duration::from_secs(15);
 
 /// How far back to search at most. By default the dashboard shows an offline host for this long.
-const LONGEST: Duration = Duration::from_secs(24 * 3_600);
+const MAX_LOOK_BACK: Duration = Duration::from_secs(24 * 3_600);
 
 /// Roughly how many older analyses are read at most, so that a large fleet does not delay the
 /// command.
-const MOST_ANALYSES: u32 = 100_000;
+const MAX_ANALYSES: u32 = 100_000;
 
 /// The timeout for each pass over the stream.
-const READ_LIMIT: Duration = Duration::from_secs(10);
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
 
@@ -177,18 +177,20 @@ impl Senders {
     async fn read_all(&mut self, bus: &Bus) {
         let mut count = 0;
         // Keep the result even after a timeout, as it is the best available.
-        let _unfinished = timeout(READ_LIMIT, self.read(bus, RECENT, &mut count)).await;
-        let reach = (RECENT * (MOST_ANALYSES / count.max(1))).min(LONGEST);
+        let _unfinished = timeout(READ_TIMEOUT, self.read(bus, RECENT, &mut count)).await;
+        let look_back = (RECENT * (MAX_ANALYSES / count.max(1))).min(MAX_LOOK_BACK);
         let mut older = Self::default();
         // Discard this result after a timeout, because it would lack the later removals.
-        if reach > RECENT && timeout(READ_LIMIT, older.read(bus, reach, &mut count)).await.is_ok() {
+        if look_back > RECENT
+            && timeout(READ_TIMEOUT, older.read(bus, look_back, &mut count)).await.is_ok()
+        {
             older.0.append(&mut self.0);
             *self = older;
         }
     }
 
-    async fn read(&mut self, bus: &Bus, reach: Duration, count: &mut u32) {
-        let mut analyses = bus.subscribe(Source::Analyses(Start::Ago(reach)), PREFETCH);
+    async fn read(&mut self, bus: &Bus, look_back: Duration, count: &mut u32) {
+        let mut analyses = bus.subscribe(Source::Analyses(Start::Ago(look_back)), PREFETCH);
         if !analyses.ready().await {
             return;
         }

@@ -27,10 +27,10 @@ use crate::hub::{HubLayout, address, all_in_one};
 pub(super) const COMMAND_VALIDITY: Duration = Duration::from_secs(3_600);
 
 /// The timeout for connecting from this host to its own broker.
-const CONNECT_LIMIT: Duration = Duration::from_secs(3);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How long the web server may take to load a new certificate.
-const RELOAD_LIMIT: Duration = Duration::from_secs(10);
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(10);
 
 const RETRY: Duration = Duration::from_millis(200);
 
@@ -185,7 +185,7 @@ impl Provisioner<'_> {
         let inside = ("127.0.0.1".to_owned(), self.credentials.tls_port());
         for (host, port) in own.into_iter().chain([inside]) {
             let connecting = TcpStream::connect((host.as_str(), port));
-            if matches!(timeout(CONNECT_LIMIT, connecting).await, Ok(Ok(_))) {
+            if matches!(timeout(CONNECT_TIMEOUT, connecting).await, Ok(Ok(_))) {
                 return Some((host, port));
             }
         }
@@ -221,7 +221,7 @@ impl Provisioner<'_> {
         let layout = HubLayout::find();
         let is_renewed =
             is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_dashboard)?;
-        let reloaded = Instant::now() + RELOAD_LIMIT;
+        let reloaded = Instant::now() + RELOAD_TIMEOUT;
         let error = loop {
             match self.credentials.between_reloads(Inspector::certificate(&config)).await {
                 Ok(_) => return Ok(()),

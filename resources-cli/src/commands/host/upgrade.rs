@@ -24,7 +24,7 @@ use crate::output::printable;
 const MAX_UPGRADES: usize = 256;
 
 /// How long to wait for a new tracker's sample. The script rolls back sooner than this.
-const LIVE_LIMIT: Duration = Duration::from_secs(180);
+const LIVE_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Allows for the delay between a host's request and the start of the wait.
 const SLACK: Duration = Duration::from_secs(2);
@@ -156,7 +156,7 @@ impl Upgrade {
             }
             false
         };
-        timeout(LIVE_LIMIT, sent).await.unwrap_or(false).then_some(self)
+        timeout(LIVE_TIMEOUT, sent).await.unwrap_or(false).then_some(self)
     }
 
     /// The old tracker may have the same version, so also require that the tracker started within

@@ -13,12 +13,12 @@ use crate::broker::{self, Broker};
 pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 
 /// How long to wait for the broker.
-const REACH_LIMIT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long to wait for a message that NATS has counted. It may still be assigned to a reader that
 /// has exited: the server serves that reader's requests for 5 s while anybody subscribes to `>`,
 /// and takes a message back after 10 s.
-const HELD_LIMIT: Duration = Duration::from_secs(25);
+const REDELIVERY_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// After the counted messages have arrived, this much silence means that the queue is empty. No
 /// event marks its end.
@@ -37,9 +37,9 @@ pub(super) struct RejectedQueue {
 impl RejectedQueue {
     pub(super) async fn open(args: &BusArgs) -> Result<Self, Failure> {
         let config = broker::config(args)?;
-        let counted = tokio::time::timeout(REACH_LIMIT, count(&config)).await;
+        let counted = tokio::time::timeout(CONNECT_TIMEOUT, count(&config)).await;
         let broker = Broker::open(config);
-        let counted = counted.map_err(|_| broker.unreachable(REACH_LIMIT))?.unwrap_or(0);
+        let counted = counted.map_err(|_| broker.unreachable(CONNECT_TIMEOUT))?.unwrap_or(0);
         let subscription = broker.bus.subscribe(Source::Rejected, PREFETCH);
         Ok(Self { broker, subscription, counted })
     }
@@ -48,17 +48,17 @@ impl RejectedQueue {
     pub(super) async fn receive(&mut self, limit: usize) -> Result<Vec<Delivery>, Failure> {
         let Self { broker, subscription, counted } = self;
         tokio::select! {
-            ready = tokio::time::timeout(REACH_LIMIT, subscription.ready()) => {
-                ready.map_err(|_| broker.unreachable(REACH_LIMIT))?;
+            ready = tokio::time::timeout(CONNECT_TIMEOUT, subscription.ready()) => {
+                ready.map_err(|_| broker.unreachable(CONNECT_TIMEOUT))?;
             }
             failure = broker.refused() => return Err(failure),
         }
         let expected = limit.min(*counted).min(PREFETCH.get().into());
         let is_nats = broker.url.protocol() == Some(Protocol::Nats);
-        let counted_limit = if is_nats { HELD_LIMIT } else { REACH_LIMIT };
+        let counted_timeout = if is_nats { REDELIVERY_TIMEOUT } else { CONNECT_TIMEOUT };
         let mut messages = Vec::new();
         while messages.len() < limit {
-            let wait = if messages.len() < expected { counted_limit } else { END_AFTER };
+            let wait = if messages.len() < expected { counted_timeout } else { END_AFTER };
             let Ok(Some(delivery)) = tokio::time::timeout(wait, subscription.next()).await else {
                 break;
             };

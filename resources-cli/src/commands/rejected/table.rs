@@ -8,7 +8,7 @@ use super::message_id::MessageId;
 use crate::output::{printable, time};
 
 /// At most this many characters of a body are shown.
-const SHOWN: usize = 4_000;
+const MAX_BODY_CHARACTERS: usize = 4_000;
 
 /// One line for each message: number, id, time, size, key and reason.
 pub(super) fn list(messages: &[Delivery], more: bool) -> String {
@@ -41,7 +41,7 @@ pub(super) fn list(messages: &[Delivery], more: bool) -> String {
 /// Formats one message with its body.
 pub(super) fn whole(message: &Delivery) -> String {
     let body = String::from_utf8_lossy(&message.body);
-    let shown: String = body.chars().take(SHOWN).collect();
+    let shown: String = body.chars().take(MAX_BODY_CHARACTERS).collect();
     let rest = if shown.len() < body.len() { "\n… (cut)" } else { "" };
     let lines: Vec<_> = shown.split('\n').map(printable).collect();
     let trace = message.trace.map_or_else(|| "-".to_owned(), |trace| trace.to_string());

@@ -45,7 +45,9 @@ impl Episodes {
     pub(crate) fn new(seed: u64, number: u32, start_ms: u64, time: Duration) -> Self {
         let mut rng = Rng::with_seed(!seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let time_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
-        let part = |rng: &mut Rng, most: u64, least: u64| rng.u64(time_ms / most..=time_ms / least);
+        let part = |rng: &mut Rng, min_divisor: u64, max_divisor: u64| {
+            rng.u64(time_ms / min_divisor..=time_ms / max_divisor)
+        };
         let (mut episodes, mut at_ms) = (Vec::new(), 0);
         loop {
             let kind =

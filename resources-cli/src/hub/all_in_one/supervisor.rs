@@ -22,7 +22,7 @@ const FIRST_DELAY: Duration = Duration::from_millis(500);
 const MAX_DELAY: Duration = Duration::from_secs(30);
 
 /// How long a pause waits for a process to exit. It is longer than any service needs to shut down.
-const PAUSE_LIMIT: Duration = Duration::from_secs(15);
+const PAUSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A pause polls for the exit, because only the parent of a process can wait for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -159,7 +159,7 @@ impl Control {
                     sleep(POLL_INTERVAL).await;
                 }
             };
-            timeout(PAUSE_LIMIT, ended)
+            timeout(PAUSE_TIMEOUT, ended)
                 .await
                 .map_err(|_| failure!("{name} does not stop; restart the container"))?;
         }

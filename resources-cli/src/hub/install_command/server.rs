@@ -31,7 +31,7 @@ use super::HttpHandler;
 pub(super) const MAX_CONNECTIONS: usize = 16;
 
 /// How long a client may take for the TLS handshake, and again for its request headers.
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a connection may last. The installer has a few megabytes, and `sudo` may prompt for a
 /// password before it reads the script.
@@ -96,7 +96,7 @@ pub(super) async fn serve(
 
 async fn accept(stream: TcpStream, tls: Option<TlsAcceptor>, handler: Arc<HttpHandler>) {
     let Some(tls) = tls else { return connection(stream, handler).await };
-    if let Ok(Ok(stream)) = timeout(REQUEST_LIMIT, tls.accept(stream)).await {
+    if let Ok(Ok(stream)) = timeout(REQUEST_TIMEOUT, tls.accept(stream)).await {
         connection(stream, handler).await;
     }
 }
@@ -111,7 +111,7 @@ async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, handler: Arc<Ht
         }
     });
     let mut http = http1::Builder::new();
-    http.timer(TokioTimer::new()).header_read_timeout(REQUEST_LIMIT).keep_alive(false);
+    http.timer(TokioTimer::new()).header_read_timeout(REQUEST_TIMEOUT).keep_alive(false);
     if let Err(error) = http.serve_connection(TokioIo::new(stream), respond).await {
         tracing::debug!(%error, "a machine broke off");
     }

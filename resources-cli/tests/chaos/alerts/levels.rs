@@ -11,7 +11,7 @@ const CLEAR: f64 = 80.0;
 const HOLD_MS: u64 = 2_000;
 
 /// A longer time between two samples counts as one interval towards a hold.
-const LONGEST_PAUSE_MS: u64 = 10_000;
+const MAX_PAUSE_MS: u64 = 10_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Levels(BTreeMap<String, HostLevel>);
@@ -54,7 +54,7 @@ impl Levels {
         match level.newest {
             // Late samples change no alert.
             Some((newest, _)) if sequence <= newest => return,
-            Some((_, before_ms)) if at_ms > before_ms + LONGEST_PAUSE_MS => {
+            Some((_, before_ms)) if at_ms > before_ms + MAX_PAUSE_MS => {
                 level.since_ms += at_ms - before_ms - interval_ms;
             }
             _ => {}

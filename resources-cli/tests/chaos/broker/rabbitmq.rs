@@ -13,7 +13,7 @@ const REPLICATED: [&str; 4] =
     ["resources.measures", "resources.analyses", "resources.alerts", "resources.rejected"];
 
 /// The interval for polling the replicas. Each poll costs about a second of CPU.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct Nodes {
@@ -91,7 +91,7 @@ impl Nodes {
                 if REPLICATED.iter().all(has_all) {
                     return;
                 }
-                pass(LOOK_EVERY).await;
+                pass(POLL_INTERVAL).await;
             }
         };
         in_time("every queue has all its replicas", is_whole).await;

@@ -28,11 +28,11 @@ use crate::hub::installer::{Reports, refusal};
 const MAX_HANDED_OUT: usize = 16;
 
 /// How long a host may take to become live after its previous credentials were revoked.
-const LIVE_LIMIT: Duration = Duration::from_secs(120);
+const LIVE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long a response is delayed before the installer is told to ask again. It must be shorter
 /// than a proxy's timeout.
-const HOLD_LIMIT: Duration = Duration::from_secs(20);
+const LONG_POLL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A host that has downloaded an installer, and is not yet live.
 pub(super) struct PendingHost {
@@ -147,7 +147,7 @@ impl PendingHost {
         // credentials were replaced.
         let mut analyses = analyses(broker, host).await?;
         ready.send(server.consent(Step::Ready, nonce));
-        let given_up = Instant::now() + LIVE_LIMIT;
+        let given_up = Instant::now() + LIVE_TIMEOUT;
         let (mut is_live, mut waiting, mut held_until) = (false, None, given_up);
         loop {
             if let Some(responder) =
@@ -164,7 +164,7 @@ impl PendingHost {
                     Request::Installer(asked) => responder.send(refusal(asked.runner, USED)),
                     Request::Step(proof) => match server.step(&proof, nonce) {
                         Some(Step::Started) => {
-                            (waiting, held_until) = (Some(responder), Instant::now() + HOLD_LIMIT);
+                            (waiting, held_until) = (Some(responder), Instant::now() + LONG_POLL_TIMEOUT);
                         }
                         Some(Step::Failed) => {
                             let reason = format!("the installer on {host} failed, and says why there");
@@ -181,7 +181,7 @@ impl PendingHost {
                 }
                 () = sleep_until(given_up) => {
                     return Err(wanted.unfinished(&format!(
-                        "{host} was not live within {LIVE_LIMIT:?}; {LOG_ADVICE}, and \
+                        "{host} was not live within {LIVE_TIMEOUT:?}; {LOG_ADVICE}, and \
                          `resources doctor` on the hub"
                     )));
                 }

@@ -14,7 +14,7 @@ use tokio::time::timeout;
 const COMMAND: &str = "RABBITMQCTL";
 
 /// The timeout of one call. A call takes about a second, and longer on a busy host.
-const LIMIT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Erlang flags that make idle threads sleep immediately. By default they spin, which makes each
 /// call several times slower on a busy host.
@@ -63,9 +63,9 @@ pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
         .kill_on_drop(true)
         .spawn()
         .map_err(|error| failed(error.to_string()))?;
-    let output = timeout(LIMIT, child.wait_with_output())
+    let output = timeout(TIMEOUT, child.wait_with_output())
         .await
-        .map_err(|_| failed(format!("it does not end within {LIMIT:?}")))?
+        .map_err(|_| failed(format!("it does not end within {TIMEOUT:?}")))?
         .map_err(|error| failed(error.to_string()))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
