@@ -2,9 +2,9 @@
 //! the tracker's outbox.
 
 mod episodes;
-mod figures;
 pub(crate) mod fleet;
 pub(crate) mod lists;
+mod metrics;
 mod progress;
 
 use std::num::NonZeroU32;

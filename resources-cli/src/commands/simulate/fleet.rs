@@ -12,8 +12,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::episodes::{EpisodeKind, Episodes};
-use super::figures::{CpuLoad, SimulatedHost};
 use super::lists::{ListPlan, SimulatedLists};
+use super::metrics::{CpuLoad, SimulatedHost};
 use crate::ledger::LedgerWriter;
 
 /// How many measures may await confirmation at once.

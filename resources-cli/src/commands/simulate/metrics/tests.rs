@@ -14,7 +14,7 @@ fn samples(seed: u64, number: u32, count: u64) -> Vec<Measure> {
 }
 
 #[test]
-fn figures_follow_the_contract_and_messages_have_a_realistic_size() {
+fn metrics_follow_the_contract_and_messages_have_a_realistic_size() {
     for number in 1..=100 {
         for measure in samples(1, number, 200) {
             assert_eq!(measure.validate(), Ok(()));
@@ -25,7 +25,7 @@ fn figures_follow_the_contract_and_messages_have_a_realistic_size() {
 }
 
 #[test]
-fn figures_depend_on_the_seed_and_the_number() {
+fn metrics_depend_on_the_seed_and_the_number() {
     assert_eq!(samples(7, 3, 50), samples(7, 3, 50));
     assert_ne!(samples(7, 3, 50), samples(8, 3, 50));
     let cpu = |number| samples(7, number, 50)[49].cpu_percentage;
@@ -87,7 +87,7 @@ fn the_system_is_sent_again_when_the_link_came_up() {
 }
 
 #[test]
-fn the_first_host_has_every_figure_a_dashboard_can_show() {
+fn the_first_host_has_every_metric_a_dashboard_can_show() {
     let first = &samples(1, 1, 1)[0];
     assert!(first.swap.is_some() && first.disks.len() > 1 && first.networks.len() > 1);
     assert_eq!(first.temperatures.len(), 2);
