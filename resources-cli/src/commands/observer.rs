@@ -42,7 +42,8 @@ enum ObserverCommand {
     /// Send a test alert through one notification channel, and show the request and the response.
     ///
     /// Exit codes: 0 the notification was sent, 1 it was not, 2 invalid configuration.
-    TestReaction(TestArgs),
+    #[command(name = "test-reaction")]
+    TestChannel(TestArgs),
 }
 
 #[derive(Debug, Args)]
@@ -85,7 +86,7 @@ struct TestArgs {
 pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(), Failure> {
     match args.command {
         ObserverCommand::Check(args) => check(&args),
-        ObserverCommand::TestReaction(args) => tokio::select! {
+        ObserverCommand::TestChannel(args) => tokio::select! {
             outcome = test(&args) => outcome,
             () = stop.cancelled() => Ok(()),
         },

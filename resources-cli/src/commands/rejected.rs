@@ -185,14 +185,15 @@ async fn select(
 /// The field of a notification that names its channel.
 #[derive(Debug, Deserialize)]
 struct Notification {
-    reaction: Box<str>,
+    #[serde(rename = "reaction")]
+    channel: Box<str>,
 }
 
 /// Whether `message` is a notification that an observer could not send. It never came from another
 /// queue, and its routing key is only a label.
 fn is_notification(message: &Delivery) -> bool {
-    let Some(reaction) = message.topic.strip_suffix(".notification") else { return false };
-    serde_json::from_slice::<Notification>(&message.body).is_ok_and(|of| *of.reaction == *reaction)
+    let Some(channel) = message.topic.strip_suffix(".notification") else { return false };
+    serde_json::from_slice::<Notification>(&message.body).is_ok_and(|of| *of.channel == *channel)
 }
 
 async fn publish_again(broker: &Broker, message: &Delivery) -> Result<(), String> {

@@ -60,7 +60,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     let mut left = 0;
     for database in &databases {
         let name = format!("{} ({})", database.path.display(), database.kind.name);
-        match mend(database, &name, args.check) {
+        match examine_and_repair(database, &name, args.check) {
             Ok(is_sound) => left += usize::from(!is_sound),
             Err(error) => {
                 left += 1;
@@ -76,7 +76,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
 
 /// Examines one database, and repairs it unless `only_check` is set. Returns whether it is intact
 /// afterwards.
-fn mend(database: &Database, name: &str, only_check: bool) -> Result<bool, Failure> {
+fn examine_and_repair(database: &Database, name: &str, only_check: bool) -> Result<bool, Failure> {
     let path = resolve(&database.path)?;
     let Some(damage) = database.kind.examine(&path).map_err(Failure::failed)? else {
         return print(&format!("ok        {name}\n")).map(|()| true);
@@ -137,13 +137,13 @@ fn systemctl(action: &str, service: &str) -> Result<(), Failure> {
 
 /// Finds the databases that this host's web server and observer use.
 fn of_services() -> Result<Vec<Database>, Failure> {
-    let [alerts, reactions] = resources_observer::DATABASES;
+    let [alerts, notifications] = resources_observer::DATABASES;
     let mut all = Vec::new();
     for (service, variable, default, ending, kind) in [
         (WEB, "RESOURCES_HISTORY", "history.sqlite", "", &resources_history::REPAIR),
         (WEB, "RESOURCES_USERS", resources_accounts::FILE_NAME, "", &resources_accounts::REPAIR),
         (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", "", alerts),
-        (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", ".reactions", reactions),
+        (OBSERVER, "RESOURCES_OBSERVER_STATE", "alerts.sqlite", ".reactions", notifications),
     ] {
         // The Compose service `hub` has no systemd units, but mounts the volumes at the same paths.
         let unit = Unit::read(service)?;
@@ -178,15 +178,15 @@ fn named(file: &Path, known: &[Database]) -> Result<Database, Failure> {
     {
         return Ok(known.clone());
     }
-    let [alerts, reactions] = resources_observer::DATABASES;
-    let kinds = [&resources_history::REPAIR, &resources_accounts::REPAIR, alerts, reactions];
+    let [alerts, notifications] = resources_observer::DATABASES;
+    let kinds = [&resources_history::REPAIR, &resources_accounts::REPAIR, alerts, notifications];
     // If the header is damaged, the files that a service keeps next to its database reveal the
     // kind.
     let has = |ending: &str| real.with_added_extension(ending).exists();
     let by_neighbours = || match () {
         () if has("login-required") || has("login-off") => Some(&resources_accounts::REPAIR),
         () if !has("lock") => None,
-        () if real.extension().is_some_and(|ending| ending == "reactions") => Some(reactions),
+        () if real.extension().is_some_and(|ending| ending == "reactions") => Some(notifications),
         () if has("reactions") => Some(alerts),
         () => Some(&resources_history::REPAIR),
     };

@@ -28,7 +28,7 @@ use tokio_util::task::AbortOnDropHandle;
 pub(crate) use self::key::Key;
 use self::key::{checksum, is_same_secret};
 use super::address;
-use super::installer::{Relay, Runner, quoted, refusal};
+use super::installer::{Relay, Runner, error_script, quoted};
 use super::platform::Platform;
 use crate::output::printable;
 
@@ -335,10 +335,10 @@ impl HttpHandler {
     ) -> String {
         let runner = Runner::ALL.into_iter().find(|it| it.word() == path.rsplit('/').next());
         let runner = runner.unwrap_or(Runner::Linux);
-        let Some(asked) = asked else { return refusal(runner, self.purpose.unknown()) };
+        let Some(asked) = asked else { return error_script(runner, self.purpose.unknown()) };
         self.pass_on(Request::Installer(asked), closed)
             .await
-            .unwrap_or_else(|| refusal(runner, USED))
+            .unwrap_or_else(|| error_script(runner, USED))
     }
 
     async fn pass_on(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {

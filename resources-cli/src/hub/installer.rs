@@ -223,9 +223,9 @@ impl Installer<'_> {
 }
 
 /// A script that only prints why nothing is installed, and fails.
-pub(crate) fn refusal(runner: Runner, reason: &str) -> String {
+pub(crate) fn error_script(runner: Runner, reason: &str) -> String {
     if runner == Runner::Windows {
-        return windows::refusal(reason);
+        return windows::error_script(reason);
     }
     // Remove control characters, which a terminal would interpret.
     let message = format!("resources: {}", reason.replace(char::is_control, "?"));
@@ -257,8 +257,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_prints_its_reason_as_written() {
-        let script = refusal(Runner::Linux, "the hub's `clone` $HOME \\n\x1b");
+    fn an_error_script_prints_its_reason_as_written() {
+        let script = error_script(Runner::Linux, "the hub's `clone` $HOME \\n\x1b");
         let output = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
         assert_eq!(output.stderr, b"resources: the hub's `clone` $HOME \\n?\n");
         assert_eq!(output.status.code(), Some(1));

@@ -23,7 +23,7 @@ pub(super) fn page() -> Page {
     page.text("## The rules file");
     page.code("toml", RULES);
     page.text("## Keys of notification channels");
-    reactions(&mut page);
+    channel_keys(&mut page);
     page.text("## Thresholds of the analyzer");
     page.text(
         "A resource is MEDIUM or HIGH from these percentages. Levels set the colours in the \
@@ -43,14 +43,14 @@ pub(super) fn page() -> Page {
 
 /// Lists the keys of each channel type. Only the parser knows them, so they are taken from its
 /// error for an unknown key.
-fn reactions(page: &mut Page) {
-    let types = mistake("[reaction.a]");
+fn channel_keys(page: &mut Page) {
+    let types = parse_error("[reaction.a]");
     let types = quoted(&types, '"');
     assert!(types.contains(&"webhook"), "{types:?}");
     let mut rows = Vec::new();
     let mut common = String::new();
     for kind in types {
-        let reason = mistake(&format!("[reaction.a]\ntype = '{kind}'\nzzz = 1"));
+        let reason = parse_error(&format!("[reaction.a]\ntype = '{kind}'\nzzz = 1"));
         let (own, of_all) = reason.split_once("; every notification channel takes").expect(&reason);
         common = keys(of_all);
         rows.push([code(kind), keys(own)]);
@@ -60,12 +60,12 @@ fn reactions(page: &mut Page) {
     ));
     page.table(["type", "keys"], rows);
     for (table, name) in [("[[route]]", "`route`"), ("[heartbeat]", "`heartbeat`")] {
-        let reason = mistake(&format!("{table}\nzzz = 1")).replace(name, "");
+        let reason = parse_error(&format!("{table}\nzzz = 1")).replace(name, "");
         page.text(&format!("`{table}` takes {}.", keys(&reason)));
     }
 }
 
-fn mistake(file: &str) -> String {
+fn parse_error(file: &str) -> String {
     Channels::parse("rules.toml", file).expect_err("a mistake").to_string()
 }
 

@@ -113,7 +113,7 @@ impl<B: Broker> Hub<B> {
     }
 
     /// Runs a command that must fail before it prints an install command, and returns its error.
-    async fn refusal(&self, arguments: &[&str], tls_dir: &str) -> String {
+    async fn rejection(&self, arguments: &[&str], tls_dir: &str) -> String {
         let mut command = self.adding(arguments, tls_dir);
         let output = ended(command.spawn().expect("the program starts")).await;
         assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
@@ -279,8 +279,8 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     // This is the state after a rename that was interrupted once the host was live.
     let script = hub.installer(&["add", "mail-01", "--print"], &tls_dir).await;
     for (arguments, reason) in [(&rename[..], "--merge"), (&merge[..], "still connected")] {
-        let refusal = hub.refusal(arguments, &tls_dir).await;
-        assert!(refusal.contains(reason), "{refusal}");
+        let rejection = hub.rejection(arguments, &tls_dir).await;
+        assert!(rejection.contains(reason), "{rejection}");
     }
     tracker.close().await;
     let tracker = hub.connect_as(&script).await;
@@ -297,11 +297,11 @@ async fn add_rename_and_remove(hub: &Hub<impl Broker>) {
     for arguments in [&["add", "nas", "--print"][..], &["rename", "mail-01", "NAS"]] {
         // Keep sending, because only recent senders count and a busy test host starts the command
         // slowly.
-        let refusal = tokio::select! {
-            refusal = hub.refusal(arguments, &tls_dir) => refusal,
+        let rejection = tokio::select! {
+            rejection = hub.rejection(arguments, &tls_dir) => rejection,
             () = keep_sending(&services, "nas") => panic!("it sends without an end"),
         };
-        assert!(refusal.contains("a host called nas has reported to this hub"), "{refusal}");
+        assert!(rejection.contains("a host called nas has reported to this hub"), "{rejection}");
     }
 
     let missing = hub.run(&["remove", "mial-01"]).await;
@@ -363,13 +363,13 @@ async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use(
     let tls_dir = hub.path("tls");
     let print = ["add", "db-01", "--print"];
     let elsewhere = [&print[..], &["--broker-url", "amqp://services@127.0.0.1"]].concat();
-    let refusal = hub.refusal(&elsewhere, &tls_dir).await;
-    assert!(refusal.contains("has no user services"), "{refusal}");
+    let rejection = hub.rejection(&elsewhere, &tls_dir).await;
+    assert!(rejection.contains("has no user services"), "{rejection}");
 
     // The broker's certificate is not from this hub's CA.
     let other = hub.path("other");
-    let refusal = hub.refusal(&["add", "db-01"], &other).await;
-    assert!(refusal.contains("other hosts could not use the broker"), "{refusal}");
+    let rejection = hub.rejection(&["add", "db-01"], &other).await;
+    assert!(rejection.contains("other hosts could not use the broker"), "{rejection}");
     let authority = hub.path("tls/authority.pem");
     let trusting = [&print[..], &["--broker-ca-file", &authority]].concat();
     let db = hub.connect_as(&hub.installer(&trusting, &other).await).await;
@@ -384,6 +384,6 @@ async fn a_host_is_added_for_the_dashboard_and_only_at_a_broker_that_it_can_use(
     hub.installer(&print, &other).await;
 
     fs::remove_file(hub.path("tracker")).expect("it is there");
-    let refusal = hub.refusal(&["add", "db-01"], &tls_dir).await;
-    assert!(refusal.contains("the tracker for other hosts"), "{refusal}");
+    let rejection = hub.rejection(&["add", "db-01"], &tls_dir).await;
+    assert!(rejection.contains("the tracker for other hosts"), "{rejection}");
 }

@@ -57,7 +57,7 @@ impl Stage {
     }
 
     /// A notification channel whose URL is in the file with its name.
-    fn reaction(&self, name: &str) -> String {
+    fn channel(&self, name: &str) -> String {
         format!(
             "[reaction.{name}]\ntype = 'webhook'\nurl.file = '{}'\ntimeout = '5m'\n\
              [[route]]\nwhere = 'resource=memory'\nto = ['{name}']\ngroup = '0s'\n",
@@ -65,8 +65,8 @@ impl Stage {
         )
     }
 
-    fn point(&self, reaction: &str, path: &str) {
-        self.save(reaction, &format!("{}{path}", self.hooks));
+    fn point(&self, channel: &str, path: &str) {
+        self.save(channel, &format!("{}{path}", self.hooks));
     }
 
     /// Starts the program. Returns it with the dashboard's address.
@@ -103,7 +103,7 @@ async fn a_reload_loses_no_notification_and_sends_none_twice() {
     let stage = Stage::new().await;
     stage.point("slow", "/slow");
     stage.point("mended", "/down");
-    let reactions = stage.reaction("slow") + &stage.reaction("mended");
+    let reactions = stage.channel("slow") + &stage.channel("mended");
     stage.save("rules", &format!("{ALWAYS}\n{reactions}"));
     let (program, address) = stage.up(&["--rules", &stage.path("rules")]).await;
     stage.received("/slow", 1).await;
@@ -120,7 +120,7 @@ async fn a_reload_loses_no_notification_and_sends_none_twice() {
 
     // Receivers are sorted by name, so this one moves the others.
     stage.point("added", "/added");
-    let reactions = stage.reaction("added") + &reactions;
+    let reactions = stage.channel("added") + &reactions;
     stage.save("rules", &format!("{ALWAYS}\n{reactions}"));
     stage.received("/added", 1).await;
     shows(&address, "/api/v1/alerting", |text| !text.contains("mistakes")).await;
@@ -142,7 +142,7 @@ async fn a_reload_loses_no_notification_and_sends_none_twice() {
 async fn a_start_without_a_secret_says_so_and_notifies_when_it_is_back() {
     let stage = Stage::new().await;
     stage.point("hook", "/down");
-    stage.save("rules", &format!("{ALWAYS}\n{}", stage.reaction("hook")));
+    stage.save("rules", &format!("{ALWAYS}\n{}", stage.channel("hook")));
     let flags = ["--rules", &stage.path("rules"), "--state", &stage.path("state")];
     let (program, _) = stage.up(&flags).await;
     let waiting = stage.received("/down", 1).await.remove(0);

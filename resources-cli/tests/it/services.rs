@@ -152,7 +152,7 @@ impl Installation {
 }
 
 #[tokio::test]
-async fn a_sample_leads_to_the_dashboard_an_alert_and_its_reaction() {
+async fn a_sample_leads_to_the_dashboard_an_alert_and_its_channel() {
     let broker = Broker::over(Nats::start());
     let mut pager = broker.listen(&["paged", "--count", "1"]).await;
     let installation = Installation::start(&broker).await;

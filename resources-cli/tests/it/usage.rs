@@ -151,7 +151,7 @@ async fn rules_are_explained_or_refused_with_file_and_line() {
 }
 
 #[tokio::test]
-async fn reactions_are_explained_and_tested_one_by_one() {
+async fn channels_are_explained_and_tested_one_by_one() {
     let dir = tempfile::tempdir().expect("a folder");
     let file = dir.path().join("rules.toml");
     let path = file.to_str().expect("UTF-8");

@@ -178,10 +178,10 @@ fn report_off(has_run: bool, findings: &mut Findings) {
     }
 }
 
-fn report_on(targets: &[TargetStatus], mistakes: &[FileMistake], findings: &mut Findings) {
+fn report_on(targets: &[TargetStatus], errors: &[FileMistake], findings: &mut Findings) {
     findings.ok(ALERTING_CHECK, "is on: the observer is sending heartbeats");
-    settings::report_errors(mistakes, findings);
-    if targets.is_empty() && mistakes.is_empty() {
+    settings::report_errors(errors, findings);
+    if targets.is_empty() && errors.is_empty() {
         findings.ok(
             "notification",
             "no notification channel is set up: alerts appear only in the \

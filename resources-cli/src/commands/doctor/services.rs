@@ -100,12 +100,8 @@ fn check_unit(service: &'static str, properties: &str, findings: &mut Findings) 
 /// a checks file that root can read but the checker cannot.
 fn check_checker_list(list: &[u8], findings: &mut Findings) {
     let list = serde_json::from_slice::<List>(list).ok();
-    if let Some(mistake) = list.and_then(|list| list.error.or(list.hint)) {
-        findings.wrong(
-            "checker",
-            mistake,
-            "fix it; the checker then reloads the file automatically",
-        );
+    if let Some(error) = list.and_then(|list| list.error.or(list.hint)) {
+        findings.wrong("checker", error, "fix it; the checker then reloads the file automatically");
     }
 }
 

@@ -22,8 +22,8 @@ const REPAIR: &str = "with the package, run `systemd-tmpfiles --create resources
 
 /// Reports the configuration errors that running services have found. The same error can arrive by
 /// several routes, and is reported once.
-pub(super) fn report_errors(mistakes: &[FileMistake], findings: &mut Findings) {
-    for FileMistake { settings, cause, effect, .. } in mistakes {
+pub(super) fn report_errors(errors: &[FileMistake], findings: &mut Findings) {
+    for FileMistake { settings, cause, effect, .. } in errors {
         let check = match &**settings {
             "thresholds" => "thresholds",
             "labels and notes" => "labels",
@@ -140,9 +140,9 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
         Part::Status => "status page",
     };
     let is_reported = findings.has(|it| it.check == own_check && it.status == Status::Wrong);
-    if let Some(mistake) = found.mistake.as_ref().filter(|_| !is_reported) {
+    if let Some(error) = found.mistake.as_ref().filter(|_| !is_reported) {
         let advice = format!("correct it; the log of {service} has the cause, too");
-        findings.wrong(EDITING_CHECK, format!("{name}: {mistake}"), &advice);
+        findings.wrong(EDITING_CHECK, format!("{name}: {error}"), &advice);
     }
 }
 

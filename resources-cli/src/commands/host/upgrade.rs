@@ -17,7 +17,7 @@ use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
 use crate::broker::Broker;
 use crate::hub::certificate_authority::CertificateAuthority;
 use crate::hub::install_command::{Asked, InstallServer, Purpose, Request, Step};
-use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, refusal};
+use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, error_script};
 use crate::output::printable;
 
 /// The limit for concurrent upgrades. Further hosts are refused before they change anything.
@@ -100,7 +100,7 @@ async fn upgrade_script(
         Err(reason) => {
             tracing::warn!("{} was refused: {reason}", asked.name);
             (hub.report)(Progress::Refused(&reason))?;
-            return Ok(refusal(asked.runner, &reason));
+            return Ok(error_script(asked.runner, &reason));
         }
     };
     // Include everything, because only the script can tell whether its host runs a checker or

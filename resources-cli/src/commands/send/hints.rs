@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_mistake_in_json_has_its_own_remedy() {
+    fn each_error_in_json_has_its_own_remedy() {
         for (value, words) in [
             (".5", "write 0.5"),
             ("-.5", "write 0.5"),

@@ -188,7 +188,7 @@ mod tests {
         fs::create_dir(&directories[1]).unwrap();
         assert!(check_unused(directories.iter().cloned()).is_ok());
         fs::write(directories[1].join("index.html"), "").unwrap();
-        let refusal = check_unused(directories.into_iter()).unwrap_err().to_string();
-        assert!(refusal.contains("web has files"), "{refusal}");
+        let rejection = check_unused(directories.into_iter()).unwrap_err().to_string();
+        assert!(rejection.contains("web has files"), "{rejection}");
     }
 }

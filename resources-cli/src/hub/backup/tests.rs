@@ -118,7 +118,7 @@ fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
     use HubLayout::{Compose, Container, Package};
 
     let base = Hub::new().manifest();
-    let refusal = |from, broker, file: &str, to| {
+    let rejection = |from, broker, file: &str, to| {
         let entries = vec![Entry { path: file.into(), ..base.entries[0].clone() }];
         let manifest = Manifest { layout: from, broker, entries, ..base.clone() };
         LocalHub { layout: to }.check_restorable(&manifest).err().map(|failure| failure.to_string())
@@ -131,7 +131,7 @@ fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
         (Package, "/etc/systemd/system/resources-web.service.d/setup.conf", Container),
         (Package, "/srv/token", Package),
     ] {
-        assert_eq!(refusal(from, Some(Nats), file, to), None);
+        assert_eq!(rejection(from, Some(Nats), file, to), None);
     }
     for (from, broker, file, to, reason) in [
         (Package, Some(RabbitMq), rules, Container, "another broker"),
@@ -141,7 +141,7 @@ fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
         (Compose, None, rules, Package, "restore it with Docker Compose"),
         (Container, Some(Nats), rules, Compose, "restore it with the all-in-one image"),
     ] {
-        assert!(refusal(from, broker, file, to).unwrap().contains(reason), "{reason}");
+        assert!(rejection(from, broker, file, to).unwrap().contains(reason), "{reason}");
     }
 }
 

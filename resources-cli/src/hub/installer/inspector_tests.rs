@@ -24,7 +24,7 @@ fn the_inspector_is_enabled_once_there_is_something_to_inspect() {
 }
 
 #[test]
-fn a_refusal_deletes_the_lists_and_outlasts_upgrades() {
+fn declining_deletes_the_lists_and_outlasts_upgrades() {
     for (runner, sign) in [(Runner::Linux, UNIT), (Runner::Docker, CONTAINER)] {
         let host = TestHost::with_disks();
         host.install(runner);
@@ -48,7 +48,7 @@ fn a_unit_that_was_disabled_stays_so() {
 }
 
 #[test]
-fn a_mistyped_refusal_enables_nothing() {
+fn a_mistyped_switch_enables_nothing() {
     let host = TestHost::with_disks();
     let said = host.install_with(Runner::Linux, false, "RESOURCES_INSPECTOR=of");
     assert!(said.contains("neither on nor off") && !host.has(UNIT), "{said}");

@@ -50,7 +50,7 @@ pub(super) fn script(installer: &Installer<'_>) -> String {
 }
 
 /// A script that only fails with `reason`. It throws, because `exit` would close the user's window.
-pub(super) fn refusal(reason: &str) -> String {
+pub(super) fn error_script(reason: &str) -> String {
     format!("#\nthrow {}\n", quoted(&format!("resources: {reason}")))
 }
 
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_cannot_leave_its_quotes() {
-        assert_eq!(refusal("a'b\u{2019}\n$c"), "#\nthrow 'resources: a''b??$c'\n");
+    fn an_error_script_cannot_leave_its_quotes() {
+        assert_eq!(error_script("a'b\u{2019}\n$c"), "#\nthrow 'resources: a''b??$c'\n");
     }
 }

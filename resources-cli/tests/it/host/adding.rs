@@ -158,8 +158,8 @@ async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
     let (url, _dashboard) = hub.dashboard(&[]).await;
     let add = ["add", "web-01", "--replace", "--via", &url];
     for arguments in [&add[..], &[&add[..], &["--print"]].concat()] {
-        let refusal = hub.refusal(arguments, &hub.path("tls")).await;
-        assert!(refusal.contains("resources setup --relay"), "{refusal}");
+        let rejection = hub.rejection(arguments, &hub.path("tls")).await;
+        assert!(rejection.contains("resources setup --relay"), "{rejection}");
     }
 }
 

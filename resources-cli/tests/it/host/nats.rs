@@ -208,9 +208,9 @@ async fn a_credential_that_cannot_work_is_not_made() {
     let hub = Hub::with_nats().await;
     let (print, before) = (["add", "db", "--print"], hub.trackers());
     let refused = async |more: &[&str], tls_dir: &str, reason: &str| {
-        let refusal = hub.refusal(&[&print, more].concat(), &hub.path(tls_dir)).await;
-        assert!(refusal.contains(reason) && refusal.lines().count() == 1, "{refusal}");
-        must_fit_nats(&refusal);
+        let rejection = hub.rejection(&[&print, more].concat(), &hub.path(tls_dir)).await;
+        assert!(rejection.contains(reason) && rejection.lines().count() == 1, "{rejection}");
+        must_fit_nats(&rejection);
         assert_eq!(hub.trackers(), before);
     };
     refused(&[], "elsewhere/tls", "elsewhere/nats/system-url").await;

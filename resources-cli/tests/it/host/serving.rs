@@ -210,8 +210,8 @@ async fn there_is_one_line_at_a_time_and_a_wrong_request_gets_none() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
     let (routes, mut serving) = (hub.routes(&stop).await, hub.serve().await);
-    let (status, refusal) = routes.post("/offers", json!({"address": "a;id"})).await;
-    assert_eq!((status, &refusal["field"]), (400, &json!(["address"])));
+    let (status, rejection) = routes.post("/offers", json!({"address": "a;id"})).await;
+    assert_eq!((status, &rejection["field"]), (400, &json!(["address"])));
     assert_eq!(routes.post("/offers", json!({"tracker": "/etc/passwd"})).await.0, 400);
 
     let asked = json!({"host": "web-01", "replace": true});
@@ -249,8 +249,8 @@ async fn without_the_hub_only_history_and_alerts_are_removed() {
     assert!(in_time("the subscription", removals.ready()).await);
     let routes = hub.routes(&stop).await;
     assert_eq!(routes.get("").await["is_served"], false);
-    let (status, refusal) = routes.post("/offers", json!({})).await;
-    assert!(status == 503 && refusal.to_string().contains("resources host"), "{refusal}");
+    let (status, rejection) = routes.post("/offers", json!({})).await;
+    assert!(status == 503 && rejection.to_string().contains("resources host"), "{rejection}");
     let removed = routes.post("/removals", json!({"host": "web-01"})).await;
     assert_eq!(removed, (200, json!({"has_lost_login": false})));
     assert_eq!(successor(&mut removals).await, Value::Null);
@@ -301,8 +301,11 @@ async fn a_line_takes_no_odd_name_of_the_hub_and_a_closed_hub_gives_no_line() {
     hub.broker.prepare(&mut close);
     assert!(close.output().await.expect("a command").status.success());
     for path in ["/offers", "/removals"] {
-        let (status, refusal) = routes.post(path, json!({"host": "web-02"})).await;
-        assert!(status == 503 && refusal.to_string().contains("closed for a move"), "{refusal}");
+        let (status, rejection) = routes.post(path, json!({"host": "web-02"})).await;
+        assert!(
+            status == 503 && rejection.to_string().contains("closed for a move"),
+            "{rejection}"
+        );
     }
     assert!(serving.terminate().await.0.success());
     stop.cancel();

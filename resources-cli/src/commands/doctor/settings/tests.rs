@@ -3,20 +3,20 @@ use serde_json::json;
 use super::*;
 
 #[test]
-fn a_mistake_is_wrong_and_is_shown_once() {
-    let mistakes = [FileMistake::new("thresholds", "t.toml, line 3: no", "The old ones stay")];
+fn an_error_is_wrong_and_is_shown_once() {
+    let errors = [FileMistake::new("thresholds", "t.toml, line 3: no", "The old ones stay")];
     let mut findings = Findings::default();
-    report_errors(&mistakes, &mut findings);
-    report_errors(&mistakes, &mut findings);
+    report_errors(&errors, &mut findings);
+    report_errors(&errors, &mut findings);
     let expected =
         format!("wrong    thresholds   t.toml, line 3: no. The old ones stay; {CORRECT}\n");
     assert_eq!(findings.lines(), expected);
 }
 
-fn rules(is_present: bool, mistake: Option<&str>) -> PartSettings {
+fn rules(is_present: bool, error: Option<&str>) -> PartSettings {
     let found = json!({
         "editing": "on", "service": "resources-observer", "is_present": is_present,
-        "revision": 0, "own": {}, "page": {}, "mistake": mistake,
+        "revision": 0, "own": {}, "page": {}, "mistake": error,
     });
     serde_json::from_value(found).unwrap()
 }
@@ -36,7 +36,7 @@ fn an_absent_part_is_wrong_only_when_its_service_runs_here() {
 }
 
 #[test]
-fn a_mistake_is_wrong_unless_its_service_has_reported_it() {
+fn an_error_is_wrong_unless_its_service_has_reported_it() {
     let (found, mut findings) = (rules(true, Some("line 3")), Findings::default());
     check_part(Part::Rules, &found, None, &mut findings);
     assert!(findings.count_wrong() == 1 && findings.lines().contains("rules: line 3"));

@@ -21,7 +21,7 @@ use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
 use crate::hub::credentials::NewCredential;
 use crate::hub::install_command::{Asked, InstallServer, Request, Responder, Step, USED};
-use crate::hub::installer::{Reports, refusal};
+use crate::hub::installer::{Reports, error_script};
 
 /// How many served installers are remembered until they report. Beyond that, the oldest is
 /// forgotten.
@@ -74,7 +74,7 @@ pub(super) async fn wait_until_ready(
             Ok(found) => found,
             Err(reason) => {
                 tracing::warn!("{} was refused: {reason}", asked.name);
-                responder.send(refusal(asked.runner, &reason));
+                responder.send(error_script(asked.runner, &reason));
                 (hub.report)(Progress::Refused(&reason))?;
                 continue;
             }
@@ -90,7 +90,7 @@ pub(super) async fn wait_until_ready(
                 let user_interface = wanted.remedy("terminal", "dashboard");
                 let reason =
                     format!("the hub cannot create the installer; its {user_interface} says why");
-                responder.send_last(refusal(asked.runner, &reason)).await;
+                responder.send_last(error_script(asked.runner, &reason)).await;
                 return Err(failure);
             }
         }
@@ -161,7 +161,7 @@ impl PendingHost {
                     is_live = true;
                 }
                 (request, responder) = server.next() => match request {
-                    Request::Installer(asked) => responder.send(refusal(asked.runner, USED)),
+                    Request::Installer(asked) => responder.send(error_script(asked.runner, USED)),
                     Request::Step(proof) => match server.step(&proof, nonce) {
                         Some(Step::Started) => {
                             (waiting, held_until) = (Some(responder), Instant::now() + LONG_POLL_TIMEOUT);
