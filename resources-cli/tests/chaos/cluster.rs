@@ -16,7 +16,7 @@ use super::stage::Stage;
 const NODES: usize = 3;
 
 /// How long a node is down. It is much longer than anything may wait for a node to return.
-const AWAY: Duration = Duration::from_secs(20);
+const DOWNTIME: Duration = Duration::from_secs(20);
 
 /// The highest allowed age of a host's newest sample in the dashboard while one node is down.
 const OLDEST_MS: u64 = 5_000;
@@ -55,12 +55,12 @@ async fn lose_each(stage: &mut Stage) {
 async fn lose_one(stage: &mut Stage, number: usize) {
     let mut dashboard = OpenDashboard::up_to_date(stage).await;
     let lose = async {
-        stage.broker.rabbitmq().lose(&[number], AWAY).await;
+        stage.broker.rabbitmq().lose(&[number], DOWNTIME).await;
         stage.broker.rabbitmq().be_whole().await;
     };
     let (oldest_ms, host) = dashboard.oldest_during(lose).await;
     say(&format_args!(
-        "node {number} was killed for {AWAY:?}: the newest sample of {host} was {oldest_ms} ms old"
+        "node {number} was killed for {DOWNTIME:?}: the newest sample of {host} was {oldest_ms} ms old"
     ));
     assert!(oldest_ms <= OLDEST_MS + SLACK_MS, "{host} was {oldest_ms} ms behind");
 }
@@ -69,8 +69,8 @@ async fn lose_one(stage: &mut Stage, number: usize) {
 async fn lose_two(stage: &mut Stage) {
     let from_ms = now_ms();
     let numbers = stage.broker.rabbitmq().leader_first().await;
-    stage.broker.rabbitmq().lose(&numbers[..2], AWAY).await;
+    stage.broker.rabbitmq().lose(&numbers[..2], DOWNTIME).await;
     stage.broker.rabbitmq().be_whole().await;
     stage.faults.push(Span::since(from_ms));
-    say(&format_args!("two nodes were killed for {AWAY:?}"));
+    say(&format_args!("two nodes were killed for {DOWNTIME:?}"));
 }

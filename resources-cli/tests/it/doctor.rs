@@ -253,7 +253,7 @@ struct Web {
 }
 
 #[tokio::test]
-async fn silent_hosts_and_shared_names_are_listed_and_a_missing_base_path_is_named() {
+async fn offline_hosts_and_shared_names_are_listed_and_a_missing_base_path_is_named() {
     let broker = Broker::new();
     let bus = broker.bus();
     let arguments = ["test", "--listen=127.0.0.1:0", "--history=memory", "--base-path=/monitor"];

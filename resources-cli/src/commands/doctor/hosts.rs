@@ -52,8 +52,8 @@ struct Host {
     #[serde(default)]
     stopping: bool,
     /// Whether the observer has raised the alert that the host is offline.
-    #[serde(default)]
-    silent: bool,
+    #[serde(rename = "silent", default)]
+    offline: bool,
     #[serde(default)]
     unreadable: Vec<Unreadable>,
     tracker: Option<Tracker>,
@@ -103,7 +103,7 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         return;
     }
     let (absent, sending): (Vec<&Host>, Vec<&Host>) =
-        hosts.iter().partition(|host| host.silent || host.is_late(*server_time_ms));
+        hosts.iter().partition(|host| host.offline || host.is_late(*server_time_ms));
     if sending.is_empty() {
         let text = format!("none of {} is reporting", hosts.len());
         findings.warning(
@@ -119,7 +119,7 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
     for host in &absent {
         let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;
         let time = in_words(Duration::from_secs(seconds));
-        let state = if host.silent { "offline for" } else { "late, without a sample for" };
+        let state = if host.offline { "offline for" } else { "late, without a sample for" };
         let (reason, advice) = reason(host, &sending, connections);
         findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
     }

@@ -12,7 +12,7 @@ use serde::Serialize;
 use crate::output::json_line;
 
 /// One in this many episodes is an outage.
-const AWAY_EVERY: u32 = 3;
+const OUTAGE_EVERY: u32 = 3;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -20,7 +20,8 @@ pub(crate) enum EpisodeKind {
     /// The CPU usage is at least 95 %.
     Busy,
     /// The host is offline, and takes no samples.
-    Away,
+    #[serde(rename = "away")]
+    Offline,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -50,13 +51,16 @@ impl Episodes {
         };
         let (mut episodes, mut at_ms) = (Vec::new(), 0);
         loop {
-            let kind =
-                if rng.u32(0..AWAY_EVERY) == 0 { EpisodeKind::Away } else { EpisodeKind::Busy };
+            let kind = if rng.u32(0..OUTAGE_EVERY) == 0 {
+                EpisodeKind::Offline
+            } else {
+                EpisodeKind::Busy
+            };
             let from_ms = at_ms + part(&mut rng, 12, 6);
             at_ms = from_ms
                 + match kind {
                     EpisodeKind::Busy => part(&mut rng, 8, 5),
-                    EpisodeKind::Away => part(&mut rng, 5, 4),
+                    EpisodeKind::Offline => part(&mut rng, 5, 4),
                 };
             if at_ms > time_ms || from_ms == at_ms {
                 return Self(episodes);
@@ -105,7 +109,7 @@ mod tests {
             let mut before_ms = 1_000;
             for Episode { kind, from_ms, until_ms } in episodes {
                 assert!(from_ms >= before_ms + 25_000 && until_ms >= from_ms + 37_500);
-                kinds[usize::from(kind == EpisodeKind::Away)] += 1;
+                kinds[usize::from(kind == EpisodeKind::Offline)] += 1;
                 before_ms = until_ms;
             }
             assert!(before_ms <= 301_000);

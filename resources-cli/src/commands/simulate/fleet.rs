@@ -148,7 +148,7 @@ impl SimulatedFleet {
             None => CpuLoad::Normal,
             Some(None) => CpuLoad::Calm,
             Some(Some(EpisodeKind::Busy)) => CpuLoad::Busy,
-            Some(Some(EpisodeKind::Away)) => {
+            Some(Some(EpisodeKind::Offline)) => {
                 self.skipped += 1;
                 return Ok(None);
             }

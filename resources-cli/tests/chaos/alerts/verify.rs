@@ -14,11 +14,11 @@ use crate::faults::{Span, say};
 use crate::settings::LONG_RUN;
 
 /// As in [`RULES`](super::RULES).
-const SILENT_AFTER_MS: u64 = 8_000;
+const OFFLINE_AFTER_MS: u64 = 8_000;
 
 /// After this long without a fault, an outage must have its alert. Links reconnect within 5 s,
 /// older samples may arrive after that, and the observer checks for offline hosts once a second.
-const NOTICED_AFTER_MS: u64 = SILENT_AFTER_MS + 12_000;
+const NOTICED_AFTER_MS: u64 = OFFLINE_AFTER_MS + 12_000;
 
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
@@ -159,7 +159,7 @@ fn verify_offline_alerts(
             }
             // A fault that delays the samples before an outage makes the host appear offline
             // earlier.
-            let soonest_ms = if is_after_a_fault(at_ms) { 0 } else { SILENT_AFTER_MS };
+            let soonest_ms = if is_after_a_fault(at_ms) { 0 } else { OFFLINE_AFTER_MS };
             // An observer that is behind raises the alert after the outage has ended.
             let index = absences.iter().rposition(|absence| {
                 absence.from_ms + soonest_ms <= at_ms

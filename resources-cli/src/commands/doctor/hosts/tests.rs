@@ -33,7 +33,7 @@ fn findings_on_a_hub(
 }
 
 #[test]
-fn each_silent_host_is_listed_with_the_reason() {
+fn each_offline_host_is_listed_with_the_reason() {
     let mut stopped = host("stopped", HOUR_MS, 1);
     stopped["stopping"] = true.into();
     // Both have the same boot time.
@@ -90,7 +90,7 @@ fn hosts_that_send_are_ok_and_without_any_the_way_is_at_fault() {
 }
 
 #[test]
-fn a_host_is_silent_by_the_alert_of_the_observer_and_otherwise_only_late() {
+fn a_host_is_offline_by_the_alert_of_the_observer_and_otherwise_only_late() {
     let (mut alerted, mut overdue) = (host("alerted", 2_000, 50), host("overdue", HOUR_MS, 90));
     (alerted["silent"], overdue["silent"]) = (true.into(), false.into());
     let found = host_findings(&[host("a", 100, 1), alerted, overdue]);
