@@ -42,12 +42,12 @@ fn every_variable_in_the_sources_is_in_the_reference() {
 
 #[test]
 fn generated_metrics_are_current() {
-    metrics::of_hosts().keep_current("metrics.md");
+    metrics::host_page().keep_current("metrics.md");
 }
 
 #[test]
 fn generated_collectors_are_current() {
-    metrics::of_collectors().keep_current("collectors.md");
+    metrics::collector_page().keep_current("collectors.md");
 }
 
 #[test]

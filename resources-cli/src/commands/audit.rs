@@ -1,6 +1,6 @@
 //! Implements `resources audit`, which compares the samples in ledgers with those in history.
 
-mod account;
+mod counts;
 mod report;
 
 use std::collections::BTreeSet;
@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
-use self::account::{Account, HostHistory};
+use self::counts::{HostHistory, SampleCounts};
 use self::report::Report;
 use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 use crate::ledger::Ledger;
@@ -85,8 +85,8 @@ async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Rep
             if caught_up.contains(host) {
                 continue;
             }
-            match history_of(host, web).await {
-                Ok(found) if Account::new(runs, &found).missing == 0 => {
+            match request_history(host, web).await {
+                Ok(found) if SampleCounts::new(runs, &found).missing == 0 => {
                     caught_up.insert(host);
                 }
                 Ok(_) => behind = true,
@@ -105,13 +105,13 @@ async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Rep
     }
     let mut report = Report::default();
     for (host, runs) in &ledger.hosts {
-        report.add(host, Account::new(runs, &history_of(host, web).await?));
+        report.add(host, SampleCounts::new(runs, &request_history(host, web).await?));
     }
     Ok(report)
 }
 
 /// Requests the history of `host`. It is empty if the server does not know the host.
-async fn history_of(host: &str, web: &ApiClient) -> Result<HostHistory, ApiError> {
+async fn request_history(host: &str, web: &ApiClient) -> Result<HostHistory, ApiError> {
     let is_missing = |error: &ApiError| error.status() == Some(StatusCode::NOT_FOUND);
     let history: HostHistory = match web.get(&["api", "v1", "hosts", host, "runs"]).await {
         Err(error) if is_missing(&error) => {

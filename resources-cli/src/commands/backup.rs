@@ -22,7 +22,7 @@ use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
 use crate::hub::layout::LocalHub;
 use crate::hub::paths::SERVICES;
-use crate::hub::prepare::Owned;
+use crate::hub::prepare::PackageBroker;
 use crate::output::say;
 
 /// Back up this hub to one file.
@@ -53,7 +53,7 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     let work = async {
         if args.moves {
             // Check this before closing the hub, too, so that a full disk causes no outage.
-            target.check_room(&manifest(hub)?)?;
+            target.check_space(&manifest(hub)?)?;
             shut_down_for_move(hub, &args.bus).await?;
         }
         save(manifest(hub)?, &target).await
@@ -100,7 +100,7 @@ impl Target {
         Ok(Self { file, work: create_work_dir(&dir)? })
     }
 
-    fn check_room(&self, manifest: &Manifest) -> Result<(), Failure> {
+    fn check_space(&self, manifest: &Manifest) -> Result<(), Failure> {
         // The archive needs space too, but compression at least halves history.
         let copies = contents::bytes(manifest);
         let needed = copies + if self.file.is_some() { copies / 2 } else { 0 };
@@ -144,10 +144,10 @@ pub(super) fn create_work_dir(parent: &Path) -> Result<TempDir, Failure> {
 
 /// Describes the hub as it is now, and lists its files.
 fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
-    let broker = match Owned::read()? {
-        Owned::RabbitMq(_) => Some(BrokerKind::RabbitMq),
-        Owned::Nats => Some(BrokerKind::Nats),
-        Owned::No => None,
+    let broker = match PackageBroker::read()? {
+        PackageBroker::RabbitMq(_) => Some(BrokerKind::RabbitMq),
+        PackageBroker::Nats => Some(BrokerKind::Nats),
+        PackageBroker::External => None,
     };
     Ok(Manifest {
         made_ms: now_ms(),
@@ -161,7 +161,7 @@ fn manifest(hub: LocalHub) -> Result<Manifest, Failure> {
 
 /// Copies the hub's files into the work directory, and packs the copies into the backup.
 async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
-    target.check_room(&manifest)?;
+    target.check_space(&manifest)?;
     let work = target.work.path();
     let copied = || {
         let files = list(work).unwrap_or_default();

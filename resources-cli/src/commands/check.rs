@@ -102,11 +102,11 @@ fn select(
         let unit = Unit::adopt("resources-checker.service", true)?;
         let mut source = Source::new(target);
         source.is_optional = target == DEFAULT_FILE;
-        let of_unit =
+        let unit_dir =
             unit.filter(|_| source.is_optional).and_then(|it| it.path("RESOURCES_SETTINGS_DIR"));
         let is_container = source.is_optional && is_all_in_one();
-        let of_hub = of_unit.or_else(|| is_container.then(|| DASHBOARD_SETTINGS_DIR.into()));
-        let dashboard_settings = SettingsDir { settings_dir: settings_dir.clone().or(of_hub) };
+        let hub_dir = unit_dir.or_else(|| is_container.then(|| DASHBOARD_SETTINGS_DIR.into()));
+        let dashboard_settings = SettingsDir { settings_dir: settings_dir.clone().or(hub_dir) };
         editing::read(&ChecksFile, Some(&source), &dashboard_settings)?
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);

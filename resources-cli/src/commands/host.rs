@@ -25,8 +25,8 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
-use self::add::Wanted;
-use self::changes::Log;
+use self::add::AddRequest;
+use self::changes::ChangeLog;
 use self::install_args::InstallArgs;
 use self::provisioner::Provisioner;
 use self::removal::{Removed, remove};
@@ -173,9 +173,9 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
     };
     match &args.action {
         Action::Add { host, install, print, platform, kubernetes, replace } => {
-            let wanted = Wanted {
+            let request = AddRequest {
                 host: host.clone(),
-                before: None,
+                previous_name: None,
                 is_live: false,
                 replaces: *replace,
                 is_from_dashboard: false,
@@ -185,10 +185,10 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
                     cluster::print_secret(&hub(install), cluster, *replace).await
                 }
                 Some(host) if *print => {
-                    let platform = platform.clone().unwrap_or_else(Platform::own);
-                    add::print_installer(&hub(install), host, &wanted, &platform).await
+                    let platform = platform.clone().unwrap_or_else(Platform::local);
+                    add::print_installer(&hub(install), host, &request, &platform).await
                 }
-                _ => add::run(&hub(install), &wanted, terminal::stopped(stop)?).await,
+                _ => add::run(&hub(install), &request, terminal::stopped(stop)?).await,
             }
         }
         Action::Upgrade { install }
@@ -208,17 +208,28 @@ pub(crate) async fn run(mut args: HostArgs, stop: CancellationToken) -> Result<(
             Err(settings_failure!("the new name is the old one"))
         }
         Action::Rename { from, to, merge, install } => {
-            let (host, before) = (Some(to.clone()), Some(from.clone()));
-            let wanted =
-                Wanted { host, before, is_live: *merge, replaces: false, is_from_dashboard: false };
-            add::run(&hub(install), &wanted, terminal::stopped(stop)?).await?;
+            let (host, previous_name) = (Some(to.clone()), Some(from.clone()));
+            let request = AddRequest {
+                host,
+                previous_name,
+                is_live: *merge,
+                replaces: false,
+                is_from_dashboard: false,
+            };
+            add::run(&hub(install), &request, terminal::stopped(stop)?).await?;
             let action = changes::Action::Renamed { from: from.clone() };
-            Log::append(tls_dir, "resources host rename", to, action, None);
+            ChangeLog::append(tls_dir, "resources host rename", to, action, None);
             Ok(())
         }
         Action::Remove { host } => {
             let removed = remove(&config, &credentials, host, &stop).await?;
-            Log::append(tls_dir, "resources host remove", host, changes::Action::Removed, None);
+            ChangeLog::append(
+                tls_dir,
+                "resources host remove",
+                host,
+                changes::Action::Removed,
+                None,
+            );
             print(&describe_removal(host, removed))
         }
     }

@@ -101,7 +101,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
             Action::Prepare => prepare::synchronize(tls_dir, &config()?).await,
             Action::Serve(own) => serve::run(own, &args.bus, tls_dir, stop.clone()).await,
             Action::Open => {
-                let _alone = LocalHub::find()?.lock_rabbitmq()?;
+                let _lock = LocalHub::find()?.lock_rabbitmq()?;
                 rabbitmq::open(Opening::Always).await
             }
             Action::Close => {
@@ -112,7 +112,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                 )
             }
             Action::Withdraw => {
-                let _alone = LocalHub::find()?.lock_rabbitmq()?;
+                let _lock = LocalHub::find()?.lock_rabbitmq()?;
                 prepare::withdraw().await
             }
             Action::Nats { port, dir, group } => nats::make(dir, *port, group),

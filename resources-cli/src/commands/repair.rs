@@ -45,10 +45,10 @@ struct Database {
 
 pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     let databases = if args.files.is_empty() {
-        of_services()?
+        service_databases()?
     } else {
         // Ignore errors, because repairing one's own files does not need root.
-        let known = of_services().unwrap_or_default();
+        let known = service_databases().unwrap_or_default();
         args.files.iter().map(|file| named(file, &known)).collect::<Result<_, _>>()?
     };
     if databases.is_empty() {
@@ -136,7 +136,7 @@ fn systemctl(action: &str, service: &str) -> Result<(), Failure> {
 }
 
 /// Finds the databases that this host's web server and observer use.
-fn of_services() -> Result<Vec<Database>, Failure> {
+fn service_databases() -> Result<Vec<Database>, Failure> {
     let [alerts, notifications] = resources_observer::DATABASES;
     let mut all = Vec::new();
     for (service, variable, default, ending, kind) in [

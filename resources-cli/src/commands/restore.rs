@@ -10,16 +10,16 @@ use resources_core::service::Failure;
 use tokio_util::sync::CancellationToken;
 
 use super::backup::create_work_dir;
-use crate::hub::backup::contents::OLD;
+use crate::hub::backup::contents::REPLACED_SUFFIX;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::staging::StagedFiles;
 use crate::hub::backup::{BrokerKind, Manifest, archive};
 use crate::hub::certificate_authority::TLS_DIR;
-use crate::hub::credentials::rabbitmq::services::Contents;
+use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::cannot_read;
 use crate::hub::layout::LocalHub;
 use crate::hub::paths::WEB_STATE_DIR;
-use crate::hub::prepare::{self, Owned};
+use crate::hub::prepare::{self, PackageBroker};
 use crate::hub::record::Record;
 use crate::hub::system::has_program;
 use crate::output::{print, time};
@@ -51,7 +51,7 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
     let record = Record::read(Path::new(TLS_DIR))?;
     let address = record.address.as_deref().unwrap_or("the address of the old hub");
     print(&format!(
-        "The hub was restored to its state at {}. Its previous files are kept as {OLD}.\n\
+        "The hub was restored to its state at {}. Its previous files are kept as {REPLACED_SUFFIX}.\n\
          {next_steps}Hosts with credentials: {}. They reconnect once {address} points to this host.\n",
         time(Some(manifest.made_ms)),
         record.credentials.len()
@@ -80,7 +80,8 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, StagedFi
         ));
     }
     if prepare::flash::is_on()
-        && (manifest.broker == Some(BrokerKind::Nats)) != (Owned::read()? == Owned::Nats)
+        && (manifest.broker == Some(BrokerKind::Nats))
+            != (PackageBroker::read()? == PackageBroker::Nats)
     {
         return Err(failure!(
             "the flash storage setting is for another kind of broker than this backup has; first run \
@@ -89,7 +90,7 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, StagedFi
     }
     if manifest.broker == Some(BrokerKind::RabbitMq) {
         // Check now that RabbitMQ responds, because the restore needs it later.
-        Contents::read().await?;
+        RabbitMqInventory::read().await?;
     }
     let staged = hub.stage(&manifest, work.path()).await?;
     Ok((manifest, staged))

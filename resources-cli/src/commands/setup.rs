@@ -28,16 +28,16 @@ use crate::hub::HubLayout;
 use crate::hub::address;
 use crate::hub::certificate_authority::{CA_FILE, CertificateAuthority, TLS_DIR, is_valid_for};
 use crate::hub::credentials::CredentialStore;
-use crate::hub::credentials::rabbitmq::services::Contents;
+use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{create_dir, create_shared_dir, delete, read, update};
 use crate::hub::layout::LocalHub;
-use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, bus_in};
-use crate::hub::prepare::{self, Owned, flash};
-use crate::hub::record::{Editor, Record};
+use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, read_bus_config};
+use crate::hub::prepare::{self, PackageBroker, flash};
+use crate::hub::record::{Record, RecordEditor};
 use crate::hub::renewal::{
     DASHBOARD_GROUP, certify_dashboard, copy_operator_certificate, operator_certificate_dir,
 };
-use crate::hub::system::{Names, systemctl};
+use crate::hub::system::{IdTable, systemctl};
 use crate::hub::variables::set_variables;
 use crate::output::print;
 
@@ -224,11 +224,11 @@ async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Fail
             dashboard.port
         ));
     }
-    match Owned::read()? {
-        Owned::RabbitMq(_) if dashboard.relay => {
-            prepare::rabbitmq::check_guest(&Contents::read().await?)
+    match PackageBroker::read()? {
+        PackageBroker::RabbitMq(_) if dashboard.relay => {
+            prepare::rabbitmq::check_guest(&RabbitMqInventory::read().await?)
         }
-        Owned::No if args.relay => Err(settings_failure!(
+        PackageBroker::External if args.relay => Err(settings_failure!(
             "{BROKER_URL_FILE} names your own broker; set RESOURCES_RELAY in web.env by hand"
         )),
         _ => Ok(()),
@@ -240,7 +240,7 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     let tls_dir = Path::new(TLS_DIR);
     let fingerprint = provide_certificate(dashboard, tls_dir)?;
     {
-        let mut editor = Editor::open(tls_dir)?;
+        let mut editor = RecordEditor::open(tls_dir)?;
         editor.record.address = Some(dashboard.address.clone());
         editor.record.relay = dashboard.relay;
         editor.record.operator_certificate = dashboard.https.files().cloned();
@@ -249,9 +249,9 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     // This adds the address to the broker's certificate, and secures the broker for the relay.
     prepare::package().await?;
 
-    let broker_port = match Owned::read()? {
-        Owned::No => None,
-        _ => Some(CredentialStore::new(&bus_in(BROKER_URL_FILE)?).tls_port()),
+    let broker_port = match PackageBroker::read()? {
+        PackageBroker::External => None,
+        _ => Some(CredentialStore::new(&read_bus_config(BROKER_URL_FILE)?).tls_port()),
     };
     let variables = dashboard.variables(tls_dir, broker_port);
     set_variables(&Path::new(SETTINGS_DIR).join("web.env"), &variables)?;
@@ -259,7 +259,7 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     drop_in.parent().map_or(Ok(()), create_dir)?;
     update(drop_in, &dashboard.drop_in(DASHBOARD_GROUP), 0o644)?;
     systemctl("daemon-reload", &[]).await?;
-    check_in_force(&variables)?;
+    check_not_overridden(&variables)?;
     systemctl("restart", &[WEB]).await?;
     wait_until_listening(dashboard.listen()).await?;
     Ok(fingerprint)
@@ -272,7 +272,7 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
         Https::Files(files) => {
             create_shared_dir(
                 &operator_certificate_dir(tls_dir),
-                Names::groups().id(DASHBOARD_GROUP)?,
+                IdTable::groups().id(DASHBOARD_GROUP)?,
             )?;
             copy_operator_certificate(tls_dir, files)?;
         }
@@ -285,7 +285,7 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
 }
 
 /// Checks that no flag or later file of the operator overrides the `variables`.
-fn check_in_force(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
+fn check_not_overridden(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
     let unit = Unit::read(WEB)?.unwrap_or_default();
     let differs = |(name, value): &&(&str, Option<String>)| unit.variable(name) != value.as_deref();
     variables.iter().find(differs).map_or(Ok(()), |(name, _)| {

@@ -198,11 +198,12 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
 fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
     let capacity = usize::try_from(args.buffer).unwrap_or(usize::MAX);
     let replay_rate = args.replay_rate.get().saturating_mul(args.hosts);
-    let of_one = OutboxSettings { replay_rate: args.replay_rate, ..OutboxSettings::new(capacity) };
+    let single_tracker =
+        OutboxSettings { replay_rate: args.replay_rate, ..OutboxSettings::new(capacity) };
     OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
         window: usize::from(args.window),
-        ..of_one.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).longest())
+        ..single_tracker.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).longest())
     }
 }
 

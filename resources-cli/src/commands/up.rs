@@ -159,8 +159,8 @@ fn state_as_history(state: Arg) -> Arg {
 /// Runs all parts until `stop`, or until one of them ends.
 pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = args.bus.config(crate::NAME).map_err(Failure::settings)?;
-    let is_alone = matches!(config.url, BrokerUrl::Memory);
-    if args.simulate_hosts.is_some() && !is_alone {
+    let is_standalone = matches!(config.url, BrokerUrl::Memory);
+    if args.simulate_hosts.is_some() && !is_standalone {
         return Err(settings_failure!(
             "--simulate-hosts cannot be combined with --broker-url; to send simulated measures to \
              a broker, use `resources simulate`",
@@ -181,7 +181,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
         args.observer.state =
             history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
     }
-    let needs_last_sample = is_alone && args.observer.location()? != Location::Memory;
+    let needs_last_sample = is_standalone && args.observer.location()? != Location::Memory;
     let observer =
         if args.no_observer { None } else { Some(args.observer.editable(None, &settings)?) };
     let checker = open_checker(&args, &dirs, Path::new(checks::DEFAULT_FOLDER))?;
@@ -196,7 +196,7 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let bus = &broker.bus;
     // Bind before starting any part, so that a port in use is reported immediately.
     let server = Server::bind(web, bus.clone()).await?;
-    if is_alone && observer.is_none() {
+    if is_standalone && observer.is_none() {
         server.expect_no_observer();
     }
     let dashboard_url = format!("http://{}{}", reachable(server.address()), server.base_path());

@@ -15,7 +15,7 @@ const IPV6_DEFAULT: &str = "00000000000000000000000000000000 00 ";
 
 /// The IP address of the interface that leads to other networks. Returns `None` if that interface
 /// is ambiguous, or inside a container, whose address other hosts cannot reach.
-pub(crate) fn own() -> Option<IpAddr> {
+pub(crate) fn local_ip() -> Option<IpAddr> {
     if Path::new("/.dockerenv").exists() || Path::new("/run/.containerenv").exists() {
         return None;
     }
@@ -65,7 +65,7 @@ fn is_reachable(address: IpAddr) -> bool {
 }
 
 /// Formats `address` for a URL, with brackets around an IPv6 address.
-pub(crate) fn in_url(address: &str) -> String {
+pub(crate) fn for_url(address: &str) -> String {
     match address.parse::<Ipv6Addr>() {
         Ok(address) => format!("[{address}]"),
         Err(_) => address.to_owned(),
@@ -137,11 +137,11 @@ mod tests {
     }
 
     #[test]
-    fn an_address_has_no_port_and_nothing_for_a_shell() {
+    fn an_address_has_no_port_and_no_shell_characters() {
         assert_eq!(parse("Hub.example.com").unwrap(), "hub.example.com");
         assert_eq!(parse("[2001:db8::1]").unwrap(), "2001:db8::1");
-        assert_eq!(in_url("2001:db8::1"), "[2001:db8::1]");
-        assert_eq!(in_url("192.0.2.1"), "192.0.2.1");
+        assert_eq!(for_url("2001:db8::1"), "[2001:db8::1]");
+        assert_eq!(for_url("192.0.2.1"), "192.0.2.1");
         for text in ["", "hub:5671", "https://hub", "a b", "$(id)", "ä"] {
             assert!(parse(text).is_err(), "{text:?}");
         }

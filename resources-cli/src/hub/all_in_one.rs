@@ -28,7 +28,7 @@ use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
 use super::certificate_authority::{CertificateAuthority, TLS_DIR};
 use super::prepare::NATS_PORT;
-use super::record::{Editor, Record};
+use super::record::{Record, RecordEditor};
 use super::renewal::{DASHBOARD_CERTIFICATE, certify_dashboard, keep_renewing};
 use super::variables::variable;
 use crate::http::{ApiClient, parse_base};
@@ -97,8 +97,8 @@ async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
         let line = String::from_utf8_lossy(&line);
         say(&format!("{line}\n"));
         if let Some((_, rest)) = line.split_once(BEFORE_CODE) {
-            let is_of_code = |one: &char| one.is_ascii_hexdigit() || *one == '-';
-            code.send_replace(Some(rest.chars().take_while(is_of_code).collect()));
+            let is_code_character = |one: &char| one.is_ascii_hexdigit() || *one == '-';
+            code.send_replace(Some(rest.chars().take_while(is_code_character).collect()));
         }
     }
 }
@@ -158,7 +158,7 @@ pub(crate) fn certify_url(url: &Via, is_from_dashboard: bool) -> Result<bool, Fa
 
 /// Stores `url` as the default for later install commands.
 pub(crate) fn remember_url(url: &Via) -> Result<(), Failure> {
-    let mut editor = Editor::open(Path::new(TLS_DIR))?;
+    let mut editor = RecordEditor::open(Path::new(TLS_DIR))?;
     editor.record.via = Some(url.to_string());
     editor.store()
 }

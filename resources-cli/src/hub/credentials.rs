@@ -22,7 +22,7 @@ use serde::Serialize;
 pub(crate) use self::nats::reload_nats;
 pub(crate) use self::rabbitmq::free_bytes;
 use super::certificate_authority::TLS_DIR;
-use super::record::{Editor, Record};
+use super::record::{Record, RecordEditor};
 use super::stored_credential::StoredCredential;
 
 const PREFIX: &str = "tracker-";
@@ -214,8 +214,8 @@ impl CredentialStore {
 
     /// Locks the record, reads the broker's credentials, and imports those that were created
     /// elsewhere.
-    async fn open(&self) -> Result<(Editor, BrokerCredentials), Failure> {
-        let mut editor = Editor::open(&self.tls_dir)?;
+    async fn open(&self) -> Result<(RecordEditor, BrokerCredentials), Failure> {
+        let mut editor = RecordEditor::open(&self.tls_dir)?;
         let current = match &self.broker {
             Broker::RabbitMq(users) => users.current().await?,
             Broker::Nats(accounts) => accounts.current()?,
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn the_record_decides_about_marked_credentials_and_takes_over_the_others() {
+    fn the_record_overrides_marked_credentials_and_imports_the_others() {
         let mut record = Record::default();
         for host in ["same", "lost", "tried", "renewed-by-hand"] {
             record.credentials.insert(host.to_owned(), stored("old"));

@@ -51,7 +51,7 @@ pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure
 
 /// Like [`update`], for a file that the operator edits. The file keeps its owner and mode, as it
 /// may contain secrets.
-pub(crate) fn update_own(path: &Path, text: &str) -> Result<(), Failure> {
+pub(crate) fn update_operator_file(path: &Path, text: &str) -> Result<(), Failure> {
     let Ok(before) = path.metadata() else { return update(path, text, 0o644).map(drop) };
     if update(path, text, before.mode() & 0o777)? {
         lchown(path, Some(before.uid()), Some(before.gid()))

@@ -35,7 +35,7 @@ use crate::output::printable;
 const FETCH: &str = include_str!("install_command/fetch.sh");
 
 /// The response to a host that runs the command too late.
-pub(crate) const USED: &str = "this install command was already used or has expired; get a new \
+pub(crate) const USED_OR_EXPIRED: &str = "this install command was already used or has expired; get a new \
                                one in the hub's dashboard, or with `resources host add`";
 
 /// How long to wait until the final response has been sent.
@@ -82,14 +82,14 @@ enum Transport {
 #[derive(Debug)]
 pub(crate) enum Request {
     /// A host requests its installer. The response is a script.
-    Installer(Asked),
+    Installer(Requester),
     /// An installer reports a step, which this proof identifies. The response is one line.
     Step(String),
 }
 
 /// A host's request for an installer.
 #[derive(Debug)]
-pub(crate) struct Asked {
+pub(crate) struct Requester {
     /// The hostname that the host reports.
     pub(crate) name: String,
     /// The host's processor, in the form that `Platform::new` takes.
@@ -208,7 +208,7 @@ impl InstallServer {
             }
             Transport::Relayed(relay) => relay,
             Transport::Direct { pin } if runner == Runner::Windows => {
-                let url = format!("https://{}:{}/{key}", address::in_url(hub), self.port);
+                let url = format!("https://{}:{}/{key}", address::for_url(hub), self.port);
                 return powershell::direct(&url, pin);
             }
             // Bypass any proxy, as the tracker's direct connection uses none either.
@@ -216,7 +216,7 @@ impl InstallServer {
                 return format!(
                     "curl -sSk --noproxy '*' --pinnedpubkey '{pin}' \
                      \"https://{}:{}/{key}/$(uname -n)/$(uname -m)-$(getconf LONG_BIT 2>&-){}\" | sudo sh",
-                    address::in_url(hub),
+                    address::for_url(hub),
                     self.port,
                     runner.word().map(|word| format!("/{word}")).unwrap_or_default()
                 );
@@ -260,7 +260,7 @@ impl InstallServer {
     }
 
     /// The response that allows the installer with this `nonce` to continue after `step`.
-    pub(crate) fn consent(&self, step: Step, nonce: &str) -> String {
+    pub(crate) fn approval(&self, step: Step, nonce: &str) -> String {
         self.key().derive(&format!("after-{}", step.name()), nonce)
     }
 }
@@ -293,11 +293,11 @@ impl HttpHandler {
     ) -> String {
         let query = http.uri().query().unwrap_or_default();
         if let Some(proof) = query.strip_prefix("step=") {
-            let response = self.pass_on(Request::Step(proof.to_owned()), closed).await;
-            return response.unwrap_or_else(|| USED.to_owned());
+            let response = self.forward(Request::Step(proof.to_owned()), closed).await;
+            return response.unwrap_or_else(|| USED_OR_EXPIRED.to_owned());
         }
         let Transport::Relayed(relay) = &self.transport else {
-            return self.installer(http.uri().path(), self.asked_directly(http), closed).await;
+            return self.installer(http.uri().path(), self.direct_requester(http), closed).await;
         };
         if query == powershell::START {
             return powershell::fetch_script(relay);
@@ -311,18 +311,18 @@ impl HttpHandler {
         if !is_same_secret(proof, &self.key.derive("get", host_path)) {
             return self.purpose.unknown().to_owned();
         }
-        let asked = Asked::parse(host_path, relay.via.host().to_owned(), relay.url());
-        let script = self.installer(host_path, asked, closed).await;
+        let requester = Requester::parse(host_path, relay.via.host().to_owned(), relay.url());
+        let script = self.installer(host_path, requester, closed).await;
         format!("{}\n{script}", self.key.derive("script", &format!("{proof}{}", checksum(&script))))
     }
 
-    fn asked_directly(&self, http: &hyper::Request<Incoming>) -> Option<Asked> {
+    fn direct_requester(&self, http: &hyper::Request<Incoming>) -> Option<Requester> {
         let (key, host_path) = http.uri().path().strip_prefix('/')?.split_once('/')?;
         let authority: Uri = http.headers().get(HOST)?.to_str().ok()?.parse().ok()?;
         let hub = address::parse(authority.host()?).ok()?;
         let url =
-            format!("https://{}:{}/", address::in_url(&hub), authority.port_u16().unwrap_or(443));
-        Asked::parse(host_path, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
+            format!("https://{}:{}/", address::for_url(&hub), authority.port_u16().unwrap_or(443));
+        Requester::parse(host_path, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
     }
 
     /// Gets the installer for a request. The last segment of `path` decides whether an error is
@@ -330,25 +330,27 @@ impl HttpHandler {
     async fn installer(
         &self,
         path: &str,
-        asked: Option<Asked>,
+        requester: Option<Requester>,
         closed: watch::Receiver<()>,
     ) -> String {
         let runner = Runner::ALL.into_iter().find(|it| it.word() == path.rsplit('/').next());
         let runner = runner.unwrap_or(Runner::Linux);
-        let Some(asked) = asked else { return error_script(runner, self.purpose.unknown()) };
-        self.pass_on(Request::Installer(asked), closed)
+        let Some(requester) = requester else {
+            return error_script(runner, self.purpose.unknown());
+        };
+        self.forward(Request::Installer(requester), closed)
             .await
-            .unwrap_or_else(|| error_script(runner, USED))
+            .unwrap_or_else(|| error_script(runner, USED_OR_EXPIRED))
     }
 
-    async fn pass_on(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {
+    async fn forward(&self, request: Request, closed: watch::Receiver<()>) -> Option<String> {
         let (sender, response) = oneshot::channel();
         self.sender.send((request, Responder { sender, closed })).await.ok()?;
         response.await.ok()
     }
 }
 
-impl Asked {
+impl Requester {
     /// Parses `host_path`, which is `NAME/PROCESSOR` or `NAME/PROCESSOR/RUNNER`.
     fn parse(host_path: &str, hub: String, url: String) -> Option<Self> {
         let mut parts = host_path.splitn(3, '/');

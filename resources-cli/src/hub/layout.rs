@@ -18,8 +18,8 @@ use super::backup::staging::StagedFiles;
 use super::backup::{BrokerKind, Manifest};
 use super::certificate_authority::TLS_DIR;
 use super::paths::{
-    BROKER_URL_FILE, COMPOSE_DIR, DASHBOARD_SETTINGS_DIR, HUB, OBSERVER_STATE_DIR, SERVICES,
-    SETTINGS_DIR, WEB_STATE_DIR, bus_in,
+    BROKER_URL_FILE, COMPOSE_DIR, DASHBOARD_SETTINGS_DIR, HUB_SERVICE, OBSERVER_STATE_DIR,
+    SERVICES, SETTINGS_DIR, WEB_STATE_DIR, read_bus_config,
 };
 use super::prepare::rabbitmq::{self, Opening};
 use super::prepare::{self, container};
@@ -108,7 +108,7 @@ impl LocalHub {
         if self.controls_services() {
             // The observer would report every host as offline, and a host that is added in the
             // dashboard would reopen the broker.
-            self.stop_services(&[HUB, "resources-observer", "resources-tracker"]).await?;
+            self.stop_services(&[HUB_SERVICE, "resources-observer", "resources-tracker"]).await?;
             closure::begin(Path::new(TLS_DIR), config).await
         } else if closure::is_closed(Path::new(TLS_DIR)) {
             Ok(())
@@ -129,7 +129,8 @@ impl LocalHub {
             }
             HubLayout::Container => {
                 let synchronized =
-                    prepare::synchronize(Path::new(TLS_DIR), &bus_in(BROKER_URL_FILE)?).await;
+                    prepare::synchronize(Path::new(TLS_DIR), &read_bus_config(BROKER_URL_FILE)?)
+                        .await;
                 all_in_one::control().resume(&SERVICES).and(synchronized)
             }
             HubLayout::Compose => Ok(()),
@@ -140,7 +141,7 @@ impl LocalHub {
     /// command may reconfigure, so they get an error.
     pub(crate) fn lock_rabbitmq(self) -> Result<File, Failure> {
         match self.layout {
-            HubLayout::Package => prepare::alone(),
+            HubLayout::Package => prepare::lock_preparation(),
             HubLayout::Compose => Err(failure!("with Docker Compose, .env configures the broker")),
             HubLayout::Container => Err(failure!("this hub has NATS, and no RabbitMQ")),
         }
@@ -307,8 +308,8 @@ pub(crate) fn is_all_in_one() -> bool {
 pub(crate) async fn open_rabbitmq(tls_dir: &Path) -> Result<(), Failure> {
     match HubLayout::find().filter(|_| tls_dir == Path::new(TLS_DIR)) {
         Some(HubLayout::Package) => {
-            let _alone = prepare::alone()?;
-            rabbitmq::open(Opening::IfAlone).await
+            let _lock = prepare::lock_preparation()?;
+            rabbitmq::open(Opening::IfUnshared).await
         }
         Some(HubLayout::Compose) => Err(Failure::failed(container::why_closed())),
         Some(HubLayout::Container) | None => Ok(()),

@@ -24,18 +24,18 @@ pub(crate) const WEB_STATE_DIR: &str = "/var/lib/resources-web";
 pub(crate) const OBSERVER_STATE_DIR: &str = "/var/lib/resources-observer";
 
 /// The only service that does not connect to the broker.
-pub(crate) const CHECKER: &str = "resources-checker";
+pub(crate) const CHECKER_SERVICE: &str = "resources-checker";
 
 /// The service that runs `resources hub serve`. It runs as root, and uses root's broker URL.
-pub(crate) const HUB: &str = "resources-hub";
+pub(crate) const HUB_SERVICE: &str = "resources-hub";
 
 /// The service of the hub's own NATS server.
-pub(crate) const NATS_UNIT: &str = "resources-nats";
+pub(crate) const NATS_SERVICE: &str = "resources-nats";
 
 /// All services except the broker, in the stop order that leaves no message unprocessed.
 pub(crate) const SERVICES: [&str; 6] = [
-    HUB,
-    CHECKER,
+    HUB_SERVICE,
+    CHECKER_SERVICE,
     "resources-tracker",
     "resources-analyzer",
     "resources-observer",
@@ -43,7 +43,7 @@ pub(crate) const SERVICES: [&str; 6] = [
 ];
 
 /// Reads a broker URL from `file`, and returns the bus settings for it.
-pub(crate) fn bus_in(file: impl AsRef<Path>) -> Result<BusConfig, Failure> {
+pub(crate) fn read_bus_config(file: impl AsRef<Path>) -> Result<BusConfig, Failure> {
     let file = file.as_ref();
     let text = read_text(file).map_err(|error| cannot_read(file, &error))?;
     let url = BrokerUrl::parse(&text)

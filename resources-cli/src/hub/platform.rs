@@ -20,7 +20,7 @@ pub(crate) const RELEASED: [&str; 5] =
 pub(crate) struct Platform(String);
 
 impl Platform {
-    pub(crate) fn own() -> Self {
+    pub(crate) fn local() -> Self {
         Self::new("linux", ARCH)
     }
 
@@ -51,20 +51,20 @@ impl Platform {
 
     /// The path of this platform's tracker. The inspector and the checker lie next to it.
     pub(crate) fn tracker(&self) -> Result<PathBuf, String> {
-        let own = std::env::current_exe().map_err(|error| error.to_string())?;
-        self.tracker_of(&own, Path::new(TRACKERS)).ok_or_else(|| self.advice(&own))
+        let executable = std::env::current_exe().map_err(|error| error.to_string())?;
+        self.find_tracker(&executable, Path::new(TRACKERS)).ok_or_else(|| self.advice(&executable))
     }
 
     /// Searches for the tracker. The one next to this program is tried last, as it may not be
     /// statically linked.
-    fn tracker_of(&self, own: &Path, trackers: &Path) -> Option<PathBuf> {
+    fn find_tracker(&self, executable: &Path, trackers: &Path) -> Option<PathBuf> {
         let file = match self.system() {
             "windows" => "resources-tracker.exe",
             _ => "resources-tracker",
         };
-        let dirs = [own.with_file_name("trackers"), trackers.to_owned()];
+        let dirs = [executable.with_file_name("trackers"), trackers.to_owned()];
         let released = dirs.map(|dir| dir.join(self.archive()).join(file));
-        let beside = (*self == Self::own()).then(|| own.with_file_name(file));
+        let beside = (*self == Self::local()).then(|| executable.with_file_name(file));
         released.into_iter().chain(beside).find(|path| path.is_file())
     }
 
@@ -72,9 +72,9 @@ impl Platform {
         format!("resources-tracker-{}-{self}", env!("CARGO_PKG_VERSION"))
     }
 
-    fn advice(&self, own: &Path) -> String {
-        if *self == Self::own() {
-            let path = own.with_file_name("resources-tracker");
+    fn advice(&self, executable: &Path) -> String {
+        if *self == Self::local() {
+            let path = executable.with_file_name("resources-tracker");
             return format!(
                 "{}, the tracker for other hosts, is missing; name it with --tracker",
                 path.display()
@@ -163,18 +163,18 @@ mod tests {
     #[test]
     fn only_the_hubs_own_platform_falls_back_to_the_tracker_beside_it() {
         let dir = tempfile::tempdir().unwrap();
-        let (own, trackers) = (dir.path().join("resources"), dir.path().join("lib"));
-        let beside = own.with_file_name("resources-tracker");
+        let (executable, trackers) = (dir.path().join("resources"), dir.path().join("lib"));
+        let beside = executable.with_file_name("resources-tracker");
         fs::write(&beside, "").unwrap();
         let mac = Platform::released("macos-arm64");
-        assert_eq!(Platform::own().tracker_of(&own, &trackers), Some(beside));
-        assert_eq!(mac.tracker_of(&own, &trackers), None);
-        assert!(mac.advice(&own).contains(&mac.archive()));
-        for platform in [Platform::own(), mac] {
+        assert_eq!(Platform::local().find_tracker(&executable, &trackers), Some(beside));
+        assert_eq!(mac.find_tracker(&executable, &trackers), None);
+        assert!(mac.advice(&executable).contains(&mac.archive()));
+        for platform in [Platform::local(), mac] {
             let path = trackers.join(platform.archive()).join("resources-tracker");
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(&path, "").unwrap();
-            assert_eq!(platform.tracker_of(&own, &trackers), Some(path));
+            assert_eq!(platform.find_tracker(&executable, &trackers), Some(path));
         }
     }
 }

@@ -20,10 +20,14 @@ use resources_core::service::Failure;
 
 use self::rabbitmq::{Opening, erlang_ports};
 use super::certificate_authority::TLS_DIR;
-use super::credentials::rabbitmq::services::{Contents, USER, VIRTUAL_HOST, prepare_queues};
+use super::credentials::rabbitmq::services::{
+    RabbitMqInventory, USER, VIRTUAL_HOST, prepare_queues,
+};
 use super::credentials::{CredentialStore, reload_nats};
 use super::files::{cannot_write, create_dir, delete, list, lock, name, read, write};
-use super::paths::{BROKER_URL_FILE, CHECKER, HUB, SERVICES, SETTINGS_DIR, bus_in};
+use super::paths::{
+    BROKER_URL_FILE, CHECKER_SERVICE, HUB_SERVICE, SERVICES, SETTINGS_DIR, read_bus_config,
+};
 use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
@@ -36,16 +40,16 @@ const LOCK: &str = "/run/resources-hub.lock";
 
 /// Which broker the package manages for its services.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Owned {
+pub(crate) enum PackageBroker {
     /// This host's RabbitMQ, with the password that the package generated.
     RabbitMq(String),
     /// `resources-nats.service`.
     Nats,
     /// The operator has configured a broker, which the package does not manage.
-    No,
+    External,
 }
 
-impl Owned {
+impl PackageBroker {
     pub(crate) fn read() -> Result<Self, Failure> {
         let url = read(Path::new(BROKER_URL_FILE))?.unwrap_or_default();
         let nats = Path::new(SETTINGS_DIR).join("nats");
@@ -54,7 +58,7 @@ impl Owned {
         Ok(match password_in(&url) {
             Some(password) => Self::RabbitMq(password.to_owned()),
             None if is_nats => Self::Nats,
-            None => Self::No,
+            None => Self::External,
         })
     }
 }
@@ -70,19 +74,21 @@ fn password_in(url: &str) -> Option<&str> {
 }
 
 /// Takes the lock that prevents other commands from preparing the hub.
-pub(crate) fn alone() -> Result<File, Failure> {
+pub(crate) fn lock_preparation() -> Result<File, Failure> {
     lock(Path::new(LOCK))
 }
 
 /// Gives the package's services a broker and credentials, opens the broker to other hosts, and
 /// synchronizes its credentials with the hub's record.
 pub(crate) async fn package() -> Result<(), Failure> {
-    let _alone = alone()?;
+    let _lock = lock_preparation()?;
     create_dir(Path::new(SETTINGS_DIR))?;
     if !Path::new(BROKER_URL_FILE).exists() {
         choose_broker().await?;
     }
-    for service in SERVICES.into_iter().filter(|service| ![CHECKER, HUB].contains(service)) {
+    for service in
+        SERVICES.into_iter().filter(|service| ![CHECKER_SERVICE, HUB_SERVICE].contains(service))
+    {
         // An existing file is kept, so that the operator can give a service other credentials.
         let file = url_file(service);
         if !file.exists() {
@@ -90,27 +96,27 @@ pub(crate) async fn package() -> Result<(), Failure> {
         }
     }
     let tls_dir = Path::new(TLS_DIR);
-    match Owned::read()? {
-        Owned::RabbitMq(password) => {
+    match PackageBroker::read()? {
+        PackageBroker::RabbitMq(password) => {
             // Only warn, because the services must get their credentials in any case.
             if let Err(failure) = erlang_ports::prepare().await {
                 tracing::warn!("RabbitMQ's ports 4369 and 25672 were not checked: {failure}");
             }
-            let contents = Contents::read().await?;
+            let contents = RabbitMqInventory::read().await?;
             contents.create_user(&password).await?;
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
-            synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+            synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
             if Record::read(tls_dir)?.relay {
-                rabbitmq::shut_out_guest(&contents).await?;
+                rabbitmq::disable_guest(&contents).await?;
             }
         }
-        Owned::Nats => {
+        PackageBroker::Nats => {
             // Apply this host's setting, as the NATS files may come from another host's backup.
             flash::configure_nats(flash::is_on())?;
-            synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+            synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
         }
-        Owned::No => return synchronize_operator_broker().await,
+        PackageBroker::External => return synchronize_operator_broker().await,
     }
     // Only warn, because the services must start even if renewal fails, as on a full disk.
     match renew(tls_dir, Renew::Due) {
@@ -131,9 +137,9 @@ async fn choose_broker() -> Result<(), Failure> {
         use_own_nats()
     } else {
         // Do this first, as it may restart RabbitMQ.
-        rabbitmq::open(Opening::IfAlone).await?;
+        rabbitmq::open(Opening::IfUnshared).await?;
         let password = Secret::random().map_err(Failure::failed)?;
-        Contents::read().await?.create_user(password.reveal()).await?;
+        RabbitMqInventory::read().await?.create_user(password.reveal()).await?;
         write(file, &rabbitmq_url(password.reveal()), 0o600)
     }
 }
@@ -159,7 +165,7 @@ pub(crate) async fn synchronize(tls_dir: &Path, config: &BusConfig) -> Result<()
 /// Synchronizes the credentials at a broker that the operator configured, if it runs on this host
 /// and can be managed from here.
 async fn synchronize_operator_broker() -> Result<(), Failure> {
-    let config = bus_in(BROKER_URL_FILE)?;
+    let config = read_bus_config(BROKER_URL_FILE)?;
     let has_tools = match config.url.protocol() {
         Some(Protocol::Nats) => Path::new(SETTINGS_DIR).join("nats/system-url").exists(),
         _ => has_program("rabbitmqctl"),
@@ -181,15 +187,15 @@ async fn synchronize_operator_broker() -> Result<(), Failure> {
 pub(crate) async fn withdraw() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     flash::delete_units()?;
-    let owned = Owned::read()?;
+    let owned = PackageBroker::read()?;
     for file in list(Path::new(SETTINGS_DIR))? {
         if name(&file).ends_with("broker-url") && file.is_symlink() {
             delete(&file)?;
         }
     }
-    if let Owned::RabbitMq(_) = owned {
+    if let PackageBroker::RabbitMq(_) = owned {
         delete(Path::new(BROKER_URL_FILE))?;
-        if Contents::delete_user().await.is_err() {
+        if RabbitMqInventory::delete_user().await.is_err() {
             tracing::warn!(
                 "RabbitMQ does not respond; once it runs: rabbitmqctl delete_user {USER}"
             );

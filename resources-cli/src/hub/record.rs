@@ -78,7 +78,7 @@ impl Record {
 
 /// A record that is locked for editing, so no other process can change it meanwhile.
 #[derive(Debug)]
-pub(crate) struct Editor {
+pub(crate) struct RecordEditor {
     pub(crate) record: Record,
     /// The record as it is on disk, or `None` while there is no file.
     stored: Option<Record>,
@@ -86,7 +86,7 @@ pub(crate) struct Editor {
     _lock: File,
 }
 
-impl Editor {
+impl RecordEditor {
     /// Locks and reads the record. Blocks while another process is editing it.
     pub(crate) fn open(tls_dir: &Path) -> Result<Self, Failure> {
         let dir = tls_dir.with_file_name(RECORD_DIR);
@@ -124,7 +124,7 @@ mod tests {
     fn a_stored_record_is_read_again() {
         let dir = tempfile::tempdir().unwrap();
         let tls_dir = dir.path().join("tls");
-        let mut editor = Editor::open(&tls_dir).unwrap();
+        let mut editor = RecordEditor::open(&tls_dir).unwrap();
         editor.store().unwrap();
         assert!(!editor.path.exists(), "nothing has changed");
         editor.record.address = Some("hub.example.com".to_owned());
@@ -136,7 +136,7 @@ mod tests {
     fn a_damaged_or_newer_record_is_not_taken_for_an_empty_one() {
         let dir = tempfile::tempdir().unwrap();
         let tls_dir = dir.path().join("tls");
-        let path = Editor::open(&tls_dir).unwrap().path;
+        let path = RecordEditor::open(&tls_dir).unwrap().path;
         for (text, cause) in [
             ("", "damaged in line 1"),
             ("{\"format\": 1,\n\"logins\": \"secret\"}", "damaged in line 2"),

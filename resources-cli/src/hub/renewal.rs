@@ -14,7 +14,7 @@ use super::certificate_authority::{
 use super::credentials::reload_nats;
 use super::files::{cannot_read, create_shared_dir, update};
 use super::record::{OperatorCertificate, Record};
-use super::system::Names;
+use super::system::IdTable;
 
 /// The name of the dashboard's certificate.
 pub(crate) const DASHBOARD_CERTIFICATE: &str = "page";
@@ -45,7 +45,7 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
     let mut renewed = Vec::new();
     for mut certificate in certificates {
         if certificate.names.is_empty() {
-            certificate.names.extend(own_names());
+            certificate.names.extend(local_names());
         }
         if certificate.name() == BROKER_CERTIFICATE {
             certificate.names.extend(addresses(&record));
@@ -87,7 +87,10 @@ pub(crate) fn certify_dashboard(
     names: impl IntoIterator<Item = String>,
 ) -> Result<bool, Failure> {
     let authority = CertificateAuthority::open(tls_dir)?;
-    create_shared_dir(&tls_dir.join(DASHBOARD_CERTIFICATE), Names::groups().id(DASHBOARD_GROUP)?)?;
+    create_shared_dir(
+        &tls_dir.join(DASHBOARD_CERTIFICATE),
+        IdTable::groups().id(DASHBOARD_GROUP)?,
+    )?;
     let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
     certificate.names.extend(names);
     if !certificate.is_due() {
@@ -100,15 +103,15 @@ pub(crate) fn certify_dashboard(
 pub(crate) fn addresses(record: &Record) -> Vec<String> {
     let named = std::env::var("RESOURCES_HUB_ADDRESS").ok();
     let named = named.and_then(|text| address::parse(text.trim()).ok());
-    let own = address::own().map(|address| address.to_string());
+    let own = address::local_ip().map(|address| address.to_string());
     [record.address.clone(), named, own].into_iter().flatten().collect()
 }
 
 /// This host's own names and addresses, including the loopback ones.
-fn own_names() -> Vec<String> {
+fn local_names() -> Vec<String> {
     let host = sysinfo::System::host_name().unwrap_or_default();
     let names = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
-    let own = [address::parse(&host).ok(), address::own().map(|address| address.to_string())];
+    let own = [address::parse(&host).ok(), address::local_ip().map(|address| address.to_string())];
     names.into_iter().chain(own.into_iter().flatten()).collect()
 }
 
@@ -137,7 +140,7 @@ mod tests {
     use std::fs;
 
     use super::super::certificate_authority::is_valid_for;
-    use super::super::record::Editor;
+    use super::super::record::RecordEditor;
     use super::*;
 
     #[test]
@@ -148,7 +151,7 @@ mod tests {
         let has = |name| is_valid_for(&fs::read(tls.join("broker/certificate.pem")).unwrap(), name);
         assert_eq!((due(), due()), (1, 0));
 
-        let mut editor = Editor::open(&tls).unwrap();
+        let mut editor = RecordEditor::open(&tls).unwrap();
         editor.record.address = Some("hub.example.com".to_owned());
         editor.store().unwrap();
         assert!(!has("hub.example.com"));
@@ -179,7 +182,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let tls = dir.path().join("tls");
         let [certificate, key] = ["own.pem", "own.key"].map(|name| dir.path().join(name));
-        let mut editor = Editor::open(&tls).unwrap();
+        let mut editor = RecordEditor::open(&tls).unwrap();
         editor.record.operator_certificate =
             Some(OperatorCertificate { certificate: certificate.clone(), key: key.clone() });
         editor.store().unwrap();

@@ -48,14 +48,14 @@ pub(crate) fn has_program(name: &str) -> bool {
 /// Writes a file that only `user` may read.
 pub(super) fn write_for(user: &str, path: &Path, text: &str) -> Result<(), Failure> {
     update(path, text, 0o400)?;
-    chown(path, Some(Names::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
+    chown(path, Some(IdTable::users().id(user)?), None).map_err(|error| cannot_write(path, &error))
 }
 
 /// The entries of `/etc/passwd` or `/etc/group`. Other sources, such as LDAP, are not consulted.
 #[derive(Debug)]
-pub(crate) struct Names(Vec<(String, u32)>);
+pub(crate) struct IdTable(Vec<(String, u32)>);
 
-impl Names {
+impl IdTable {
     pub(crate) fn users() -> Self {
         Self::read(Path::new("/etc/passwd"))
     }

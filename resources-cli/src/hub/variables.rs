@@ -5,7 +5,7 @@ use std::path::Path;
 
 use resources_core::service::Failure;
 
-use super::files::{read, update_own};
+use super::files::{read, update_operator_file};
 
 /// Reads an environment variable of this process. If it is unset or empty, returns `default`.
 pub(crate) fn variable(name: &str, default: &str) -> String {
@@ -17,7 +17,7 @@ pub(crate) fn set_variables(
     file: &Path,
     variables: &[(&str, Option<String>)],
 ) -> Result<(), Failure> {
-    update_own(file, &with_variables(&read(file)?.unwrap_or_default(), variables))
+    update_operator_file(file, &with_variables(&read(file)?.unwrap_or_default(), variables))
 }
 
 /// The value that `text` assigns to the variable `name`, unless it is empty.

@@ -6,7 +6,7 @@ use resources_service::test_support::generated::{Page, code, codes, escaped, lin
 use resources_tracker::{Description, collector_descriptions};
 use resources_web::{HostMetric, host_metrics};
 
-pub(super) fn of_hosts() -> Page {
+pub(super) fn host_page() -> Page {
     let exported = host_metrics();
     let mut page = Page::new("Metrics of a host");
     page.text(
@@ -70,7 +70,7 @@ fn word(state: ItemState) -> String {
     code(serde_json::json!(state).as_str().unwrap())
 }
 
-pub(super) fn of_collectors() -> Page {
+pub(super) fn collector_page() -> Page {
     let collectors = collector_descriptions();
     let mut page = Page::new("Collectors");
     page.text(

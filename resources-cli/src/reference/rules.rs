@@ -51,8 +51,9 @@ fn channel_keys(page: &mut Page) {
     let mut common = String::new();
     for kind in types {
         let reason = parse_error(&format!("[reaction.a]\ntype = '{kind}'\nzzz = 1"));
-        let (own, of_all) = reason.split_once("; every notification channel takes").expect(&reason);
-        common = keys(of_all);
+        let (own, common_keys) =
+            reason.split_once("; every notification channel takes").expect(&reason);
+        common = keys(common_keys);
         rows.push([code(kind), keys(own)]);
     }
     page.text(&format!(

@@ -20,7 +20,7 @@ const BEFORE_A_NAME: [&str; 7] =
 const PREFIXES: [&str; 3] = ["RESOURCES_", "OTEL_", "RABBITMQ"];
 
 /// Maps each environment variable of a flag to the commands that read it.
-fn of_flags(commands: &[Named]) -> BTreeMap<String, Vec<(&str, Flag)>> {
+fn flag_variables(commands: &[Named]) -> BTreeMap<String, Vec<(&str, Flag)>> {
     let mut variables: BTreeMap<String, Vec<_>> = BTreeMap::new();
     for (name, command) in commands {
         for flag in command.get_arguments().map(Flag::new).filter(|one| !one.variable.is_empty()) {
@@ -38,7 +38,7 @@ pub(super) fn page(commands: &[Named]) -> Page {
          container images override some of them, such as the paths in `/var/lib`.",
     );
     page.text("## Variables of flags");
-    let rows = of_flags(commands).into_iter().map(|(variable, readers)| {
+    let rows = flag_variables(commands).into_iter().map(|(variable, readers)| {
         let (_, first) = &readers[0];
         let names: BTreeSet<&str> = readers.iter().map(|(_, flag)| &*flag.name).collect();
         [code(variable), codes(names), programs(&readers), defaults(&readers), summary(&first.help)]
@@ -88,8 +88,8 @@ pub(super) fn undescribed(commands: &[Named]) -> BTreeSet<String> {
         collect_names(&sources, &mut names);
     }
     assert!(names.contains("NO_COLOR"), "the search finds nothing");
-    let of_flags = of_flags(commands);
-    names.retain(|name| !of_flags.contains_key(name) && !OTHERS.contains(&code(name)));
+    let flag_variables = flag_variables(commands);
+    names.retain(|name| !flag_variables.contains_key(name) && !OTHERS.contains(&code(name)));
     names
 }
 

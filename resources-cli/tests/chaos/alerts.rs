@@ -61,7 +61,7 @@ const END: &str = "end-of-alerts";
 
 /// The prefix of the ids of the notifier's own alerts. The engine's pipeline alert may replace such
 /// an alert, and either may be published first.
-const OF_NOTIFIER: &str = "reactions-";
+const NOTIFIER_ID_PREFIX: &str = "reactions-";
 
 /// One alert, from raised to cleared.
 #[derive(Debug, Clone)]
@@ -93,7 +93,7 @@ impl Alerts {
             return;
         }
         assert_eq!(alert.repeat, None, "the rules have no reminders: {alert:?}");
-        let own = alert.id.starts_with(OF_NOTIFIER).then_some(OF_NOTIFIER);
+        let own = alert.id.starts_with(NOTIFIER_ID_PREFIX).then_some(NOTIFIER_ID_PREFIX);
         let resource = alert.resource.as_deref().or(own).unwrap_or_default().to_owned();
         let key = (alert.host.to_string(), resource, format!("{:?}", alert.kind));
         let episodes = self.episodes.entry(key).or_default();

@@ -47,7 +47,7 @@ impl Program {
 
     /// Kills the program, as the system does when memory is low.
     pub(crate) async fn kill(&mut self) {
-        self.note_resident();
+        self.record_resident();
         self.child.kill().await.expect("a running program can be killed");
     }
 
@@ -72,7 +72,7 @@ impl Program {
         assert!(status.success(), "{} ended with {status}: see {}", self.name, self.log.display());
     }
 
-    pub(crate) fn note_resident(&mut self) {
+    pub(crate) fn record_resident(&mut self) {
         self.must_run();
         let id = self.child.id().expect("it runs");
         let status = std::fs::read_to_string(format!("/proc/{id}/status")).expect("it runs");

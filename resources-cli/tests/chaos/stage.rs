@@ -118,7 +118,7 @@ impl Stage {
         if settings.episodes.is_some_and(|time| time < LONG_RUN) {
             alerts::first_busy(&stage.broker.url()).await;
         }
-        stage.note_resident();
+        stage.record_resident();
         stage
     }
 
@@ -137,7 +137,7 @@ impl Stage {
             None => self.receive_analyses_of_all().await,
         }
         let ended_ms = now_ms();
-        self.note_resident();
+        self.record_resident();
         let resident: Vec<_> = self.programs.iter().map(Program::resident).collect();
         for name in ["simulate", "tracker-0", "tracker-1"] {
             self.program(name).end().await;
@@ -248,8 +248,8 @@ impl Stage {
         }
     }
 
-    fn note_resident(&mut self) {
-        self.programs.iter_mut().for_each(Program::note_resident);
+    fn record_resident(&mut self) {
+        self.programs.iter_mut().for_each(Program::record_resident);
     }
 }
 

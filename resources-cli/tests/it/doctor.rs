@@ -22,7 +22,7 @@ over_both_brokers! {
     an_installation_is_checked_from_its_first_start_on
     a_named_listener_is_checked
     an_analyzer_that_hangs_is_wrong
-    alerting_is_checked_by_when_the_broker_got_the_last_sign_of_life
+    alerting_is_checked_by_when_the_broker_got_the_last_heartbeat
 }
 
 /// Status and text of the first finding of `check`.
@@ -125,7 +125,7 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     .await;
 }
 
-async fn alerting_is_checked_by_when_the_broker_got_the_last_sign_of_life(broker: Broker) {
+async fn alerting_is_checked_by_when_the_broker_got_the_last_heartbeat(broker: Broker) {
     let bus = broker.bus();
     let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MIN);
     assert!(measures.ready().await);

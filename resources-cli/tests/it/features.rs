@@ -28,11 +28,12 @@ fn packages_of_all_tests() -> BTreeSet<String> {
 /// If this holds, it also holds for the CLI's tests together with those of any other crate.
 #[test]
 fn the_tests_of_the_cli_use_the_packages_of_all_tests() {
-    let (of_all, of_cli) = (packages_of_all_tests(), packages("--package=resources-cli"));
+    let (all_packages, cli_packages) =
+        (packages_of_all_tests(), packages("--package=resources-cli"));
     // The simulation has only tests, so nothing can depend on it.
     let is_compiled_for_others = |package: &&String| !package.starts_with("resources-simulation ");
     let others: Vec<_> =
-        of_all.symmetric_difference(&of_cli).filter(is_compiled_for_others).collect();
+        all_packages.symmetric_difference(&cli_packages).filter(is_compiled_for_others).collect();
     assert!(others.is_empty(), "add to the dev-dependencies of resources-cli: {others:#?}");
 }
 

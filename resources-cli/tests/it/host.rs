@@ -350,7 +350,7 @@ async fn a_host_is_added_renamed_and_removed() {
     let hub = Hub::with_rabbitmq().await;
     add_rename_and_remove(&hub).await;
     a_cluster_publishes_only_its_own_nodes(&hub).await;
-    record::the_broker_is_made_to_agree(&hub).await;
+    record::the_broker_is_synchronized_with_the_record(&hub).await;
 }
 
 // This test has its own broker, because all these `rabbitmqctl` calls in one sequence would outlast

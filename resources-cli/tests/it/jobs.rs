@@ -12,7 +12,7 @@ use crate::support::{Broker, NO_COLLECTORS, body, get, over_both_brokers};
 
 const TOKEN: &str = "5f0c1a7e-93b4-4d62-8e15-7c2b9a4d6f30";
 
-over_both_brokers!(no_answered_ping_is_lost_when_a_part_dies);
+over_both_brokers!(no_confirmed_ping_is_lost_when_a_part_dies);
 
 struct Hub {
     dir: TempDir,
@@ -49,7 +49,7 @@ impl Hub {
             .expect("all programs are built, as by `cargo build --workspace`")
     }
 
-    fn of_web(&self) -> [&str; 6] {
+    fn web_spans(&self) -> [&str; 6] {
         ["--history", "history.sqlite", "--listen", &self.address, "--status-listen", &self.public]
     }
 
@@ -80,9 +80,9 @@ impl Hub {
     }
 }
 
-async fn no_answered_ping_is_lost_when_a_part_dies(mut broker: Broker) {
+async fn no_confirmed_ping_is_lost_when_a_part_dies(mut broker: Broker) {
     let hub = Hub::new();
-    let web = |broker: &Broker| hub.start("resources-web", &broker.with(&hub.of_web()));
+    let web = |broker: &Broker| hub.start("resources-web", &broker.with(&hub.web_spans()));
     let observer =
         |broker: &Broker| hub.start("resources-observer", &broker.with(&["--rules", "rules.toml"]));
     let (mut server, mut judge) = (web(&broker), observer(&broker));
@@ -107,7 +107,7 @@ async fn no_answered_ping_is_lost_when_a_part_dies(mut broker: Broker) {
 #[tokio::test]
 async fn a_hub_without_a_broker_has_stored_a_ping_when_it_responds() {
     let hub = Hub::new();
-    let arguments = [&["up", "--rules", "rules.toml"], &hub.of_web()[..]].concat();
+    let arguments = [&["up", "--rules", "rules.toml"], &hub.web_spans()[..]].concat();
     let mut up = hub.start("resources", &arguments);
     hub.until_verdict("backup", "unknown").await;
     let status = async |path: &str| get(&hub.public, path).await.expect("an answer").0;

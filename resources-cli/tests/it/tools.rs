@@ -320,8 +320,10 @@ async fn a_simulation_sends_a_measure_of_each_host_per_interval() {
     let hosts = (1..=5).map(|number| format!("sim-000{number}"));
     assert!(sequences.keys().cloned().eq(hosts), "{sequences:?}");
     // Samples from before the link was up may arrive in any order.
-    sequences.values_mut().for_each(|of_host| of_host.sort_unstable());
-    let none_is_missing = |of_host: &Vec<u64>| of_host.iter().copied().eq(0..of_host.len() as u64);
+    sequences.values_mut().for_each(|host_sequences| host_sequences.sort_unstable());
+    let none_is_missing = |host_sequences: &Vec<u64>| {
+        host_sequences.iter().copied().eq(0..host_sequences.len() as u64)
+    };
     assert!(sequences.values().all(none_is_missing), "{sequences:?}");
     // There are 15 rounds, but a test host that stalls at the end misses some.
     let counts = || sequences.values().map(Vec::len);

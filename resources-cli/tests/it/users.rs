@@ -120,7 +120,7 @@ async fn commands_on_a_token_or_a_link_say_that_it_is_one() {
 }
 
 #[tokio::test]
-async fn a_lost_second_factor_is_reset() {
+async fn a_lost_2fa_device_can_be_reset() {
     let dir = tempfile::tempdir().expect("a folder");
     let path = dir.path().join("users.sqlite");
     let file = path.to_str().expect("UTF-8");

@@ -4,7 +4,7 @@ use std::fmt::{Display, Write as _};
 
 use serde::Serialize;
 
-use super::account::Account;
+use super::counts::SampleCounts;
 
 /// The table lists at most this many of the hosts that differ.
 const MAX_LISTED: usize = 50;
@@ -15,36 +15,36 @@ pub(super) struct Report {
     /// Whether history has every sample exactly once.
     pub(super) exact: bool,
     #[serde(flatten)]
-    total: Account,
-    hosts: Vec<HostAccount>,
+    total: SampleCounts,
+    hosts: Vec<HostCounts>,
 }
 
 #[derive(Debug, Serialize)]
-struct HostAccount {
+struct HostCounts {
     host: String,
     #[serde(flatten)]
-    account: Account,
+    counts: SampleCounts,
 }
 
 impl Report {
-    pub(super) fn add(&mut self, host: &str, account: Account) {
-        self.total.expected += account.expected;
-        self.total.found += account.found;
-        self.total.missing += account.missing;
-        self.total.duplicated += account.duplicated;
+    pub(super) fn add(&mut self, host: &str, counts: SampleCounts) {
+        self.total.expected += counts.expected;
+        self.total.found += counts.found;
+        self.total.missing += counts.missing;
+        self.total.duplicated += counts.duplicated;
         self.exact = self.total.is_exact();
-        self.hosts.push(HostAccount { host: host.to_owned(), account });
+        self.hosts.push(HostCounts { host: host.to_owned(), counts });
     }
 
     /// The error message for an audit that found missing or duplicated samples.
     pub(super) fn verdict(&self) -> String {
-        let Account { expected, missing, duplicated, .. } = self.total;
+        let SampleCounts { expected, missing, duplicated, .. } = self.total;
         format!("not exact: of {expected} samples {missing} are missing, {duplicated} duplicated")
     }
 
     /// A table of the hosts that differ, followed by the total.
     pub(super) fn table(&self) -> String {
-        let different = || self.hosts.iter().filter(|host| !host.account.is_exact());
+        let different = || self.hosts.iter().filter(|host| !host.counts.is_exact());
         let total = format!("total of {} hosts", self.hosts.len());
         let width = different().take(MAX_LISTED).map(|line| line.host.len()).max().unwrap_or(0);
         let width = width.max(total.len());
@@ -58,8 +58,8 @@ impl Report {
             );
         };
         row("host", [&"expected", &"found", &"missing", &"duplicated"]);
-        for HostAccount { host, account } in different().take(MAX_LISTED) {
-            row(host, columns(account));
+        for HostCounts { host, counts } in different().take(MAX_LISTED) {
+            row(host, columns(counts));
         }
         let more = different().count().saturating_sub(MAX_LISTED);
         if more > 0 {
@@ -70,8 +70,8 @@ impl Report {
     }
 }
 
-fn columns(account: &Account) -> [&dyn Display; 4] {
-    let Account { expected, found, missing, duplicated } = account;
+fn columns(counts: &SampleCounts) -> [&dyn Display; 4] {
+    let SampleCounts { expected, found, missing, duplicated } = counts;
     [expected, found, missing, duplicated]
 }
 
@@ -79,15 +79,15 @@ fn columns(account: &Account) -> [&dyn Display; 4] {
 mod tests {
     use super::*;
 
-    fn account(expected: u64, found: u64, duplicated: u64) -> Account {
-        Account { expected, found, missing: expected - found, duplicated }
+    fn counts(expected: u64, found: u64, duplicated: u64) -> SampleCounts {
+        SampleCounts { expected, found, missing: expected - found, duplicated }
     }
 
     fn report() -> Report {
         let mut report = Report::default();
-        report.add("sim-0001", account(100, 100, 0));
-        report.add("sim-0002", account(100, 98, 0));
-        report.add("sim-0003", account(100, 100, 1));
+        report.add("sim-0001", counts(100, 100, 0));
+        report.add("sim-0002", counts(100, 98, 0));
+        report.add("sim-0003", counts(100, 100, 1));
         report
     }
 
@@ -118,7 +118,7 @@ mod tests {
     fn a_long_list_is_cut() {
         let mut report = Report::default();
         for number in 0..60 {
-            report.add(&format!("h{number}"), account(2, 1, 0));
+            report.add(&format!("h{number}"), counts(2, 1, 0));
         }
         assert_eq!(report.table().lines().count(), 1 + MAX_LISTED + 1 + 1);
     }

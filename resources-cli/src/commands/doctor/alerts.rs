@@ -16,7 +16,7 @@ use resources_model::time_text::in_table;
 use resources_web::protocol::{Alerting, AlertingState};
 use tokio::time::timeout;
 
-use super::findings::{Findings, in_words};
+use super::findings::{Findings, format_duration};
 use super::{settings, storage};
 use crate::output::time;
 
@@ -90,7 +90,7 @@ fn report_newest(
         return;
     };
     let age = Duration::from_secs(now_ms.saturating_sub(last.timestamp_ms) / 1000);
-    let text = format!("the last one is {} old: {}", in_words(age), describe(last));
+    let text = format!("the last one is {} old: {}", format_duration(age), describe(last));
     let pipeline = alerts.iter().rev().find(|alert| alert.kind == AlertKind::Pipeline);
     if pipeline.is_some_and(|alert| alert.state == AlertState::Raised) {
         findings.warning(

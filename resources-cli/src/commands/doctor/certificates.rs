@@ -8,7 +8,7 @@ use resources_core::bus::inspect::{Inspector, certificate_end_ms, certificate_en
 use resources_core::bus::{BusConfig, Protocol};
 use resources_service::hub_kind::RENEWAL_OVERDUE;
 
-use super::findings::{Findings, in_words};
+use super::findings::{Findings, format_duration};
 #[cfg(unix)]
 use crate::hub::{
     certificate_authority::{TLS_DIR, is_valid_for},
@@ -87,13 +87,13 @@ fn check_expiry(name: &str, expires_ms: u64, now_ms: u64, findings: &mut Finding
     let left = Duration::from_secs(expires_ms.saturating_sub(now_ms) / 1_000);
     if left.is_zero() {
         let ago = Duration::from_secs(now_ms.saturating_sub(expires_ms) / 1_000);
-        let text = format!("{name} expired {} ago", in_words(ago));
+        let text = format!("{name} expired {} ago", format_duration(ago));
         findings.wrong("certificate", text, RENEW);
     } else if left < RENEWAL_OVERDUE {
-        let text = format!("{name} expires in {}", in_words(left));
+        let text = format!("{name} expires in {}", format_duration(left));
         findings.warning("certificate", text, RENEW);
     } else {
-        findings.ok("certificate", format!("{name} is valid for {}", in_words(left)));
+        findings.ok("certificate", format!("{name} is valid for {}", format_duration(left)));
     }
 }
 

@@ -111,7 +111,7 @@ impl Findings {
 
 /// Formats a duration with its two largest units, such as `2days 3h`, or only in days from ten days
 /// on.
-pub(super) fn in_words(time: Duration) -> String {
+pub(super) fn format_duration(time: Duration) -> String {
     let days = time.as_secs() / 86_400;
     if days >= 10 {
         return format!("{days} days");
@@ -121,7 +121,7 @@ pub(super) fn in_words(time: Duration) -> String {
 }
 
 /// Names the first few `hosts`, and counts the rest.
-pub(super) fn some_of(hosts: &[impl Borrow<str>]) -> String {
+pub(super) fn list_some(hosts: &[impl Borrow<str>]) -> String {
     let (named, others) = hosts.split_at(hosts.len().min(MAX_NAMED));
     match others.len() {
         0 => named.join(", "),
@@ -140,8 +140,8 @@ mod tests {
 
     #[test]
     fn a_long_time_is_in_days() {
-        assert_eq!(in_words(Duration::from_secs(89 * 86_400 + 7_200)), "89 days");
-        assert_eq!(in_words(Duration::from_secs(2 * 86_400 + 7_260)), "2days 2h");
+        assert_eq!(format_duration(Duration::from_secs(89 * 86_400 + 7_200)), "89 days");
+        assert_eq!(format_duration(Duration::from_secs(2 * 86_400 + 7_260)), "2days 2h");
     }
 
     #[test]

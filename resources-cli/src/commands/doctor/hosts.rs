@@ -9,7 +9,7 @@ use resources_core::contract::{Unreadable, Usage};
 use resources_web::protocol::Tracker;
 use serde::Deserialize;
 
-use super::findings::{Findings, in_words, some_of};
+use super::findings::{Findings, format_duration, list_some};
 #[cfg(unix)]
 use super::installation::is_local_hub;
 use super::samples;
@@ -118,7 +118,7 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
     }
     for host in &absent {
         let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;
-        let time = in_words(Duration::from_secs(seconds));
+        let time = format_duration(Duration::from_secs(seconds));
         let state = if host.offline { "offline for" } else { "late, without a sample for" };
         let (reason, advice) = reason(host, &sending, connections);
         findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
@@ -216,7 +216,10 @@ fn check_tracker_versions<'a>(
         let program = add_host_command.strip_suffix(" host add").unwrap_or("sudo resources");
         findings.warning(
             TRACKERS_CHECK,
-            format!("the tracker is older than the hub ({hub_version}) on {}", some_of(&outdated)),
+            format!(
+                "the tracker is older than the hub ({hub_version}) on {}",
+                list_some(&outdated)
+            ),
             &format!(
                 "run `{program} host upgrade` on the hub, and the command that it prints on each \
                  host; where the tracker is a package, use the package manager"
@@ -226,7 +229,7 @@ fn check_tracker_versions<'a>(
     if !unknown.is_empty() {
         findings.warning(
             TRACKERS_CHECK,
-            format!("the tracker's version is unknown on {}", some_of(&unknown)),
+            format!("the tracker's version is unknown on {}", list_some(&unknown)),
             "a running tracker reports it once a minute; run this again then",
         );
     }

@@ -49,7 +49,7 @@ impl Installation {
     pub(super) fn broker(&self, given: &BusArgs) -> Result<BusConfig, Failure> {
         let running = self.units.iter().find_map(Unit::running);
         match running.as_ref().or(self.units.first()) {
-            Some(unit) => broker::config(&bus_of(unit, given, Path::new(HUB_URL_FILE))),
+            Some(unit) => broker::config(&bus_args(unit, given, Path::new(HUB_URL_FILE))),
             None => broker::config(given),
         }
     }
@@ -65,7 +65,7 @@ impl Installation {
             // systemd copies a credential when the service starts, so compare the copy with its
             // source.
             if let Some(source) = unit.path(URL_FILE).filter(|_| changed.is_empty())
-                && read_text(&source).ok() != url_of(&running)
+                && read_text(&source).ok() != broker_url(&running)
             {
                 changed.push(source.display().to_string());
             }
@@ -74,7 +74,8 @@ impl Installation {
                 findings.warning("settings", text, &format!("run `systemctl restart {name}`"));
             }
             let exchange = running.variable("RESOURCES_EXCHANGE").unwrap_or(DEFAULT_EXCHANGE);
-            let used = (url_of(&running).as_deref().map(without_credentials), exchange.to_owned());
+            let used =
+                (broker_url(&running).as_deref().map(without_credentials), exchange.to_owned());
             let (first_name, first_used) = first.get_or_insert((name, used.clone()));
             if *first_used != used {
                 findings.warning(
@@ -108,13 +109,13 @@ fn is_root() -> bool {
 
 /// The file that the service reads for `variable`. For a systemd credential that is the copy while
 /// it exists, and otherwise the source.
-fn file_of(unit: &Unit, variable: &str) -> Option<PathBuf> {
+fn configured_file(unit: &Unit, variable: &str) -> Option<PathBuf> {
     let own = unit.variable(variable).map(|path| Path::new("/").join(path));
     own.filter(|own| own.exists()).or_else(|| unit.path(variable))
 }
 
-fn url_of(unit: &Unit) -> Option<String> {
-    match file_of(unit, URL_FILE) {
+fn broker_url(unit: &Unit) -> Option<String> {
+    match configured_file(unit, URL_FILE) {
         Some(file) => read_text(&file).ok(),
         None => unit.variable("RESOURCES_BROKER_URL").map(str::to_owned),
     }
@@ -126,14 +127,14 @@ fn without_credentials(url: &str) -> String {
     url.split('?').next().unwrap_or_default().to_owned()
 }
 
-fn bus_of(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
+fn bus_args(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
     let mut bus = given.clone();
     // Prefer the hub's credentials, because a service's own may lack permission to see the other
     // services' queues.
-    let of_hub = read_text(hub_url_file).ok().as_deref().map(without_credentials);
-    if of_hub.is_some() && of_hub == url_of(unit).as_deref().map(without_credentials) {
+    let hub_broker = read_text(hub_url_file).ok().as_deref().map(without_credentials);
+    if hub_broker.is_some() && hub_broker == broker_url(unit).as_deref().map(without_credentials) {
         bus.broker_url_file = Some(hub_url_file.to_owned());
-    } else if let Some(file) = file_of(unit, URL_FILE) {
+    } else if let Some(file) = configured_file(unit, URL_FILE) {
         bus.broker_url_file = Some(file);
     } else if let Some(url) = unit.variable("RESOURCES_BROKER_URL") {
         url.clone_into(&mut bus.broker_url);
@@ -143,7 +144,7 @@ fn bus_of(unit: &Unit, given: &BusArgs, hub_url_file: &Path) -> BusArgs {
         (&mut bus.broker_cert_file, "RESOURCES_BROKER_CERT_FILE"),
         (&mut bus.broker_key_file, "RESOURCES_BROKER_KEY_FILE"),
     ] {
-        *file = file.take().or_else(|| file_of(unit, variable));
+        *file = file.take().or_else(|| configured_file(unit, variable));
     }
     let exchange = unit.variable("RESOURCES_EXCHANGE").filter(|_| bus.exchange == DEFAULT_EXCHANGE);
     if let Some(exchange) = exchange {
@@ -176,7 +177,7 @@ mod tests {
             [("amqp://web:b@other/resources", &own), ("amqp://web:b@localhost/resources", &hub)]
         {
             std::fs::write(&own, url).unwrap();
-            let bus = bus_of(&unit, &given, &hub);
+            let bus = bus_args(&unit, &given, &hub);
             assert_eq!(bus.broker_url_file.as_ref(), Some(used));
             assert_eq!((&*bus.exchange, bus.broker_ca_file), ("fleet", Some("/etc/ca.pem".into())));
         }

@@ -13,7 +13,7 @@ use resources_core::contract::{
 use resources_core::service::now_ms;
 use tokio::time::{Instant, timeout_at};
 
-use super::findings::{Findings, some_of};
+use super::findings::{Findings, list_some};
 
 /// A host's clock counts as wrong if it is further ahead than this.
 const CLOCK_TOLERANCE_MS: u64 = 2_000;
@@ -247,7 +247,7 @@ pub(super) fn report_unreadable<'a>(
         }
     }
     for ((problem, remedy), hosts) in problems {
-        let text = format!("on {}, {problem}", some_of(&Vec::from_iter(hosts)));
+        let text = format!("on {}, {problem}", list_some(&Vec::from_iter(hosts)));
         findings.warning("trackers", text, remedy);
     }
 }

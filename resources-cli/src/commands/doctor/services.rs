@@ -18,7 +18,7 @@ use crate::{
     hub::{
         all_in_one::{self, PARTS},
         layout::is_all_in_one,
-        paths::CHECKER,
+        paths::CHECKER_SERVICE,
     },
 };
 
@@ -126,7 +126,7 @@ pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClien
         if let Some(file) = part.health_file() {
             settings::report_errors(&read_mistakes(&file), findings);
         }
-        if part.name == CHECKER
+        if part.name == CHECKER_SERVICE
             && let Ok(list) = std::fs::read(part.runtime_directory().join(checks::FILE))
         {
             check_checker_list(&list, findings);

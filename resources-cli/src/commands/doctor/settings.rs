@@ -132,14 +132,14 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
         }
         return;
     }
-    let own_check = match part {
+    let service_check = match part {
         Part::Rules => "rules",
         Part::Checks => "checker",
         Part::Levels => "thresholds",
         Part::Hosts => "labels",
         Part::Status => "status page",
     };
-    let is_reported = findings.has(|it| it.check == own_check && it.status == Status::Wrong);
+    let is_reported = findings.has(|it| it.check == service_check && it.status == Status::Wrong);
     if let Some(error) = found.mistake.as_ref().filter(|_| !is_reported) {
         let advice = format!("correct it; the log of {service} has the cause, too");
         findings.wrong(EDITING_CHECK, format!("{name}: {error}"), &advice);

@@ -2,7 +2,7 @@
 //! and waits for its first analysis.
 
 mod handshake;
-mod wanted;
+mod request;
 
 use std::pin::{Pin, pin};
 use std::time::Duration;
@@ -12,11 +12,11 @@ use resources_core::service::Failure;
 use tokio::time::sleep;
 
 use self::handshake::wait_until_ready;
-pub(super) use self::wanted::Wanted;
+pub(super) use self::request::AddRequest;
 use super::dashboard_limits::check_open;
 use super::in_use::NamesInUse;
 use super::progress::Progress;
-use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
+use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless_interrupted};
 use super::removal::announce;
 use super::terminal::name_advice;
 use crate::broker::{Broker, closed};
@@ -36,7 +36,7 @@ const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with D
 pub(super) async fn print_installer(
     hub: &Provisioner<'_>,
     host: &HostName,
-    wanted: &Wanted,
+    request: &AddRequest,
     platform: &Platform,
 ) -> Result<(), Failure> {
     let hub_address = hub.required_address()?;
@@ -45,7 +45,7 @@ pub(super) async fn print_installer(
     let runner = runner.unwrap_or(Runner::Linux);
     hub.open_broker().await?;
     hub.check_relay().await?;
-    wanted.check(&names_in_use(hub, wanted).await?).map_err(Failure::failed)?;
+    request.check(&names_in_use(hub, request).await?).map_err(Failure::failed)?;
     let credential = hub.credentials.generate(host)?;
     let script = hub.script(host, &credential, &hub_address, (runner, &tracker), None).await?;
     // Do this last, as it revokes the host's previous credentials.
@@ -60,56 +60,57 @@ pub(super) async fn print_installer(
 /// until the host is live.
 pub(super) async fn run(
     hub: &Provisioner<'_>,
-    wanted: &Wanted,
+    request: &AddRequest,
     stopped: impl Future<Output = ()>,
 ) -> Result<(), Failure> {
     let broker = Broker::open(hub.config.clone());
     let interrupted = async {
         tokio::select! {
             () = sleep(COMMAND_VALIDITY) => {
-                let expired = || wanted.unfinished("an hour is over and no host is live");
+                let expired = || request.unfinished("an hour is over and no host is live");
                 (hub.report)(Progress::Expired).err().unwrap_or_else(expired)
             }
             failure = broker.refused() => failure,
-            () = stopped => wanted.unfinished("stopped before the host was live"),
+            () = stopped => request.unfinished("stopped before the host was live"),
         }
     };
-    let outcome = add_over(hub, &broker, wanted, pin!(interrupted)).await;
+    let outcome = run_steps(hub, &broker, request, pin!(interrupted)).await;
     broker.close().await;
     outcome
 }
 
 /// Runs the steps of adding a host. `interrupted` can cancel a wait, but never a change of
 /// credentials.
-async fn add_over(
+async fn run_steps(
     hub: &Provisioner<'_>,
     broker: &Broker,
-    wanted: &Wanted,
+    request: &AddRequest,
     mut interrupted: Pin<&mut impl Future<Output = Failure>>,
 ) -> Result<(), Failure> {
-    let names = unless(&mut interrupted, check(hub, broker, wanted)).await?;
-    if let (Some(host), true) = (&wanted.host, wanted.is_live) {
+    let names = unless_interrupted(&mut interrupted, check(hub, broker, request)).await?;
+    if let (Some(host), true) = (&request.host, request.is_live) {
         (hub.report)(Progress::Waiting(host))?;
-        unless(&mut interrupted, wait_for_sample(broker, host)).await?;
-        return unless(&mut interrupted, finish(hub, host, wanted, broker)).await;
+        unless_interrupted(&mut interrupted, wait_for_sample(broker, host)).await?;
+        return unless_interrupted(&mut interrupted, finish(hub, host, request, broker)).await;
     }
-    let opening =
-        hub.start_server(Purpose::Install, wanted.before.as_ref().or(wanted.host.as_ref()));
-    let mut server = unless(&mut interrupted, opening).await?;
+    let opening = hub
+        .start_server(Purpose::Install, request.previous_name.as_ref().or(request.host.as_ref()));
+    let mut server = unless_interrupted(&mut interrupted, opening).await?;
     let (pending, ready) =
-        unless(&mut interrupted, wait_until_ready(hub, wanted, &names, &mut server)).await?;
-    if wanted.is_from_dashboard {
+        unless_interrupted(&mut interrupted, wait_until_ready(hub, request, &names, &mut server))
+            .await?;
+    if request.is_from_dashboard {
         check_open(hub.tls_dir)?;
     }
     (hub.report)(Progress::Waiting(&pending.host))?;
     let trial = async {
         hub.credentials.activate_on_trial(&pending.credential).await?;
-        let live = pending.wait_until_live(ready, &mut server, broker, wanted);
-        let waiting = unless(&mut interrupted, live).await?;
+        let live = pending.wait_until_live(ready, &mut server, broker, request);
+        let waiting = unless_interrupted(&mut interrupted, live).await?;
         hub.credentials.commit(&pending.credential).await.map(|()| waiting)
     };
     match trial.await {
-        Ok(waiting) => waiting.send_last(server.consent(Step::Started, &pending.nonce)).await,
+        Ok(waiting) => waiting.send_last(server.approval(Step::Started, &pending.nonce)).await,
         Err(failure) => {
             drop(server);
             if let Err(error) = hub.credentials.revert(&pending.host).await {
@@ -122,29 +123,29 @@ async fn add_over(
             return Err(failure);
         }
     }
-    unless(&mut interrupted, finish(hub, &pending.host, wanted, broker)).await
+    unless_interrupted(&mut interrupted, finish(hub, &pending.host, request, broker)).await
 }
 
 /// Detects an unreachable broker or a name conflict before anybody runs the install command.
 async fn check(
     hub: &Provisioner<'_>,
     broker: &Broker,
-    wanted: &Wanted,
+    request: &AddRequest,
 ) -> Result<NamesInUse, Failure> {
     hub.credentials.between_reloads(broker.reach()).await?;
-    let names = names_in_use(hub, wanted).await?;
-    if let Err(reason) = wanted.check(&names).and_then(|()| wanted.check_connected(&names)) {
+    let names = names_in_use(hub, request).await?;
+    if let Err(reason) = request.check(&names).and_then(|()| request.check_connected(&names)) {
         (hub.report)(Progress::NameRefused)?;
         return Err(Failure::failed(reason));
     }
     Ok(names)
 }
 
-async fn names_in_use(hub: &Provisioner<'_>, wanted: &Wanted) -> Result<NamesInUse, Failure> {
+async fn names_in_use(hub: &Provisioner<'_>, request: &AddRequest) -> Result<NamesInUse, Failure> {
     let mut names = NamesInUse::new(hub.credentials.list().await?);
     // Reading the stream takes seconds, so skip it when it cannot affect the result.
-    let has_credentials = wanted.host.as_ref().is_some_and(|host| names.has_credentials(host));
-    if !has_credentials && !wanted.replaces && !wanted.is_live {
+    let has_credentials = request.host.as_ref().is_some_and(|host| names.has_credentials(host));
+    if !has_credentials && !request.replaces && !request.is_live {
         names.read_senders(hub.config, hub.credentials).await?;
     }
     Ok(names)
@@ -155,12 +156,12 @@ async fn names_in_use(hub: &Provisioner<'_>, wanted: &Wanted) -> Result<NamesInU
 async fn finish(
     hub: &Provisioner<'_>,
     host: &HostName,
-    wanted: &Wanted,
+    request: &AddRequest,
     broker: &Broker,
 ) -> Result<(), Failure> {
-    if let Some(before) = &wanted.before {
-        hub.credentials.remove(before).await?;
-        announce(broker, before, Some(host.clone())).await?;
+    if let Some(previous_name) = &request.previous_name {
+        hub.credentials.remove(previous_name).await?;
+        announce(broker, previous_name, Some(host.clone())).await?;
     }
     hub.remember_relay();
     (hub.report)(Progress::Live(host))

@@ -39,7 +39,7 @@ struct Entry {
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub(super) struct Log {
+pub(super) struct ChangeLog {
     /// The address by which the most recently added host reached the hub without the relay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) address: Option<String>,
@@ -51,7 +51,7 @@ fn path(tls_dir: &Path) -> PathBuf {
     tls_dir.with_file_name(RECORD_DIR).join(FILE)
 }
 
-impl Log {
+impl ChangeLog {
     pub(super) fn read(tls_dir: &Path) -> Result<Self, Failure> {
         let path = path(tls_dir);
         let Some(text) = read(&path)? else { return Ok(Self::default()) };
@@ -100,7 +100,7 @@ impl Log {
     fn change(tls_dir: &Path, change: impl FnOnce(&mut Self)) -> Result<(), Failure> {
         let dir = tls_dir.with_file_name(RECORD_DIR);
         create_dir(&dir)?;
-        let _alone = lock(&dir.join(FILE).with_extension("lock"))?;
+        let _lock = lock(&dir.join(FILE).with_extension("lock"))?;
         let mut log = Self::read(tls_dir)?;
         change(&mut log);
         write(&path(tls_dir), &serde_json::to_string(&log).map_err(Failure::failed)?, 0o600)
@@ -176,15 +176,15 @@ mod tests {
             ("d", Action::Renamed { from: host("c") }, None),
             ("a", Action::Removed, None),
         ] {
-            Log::append(&tls_dir, "ada", &host(name), action, address);
+            ChangeLog::append(&tls_dir, "ada", &host(name), action, address);
         }
-        let log = Log::read(&tls_dir).unwrap();
+        let log = ChangeLog::read(&tls_dir).unwrap();
         let shown: Vec<_> = log.shown().changes.iter().map(|it| (it.id, it.can_undo)).collect();
         assert_eq!(shown, [(4, false), (3, true), (2, false), (1, false)]);
         assert_eq!(log.address.as_deref(), Some("hub"));
 
-        Log::close_moves(&tls_dir, &[3]).unwrap();
-        let open = Log::read(&tls_dir).unwrap().open_moves();
+        ChangeLog::close_moves(&tls_dir, &[3]).unwrap();
+        let open = ChangeLog::read(&tls_dir).unwrap().open_moves();
         let open: Vec<_> = open.into_iter().map(|it| (it.id, it.from, it.to)).collect();
         assert_eq!(open, [(2, host("a"), Some(host("b"))), (4, host("a"), None)]);
     }

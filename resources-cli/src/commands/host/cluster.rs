@@ -27,7 +27,7 @@ pub(super) async fn print_secret(
     names.check_cluster(cluster, replaces).map_err(Failure::failed)?;
     let credential = hub.credentials.generate_shared(cluster)?;
     let (name, relay) = (hub.broker_name(&hub_address), hub.relay()?);
-    let address = format!("{}:{}", address::in_url(name), hub.broker_port());
+    let address = format!("{}:{}", address::for_url(name), hub.broker_port());
     let (url, authority) =
         (hub.credentials.url(&credential, &address), hub.trusted_certificates(name).await?);
     // Do this last, as it revokes the cluster's previous credentials.

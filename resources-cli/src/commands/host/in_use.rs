@@ -49,7 +49,7 @@ pub(super) struct NamesInUse {
 struct Senders(BTreeMap<HostName, [Option<u64>; 2]>);
 
 /// The hub's own hostname, or `None` in a Compose container.
-pub(super) fn own_name() -> Option<String> {
+pub(super) fn hub_hostname() -> Option<String> {
     let hub = rustix::system::uname().nodename().to_string_lossy().into_owned();
     Some(hub).filter(|hub| !CONTAINERS.contains(&&**hub))
 }
@@ -57,7 +57,7 @@ pub(super) fn own_name() -> Option<String> {
 impl NamesInUse {
     /// Starts with the hub's name and the hosts that have credentials.
     pub(super) fn new(added: Vec<RegisteredHost>) -> Self {
-        Self { hub: own_name(), added, senders: Senders::default() }
+        Self { hub: hub_hostname(), added, senders: Senders::default() }
     }
 
     /// Adds the hosts that have sent samples recently.
@@ -142,7 +142,7 @@ impl NamesInUse {
 
     /// Describes who else uses the name `host`. A host with credentials for exactly that name does
     /// not count.
-    pub(super) fn other_user(&self, host: &HostName) -> Option<String> {
+    pub(super) fn conflict(&self, host: &HostName) -> Option<String> {
         match AlertOwner::of(host.as_str()) {
             AlertOwner::Hub => return Some(format!("{host} is the name of alerts about the hub")),
             AlertOwner::Checks => {
@@ -204,7 +204,7 @@ impl Senders {
             let Some(last) = chunk.last() else { return };
             analyses.acknowledge_through(last.receipt).await;
             for delivery in &chunk {
-                self.note(delivery);
+                self.record(delivery);
                 *count = count.saturating_add(1);
             }
             // Stop at the first current sample. A timestamp in the future comes from a wrong clock,
@@ -217,7 +217,7 @@ impl Senders {
         }
     }
 
-    fn note(&mut self, delivery: &Delivery) {
+    fn record(&mut self, delivery: &Delivery) {
         let Ok(key) = delivery.topic.parse::<RoutingKey>() else { return };
         let times = self.0.entry(key.host).or_default();
         let time = &mut times[usize::from(key.kind == Kind::Removal)];
@@ -258,7 +258,7 @@ mod tests {
         let mut names =
             NamesInUse { hub: Some("hub.example.com".into()), added, ..NamesInUse::default() };
         names.senders.read_all(&bus).await;
-        let is_used = |name| names.other_user(&HostName::new(name).unwrap()).is_some();
+        let is_used = |name| names.conflict(&HostName::new(name).unwrap()).is_some();
         for name in [
             "hub",
             "HUB.example.com",

@@ -80,7 +80,7 @@ impl InstallArgs {
 
     /// The name or address by which other hosts reach this hub, if it is known.
     pub(super) fn known_address(&self, tls_dir: &Path) -> Option<String> {
-        let own = || address::own().map(|address| address.to_string());
+        let own = || address::local_ip().map(|address| address.to_string());
         // Ignore an unreadable record here. It is reported when the credentials are read.
         let stored = || Record::read(tls_dir).ok()?.address;
         self.address.clone().or_else(stored).or_else(own)

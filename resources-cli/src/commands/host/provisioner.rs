@@ -52,17 +52,17 @@ impl Provisioner<'_> {
         purpose: Purpose,
         current_name: Option<&HostName>,
     ) -> Result<InstallServer, Failure> {
-        self.tracker(&Platform::own(), self.args.checker).map_err(Failure::failed)?;
+        self.tracker(&Platform::local(), self.args.checker).map_err(Failure::failed)?;
         let relay = self.relay()?;
         self.open_broker().await?;
         self.check_relay().await?;
         let server = InstallServer::open(purpose, self.args.port, relay).await?;
-        let own = self.address_for_host();
-        let hub_address = own.as_deref().unwrap_or(address::UNKNOWN);
+        let known = self.address_for_host();
+        let hub_address = known.as_deref().unwrap_or(address::UNKNOWN);
         (self.report)(Progress::Commands {
             purpose,
             current_name,
-            address: own.as_deref(),
+            address: known.as_deref(),
             ports: server.port().map(|port| [port, self.broker_port()]),
             commands: server.commands(hub_address),
         })?;
@@ -84,7 +84,7 @@ impl Provisioner<'_> {
             &Programs::read(tracker, self.args.checker, runner == Runner::Docker).await?;
         let (name, relay) = (self.broker_name(hub_address), self.relay()?);
         let authority = &self.trusted_certificates(name).await?;
-        let address = format!("{}:{}", address::in_url(name), self.broker_port());
+        let address = format!("{}:{}", address::for_url(name), self.broker_port());
         let mut broker_url = self.credentials.url(credential, &address);
         if let Some((_, password)) = reports {
             broker_url = broker_url.replace(password, DERIVED_PASSWORD);
@@ -141,19 +141,19 @@ impl Provisioner<'_> {
     /// trust its certificate.
     pub(super) async fn open_broker(&self) -> Result<(), Failure> {
         self.credentials.check_broker().await?;
-        let mut way = self.way_to_broker().await;
-        if way.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
+        let mut endpoint = self.find_tls_endpoint().await;
+        if endpoint.is_none() && self.config.url.protocol() == Some(Protocol::Amqp) {
             open_rabbitmq(self.tls_dir).await?;
-            way = self.way_to_broker().await;
+            endpoint = self.find_tls_endpoint().await;
         }
-        let (host, port) = way.ok_or_else(|| {
+        let (host, port) = endpoint.ok_or_else(|| {
             failure!(
                 "other hosts cannot reach this hub's broker: nothing listens for TLS on port {}; \
                  if it uses another port, name that with --broker-port",
                 self.broker_port()
             )
         })?;
-        let url = format!("{}://{}:{port}", self.credentials.tls_scheme(), address::in_url(&host));
+        let url = format!("{}://{}:{port}", self.credentials.tls_scheme(), address::for_url(&host));
         let url = BrokerUrl::parse(&url).map_err(Failure::failed)?;
         let tls =
             TlsFiles { authorities: Some(self.trusted_certificates(&host).await?), identity: None };
@@ -178,12 +178,12 @@ impl Provisioner<'_> {
     }
 
     /// Finds an address and port at which the broker's TLS listener accepts a connection from here.
-    async fn way_to_broker(&self) -> Option<(String, u16)> {
-        let own = self.args.known_address(self.tls_dir);
-        let own = own.map(|address| (address, self.broker_port()));
+    async fn find_tls_endpoint(&self) -> Option<(String, u16)> {
+        let known = self.args.known_address(self.tls_dir);
+        let known = known.map(|address| (address, self.broker_port()));
         // Fall back to loopback, because a container may be unable to reach its host's address.
         let inside = ("127.0.0.1".to_owned(), self.credentials.tls_port());
-        for (host, port) in own.into_iter().chain([inside]) {
+        for (host, port) in known.into_iter().chain([inside]) {
             let connecting = TcpStream::connect((host.as_str(), port));
             if matches!(timeout(CONNECT_TIMEOUT, connecting).await, Ok(Ok(_))) {
                 return Some((host, port));
@@ -210,7 +210,7 @@ impl Provisioner<'_> {
             query.append_pair("via_headers", &file);
         }
         let (scheme, query) = (self.credentials.tls_scheme(), query.finish());
-        let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::in_url(name)));
+        let url = BrokerUrl::parse(&format!("{scheme}://{}?{query}", address::for_url(name)));
         let tls =
             TlsFiles { authorities: Some(self.trusted_certificates(name).await?), identity: None };
         let config = BusConfig {
@@ -293,7 +293,7 @@ fn remedy_in_container(layout: Option<HubLayout>, reason: &str, has_url: bool) -
 }
 
 /// Returns the result of `work`, or the failure from `interrupted` if that resolves first.
-pub(super) async fn unless<T>(
+pub(super) async fn unless_interrupted<T>(
     interrupted: impl Future<Output = Failure>,
     work: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {

@@ -25,8 +25,8 @@ use tokio_util::sync::CancellationToken;
 
 use self::board::Board;
 use self::handler::RequestHandler;
-use self::work::Site;
-use super::changes::Log;
+use self::work::JobRunner;
+use super::changes::ChangeLog;
 use super::install_args::InstallArgs;
 use crate::hub::files::{cannot_read, cannot_write, create_dir};
 use crate::hub::record;
@@ -56,12 +56,12 @@ pub(crate) async fn run(
     let log_dir = tls_dir.with_file_name(record::RECORD_DIR);
     create_dir(&log_dir)?;
     let logged = Changes::new(&log_dir).map_err(|error| cannot_read(&log_dir, &error))?;
-    let desk = Desk::open(&dir).and_then(|desk| desk.attend().map(|()| desk));
-    let desk = desk.map_err(|error| cannot_write(&dir, &error))?;
-    publish_moves(&desk, tls_dir);
+    let request_dir = Desk::open(&dir).and_then(|opened| opened.attend().map(|()| opened));
+    let request_dir = request_dir.map_err(|error| cannot_write(&dir, &error))?;
+    publish_moves(&request_dir, tls_dir);
     tracing::info!("handling the dashboard's requests in {}", dir.display());
     let handler = Arc::new(RequestHandler {
-        site: Site { bus: bus.clone(), tls_dir: tls_dir.to_owned() },
+        jobs: JobRunner { bus: bus.clone(), tls_dir: tls_dir.to_owned() },
         args: args.install.clone(),
         board: Board::new(),
         removing: Mutex::new(()),
@@ -73,10 +73,10 @@ pub(crate) async fn run(
             biased;
             () = stop.cancelled() => break,
             () = logged.next() => {
-                publish_moves(&desk, tls_dir);
+                publish_moves(&request_dir, tls_dir);
                 continue;
             }
-            asked = desk.next::<MachineRequest>() => asked,
+            received = request_dir.next::<MachineRequest>() => received,
         };
         while waiting.try_join_next().is_some() {}
         if waiting.len() >= MAX_WAITING {
@@ -88,7 +88,7 @@ pub(crate) async fn run(
         let handler = Arc::clone(&handler);
         waiting.spawn(async move { responder.send(&handler.handle(request).await) });
     }
-    drop(desk);
+    drop(request_dir);
     // Wait for an open install command to end, so that it reverts any credentials on trial.
     handler.board.closed().await;
     handler.board.touch();
@@ -98,9 +98,9 @@ pub(crate) async fn run(
 
 /// Tells the web server about the renames and removals for which it still has to update its
 /// settings.
-fn publish_moves(desk: &Desk, tls_dir: &Path) {
-    let published =
-        Log::read(tls_dir).and_then(|log| desk.publish(&log.open_moves()).map_err(Failure::failed));
+fn publish_moves(request_dir: &Desk, tls_dir: &Path) {
+    let published = ChangeLog::read(tls_dir)
+        .and_then(|log| request_dir.publish(&log.open_moves()).map_err(Failure::failed));
     if let Err(failure) = published {
         tracing::warn!(
             "the dashboard's settings cannot follow renamed and removed hosts: {failure}"

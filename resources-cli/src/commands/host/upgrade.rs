@@ -13,10 +13,10 @@ use resources_core::service::Failure;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::progress::Progress;
-use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless};
+use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless_interrupted};
 use crate::broker::Broker;
 use crate::hub::certificate_authority::CertificateAuthority;
-use crate::hub::install_command::{Asked, InstallServer, Purpose, Request, Step};
+use crate::hub::install_command::{InstallServer, Purpose, Request, Requester, Step};
 use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, error_script};
 use crate::output::printable;
 
@@ -36,7 +36,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let broker = Broker::open(hub.config.clone());
     let outcome = tokio::select! {
-        outcome = unless(broker.refused(), serve_upgrades(hub, &broker)) => outcome,
+        outcome = unless_interrupted(broker.refused(), serve_upgrades(hub, &broker)) => outcome,
         () = sleep(COMMAND_VALIDITY) => (hub.report)(Progress::Expired),
         () = stopped => Ok(()),
     };
@@ -64,8 +64,8 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
         };
         let text = match request {
             Request::Step(text) => text,
-            Request::Installer(asked) => {
-                responder.send(upgrade_script(hub, &asked, &server).await?);
+            Request::Installer(requester) => {
+                responder.send(upgrade_script(hub, &requester, &server).await?);
                 continue;
             }
         };
@@ -77,11 +77,11 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
                 // Subscribe before the programs are swapped. After its first sample, a tracker
                 // reports its version only once a minute.
                 let analyses = analyses(broker, &upgrade.host).await?;
-                responder.send(server.consent(Step::Ready, &upgrade.nonce));
+                responder.send(server.approval(Step::Ready, &upgrade.nonce));
                 waits.push(upgrade.wait(analyses));
             }
             Some((Step::Started, Upgrade { nonce, .. })) if live.contains(&nonce) => {
-                responder.send(server.consent(Step::Started, &nonce));
+                responder.send(server.approval(Step::Started, &nonce));
             }
             Some(_) => responder.send("wait"),
             None => responder.send(Purpose::Upgrade.unknown()),
@@ -92,29 +92,29 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
 /// The upgrade script for this host, or a script that prints why there is none.
 async fn upgrade_script(
     hub: &Provisioner<'_>,
-    asked: &Asked,
+    requester: &Requester,
     server: &InstallServer,
 ) -> Result<String, Failure> {
-    let tracker = match hub.tracker(&asked.platform(), false) {
+    let tracker = match hub.tracker(&requester.platform(), false) {
         Ok(tracker) => tracker,
         Err(reason) => {
-            tracing::warn!("{} was refused: {reason}", asked.name);
+            tracing::warn!("{} was refused: {reason}", requester.name);
             (hub.report)(Progress::Refused(&reason))?;
-            return Ok(error_script(asked.runner, &reason));
+            return Ok(error_script(requester.runner, &reason));
         }
     };
     // Include everything, because only the script can tell whether its host runs a checker or
     // containers.
-    let programs = &Programs::read(&tracker, true, asked.runner == Runner::Linux).await?;
+    let programs = &Programs::read(&tracker, true, requester.runner == Runner::Linux).await?;
     let direct = server.pin().map(|pin| (pin, server.key().reveal()));
     let authority = CertificateAuthority::open(hub.tls_dir)?.pem;
     Ok(Installer {
         task: Task::Upgrade,
-        runner: asked.runner,
+        runner: requester.runner,
         authority: &authority,
         programs,
         relay: hub.relay()?.as_ref(),
-        reports: Some(Reports { url: &asked.url, nonce: "", direct }),
+        reports: Some(Reports { url: &requester.url, nonce: "", direct }),
     }
     .script())
 }

@@ -36,8 +36,8 @@ impl FromStr for KeyPattern {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let is_of_kind = |one: &str| Kind::of_key(one.trim()).is_some();
-        if text.contains(',') && !text.contains('{') && text.split(',').any(is_of_kind) {
+        let has_kind = |one: &str| Kind::of_key(one.trim()).is_some();
+        if text.contains(',') && !text.contains('{') && text.split(',').any(has_kind) {
             return Err("write several patterns with a space between them".to_owned());
         }
         let error = match Pattern::new(text) {

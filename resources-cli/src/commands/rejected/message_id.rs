@@ -22,10 +22,10 @@ impl MessageId {
     pub(super) fn of(message: &Delivery) -> Self {
         let time = message.timestamp_ms.unwrap_or(0).to_be_bytes();
         let reason = message.rejection.as_deref().unwrap_or_default();
-        Self::of_parts(&[message.topic.as_bytes(), &time, reason.as_bytes(), &message.body])
+        Self::from_parts(&[message.topic.as_bytes(), &time, reason.as_bytes(), &message.body])
     }
 
-    fn of_parts(parts: &[&[u8]]) -> Self {
+    fn from_parts(parts: &[&[u8]]) -> Self {
         // Prefix each part with its length, so that "ab" + "c" differs from "a" + "bc".
         let lengths: Vec<_> = parts.iter().map(|part| part.len().to_be_bytes()).collect();
         let bytes = lengths.iter().zip(parts).flat_map(|(length, part)| length.iter().chain(*part));
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn an_id_is_the_same_in_every_build_and_depends_on_every_part() {
-        let of = |parts: &[&[u8]]| MessageId::of_parts(parts).to_string();
+        let of = |parts: &[&[u8]]| MessageId::from_parts(parts).to_string();
         assert_eq!(of(&[]), "cbf29ce484222325");
         assert_eq!(of(&[b"a", b"b"]), of(&[b"a", b"b"]));
         assert_ne!(of(&[b"a", b"b"]), of(&[b"ab", b""]));

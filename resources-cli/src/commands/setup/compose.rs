@@ -13,12 +13,12 @@ use resources_web::Network;
 use super::dashboard::{DashboardAccess, Https};
 use super::questions::DEFAULT_LISTEN;
 use super::{SetupArgs, Source, provide_certificate, warn_of_bare_address};
-use crate::hub::address::in_url;
+use crate::hub::address::for_url;
 use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::credentials::rabbitmq::services::GUEST;
 use crate::hub::files::{cannot_write, write};
 use crate::hub::paths::COMPOSE_DIR;
-use crate::hub::record::{Editor, Record};
+use crate::hub::record::{Record, RecordEditor};
 use crate::hub::variables::{set_variables, variable};
 use crate::output::{print, say};
 
@@ -49,7 +49,7 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     let variables = variables(args, &dashboard, &settings)?;
 
     let fingerprint = provide_certificate(&dashboard, tls_dir)?;
-    let mut editor = Editor::open(tls_dir)?;
+    let mut editor = RecordEditor::open(tls_dir)?;
     editor.record.address = Some(dashboard.address.clone());
     editor.store()?;
     let has_new_password = variables.iter().any(|(name, _)| *name == PASSWORD);
@@ -128,7 +128,7 @@ fn variables(
     };
     let mut variables = vec![
         ("RESOURCES_HUB_ADDRESS", Some(dashboard.address.clone())),
-        ("RESOURCES_WEB_BIND", Some(in_url(&dashboard.listen().ip().to_string()))),
+        ("RESOURCES_WEB_BIND", Some(for_url(&dashboard.listen().ip().to_string()))),
         ("RESOURCES_WEB_PORT", Some(dashboard.port.to_string())),
         ("RESOURCES_TRUSTED_PROXY", proxy),
         ("RESOURCES_RELAY", relay),

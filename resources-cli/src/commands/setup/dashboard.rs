@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::Path;
 
-use crate::hub::address::in_url;
+use crate::hub::address::for_url;
 use crate::hub::record::OperatorCertificate;
 use crate::hub::renewal::{DASHBOARD_CERTIFICATE, operator_certificate_dir};
 
@@ -48,7 +48,7 @@ impl DashboardAccess {
         let port = if is_default { String::new() } else { format!(":{}", self.port) };
         let path = self.base_path.as_deref().unwrap_or_default().trim_matches('/');
         let end = if path.is_empty() { "" } else { "/" };
-        format!("https://{}{port}/{path}{end}", in_url(&self.address))
+        format!("https://{}{port}/{path}{end}", for_url(&self.address))
     }
 
     /// Whether only a reverse proxy on this host should reach the web server.
@@ -115,7 +115,7 @@ impl DashboardAccess {
 
     /// Lists the hub's address first, because the web server uses the first name in its own URL.
     fn allowed_hosts(&self, needs_names: bool) -> Option<String> {
-        let own = in_url(&self.address);
+        let own = for_url(&self.address);
         let Some(before) = &self.allowed_hosts else { return needs_names.then_some(own) };
         let others = before.split(',').map(str::trim).filter(|name| *name != own);
         Some([own.as_str()].into_iter().chain(others).collect::<Vec<_>>().join(","))

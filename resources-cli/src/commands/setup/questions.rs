@@ -17,7 +17,7 @@ use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
 use crate::hub::certificate_authority::TLS_DIR;
-use crate::hub::prepare::Owned;
+use crate::hub::prepare::PackageBroker;
 use crate::hub::record::{OperatorCertificate, Record};
 use crate::hub::renewal::DASHBOARD_CERTIFICATE;
 
@@ -74,7 +74,8 @@ impl<'a> Questions<'a> {
     async fn address(&mut self, record: &Record) -> Result<String, Failure> {
         let question = "Name by which others reach this hub, such as hub.example.com";
         // Guess the address only if a person can confirm it.
-        let guess = self.terminal.as_ref().and_then(|_| address::own()).map(|own| own.to_string());
+        let guess =
+            self.terminal.as_ref().and_then(|_| address::local_ip()).map(|own| own.to_string());
         let address = match &self.args.address {
             Some(address) => address.clone(),
             None => {
@@ -158,7 +159,7 @@ impl<'a> Questions<'a> {
         }
         // Ask only after another question, so that a script that runs in a terminal and gives all
         // other flags does not block.
-        if !self.has_asked || Owned::read()? == Owned::No {
+        if !self.has_asked || PackageBroker::read()? == PackageBroker::External {
             return Ok(former);
         }
         let default = Some(if former { "yes" } else { "no" }.to_owned());

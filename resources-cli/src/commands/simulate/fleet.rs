@@ -20,7 +20,7 @@ use crate::ledger::LedgerWriter;
 const WINDOW: usize = 512;
 
 /// How many measures are buffered per host while the bus does not accept them.
-const HELD_PER_HOST: usize = 10;
+const BUFFERED_PER_HOST: usize = 10;
 
 /// Which hosts to simulate.
 #[derive(Debug)]
@@ -178,7 +178,7 @@ pub(crate) async fn run(
 ) -> Result<(), Failure> {
     let settings = OutboxSettings {
         window: WINDOW,
-        ..OutboxSettings::new(fleet.len().saturating_mul(HELD_PER_HOST).max(2 * WINDOW))
+        ..OutboxSettings::new(fleet.len().saturating_mul(BUFFERED_PER_HOST).max(2 * WINDOW))
     };
     let mut outbox = Outbox::open(&bus, settings).map_err(Failure::settings)?;
     tokio::select! {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tokio::process::Command;
 
-use crate::hub::paths::{CHECKER, DASHBOARD_SETTINGS_DIR, HUB, NATS_UNIT};
+use crate::hub::paths::{CHECKER_SERVICE, DASHBOARD_SETTINGS_DIR, HUB_SERVICE, NATS_SERVICE};
 use crate::hub::prepare::NATS_PORT;
 
 /// The directory for health files and check results. Every container has a tmpfs there, so these
@@ -50,7 +50,7 @@ pub(crate) struct Part {
 }
 
 pub(super) const NATS: Part = Part {
-    name: NATS_UNIT,
+    name: NATS_SERVICE,
     user: "nats",
     command: &["nats-server", "-c", "/etc/resources/nats/server.conf"],
     // This uses a third less heap than Go's default.
@@ -101,8 +101,12 @@ pub(crate) const PARTS: [&Part; 7] = [
     &OBSERVER,
     &ANALYZER,
     &TRACKER,
-    &Part::service(&[CHECKER], 1, &[]),
-    &Part { name: HUB, user: "root", ..Part::service(&["resources", "hub", "serve"], 1, &[]) },
+    &Part::service(&[CHECKER_SERVICE], 1, &[]),
+    &Part {
+        name: HUB_SERVICE,
+        user: "root",
+        ..Part::service(&["resources", "hub", "serve"], 1, &[])
+    },
 ];
 
 impl Part {
@@ -134,7 +138,7 @@ impl Part {
 
     /// The file with this part's copy of the broker URL, or `None` if it does not use the broker.
     pub(super) fn url_file(&self) -> Option<PathBuf> {
-        let has_one = ![NATS.name, CHECKER].contains(&self.name);
+        let has_one = ![NATS.name, CHECKER_SERVICE].contains(&self.name);
         has_one.then(|| self.runtime_directory().join("broker-url"))
     }
 
@@ -171,7 +175,7 @@ impl Part {
     fn path_variables(&self) -> impl Iterator<Item = (&'static str, PathBuf)> {
         let files = [
             ("STATE_DIRECTORY", Some(self.state_directory())),
-            ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME_DIR).join(CHECKER))),
+            ("RESOURCES_CHECKER_DIR", Some(Path::new(RUNTIME_DIR).join(CHECKER_SERVICE))),
             ("RESOURCES_LOCAL_SOCKET", Some(WEB.socket())),
             ("RESOURCES_HEALTH_FILE", self.health_file()),
             ("RESOURCES_BROKER_URL_FILE", self.url_file()),
@@ -187,7 +191,7 @@ impl Part {
         } else if name.starts_with("RESOURCES_OIDC_") {
             self.name == WEB.name
         } else {
-            is_among(&SHARED) || [OBSERVER.name, CHECKER].contains(&self.name)
+            is_among(&SHARED) || [OBSERVER.name, CHECKER_SERVICE].contains(&self.name)
         }
     }
 }

@@ -13,11 +13,11 @@ use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::files::{
     cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
 };
-use crate::hub::paths::{BROKER_URL_FILE, CHECKER, SETTINGS_DIR, bus_in};
+use crate::hub::paths::{BROKER_URL_FILE, CHECKER_SERVICE, SETTINGS_DIR, read_bus_config};
 use crate::hub::prepare::{flash, nats, synchronize, use_own_nats};
-use crate::hub::record::{Editor, Record};
+use crate::hub::record::{Record, RecordEditor};
 use crate::hub::renewal::certify_dashboard;
-use crate::hub::system::{Names, run, write_for};
+use crate::hub::system::{IdTable, run, write_for};
 use crate::hub::variables::{set_variables, value_in, variable};
 
 pub(crate) const PATH: &str = "/data";
@@ -77,7 +77,7 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
         let Ok(directory) = part.state_directory().read_link() else { continue };
         create_dir(&directory)?;
         set_mode(&directory, 0o700)?;
-        let user = Names::users().id(part.user)?;
+        let user = IdTable::users().id(part.user)?;
         if directory.metadata().is_ok_and(|found| found.uid() != user) {
             let owner = format!("{0}:{0}", part.user);
             run("chown", &["-hR", &owner, &directory.to_string_lossy()]).await?;
@@ -117,7 +117,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     use_own_nats()?;
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
-    synchronize(tls_dir, &bus_in(BROKER_URL_FILE)?).await?;
+    synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
     // Leave out the container's hostname, or each new container would change the certificate that
     // browsers have accepted. Include the recorded address, which hosts still use after a move from
     // the package.
@@ -129,7 +129,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
         Err(failure) => return Err(failure),
         Ok(_) => {}
     }
-    let mut editor = Editor::open(tls_dir)?;
+    let mut editor = RecordEditor::open(tls_dir)?;
     // The container always has the relay. `resources setup` reads this after a move to the package.
     editor.record.relay = true;
     // After a move from the package, the operator's certificate files are on the old server.
@@ -139,7 +139,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
 }
 
 fn prepare_settings() -> Result<(), Failure> {
-    let groups = Names::groups();
+    let groups = IdTable::groups();
     for line in SHARED_DIRECTORIES.lines() {
         if let ["d", path, "2770", _, group] = line.split_whitespace().collect::<Vec<_>>()[..] {
             create_shared_dir(Path::new(path), groups.id(group)?)?;
@@ -153,7 +153,7 @@ fn prepare_settings() -> Result<(), Failure> {
         }
     }
     // This fails if the file is mounted read-only.
-    chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER)?)).ok();
+    chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER_SERVICE)?)).ok();
     let host = HostName::new(variable(HOST, &host_name()).trim())
         .map_err(|error| settings_failure!("{HOST}: {error}"))?;
     set_variables(Path::new(TRACKER_SETTINGS), &[(HOST, Some(host.to_string()))])
@@ -166,7 +166,7 @@ fn prepare_runtime() -> Result<(), Failure> {
         let directory = part.runtime_directory();
         create_dir(&directory)?;
         part.url_file().map_or(Ok(()), |file| write_for(part.user, &file, &url))?;
-        chown(&directory, Some(Names::users().id(part.user)?), None)
+        chown(&directory, Some(IdTable::users().id(part.user)?), None)
             .map_err(|error| cannot_write(&directory, &error))?;
     }
     Ok(())

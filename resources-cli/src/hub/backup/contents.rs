@@ -14,8 +14,8 @@ use resources_web::protocol::MachineRequest;
 
 use super::{Entry, Kind, Manifest, Owner};
 use crate::hub::files::{cannot_read, list, name};
-use crate::hub::paths::{CHECKER, COMPOSE_DIR, SERVICES};
-use crate::hub::system::Names;
+use crate::hub::paths::{CHECKER_SERVICE, COMPOSE_DIR, SERVICES};
+use crate::hub::system::IdTable;
 
 /// The directory of systemd drop-ins, which a restore in a container skips.
 pub(crate) const DROP_IN_DIR: &str = "/etc/systemd";
@@ -48,15 +48,15 @@ const DATABASES: [&str; 3] = ["RESOURCES_OBSERVER_STATE", "RESOURCES_USERS", "RE
 
 /// The suffixes of SQLite's log files. They are not backed up, as a database's copy includes their
 /// content.
-pub(super) const LOGS: [&str; 3] = ["-wal", "-shm", "-journal"];
+pub(super) const SQLITE_LOG_SUFFIXES: [&str; 3] = ["-wal", "-shm", "-journal"];
 
 /// The suffixes for files that a restore has staged, and for those that it has replaced. Inside a
 /// [`Root`] each is the name of a subdirectory. Elsewhere it is appended to the file's name.
-pub(super) const NEW: &str = ".restoring";
-pub(crate) const OLD: &str = ".replaced";
+pub(super) const STAGED_SUFFIX: &str = ".restoring";
+pub(crate) const REPLACED_SUFFIX: &str = ".replaced";
 
 /// The suffixes of files that only a running hub needs.
-const TRANSIENT: [&str; 5] = [".lock", ".new", ".reserve", NEW, OLD];
+const TRANSIENT: [&str; 5] = [".lock", ".new", ".reserve", STAGED_SUFFIX, REPLACED_SUFFIX];
 
 /// A directory that contains only the hub's files, and is backed up and replaced as a whole.
 #[derive(Debug, Clone)]
@@ -73,14 +73,14 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
         let Some(unit) = Unit::read(service)? else { continue };
         // Skip the units themselves, which the package installs on the new host.
         let is_unit = |file: &Path| file.extension().is_some_and(|end| end == "service");
-        let is_own = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
-        files.extend(unit.files().iter().filter(is_own).cloned());
+        let is_operator_file = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
+        files.extend(unit.files().iter().filter(is_operator_file).cloned());
         files.extend(SETTING_FILES.iter().filter_map(|variable| unit.path(variable)));
         let rules = unit.path("RESOURCES_RULES").or_else(|| unit.path("RESOURCES_DEFAULT_RULES"));
         let rules = rules.and_then(|rules| read_text(&rules).ok()).unwrap_or_default();
         let mut secrets = resources_observer::named_files(&rules);
-        files.extend(unit.path("RESOURCES_STATUS_PAGE").and_then(|status| logo_of(&status)));
-        if service == CHECKER {
+        files.extend(unit.path("RESOURCES_STATUS_PAGE").and_then(|status| logo_path(&status)));
+        if service == CHECKER_SERVICE {
             let checks = unit.path("RESOURCES_CHECKS");
             let checks = checks.unwrap_or_else(|| DEFAULT_FILE.into());
             let named = ChecksFile.named_files(&read_text(&checks).unwrap_or_default());
@@ -97,7 +97,7 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
     Ok(files)
 }
 
-fn logo_of(status_file: &Path) -> Option<PathBuf> {
+fn logo_path(status_file: &Path) -> Option<PathBuf> {
     let logo = resources_web::logo_file(&read_text(status_file).ok()?)?;
     Some(status_file.parent()?.join(logo))
 }
@@ -121,7 +121,7 @@ pub(crate) fn files_of_project(
         in_project(project.join(environment(variable)?), &format!("the file in {variable}"))
     };
     let status = named("RESOURCES_STATUS_FILE");
-    let logo = status.as_deref().and_then(logo_of);
+    let logo = status.as_deref().and_then(logo_path);
     let logo = logo.and_then(|logo| in_project(logo, "the status page's logo"));
     let settings = ["RESOURCES_RULES_FILE", "RESOURCES_CHECKS_FILE", "RESOURCES_HOSTS_FILE"];
     let settings = settings.into_iter().filter_map(named).chain(status).chain(logo);
@@ -131,7 +131,8 @@ pub(crate) fn files_of_project(
 
 /// Lists all files in `roots`, and the `named` files that lie outside of them.
 pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, Failure> {
-    let mut finder = Finder { users: Names::users(), groups: Names::groups(), found: Vec::new() };
+    let mut finder =
+        Finder { users: IdTable::users(), groups: IdTable::groups(), found: Vec::new() };
     for root in roots {
         finder.add_children(&root.path, root.is_state)?;
     }
@@ -166,12 +167,12 @@ fn is_wanted(path: &Path) -> bool {
     // `resources repair` keeps damaged databases under such names.
     !name.contains(".damaged-")
         && !["lock", "closed"].contains(&&*name)
-        && !LOGS.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
+        && !SQLITE_LOG_SUFFIXES.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
 }
 
 struct Finder {
-    users: Names,
-    groups: Names,
+    users: IdTable,
+    groups: IdTable,
     found: Vec<Entry>,
 }
 
@@ -217,7 +218,7 @@ impl Finder {
 
     fn owner(&self, metadata: &Metadata) -> Owner {
         let name =
-            |names: &Names, id: u32| names.name(id).map_or_else(|| id.to_string(), Into::into);
+            |names: &IdTable, id: u32| names.name(id).map_or_else(|| id.to_string(), Into::into);
         Owner { user: name(&self.users, metadata.uid()), group: name(&self.groups, metadata.gid()) }
     }
 
@@ -273,11 +274,11 @@ fn is_in_shared_dir(path: &Path) -> bool {
 /// Whether `path`, in a shared directory, holds settings or their change log. Requests, locks and
 /// the published state matter only to the running services.
 fn is_persistent(path: &Path) -> bool {
-    let is_of = |part: &Part| {
+    let belongs_to = |part: &Part| {
         path.parent().is_some_and(|dir| dir.ends_with(part.name()))
             && [&*part.file_name(), LOG_FILE].contains(&&*name(path))
     };
-    Part::ALL.iter().any(is_of)
+    Part::ALL.iter().any(belongs_to)
 }
 
 /// Copies a file from a shared directory without following a link, which a service may have put in

@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 use resources_service::atomic_file;
 
-use super::contents::{LOGS, NEW, OLD, Root};
+use super::contents::{REPLACED_SUFFIX, Root, SQLITE_LOG_SUFFIXES, STAGED_SUFFIX};
 use super::{Entry, Kind, Manifest};
 use crate::hub::files::{cannot_write, create_dir, delete, list, name};
-use crate::hub::system::Names;
+use crate::hub::system::IdTable;
 
 /// Files that are staged next to their destinations. Dropping this deletes them, unless they have
 /// been swapped in.
@@ -40,15 +40,18 @@ impl StagedFiles {
         for root in &staged.roots {
             create_dir(root)?;
             check_unmounted(root, &mounts)?;
-            make_private(&root.join(NEW))?;
+            make_private(&root.join(STAGED_SUFFIX))?;
         }
-        let (users, groups) = (Names::users(), Names::groups());
+        let (users, groups) = (IdTable::users(), IdTable::groups());
         for (number, entry) in manifest.entries.iter().enumerate() {
             if skipped_dir.is_some_and(|dir| entry.path.starts_with(dir)) {
                 continue;
             }
             let in_root = |root: &'_ PathBuf| {
-                Some((root.clone(), root.join(NEW).join(entry.path.strip_prefix(root).ok()?)))
+                Some((
+                    root.clone(),
+                    root.join(STAGED_SUFFIX).join(entry.path.strip_prefix(root).ok()?),
+                ))
             };
             let found = staged.roots.iter().find_map(in_root);
             // Keep a link that another program, such as certbot, maintains.
@@ -56,9 +59,12 @@ impl StagedFiles {
                 tracing::warn!("{} is a link to a file here, and stays so", entry.path.display());
                 continue;
             }
-            let (home, waiting) = found.unwrap_or_else(|| {
+            let (home, staged_path) = found.unwrap_or_else(|| {
                 staged.others.push(entry.path.clone());
-                (entry.path.parent().unwrap_or(&entry.path).to_owned(), with_end(&entry.path, NEW))
+                (
+                    entry.path.parent().unwrap_or(&entry.path).to_owned(),
+                    with_suffix(&entry.path, STAGED_SUFFIX),
+                )
             });
             create_dir(&home)?;
             let owner = match &entry.owner {
@@ -68,9 +74,9 @@ impl StagedFiles {
                     (home.uid(), home.gid())
                 }
             };
-            delete(&waiting)?;
-            put(entry, &dir.join(number.to_string()), &waiting, owner)
-                .map_err(|error| cannot_write(&waiting, &error))?;
+            delete(&staged_path)?;
+            put(entry, &dir.join(number.to_string()), &staged_path, owner)
+                .map_err(|error| cannot_write(&staged_path, &error))?;
         }
         Ok(staged)
     }
@@ -78,7 +84,7 @@ impl StagedFiles {
     /// Renames the staged files to their destinations. The services must be stopped.
     pub(crate) fn swap_in(self) -> Result<(), Failure> {
         for root in &self.roots {
-            let (new, old) = (root.join(NEW), root.join(OLD));
+            let (new, old) = (root.join(STAGED_SUFFIX), root.join(REPLACED_SUFFIX));
             make_private(&old)?;
             for path in list(root)?.iter().filter(|path| ![&new, &old].contains(path)) {
                 rename(path, &old.join(&*name(path)))?;
@@ -90,13 +96,13 @@ impl StagedFiles {
         for path in &self.others {
             // Move the old database's logs away too, or SQLite would apply them to the restored
             // one.
-            for end in LOGS.into_iter().chain([""]) {
-                let former = with_end(path, end);
+            for suffix in SQLITE_LOG_SUFFIXES.into_iter().chain([""]) {
+                let former = with_suffix(path, suffix);
                 if former.symlink_metadata().is_ok() {
-                    rename(&former, &with_end(&former, OLD))?;
+                    rename(&former, &with_suffix(&former, REPLACED_SUFFIX))?;
                 }
             }
-            rename(&with_end(path, NEW), path)?;
+            rename(&with_suffix(path, STAGED_SUFFIX), path)?;
         }
         rustix::fs::sync();
         Ok(())
@@ -105,10 +111,10 @@ impl StagedFiles {
 
 impl Drop for StagedFiles {
     fn drop(&mut self) {
-        let others = self.others.iter().map(|path| with_end(path, NEW));
-        for waiting in self.roots.iter().map(|root| root.join(NEW)).chain(others) {
+        let others = self.others.iter().map(|path| with_suffix(path, STAGED_SUFFIX));
+        for staged_path in self.roots.iter().map(|root| root.join(STAGED_SUFFIX)).chain(others) {
             // If this fails, the next restore deletes it.
-            delete(&waiting).ok();
+            delete(&staged_path).ok();
         }
     }
 }
@@ -157,8 +163,8 @@ fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
     atomic_file::rename(from, to).map_err(|error| cannot_write(to, &error))
 }
 
-fn with_end(path: &Path, end: &str) -> PathBuf {
+fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
-    name.push(end);
+    name.push(suffix);
     name.into()
 }

@@ -148,7 +148,7 @@ impl Accounts {
         let Some(server) = server else { return Ok(()) };
         // Reload even if the text is unchanged, because an earlier command may have been
         // interrupted here.
-        if let Err(failure) = self.follow(server, &credentials).await {
+        if let Err(failure) = self.reload_and_verify(server, &credentials).await {
             // Restore the old file, because the server would not restart with one that it rejects.
             write(&path, &before, 0o640)?;
             return Err(failure);
@@ -157,7 +157,7 @@ impl Accounts {
     }
 
     /// Reloads the server, and verifies that it has added or removed each account in `credentials`.
-    async fn follow(
+    async fn reload_and_verify(
         &self,
         server: &NatsServer,
         credentials: &trackers::Changes<'_>,

@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_virtual_host_has_nothing_for_a_shell() {
+    fn a_virtual_host_is_safe_in_a_shell() {
         assert_eq!(encoded("/"), "%2f");
         assert_eq!(encoded("it's a@b-1"), "it%27s%20a%40b-1");
     }

@@ -12,13 +12,13 @@ use crate::hub::backup::Manifest;
 use crate::hub::backup::staging::StagedFiles;
 use crate::hub::certificate_authority::{CA_FILE, TLS_DIR};
 use crate::hub::credentials::CredentialStore;
-use crate::hub::credentials::rabbitmq::services::Contents;
+use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_read, empty, list, name, read};
 use crate::hub::paths::{
-    BROKER_URL_FILE, NATS_UNIT, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
-    WEB_STATE_DIR, bus_in,
+    BROKER_URL_FILE, NATS_SERVICE, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
+    WEB_STATE_DIR, read_bus_config,
 };
-use crate::hub::prepare::{self, Owned, nats, rabbitmq};
+use crate::hub::prepare::{self, PackageBroker, nats, rabbitmq};
 use crate::hub::system::{enabled, run, systemctl};
 use crate::hub::variables::set_variables;
 
@@ -36,9 +36,9 @@ pub(super) async fn into_package(
     staged: StagedFiles,
 ) -> Result<String, Failure> {
     hub.stop_services(&SERVICES).await?;
-    hub.stop_services(&[NATS_UNIT]).await?;
-    let lock = prepare::alone()?;
-    let previous_broker = Owned::read()?;
+    hub.stop_services(&[NATS_SERVICE]).await?;
+    let lock = prepare::lock_preparation()?;
+    let previous_broker = PackageBroker::read()?;
     swap_in(manifest, staged, &previous_broker).await?;
     // Starting the hub takes this lock again.
     drop(lock);
@@ -58,9 +58,9 @@ pub(super) async fn into_container(
 ) -> Result<String, Failure> {
     if is_running {
         hub.stop_services(&SERVICES).await?;
-        hub.stop_services(&[NATS_UNIT]).await?;
+        hub.stop_services(&[NATS_SERVICE]).await?;
     }
-    swap_in(manifest, staged, &Owned::Nats).await?;
+    swap_in(manifest, staged, &PackageBroker::Nats).await?;
     Ok(format!("{}Now start or restart the hub's container.\n", keep_name(hub, manifest)?))
 }
 
@@ -68,7 +68,7 @@ pub(super) async fn into_container(
 async fn start_package(
     hub: LocalHub,
     manifest: &Manifest,
-    previous_broker: &Owned,
+    previous_broker: &PackageBroker,
 ) -> Result<String, Failure> {
     systemctl("daemon-reload", &[]).await?;
     // An older backup lacks the directories for the dashboard's settings, and files such as
@@ -76,22 +76,22 @@ async fn start_package(
     run("systemd-tmpfiles", &["--create", "resources.conf"]).await?;
     run("sh", &["-c", ADD_EXAMPLES]).await?;
     let note = keep_name(hub, manifest)?;
-    match Owned::read()? {
-        Owned::RabbitMq(_) => open_rabbitmq(Path::new(TLS_DIR)).await?,
+    match PackageBroker::read()? {
+        PackageBroker::RabbitMq(_) => open_rabbitmq(Path::new(TLS_DIR)).await?,
         // RabbitMQ is no longer the hub's broker, and cannot read the certificate's key any more.
-        _ if matches!(previous_broker, Owned::RabbitMq(_)) => {
+        _ if matches!(previous_broker, PackageBroker::RabbitMq(_)) => {
             rabbitmq::unconfigure()?;
             rabbitmq::erlang_ports::withdraw().await?;
         }
         _ => {}
     }
     prepare::package().await?;
-    match Owned::read()? {
-        Owned::RabbitMq(_) => {
-            CredentialStore::new(&bus_in(BROKER_URL_FILE)?).use_new_certificates().await?
+    match PackageBroker::read()? {
+        PackageBroker::RabbitMq(_) => {
+            CredentialStore::new(&read_bus_config(BROKER_URL_FILE)?).use_new_certificates().await?
         }
-        Owned::Nats => systemctl("start", &[NATS_UNIT]).await?,
-        Owned::No => {}
+        PackageBroker::Nats => systemctl("start", &[NATS_SERVICE]).await?,
+        PackageBroker::External => {}
     }
     systemctl("start", &enabled(&SERVICES).await).await?;
     Ok(note)
@@ -112,7 +112,11 @@ pub(super) fn lock_databases() -> Result<Vec<FileLock>, Failure> {
 }
 
 /// Replaces the files of a stopped hub that uses `broker`.
-async fn swap_in(manifest: &Manifest, staged: StagedFiles, broker: &Owned) -> Result<(), Failure> {
+async fn swap_in(
+    manifest: &Manifest,
+    staged: StagedFiles,
+    broker: &PackageBroker,
+) -> Result<(), Failure> {
     // Keep the broker's messages only for a backup of this same hub, where they let history catch
     // up. Otherwise they are about the wrong hosts.
     if read(&Path::new(TLS_DIR).join(CA_FILE))? != manifest.authority {
@@ -122,14 +126,14 @@ async fn swap_in(manifest: &Manifest, staged: StagedFiles, broker: &Owned) -> Re
 }
 
 /// Deletes the samples that wait at the broker and in the spool of the hub's tracker.
-async fn delete_messages(broker: &Owned) -> Result<(), Failure> {
+async fn delete_messages(broker: &PackageBroker) -> Result<(), Failure> {
     empty(Path::new(TRACKER_SPOOL_DIR))?;
     match broker {
-        Owned::RabbitMq(_) => Contents::read().await?.delete_messages().await,
-        Owned::Nats => {
+        PackageBroker::RabbitMq(_) => RabbitMqInventory::read().await?.delete_messages().await,
+        PackageBroker::Nats => {
             empty(Path::new(nats::STORE)).and(empty(Path::new(prepare::flash::DIRECTORY)))
         }
-        Owned::No => Ok(()),
+        PackageBroker::External => Ok(()),
     }
 }
 

@@ -17,9 +17,9 @@ use crate::hub::address;
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::files::{cannot_write, read, update};
-use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, bus_in};
+use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, read_bus_config};
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
-use crate::hub::system::{Names, run, write_for};
+use crate::hub::system::{IdTable, run, write_for};
 use crate::hub::variables::variable;
 
 const NATS_PORT: u16 = 4222;
@@ -73,7 +73,7 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
         flash::prepare_volume(is_flash, nats::GROUP)?;
         flash::configure_nats(is_flash)?;
         // Drop root, so that the broker cannot read the CA's key.
-        command.uid(Names::users().id(nats::GROUP)?).gid(Names::groups().id(nats::GROUP)?);
+        command.uid(IdTable::users().id(nats::GROUP)?).gid(IdTable::groups().id(nats::GROUP)?);
         true
     } else if is("rabbitmq-server") && is_root {
         prepare_rabbitmq()?;
@@ -117,7 +117,7 @@ async fn prepare_nats() -> Result<(), Failure> {
     nats::make(settings, NATS_PORT, nats::GROUP)?;
     nats::make_server(settings, NATS_PORT)?;
     let own = settings.join("nats/services-url");
-    synchronize(Path::new(TLS_DIR), &bus_in(&own)?).await?;
+    synchronize(Path::new(TLS_DIR), &read_bus_config(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
     let credential = url.rsplit_once('@').map_or("", |(credential, _)| credential);
     // The tracker uses the host's network, so it needs the published address.
@@ -127,7 +127,7 @@ async fn prepare_nats() -> Result<(), Failure> {
         update(&file, &format!("{credential}@{address}\n"), 0o440)?;
         // Set the group even if the text is unchanged, because an older version gave the file to a
         // single user.
-        chown(&file, None, Some(Names::groups().id(SERVICES_GROUP)?))
+        chown(&file, None, Some(IdTable::groups().id(SERVICES_GROUP)?))
             .and_then(|()| fs::set_permissions(&file, Permissions::from_mode(0o440)))
             .map_err(|error| cannot_write(&file, &error))?;
     }

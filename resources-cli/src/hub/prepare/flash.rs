@@ -11,11 +11,11 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 use resources_core::text::parse_switch;
 
-use super::{Owned, nats, rabbitmq};
-use crate::hub::credentials::rabbitmq::services::Contents;
+use super::{PackageBroker, nats, rabbitmq};
+use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_write, create_dir, delete, empty, list, read, update};
-use crate::hub::paths::{BROKER_URL_FILE, NATS_UNIT, SETTINGS_DIR};
-use crate::hub::system::{Names, systemctl};
+use crate::hub::paths::{BROKER_URL_FILE, NATS_SERVICE, SETTINGS_DIR};
+use crate::hub::system::{IdTable, systemctl};
 use crate::hub::variables::variable;
 
 /// Where the package and Compose mount the tmpfs.
@@ -49,12 +49,12 @@ pub(in crate::hub) fn is_on_in_container() -> Result<bool, Failure> {
 
 /// Checks that the package's broker holds no messages of other programs.
 pub(crate) async fn check() -> Result<(), Failure> {
-    match Owned::read()? {
-        Owned::No => Err(settings_failure!(
+    match PackageBroker::read()? {
+        PackageBroker::External => Err(settings_failure!(
             "{BROKER_URL_FILE} names your own broker, which --flash-storage cannot configure; see \
              docs/flash-storage.md"
         )),
-        Owned::RabbitMq(_) if Contents::read().await?.has_foreign_queues() => {
+        PackageBroker::RabbitMq(_) if RabbitMqInventory::read().await?.has_foreign_queues() => {
             Err(settings_failure!(
                 "RabbitMQ has queues of other programs, whose messages a change of the flash storage \
              setting would delete; move them to another broker first",
@@ -67,12 +67,12 @@ pub(crate) async fn check() -> Result<(), Failure> {
 /// Turns the package's setting on or off, and restarts the broker without its messages. The hub
 /// must be [prepared](super::package) afterwards.
 pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
-    let is_nats = Owned::read()? == Owned::Nats;
+    let is_nats = PackageBroker::read()? == PackageBroker::Nats;
     let (unit, user) =
-        if is_nats { (NATS_UNIT, nats::GROUP) } else { (RABBITMQ_UNIT, rabbitmq::GROUP) };
+        if is_nats { (NATS_SERVICE, nats::GROUP) } else { (RABBITMQ_UNIT, rabbitmq::GROUP) };
     systemctl("stop", &[unit]).await?;
     let configured = async {
-        let _alone = super::alone()?;
+        let _lock = super::lock_preparation()?;
         if is_nats { configure_nats(is_on) } else { configure_rabbitmq(is_on) }?;
         if is_on {
             write_units(unit, user)?;
@@ -87,7 +87,7 @@ pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
 }
 
 fn write_units(broker_unit: &str, user: &str) -> Result<(), Failure> {
-    let service = if broker_unit == NATS_UNIT {
+    let service = if broker_unit == NATS_SERVICE {
         format!("ReadWritePaths={DIRECTORY}\n")
     } else {
         rabbitmq_environment().map(|(name, path)| format!("Environment={name}={path}\n")).concat()
@@ -102,13 +102,13 @@ fn write_units(broker_unit: &str, user: &str) -> Result<(), Failure> {
     let mount = format!(
         "[Unit]\nDescription=Resources broker: messages in memory\n\n[Mount]\nWhat=tmpfs\n\
          Where={DIRECTORY}\nType=tmpfs\nOptions=size=768M,mode=0700,uid={},nosuid,nodev,noexec\n",
-        Names::users().id(user)?
+        IdTable::users().id(user)?
     );
     update(&Path::new(UNITS).join(MOUNT_UNIT), &mount, 0o644).map(drop)
 }
 
 pub(super) fn delete_units() -> Result<(), Failure> {
-    for file in [RABBITMQ_UNIT, NATS_UNIT].map(drop_in) {
+    for file in [RABBITMQ_UNIT, NATS_SERVICE].map(drop_in) {
         delete(&file)?;
         // This fails, as intended, if the directory contains the operator's own drop-ins.
         file.parent().map(std::fs::remove_dir);
@@ -137,7 +137,7 @@ pub(in crate::hub) fn prepare_volume(is_on: bool, user: &str) -> Result<(), Fail
     if !is_on {
         return empty(directory);
     }
-    chown(directory, Some(Names::users().id(user)?), None)
+    chown(directory, Some(IdTable::users().id(user)?), None)
         .and_then(|()| std::fs::set_permissions(directory, std::fs::Permissions::from_mode(0o700)))
         .map_err(|error| cannot_write(directory, &error))
 }

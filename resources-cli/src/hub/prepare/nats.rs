@@ -12,7 +12,7 @@ use crate::hub::credentials::nats;
 use crate::hub::files::{create_shared_dir, read, write};
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::renewal::{Renew, renew};
-use crate::hub::system::{Names, has_program};
+use crate::hub::system::{IdTable, has_program};
 
 /// The name of both the user and the group that the server runs as.
 pub(crate) const GROUP: &str = "nats";
@@ -35,7 +35,7 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
             "RabbitMQ would lose the key of the hub's certificate; first run `resources hub withdraw`",
         ));
     }
-    let group = Names::groups().id(group)?;
+    let group = IdTable::groups().id(group)?;
     create_shared_dir(&dir, group)?;
     create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), group)?;
     if let Err(failure) = renew(&tls_dir, Renew::Due) {

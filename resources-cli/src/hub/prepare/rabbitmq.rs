@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use resources_core::service::Failure;
 
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
-use crate::hub::credentials::rabbitmq::services::Contents;
+use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, update};
 use crate::hub::renewal::{Renew, renew};
-use crate::hub::system::{Names, run};
+use crate::hub::system::{IdTable, run};
 
 pub(super) const GROUP: &str = "rabbitmq";
 
@@ -38,7 +38,7 @@ const GUEST: Part<'_> =
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Opening {
     /// Open RabbitMQ only if no other program uses it, and bind its plain-text port to loopback.
-    IfAlone,
+    IfUnshared,
     /// Open RabbitMQ in any case, and leave its other ports unchanged.
     Always,
 }
@@ -65,8 +65,8 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
             ));
         }
         Opening::Always => {}
-        Opening::IfAlone => {
-            let is_shared = Contents::read().await?.is_shared();
+        Opening::IfUnshared => {
+            let is_shared = RabbitMqInventory::read().await?.is_shared();
             if is_shared || has(&["listeners", "NODE_IP_ADDRESS", "NODE_PORT"]) {
                 tracing::warn!(
                     "RabbitMQ has settings or data of others, so its ports stay as they are; to \
@@ -94,7 +94,7 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
 /// configuration names an unreadable certificate.
 pub(super) fn make_certificate() -> Result<(), Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), Names::groups().id(GROUP)?)?;
+    create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), IdTable::groups().id(GROUP)?)?;
     renew(tls_dir, Renew::Due).map(drop)
 }
 
@@ -116,7 +116,7 @@ pub(crate) fn unconfigure() -> Result<(), Failure> {
 
 /// Checks that the relay would not open RabbitMQ to everybody. RabbitMQ accepts `guest` from local
 /// connections, and the relay's connections are local.
-pub(crate) fn check_guest(contents: &Contents) -> Result<(), Failure> {
+pub(crate) fn check_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     if contents.has_guest() && contents.is_shared() {
         return Err(failure!(
             "the relay would let everybody use RabbitMQ as `guest`, and other programs may need that \
@@ -126,7 +126,7 @@ pub(crate) fn check_guest(contents: &Contents) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) async fn shut_out_guest(contents: &Contents) -> Result<(), Failure> {
+pub(super) async fn disable_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     check_guest(contents)?;
     if contents.has_guest() {
         contents.delete_guest().await?;

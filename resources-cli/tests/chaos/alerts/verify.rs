@@ -9,7 +9,7 @@ use resources_core::contract::AlertKind;
 use serde::Deserialize;
 
 use super::levels::BusyTime;
-use super::{AlertEpisode, Alerts, Levels, OF_NOTIFIER};
+use super::{AlertEpisode, Alerts, Levels, NOTIFIER_ID_PREFIX};
 use crate::faults::{Span, say};
 use crate::settings::LONG_RUN;
 
@@ -232,7 +232,7 @@ fn verify_pipeline_alerts(alerts: &Alerts, faults: &[Span], ended_ms: u64) -> us
         assert!(has_cause, "no fault explains {episode:?}");
         let cleared =
             episode.cleared.as_ref().unwrap_or_else(|| panic!("not cleared: {episode:?}"));
-        if !raised.id.starts_with(OF_NOTIFIER) {
+        if !raised.id.starts_with(NOTIFIER_ID_PREFIX) {
             let during = raised.timestamp_ms + SAME_TICK_MS..cleared.timestamp_ms;
             let second = episodes.iter().find(|other| during.contains(&other.raised.timestamp_ms));
             assert!(second.is_none(), "{second:?} during {episode:?}");

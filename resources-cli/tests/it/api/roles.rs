@@ -115,8 +115,8 @@ async fn only_admins_test_a_channel_and_never_one_that_runs_a_program() {
     let (calls, mut received) = tokio::sync::mpsc::channel(8);
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let url = format!("http://{}/topic", listener.local_addr().expect("a bound socket"));
-    let note_call = async move || calls.send(()).await.expect("the test runs");
-    tokio::spawn(axum::serve(listener, Router::new().fallback(note_call)).into_future());
+    let record_call = async move || calls.send(()).await.expect("the test runs");
+    tokio::spawn(axum::serve(listener, Router::new().fallback(record_call)).into_future());
 
     let edits = json!([{"path": ["reaction", "new"], "value": {"type": "ntfy", "url": url}}]);
     let unsaved = json!({"name": "new", "edits": edits});

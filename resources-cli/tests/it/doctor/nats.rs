@@ -87,7 +87,7 @@ async fn an_old_server_is_named_with_its_version() {
 }
 
 #[tokio::test]
-async fn a_store_without_room_for_the_streams_is_wrong() {
+async fn a_store_without_space_for_the_streams_is_wrong() {
     // Each stream alone would fit.
     let broker = with_store("5GB");
     is_wrong(&broker, "topology", &["no space", "`resources_measures`", "raise max_file_store"])

@@ -127,7 +127,7 @@ async fn a_host_is_added_through_the_relay_and_no_proxy_can_read_or_change_that(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
+async fn headers_reach_the_tracker_by_the_install_command_and_by_a_printed_installer() {
     const HEADERS: &str = "CF-Access-Client-Id: a'b\\nc\nCF-Access-Client-Secret: $hidden\n";
     let hub = Hub::with_nats().await;
     let _analyzer = hub.analyzer().await;
@@ -153,7 +153,7 @@ async fn headers_reach_the_tracker_by_the_line_and_by_a_printed_installer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_relay_that_is_off_is_noticed_before_a_line_is_printed() {
+async fn a_relay_that_is_off_is_noticed_before_an_install_command_is_printed() {
     let hub = Hub::with_nats().await;
     let (url, _dashboard) = hub.dashboard(&[]).await;
     let add = ["add", "web-01", "--replace", "--via", &url];

@@ -119,8 +119,8 @@ async fn a_cluster_publishes_only_its_own_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_server_is_made_to_agree_with_the_record() {
-    super::record::the_broker_is_made_to_agree(&Hub::with_nats().await).await;
+async fn the_server_is_synchronized_with_the_record() {
+    super::record::the_broker_is_synchronized_with_the_record(&Hub::with_nats().await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -32,7 +32,7 @@ impl<B: Broker> Hub<B> {
     }
 }
 
-pub(super) async fn the_broker_is_made_to_agree(hub: &Hub<impl Broker>) {
+pub(super) async fn the_broker_is_synchronized_with_the_record(hub: &Hub<impl Broker>) {
     // The services' connection declares the measures queue.
     let services = open_bus(&hub.broker.services_url(), "resources");
     in_time("a confirm", publish(&services.publisher(), "hub", 0)).await.expect("it is stored");

@@ -206,7 +206,7 @@ async fn a_rename_is_logged_and_undone_and_a_stop_reverts_the_credential_on_tria
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn there_is_one_line_at_a_time_and_a_wrong_request_gets_none() {
+async fn one_install_command_is_valid_at_a_time_and_an_invalid_request_gets_none() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
     let (routes, mut serving) = (hub.routes(&stop).await, hub.serve().await);
@@ -288,7 +288,7 @@ async fn settings_follow_a_removal_in_a_terminal_while_nothing_runs() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_line_takes_no_odd_name_of_the_hub_and_a_closed_hub_gives_no_line() {
+async fn an_invalid_hub_name_and_a_closed_hub_get_no_install_command() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
     let (routes, serving) = (hub.routes(&stop).await, hub.serve().await);
@@ -312,7 +312,7 @@ async fn a_line_takes_no_odd_name_of_the_hub_and_a_closed_hub_gives_no_line() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_line_is_sent_over_a_connection_that_others_could_read() {
+async fn no_install_command_is_sent_over_a_connection_that_others_could_read() {
     let (hub, stop) = (Hub::with_nats().await, CancellationToken::new());
     hub.make_streams().await;
     let (file, token) = (hub.path("users.sqlite"), Secret::random().expect("a secret"));

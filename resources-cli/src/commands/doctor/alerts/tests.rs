@@ -33,7 +33,7 @@ fn the_newest_alert_is_shown_with_its_age() {
 }
 
 #[test]
-fn an_end_that_is_no_recovery_says_why() {
+fn an_alert_that_ends_without_a_recovery_shows_the_reason() {
     let mut ended = alert("nas", "silent", "cleared", 1_000);
     (ended.reason, ended.note) = (Some(EndReason::HostRemoved), Some("by Ada".into()));
     let text = describe(&ended);
@@ -76,7 +76,7 @@ fn alerting_is_ok_only_while_it_is_on() {
 }
 
 #[test]
-fn a_target_that_keeps_failing_is_wrong_and_one_that_delivers_again_is_ok() {
+fn a_channel_that_keeps_failing_is_wrong_and_one_that_delivers_again_is_ok() {
     let target = |last_success_ms: u64, failing_since_ms: Option<u64>| {
         json!({
             "name": "phone", "kind": "ntfy", "last_failure_ms": 2_000, "last_failure": "401",

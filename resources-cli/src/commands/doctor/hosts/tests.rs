@@ -79,7 +79,7 @@ fn on_a_hub_a_credential_without_a_host_in_the_dashboard_is_listed() {
 }
 
 #[test]
-fn hosts_that_send_are_ok_and_without_any_the_way_is_at_fault() {
+fn reporting_hosts_are_ok_and_none_at_all_suggests_a_common_cause() {
     let mut by_hand = host("by-hand", HOUR_MS, 1);
     (by_hand["interval_ms"], by_hand["silent"]) = (Value::Null, false.into());
     assert_eq!(host_findings(&[host("a", 900, 1), by_hand])[0].1, Status::Ok);

@@ -60,7 +60,7 @@ fn only_an_enabled_service_must_run() {
 }
 
 #[test]
-fn an_error_in_the_file_of_checks_is_wrong() {
+fn an_error_in_the_checks_file_is_wrong() {
     let good = checks::outline(1_000);
     let mut bridged = good.clone();
     bridged.hint = Some("line 3".into());

@@ -3,7 +3,7 @@ use serde_json::json;
 use super::*;
 
 #[test]
-fn an_error_is_wrong_and_is_shown_once() {
+fn a_configuration_error_is_wrong_and_is_shown_once() {
     let errors = [FileMistake::new("thresholds", "t.toml, line 3: no", "The old ones stay")];
     let mut findings = Findings::default();
     report_errors(&errors, &mut findings);
@@ -36,7 +36,7 @@ fn an_absent_part_is_wrong_only_when_its_service_runs_here() {
 }
 
 #[test]
-fn an_error_is_wrong_unless_its_service_has_reported_it() {
+fn a_configuration_error_is_wrong_unless_its_service_has_reported_it() {
     let (found, mut findings) = (rules(true, Some("line 3")), Findings::default());
     check_part(Part::Rules, &found, None, &mut findings);
     assert!(findings.count_wrong() == 1 && findings.lines().contains("rules: line 3"));

@@ -98,7 +98,7 @@ fn a_migration_is_ok_and_a_history_above_its_limit_is_a_warning() {
 }
 
 #[test]
-fn each_cause_of_leaving_out_is_one_warning_with_its_hosts() {
+fn each_reason_for_omitted_samples_is_one_warning_with_its_hosts() {
     let crowd = (1..=6).map(|i| left_out(&format!("h{i}"), LeftOutReason::TooManyHosts, None, i));
     let others = [
         left_out("db", LeftOutReason::TooManyValues, Some("figure:x"), 3),

@@ -13,19 +13,21 @@ use resources_core::contract::HostName;
 use resources_core::service::Failure;
 use tokio::time::{Instant, sleep_until};
 
-use super::{LOG_ADVICE, Wanted};
+use super::{AddRequest, LOG_ADVICE};
 use crate::broker::{Broker, closed};
 use crate::commands::host::dashboard_limits::check_hub_name;
 use crate::commands::host::in_use::NamesInUse;
 use crate::commands::host::progress::Progress;
 use crate::commands::host::provisioner::{Provisioner, analyses};
 use crate::hub::credentials::NewCredential;
-use crate::hub::install_command::{Asked, InstallServer, Request, Responder, Step, USED};
+use crate::hub::install_command::{
+    InstallServer, Request, Requester, Responder, Step, USED_OR_EXPIRED,
+};
 use crate::hub::installer::{Reports, error_script};
 
 /// How many served installers are remembered until they report. Beyond that, the oldest is
 /// forgotten.
-const MAX_HANDED_OUT: usize = 16;
+const MAX_SERVED: usize = 16;
 
 /// How long a host may take to become live after its previous credentials were revoked.
 const LIVE_TIMEOUT: Duration = Duration::from_secs(120);
@@ -46,19 +48,19 @@ pub(super) struct PendingHost {
 /// meanwhile.
 pub(super) async fn wait_until_ready(
     hub: &Provisioner<'_>,
-    wanted: &Wanted,
+    request: &AddRequest,
     names: &NamesInUse,
     server: &mut InstallServer,
 ) -> Result<(PendingHost, Responder), Failure> {
-    let mut handed_out = VecDeque::new();
+    let mut served = VecDeque::new();
     loop {
-        let (asked, responder) = match server.next().await {
-            (Request::Installer(asked), responder) => (asked, responder),
+        let (requester, responder) = match server.next().await {
+            (Request::Installer(requester), responder) => (requester, responder),
             (Request::Step(proof), responder) => {
                 let is_ready =
                     |one: &PendingHost| server.step(&proof, &one.nonce) == Some(Step::Ready);
-                let ready = handed_out.iter().position(is_ready);
-                match ready.and_then(|index| handed_out.remove(index)) {
+                let ready = served.iter().position(is_ready);
+                match ready.and_then(|index| served.remove(index)) {
                     Some(pending) => return Ok((pending, responder)),
                     None => {
                         responder.send(
@@ -70,27 +72,27 @@ pub(super) async fn wait_until_ready(
                 continue;
             }
         };
-        let (host, tracker) = match admit(hub, wanted, names, &asked) {
+        let (host, tracker) = match admit(hub, request, names, &requester) {
             Ok(found) => found,
             Err(reason) => {
-                tracing::warn!("{} was refused: {reason}", asked.name);
-                responder.send(error_script(asked.runner, &reason));
+                tracing::warn!("{} was refused: {reason}", requester.name);
+                responder.send(error_script(requester.runner, &reason));
                 (hub.report)(Progress::Refused(&reason))?;
                 continue;
             }
         };
-        match installer_for(hub, host, &tracker, &asked, server).await {
+        match installer_for(hub, host, &tracker, &requester, server).await {
             Ok((pending, script)) => {
                 (hub.report)(Progress::Fetched(&pending.host))?;
-                handed_out.truncate(MAX_HANDED_OUT - 1);
-                handed_out.push_front(pending);
+                served.truncate(MAX_SERVED - 1);
+                served.push_front(pending);
                 responder.send(script);
             }
             Err(failure) => {
-                let user_interface = wanted.remedy("terminal", "dashboard");
+                let user_interface = request.remedy("terminal", "dashboard");
                 let reason =
                     format!("the hub cannot create the installer; its {user_interface} says why");
-                responder.send_last(error_script(asked.runner, &reason)).await;
+                responder.send_last(error_script(requester.runner, &reason)).await;
                 return Err(failure);
             }
         }
@@ -101,16 +103,17 @@ async fn installer_for(
     hub: &Provisioner<'_>,
     host: HostName,
     tracker: &Path,
-    asked: &Asked,
+    requester: &Requester,
     server: &InstallServer,
 ) -> Result<(PendingHost, String), Failure> {
     let nonce = Secret::random().map_err(Failure::failed)?.reveal().to_owned();
     let password = server.key().derive("password", &nonce);
     let credential = hub.credentials.generate_with_password(&host, &password)?;
     let direct = server.pin().map(|pin| (pin, server.key().reveal()));
-    let reports = Some((Reports { url: &asked.url, nonce: &nonce, direct }, &*password));
-    let script =
-        hub.script(&host, &credential, &asked.hub, (asked.runner, tracker), reports).await?;
+    let reports = Some((Reports { url: &requester.url, nonce: &nonce, direct }, &*password));
+    let script = hub
+        .script(&host, &credential, &requester.hub, (requester.runner, tracker), reports)
+        .await?;
     Ok((PendingHost { host, credential, nonce }, script))
 }
 
@@ -118,18 +121,18 @@ async fn installer_for(
 /// platform.
 fn admit(
     hub: &Provisioner<'_>,
-    wanted: &Wanted,
+    request: &AddRequest,
     names: &NamesInUse,
-    asked: &Asked,
+    requester: &Requester,
 ) -> Result<(HostName, PathBuf), String> {
-    let tracker = hub.tracker(&asked.platform(), hub.args.checker)?;
-    if wanted.is_from_dashboard {
+    let tracker = hub.tracker(&requester.platform(), hub.args.checker)?;
+    if request.is_from_dashboard {
         // Whoever runs the install command chooses this name, and it is added to the broker's
         // certificate.
-        let name = hub.broker_name(&asked.hub);
+        let name = hub.broker_name(&requester.hub);
         check_hub_name(hub.tls_dir, name).map_err(|failure| failure.to_string())?;
     }
-    Ok((wanted.choose_name(&asked.name, names)?, tracker))
+    Ok((request.choose_name(&requester.name, names)?, tracker))
 }
 
 impl PendingHost {
@@ -140,15 +143,15 @@ impl PendingHost {
         ready: Responder,
         server: &mut InstallServer,
         broker: &Broker,
-        wanted: &Wanted,
+        request: &AddRequest,
     ) -> Result<Responder, Failure> {
         let Self { host, nonce, .. } = self;
         // Subscribe only now, because a tracker that was already on the host could send until its
         // credentials were replaced.
         let mut analyses = analyses(broker, host).await?;
-        ready.send(server.consent(Step::Ready, nonce));
-        let given_up = Instant::now() + LIVE_TIMEOUT;
-        let (mut is_live, mut waiting, mut held_until) = (false, None, given_up);
+        ready.send(server.approval(Step::Ready, nonce));
+        let deadline = Instant::now() + LIVE_TIMEOUT;
+        let (mut is_live, mut waiting, mut respond_at) = (false, None, deadline);
         loop {
             if let Some(responder) =
                 waiting.take_if(|responder: &mut Responder| is_live && responder.is_awaited())
@@ -160,27 +163,27 @@ impl PendingHost {
                     analysis.ok_or_else(closed)?;
                     is_live = true;
                 }
-                (request, responder) = server.next() => match request {
-                    Request::Installer(asked) => responder.send(error_script(asked.runner, USED)),
+                (incoming, responder) = server.next() => match incoming {
+                    Request::Installer(requester) => responder.send(error_script(requester.runner, USED_OR_EXPIRED)),
                     Request::Step(proof) => match server.step(&proof, nonce) {
                         Some(Step::Started) => {
-                            (waiting, held_until) = (Some(responder), Instant::now() + LONG_POLL_TIMEOUT);
+                            (waiting, respond_at) = (Some(responder), Instant::now() + LONG_POLL_TIMEOUT);
                         }
                         Some(Step::Failed) => {
                             let reason = format!("the installer on {host} failed, and says why there");
-                            return Err(wanted.unfinished(&reason));
+                            return Err(request.unfinished(&reason));
                         }
-                        Some(Step::Ready) => responder.send(server.consent(Step::Ready, nonce)),
-                        None => responder.send(USED),
+                        Some(Step::Ready) => responder.send(server.approval(Step::Ready, nonce)),
+                        None => responder.send(USED_OR_EXPIRED),
                     },
                 },
-                () = sleep_until(held_until), if waiting.is_some() => {
+                () = sleep_until(respond_at), if waiting.is_some() => {
                     if let Some(responder) = waiting.take() {
                         responder.send("wait");
                     }
                 }
-                () = sleep_until(given_up) => {
-                    return Err(wanted.unfinished(&format!(
+                () = sleep_until(deadline) => {
+                    return Err(request.unfinished(&format!(
                         "{host} was not live within {LIVE_TIMEOUT:?}; {LOG_ADVICE}, and \
                          `resources doctor` on the hub"
                     )));

@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 use crate::commands::host::progress::Progress;
 
 #[derive(Debug, Clone)]
-pub(super) struct Shown {
+pub(super) struct BoardState {
     pub(super) revision: u64,
     pub(super) command: Option<Offer>,
     /// Cancels the install command.
@@ -21,9 +21,9 @@ pub(super) struct Shown {
 
 /// The state that the request handler shares with the install command's thread.
 #[derive(Debug, Clone)]
-pub(super) struct Board(watch::Sender<Shown>);
+pub(super) struct Board(watch::Sender<BoardState>);
 
-impl Shown {
+impl BoardState {
     pub(super) fn open_command(&self) -> Option<&Offer> {
         self.command.as_ref().filter(|command| command.stage.is_open())
     }
@@ -33,40 +33,43 @@ impl Board {
     pub(super) fn new() -> Self {
         // Start at the current time, so that no revision is reused after a restart.
         let (revision, cancel) = (now_ms(), CancellationToken::new());
-        Self(watch::Sender::new(Shown { revision, command: None, cancel, ending: None }))
+        Self(watch::Sender::new(BoardState { revision, command: None, cancel, ending: None }))
     }
 
-    pub(super) fn now(&self) -> Shown {
+    pub(super) fn now(&self) -> BoardState {
         self.0.borrow().clone()
     }
 
     /// Waits for `condition`, but no longer than a response may be delayed.
-    pub(super) async fn hold(&self, condition: impl FnMut(&Shown) -> bool) -> Shown {
+    pub(super) async fn wait_until(
+        &self,
+        condition: impl FnMut(&BoardState) -> bool,
+    ) -> BoardState {
         timeout(MachineRequest::HOLD_LIMIT, self.0.subscribe().wait_for(condition)).await.ok();
         self.now()
     }
 
     /// Waits until no install command is open.
     pub(super) async fn closed(&self) {
-        self.0.subscribe().wait_for(|shown| shown.open_command().is_none()).await.ok();
+        self.0.subscribe().wait_for(|state| state.open_command().is_none()).await.ok();
     }
 
     /// Increments the revision, which wakes the requests that wait for a change.
     pub(super) fn touch(&self) {
-        self.0.send_modify(|shown| shown.revision += 1);
+        self.0.send_modify(|state| state.revision += 1);
     }
 
     pub(super) fn begin(&self, command: Offer, cancel: CancellationToken) {
-        self.0.send_modify(|shown| {
-            let revision = shown.revision + 1;
-            *shown = Shown { revision, command: Some(command), cancel, ending: None };
+        self.0.send_modify(|state| {
+            let revision = state.revision + 1;
+            *state = BoardState { revision, command: Some(command), cancel, ending: None };
         });
     }
 
-    pub(super) fn note(&self, progress: Progress<'_>) {
-        self.0.send_modify(|shown| {
-            let Some(command) = &mut shown.command else { return };
-            shown.revision += 1;
+    pub(super) fn apply(&self, progress: Progress<'_>) {
+        self.0.send_modify(|state| {
+            let Some(command) = &mut state.command else { return };
+            state.revision += 1;
             match progress {
                 Progress::Commands { address, ports, commands, .. } => {
                     command.stage = OfferStage::Ready;
@@ -86,8 +89,8 @@ impl Board {
                 Progress::Upgraded { host, .. } => {
                     (command.host, command.problem) = (Some(host.clone()), None);
                 }
-                Progress::NameRefused => shown.ending = Some(OfferStage::NameRefused),
-                Progress::Expired => shown.ending = Some(OfferStage::Expired),
+                Progress::NameRefused => state.ending = Some(OfferStage::NameRefused),
+                Progress::Expired => state.ending = Some(OfferStage::Expired),
                 // `end` shows this stage, once the port is free for the next install command.
                 Progress::Live(_) => {}
             }
@@ -95,19 +98,19 @@ impl Board {
     }
 
     pub(super) fn end(&self, outcome: Result<(), Failure>) {
-        self.0.send_modify(|shown| {
-            let Some(command) = &mut shown.command else { return };
-            shown.revision += 1;
+        self.0.send_modify(|state| {
+            let Some(command) = &mut state.command else { return };
+            state.revision += 1;
             // If the host was interrupted halfway, show the failure with its advice instead.
-            let is_cancelled = shown.cancel.is_cancelled() && command.stage != OfferStage::Starting;
+            let is_cancelled = state.cancel.is_cancelled() && command.stage != OfferStage::Starting;
             (command.stage, command.problem) = match outcome {
                 Ok(()) if command.asked.upgrade == Some(true) => {
-                    (shown.ending.unwrap_or(OfferStage::Cancelled), None)
+                    (state.ending.unwrap_or(OfferStage::Cancelled), None)
                 }
                 Ok(()) => (OfferStage::Live, None),
                 Err(_) if is_cancelled => (OfferStage::Cancelled, None),
                 Err(failure) => {
-                    (shown.ending.unwrap_or(OfferStage::Failed), Some(failure.to_string()))
+                    (state.ending.unwrap_or(OfferStage::Failed), Some(failure.to_string()))
                 }
             };
             command.lines = None;
@@ -123,7 +126,7 @@ mod tests {
     use crate::hub::install_command::Purpose;
 
     #[test]
-    fn an_expired_install_command_says_so_and_has_no_line() {
+    fn an_expired_install_command_is_shown_as_expired_without_its_text() {
         let board = Board::new();
         let command = Offer {
             id: 1,
@@ -140,7 +143,7 @@ mod tests {
         };
         board.begin(command, CancellationToken::new());
         let [systemd, docker, launchd, powershell] = ["hidden"; 4].map(str::to_owned);
-        board.note(Progress::Commands {
+        board.apply(Progress::Commands {
             purpose: Purpose::Install,
             current_name: None,
             address: None,
@@ -151,9 +154,9 @@ mod tests {
         assert!(ready.open_command().unwrap().lines.is_some());
         assert_eq!(ready.open_command().unwrap().ports, Some([1, 2]));
         assert!(!format!("{ready:?}").contains("hidden"));
-        board.note(Progress::Expired);
+        board.apply(Progress::Expired);
         board.end(Err(failure!("an hour is over")));
-        let Shown { revision, command, .. } = board.now();
+        let BoardState { revision, command, .. } = board.now();
         let command = command.unwrap();
         assert_eq!((command.stage, command.lines), (OfferStage::Expired, None));
         assert!(revision > ready.revision);

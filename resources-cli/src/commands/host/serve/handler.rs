@@ -13,12 +13,12 @@ use tokio::sync::{Mutex, MutexGuard};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-use super::board::{Board, Shown};
+use super::board::{Board, BoardState};
 use super::plan::{Addresses, Plan, check_by};
-use super::work::Site;
-use crate::commands::host::changes::{Action, Log};
+use super::work::JobRunner;
+use crate::commands::host::changes::{Action, ChangeLog};
 use crate::commands::host::dashboard_limits::check_open;
-use crate::commands::host::in_use::own_name;
+use crate::commands::host::in_use::hub_hostname;
 use crate::commands::host::install_args::InstallArgs;
 use crate::commands::host::provisioner::COMMAND_VALIDITY;
 use crate::hub::record::Record;
@@ -27,7 +27,7 @@ use crate::hub::record::Record;
 /// between a read and the next `await`.
 #[derive(Debug)]
 pub(super) struct RequestHandler {
-    pub(super) site: Site,
+    pub(super) jobs: JobRunner,
     /// The operator's flags.
     pub(super) args: InstallArgs,
     pub(super) board: Board,
@@ -46,7 +46,7 @@ impl RequestHandler {
         request: MachineRequest,
     ) -> Result<Value, MachineRefusal> {
         Ok(match request {
-            MachineRequest::Look { after } => json!(self.look(after).await?),
+            MachineRequest::Look { after } => json!(self.status(after).await?),
             MachineRequest::Offer { by, asked, page_host, via } => {
                 check_by(&by)?;
                 let id = self.begin(by, asked, page_host.as_deref(), via.as_deref())?;
@@ -54,10 +54,10 @@ impl RequestHandler {
             }
             MachineRequest::Cancel { by, id } => {
                 check_by(&by)?;
-                let shown = self.board.now();
-                if shown.open_command().is_some_and(|command| command.id == id) {
+                let state = self.board.now();
+                if state.open_command().is_some_and(|command| command.id == id) {
                     tracing::info!("{by} cancelled the install command for a host");
-                    shown.cancel.cancel();
+                    state.cancel.cancel();
                 }
                 json!(self.wait_for_stage(id, |stage| !stage.is_open()).await?)
             }
@@ -66,26 +66,26 @@ impl RequestHandler {
                 json!(self.remove(&by, &host).await.map_err(failed)?)
             }
             MachineRequest::Changes => {
-                json!(Log::read(&self.site.tls_dir).map_err(failed)?.shown())
+                json!(ChangeLog::read(&self.jobs.tls_dir).map_err(failed)?.shown())
             }
             MachineRequest::Moves { done } => {
                 if !done.is_empty() {
-                    Log::close_moves(&self.site.tls_dir, &done).map_err(failed)?;
+                    ChangeLog::close_moves(&self.jobs.tls_dir, &done).map_err(failed)?;
                 }
-                json!(Log::read(&self.site.tls_dir).map_err(failed)?.open_moves())
+                json!(ChangeLog::read(&self.jobs.tls_dir).map_err(failed)?.open_moves())
             }
         })
     }
 
-    async fn look(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
-        let Shown { revision, command, .. } =
-            self.board.hold(|shown| Some(shown.revision) != after).await;
-        let record = Record::read(&self.site.tls_dir).map_err(failed)?;
+    async fn status(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
+        let BoardState { revision, command, .. } =
+            self.board.wait_until(|state| Some(state.revision) != after).await;
+        let record = Record::read(&self.jobs.tls_dir).map_err(failed)?;
         let credentials = record.credentials.iter().map(|(host, credential)| MachineLogin {
             host: host.clone(),
             is_cluster: credential.is_shared(),
         });
-        let (credentials, hub) = (credentials.collect(), own_name());
+        let (credentials, hub) = (credentials.collect(), hub_hostname());
         Ok(Machines {
             revision,
             is_served: true,
@@ -103,10 +103,11 @@ impl RequestHandler {
         id: u64,
         wanted: impl Fn(OfferStage) -> bool,
     ) -> Result<Offer, MachineRefusal> {
-        let is_done = |shown: &Shown| {
-            shown.command.as_ref().is_none_or(|command| command.id != id || wanted(command.stage))
+        let is_done = |state: &BoardState| {
+            state.command.as_ref().is_none_or(|command| command.id != id || wanted(command.stage))
         };
-        let command = self.board.hold(is_done).await.command.filter(|command| command.id == id);
+        let command =
+            self.board.wait_until(is_done).await.command.filter(|command| command.id == id);
         command.ok_or_else(|| MachineRefusal::Missing(format!("there is no offer {id} now")))
     }
 
@@ -118,17 +119,17 @@ impl RequestHandler {
         page_host: Option<&str>,
         via: Option<&str>,
     ) -> Result<u64, MachineRefusal> {
-        let tls_dir = &self.site.tls_dir;
+        let tls_dir = &self.jobs.tls_dir;
         check_open(tls_dir).map_err(failed)?;
-        let last = Log::read(tls_dir).ok().and_then(|log| log.address);
+        let last = ChangeLog::read(tls_dir).ok().and_then(|log| log.address);
         let addresses = Addresses {
             is_known_to_hub: self.args.known_address(tls_dir).is_some(),
             from_browser: page_host,
             from_last_host: last.as_deref(),
         };
         let plan = Plan::new(&asked, via, addresses, &self.args)?;
-        let shown = self.board.now();
-        match shown.open_command() {
+        let state = self.board.now();
+        match state.open_command() {
             // Only for the same admin, as two admins with one command could not tell whose host
             // arrives.
             Some(open) if open.asked == asked && open.by == by => return Ok(open.id),
@@ -139,7 +140,7 @@ impl RequestHandler {
             if plan.is_upgrade { "the upgrade command" } else { "an install command for a host" };
         tracing::info!("{by} requested {description}");
         let length_ms = u64::try_from(COMMAND_VALIDITY.as_millis()).unwrap_or_default();
-        let (id, cancel) = (shown.revision, self.stop.child_token());
+        let (id, cancel) = (state.revision, self.stop.child_token());
         let command = Offer {
             id,
             asked,
@@ -154,13 +155,13 @@ impl RequestHandler {
             problem: None,
         };
         self.board.begin(command, cancel.clone());
-        tokio::spawn(Arc::clone(self).carry_out(plan, cancel));
+        tokio::spawn(Arc::clone(self).execute(plan, cancel));
         Ok(id)
     }
 
-    async fn carry_out(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
+    async fn execute(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
         let is_upgrade = plan.is_upgrade;
-        let outcome = self.site.clone().provision(plan, self.board.clone(), cancel).await;
+        let outcome = self.jobs.clone().provision(plan, self.board.clone(), cancel).await;
         match (&outcome, self.board.now().command) {
             (Ok(()), _) if is_upgrade => {}
             (Err(failure), _) if is_upgrade => {
@@ -170,7 +171,7 @@ impl RequestHandler {
                 let action =
                     asked.former_host.map_or(Action::Added, |from| Action::Renamed { from });
                 let address = address.filter(|_| !is_relayed);
-                let summary = Log::append(&self.site.tls_dir, &by, &host, action, address);
+                let summary = ChangeLog::append(&self.jobs.tls_dir, &by, &host, action, address);
                 tracing::info!("{by}: {summary}");
             }
             (Err(failure), _) => tracing::info!("no host was added: {failure}"),
@@ -180,14 +181,14 @@ impl RequestHandler {
     }
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
-        check_open(&self.site.tls_dir)?;
+        check_open(&self.jobs.tls_dir)?;
         // The web server waits only for this timeout plus the removal's own.
-        let _alone =
-            timeout(MachineRequest::HOLD_LIMIT, self.turn_of(host)).await.map_err(|_| {
-                failure!("nothing was removed, as the hub is busy with a host; try again")
-            })?;
-        let had_credentials = self.site.clone().remove(host.clone(), self.stop.clone()).await?;
-        let summary = Log::append(&self.site.tls_dir, by, host, Action::Removed, None);
+        let _lock =
+            timeout(MachineRequest::HOLD_LIMIT, self.lock_for_removal(host)).await.map_err(
+                |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
+            )?;
+        let had_credentials = self.jobs.clone().remove(host.clone(), self.stop.clone()).await?;
+        let summary = ChangeLog::append(&self.jobs.tls_dir, by, host, Action::Removed, None);
         tracing::info!("{by}: {summary}");
         self.board.touch();
         Ok(had_credentials)
@@ -195,19 +196,19 @@ impl RequestHandler {
 
     /// Waits for other removals to finish, and cancels an install command for `host`, which would
     /// give it credentials again.
-    async fn turn_of(&self, host: &HostName) -> MutexGuard<'_, ()> {
-        let alone = self.removing.lock().await;
-        let shown = self.board.now();
+    async fn lock_for_removal(&self, host: &HostName) -> MutexGuard<'_, ()> {
+        let guard = self.removing.lock().await;
+        let state = self.board.now();
         let is_about_it = |command: &Offer| {
             let names = [&command.host, &command.asked.host, &command.asked.former_host];
             command.asked.upgrade != Some(true)
                 && names.into_iter().flatten().any(|name| name == host)
         };
-        if shown.open_command().is_some_and(is_about_it) {
-            shown.cancel.cancel();
-            self.board.hold(|shown| !shown.open_command().is_some_and(is_about_it)).await;
+        if state.open_command().is_some_and(is_about_it) {
+            state.cancel.cancel();
+            self.board.wait_until(|state| !state.open_command().is_some_and(is_about_it)).await;
         }
-        alone
+        guard
     }
 }
 
@@ -248,7 +249,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let Flags { bus, args } = Flags::parse_from(["serve", "--broker-url=memory:"]);
         let handler = RequestHandler {
-            site: Site { bus, tls_dir: dir.path().join("tls") },
+            jobs: JobRunner { bus, tls_dir: dir.path().join("tls") },
             args,
             board: Board::new(),
             removing: Mutex::new(()),

@@ -6,7 +6,7 @@
 use resources_core::bus::Via;
 use resources_web::protocol::{MachineRefusal, NewOffer};
 
-use crate::commands::host::add::Wanted;
+use crate::commands::host::add::AddRequest;
 use crate::commands::host::install_args::InstallArgs;
 use crate::hub::address;
 
@@ -16,7 +16,7 @@ const MAX_VIA_BYTES: usize = 512;
 /// The arguments with which `host add` is run.
 #[derive(Debug)]
 pub(super) struct Plan {
-    pub(super) wanted: Wanted,
+    pub(super) request: AddRequest,
     /// Whether `host upgrade` is run instead.
     pub(super) is_upgrade: bool,
     pub(super) args: InstallArgs,
@@ -33,47 +33,47 @@ pub(super) struct Addresses<'a> {
 }
 
 impl Plan {
-    /// `own` holds the operator's flags, whose relay and switches apply to every request.
+    /// `operator_args` holds the operator's flags, whose relay and switches apply to every request.
     pub(super) fn new(
-        asked: &NewOffer,
+        options: &NewOffer,
         via: Option<&str>,
         addresses: Addresses<'_>,
-        own: &InstallArgs,
+        operator_args: &InstallArgs,
     ) -> Result<Self, MachineRefusal> {
         let is_on = |switch: Option<bool>| switch == Some(true);
-        let wanted = Wanted {
-            host: asked.host.clone(),
-            before: asked.former_host.clone(),
-            is_live: is_on(asked.merge),
-            replaces: is_on(asked.replace),
+        let request = AddRequest {
+            host: options.host.clone(),
+            previous_name: options.former_host.clone(),
+            is_live: is_on(options.merge),
+            replaces: is_on(options.replace),
             is_from_dashboard: true,
         };
-        check_names(&wanted)?;
-        let is_upgrade = is_on(asked.upgrade);
-        let others = NewOffer { upgrade: None, address: None, relay: None, ..asked.clone() };
+        check_names(&request)?;
+        let is_upgrade = is_on(options.upgrade);
+        let others = NewOffer { upgrade: None, address: None, relay: None, ..options.clone() };
         if is_upgrade && others != NewOffer::default() {
-            let sentence =
+            let message =
                 "the upgrade command is the same for all hosts; give only address and relay";
-            return Err(invalid("upgrade", sentence));
+            return Err(invalid("upgrade", message));
         }
-        let mut args = own.clone();
-        args.checker |= is_on(asked.checker);
-        args.no_inspector |= is_on(asked.no_inspector);
-        args.failure_logs |= is_on(asked.failure_logs);
-        if args.no_inspector && is_on(asked.failure_logs) {
+        let mut args = operator_args.clone();
+        args.checker |= is_on(options.checker);
+        args.no_inspector |= is_on(options.no_inspector);
+        args.failure_logs |= is_on(options.failure_logs);
+        if args.no_inspector && is_on(options.failure_logs) {
             return Err(invalid(
                 "failure_logs",
                 "log lines need the inspector; allow it, or turn them off",
             ));
         }
-        let typed = asked.address.as_deref().map(strict_address).transpose()?;
+        let typed = options.address.as_deref().map(strict_address).transpose()?;
         let name_from_dashboard = match via {
             // The operator's headers are secrets, and must not go to another address.
-            _ if own.via.is_some() && typed.is_some() => {
-                let sentence = "this hub has a fixed address for hosts (--via); leave this empty";
-                return Err(invalid("address", sentence));
+            _ if operator_args.via.is_some() && typed.is_some() => {
+                let message = "this hub has a fixed address for hosts (--via); leave this empty";
+                return Err(invalid("address", message));
             }
-            _ if own.via.is_some() => None,
+            _ if operator_args.via.is_some() => None,
             Some(via) => {
                 let via = strict_via(via)?;
                 let name = via.host().to_owned();
@@ -88,16 +88,16 @@ impl Plan {
                 name
             }
         };
-        Ok(Self { wanted, is_upgrade, args, name_from_dashboard })
+        Ok(Self { request, is_upgrade, args, name_from_dashboard })
     }
 }
 
-fn check_names(wanted: &Wanted) -> Result<(), MachineRefusal> {
-    let Wanted { host, before, is_live, replaces, .. } = wanted;
-    match (host, before) {
+fn check_names(request: &AddRequest) -> Result<(), MachineRefusal> {
+    let AddRequest { host, previous_name, is_live, replaces, .. } = request;
+    match (host, previous_name) {
         (None, Some(_)) => Err(invalid("host", "the new name is missing; give one")),
         (None, None) if *replaces => Err(invalid("host", "give the name of the host to replace")),
-        (Some(_), Some(_)) if host == before => {
+        (Some(_), Some(_)) if host == previous_name => {
             Err(invalid("host", "the new name is the old one; take another"))
         }
         (_, Some(_)) if *replaces => {
@@ -110,9 +110,9 @@ fn check_names(wanted: &Wanted) -> Result<(), MachineRefusal> {
 
 fn strict_address(text: &str) -> Result<String, MachineRefusal> {
     address::strict(text).ok_or_else(|| {
-        let sentence = "write the hub's name or address without a port, such as hub.example.com \
+        let message = "write the hub's name or address without a port, such as hub.example.com \
                         or 192.0.2.1";
-        invalid("address", sentence)
+        invalid("address", message)
     })
 }
 
@@ -120,7 +120,7 @@ fn strict_via(text: &str) -> Result<Via, MachineRefusal> {
     if text.len() > MAX_VIA_BYTES {
         return Err(invalid("address", "the dashboard's URL is too long; use a shorter one"));
     }
-    let via = Via::parse(text).map_err(|sentence| invalid("address", &sentence))?;
+    let via = Via::parse(text).map_err(|message| invalid("address", &message))?;
     strict_address(via.host()).map(|_| via)
 }
 
@@ -132,8 +132,8 @@ pub(super) fn check_by(by: &str) -> Result<(), MachineRefusal> {
     Err(invalid("by", "the name of the user is empty, too long, or has a control character"))
 }
 
-pub(super) fn invalid(field: &str, sentence: &str) -> MachineRefusal {
-    MachineRefusal::Invalid { field: field.to_owned(), sentence: sentence.to_owned() }
+pub(super) fn invalid(field: &str, message: &str) -> MachineRefusal {
+    MachineRefusal::Invalid { field: field.to_owned(), sentence: message.to_owned() }
 }
 
 #[cfg(test)]

@@ -25,12 +25,12 @@ use crate::hub::credentials::CredentialStore;
 
 /// The settings with which a job finds the hub's broker and certificates.
 #[derive(Debug, Clone)]
-pub(super) struct Site {
+pub(super) struct JobRunner {
     pub(super) bus: BusArgs,
     pub(super) tls_dir: PathBuf,
 }
 
-impl Site {
+impl JobRunner {
     /// Adds, renames or upgrades hosts, and shows each step on the `board`.
     pub(super) async fn provision(
         self,
@@ -38,7 +38,7 @@ impl Site {
         board: Board,
         cancel: CancellationToken,
     ) -> Result<(), Failure> {
-        on_own_thread(move || async move {
+        on_new_thread(move || async move {
             if let Some(name) = &plan.name_from_dashboard {
                 check_hub_name(&self.tls_dir, name)?;
             }
@@ -47,7 +47,7 @@ impl Site {
             let (config, tls_dir) = (&broker::config(&self.bus)?, &*self.tls_dir);
             let credentials = &CredentialStore::beside(tls_dir, config);
             let report = |progress: Progress<'_>| -> Result<(), Failure> {
-                board.note(progress);
+                board.apply(progress);
                 Ok(())
             };
             let hub =
@@ -55,7 +55,7 @@ impl Site {
             if plan.is_upgrade {
                 return upgrade::run(&hub, cancel.cancelled()).await;
             }
-            add::run(&hub, &plan.wanted, cancel.cancelled()).await
+            add::run(&hub, &plan.request, cancel.cancelled()).await
         })
         .await
     }
@@ -66,7 +66,7 @@ impl Site {
         host: HostName,
         stop: CancellationToken,
     ) -> Result<bool, Failure> {
-        on_own_thread(move || async move {
+        on_new_thread(move || async move {
             let config = broker::config(&self.bus)?;
             let credentials = CredentialStore::beside(&self.tls_dir, &config);
             let removing = remove(&config, &credentials, &host, &stop);
@@ -78,7 +78,7 @@ impl Site {
     }
 }
 
-async fn on_own_thread<T, F>(job: impl FnOnce() -> F + Send + 'static) -> Result<T, Failure>
+async fn on_new_thread<T, F>(job: impl FnOnce() -> F + Send + 'static) -> Result<T, Failure>
 where
     T: Send + 'static,
     F: Future<Output = Result<T, Failure>>,

@@ -166,7 +166,7 @@ fn a_secret_in_the_environment_reaches_only_the_parts_that_can_use_it() {
         let parts = PARTS.iter().filter(|part| part.inherits(&(name.into(), value.into())));
         parts.map(|part| part.name).collect()
     };
-    assert_eq!(receivers("GOTIFY_TOKEN", "a"), [OBSERVER.name, CHECKER]);
+    assert_eq!(receivers("GOTIFY_TOKEN", "a"), [OBSERVER.name, CHECKER_SERVICE]);
     assert_eq!(receivers("RESOURCES_OIDC_CLIENT_SECRET", "a"), [WEB.name]);
     assert_eq!(receivers("RESOURCES_LOG", "debug").len(), PARTS.len());
     assert!(receivers("RESOURCES_LOGIN", "").is_empty());

@@ -39,13 +39,13 @@ fn line(user: &str, NatsCredential { password_hash, subject }: &NatsCredential) 
 
 /// The users that have a line in `text`.
 pub(super) fn users(text: &str) -> Vec<String> {
-    text.lines().filter_map(user_of).collect()
+    text.lines().filter_map(parse_user).collect()
 }
 
 /// Parses the credentials in `text`. Lines that an operator wrote in another form are ignored.
 pub(super) fn current(text: &str) -> BrokerCredentials {
     let found = |text: &str| {
-        let (user, unmarked) = (user_of(text)?, text.strip_suffix(MARK));
+        let (user, unmarked) = (parse_user(text)?, text.strip_suffix(MARK));
         let value = |key: &str| Some(text.split_once(key)?.1.split_once('"')?.0.to_owned());
         let credential = NatsCredential {
             password_hash: value("password: \"")?,
@@ -65,13 +65,13 @@ pub(super) fn current(text: &str) -> BrokerCredentials {
 
 /// Returns `text` with the lines of the users in `changes` replaced or removed.
 pub(super) fn changed(text: &str, changes: &Changes<'_>) -> String {
-    let stays = |line: &&str| user_of(line).is_none_or(|user| !changes.contains_key(&user));
+    let stays = |line: &&str| parse_user(line).is_none_or(|user| !changes.contains_key(&user));
     let new =
         changes.iter().filter_map(|(user, credential)| Some(line(user, (*credential)?) + MARK));
     text.lines().filter(stays).map(str::to_owned).chain(new).map(|line| line + "\n").collect()
 }
 
-fn user_of(line: &str) -> Option<String> {
+fn parse_user(line: &str) -> Option<String> {
     let (account, _) = line.trim_start().strip_prefix('"')?.split_once('"')?;
     Some(account.replace('~', "."))
 }

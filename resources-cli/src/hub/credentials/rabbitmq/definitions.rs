@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn users_of_others_are_not_taken_for_trackers() {
+    fn users_of_other_programs_are_not_treated_as_trackers() {
         let user =
             |name: &str, tags: Value| json!({"name": name, "password_hash": "", "tags": tags});
         let grant = |user: &str, vhost: &str| json!({"user": user, "vhost": vhost, "configure": "", "write": "", "read": ""});

@@ -21,9 +21,9 @@ pub(crate) const GUEST: &str = "guest";
 
 /// The users, virtual hosts and queues of this host's RabbitMQ.
 #[derive(Debug)]
-pub(crate) struct Contents(Definitions);
+pub(crate) struct RabbitMqInventory(Definitions);
 
-impl Contents {
+impl RabbitMqInventory {
     pub(crate) async fn read() -> Result<Self, Failure> {
         export().await.map(Self)
     }
@@ -159,10 +159,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_broker_with_anything_of_others_is_shared() {
+    fn a_broker_that_other_programs_use_is_shared() {
         let user = |name: &str| json!({"name": name, "password_hash": "", "tags": []});
-        let is_shared =
-            |definitions| Contents(serde_json::from_value(definitions).unwrap()).is_shared();
+        let is_shared = |definitions| {
+            RabbitMqInventory(serde_json::from_value(definitions).unwrap()).is_shared()
+        };
         assert!(!is_shared(json!({
             "vhosts": [{"name": "/"}, {"name": "resources"}],
             "users": [user(GUEST), user(USER), user("tracker-db")],
@@ -176,7 +177,9 @@ mod tests {
     #[test]
     fn guest_is_harmless_with_another_password() {
         let with = |password| {
-            Contents(serde_json::from_str(&administrator(GUEST, password).unwrap()).unwrap())
+            RabbitMqInventory(
+                serde_json::from_str(&administrator(GUEST, password).unwrap()).unwrap(),
+            )
         };
         assert!(with(GUEST).has_guest() && !with("with \" in it").has_guest());
     }

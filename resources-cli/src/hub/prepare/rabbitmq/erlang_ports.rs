@@ -9,7 +9,7 @@ use resources_core::service::Failure;
 
 use super::{LOOPBACK, Part, RABBITMQ_DIR, configure, has_part, is_configured, remove};
 use crate::hub::credentials::rabbitmq::services::is_only_node;
-use crate::hub::files::{create_dir, delete, read, update, update_own};
+use crate::hub::files::{create_dir, delete, read, update, update_operator_file};
 use crate::hub::system::systemctl;
 
 const UNIT: &str = "rabbitmq-server";
@@ -113,7 +113,7 @@ fn write_files(closes: bool) -> Result<(), Failure> {
     let environment = Path::new(ENVIRONMENT);
     let before = read(environment)?;
     if closes || before.is_some() {
-        update_own(environment, &with_variables(&before.unwrap_or_default(), closes))?;
+        update_operator_file(environment, &with_variables(&before.unwrap_or_default(), closes))?;
     }
     if closes { configure(DISTRIBUTION) } else { remove(DISTRIBUTION) }?;
     for (file, text) in DROP_INS {

@@ -10,17 +10,17 @@ struct Flags {
 }
 
 fn plan(
-    asked: Value,
+    options: Value,
     via: Option<&str>,
     addresses: Addresses<'_>,
     flags: &[&str],
 ) -> Result<Plan, MachineRefusal> {
-    let own = Flags::parse_from([&["serve"], flags].concat()).args;
-    Plan::new(&serde_json::from_value(asked).unwrap(), via, addresses, &own)
+    let operator_args = Flags::parse_from([&["serve"], flags].concat()).args;
+    Plan::new(&serde_json::from_value(options).unwrap(), via, addresses, &operator_args)
 }
 
-fn wrong_field(asked: Value, via: Option<&str>, flags: &[&str]) -> String {
-    match plan(asked, via, Addresses::default(), flags) {
+fn wrong_field(options: Value, via: Option<&str>, flags: &[&str]) -> String {
+    match plan(options, via, Addresses::default(), flags) {
         Err(MachineRefusal::Invalid { field, .. }) => field,
         other => panic!("{other:?}"),
     }
@@ -28,7 +28,7 @@ fn wrong_field(asked: Value, via: Option<&str>, flags: &[&str]) -> String {
 
 #[test]
 fn the_address_is_the_typed_one_then_the_hubs_then_the_browsers_then_the_last_one() {
-    let address = |asked, addresses| plan(asked, None, addresses, &[]).unwrap().args.address;
+    let address = |options, addresses| plan(options, None, addresses, &[]).unwrap().args.address;
     let last = Addresses { from_last_host: Some("last"), ..Addresses::default() };
     let browser = Addresses { from_browser: Some("browser"), ..last };
     let known = Addresses { is_known_to_hub: true, ..browser };
@@ -73,8 +73,8 @@ fn no_accepted_address_has_a_character_that_a_shell_reads() {
 #[test]
 fn the_operators_relay_and_its_headers_go_to_no_other_address() {
     let flags = ["--via", "https://own", "--via-headers", "/headers", "--no-inspector"];
-    let asked = json!({"no_inspector": false});
-    let args = plan(asked, Some("https://other"), Addresses::default(), &flags).unwrap().args;
+    let options = json!({"no_inspector": false});
+    let args = plan(options, Some("https://other"), Addresses::default(), &flags).unwrap().args;
     assert_eq!(args.via.unwrap().host(), "own");
     assert!(args.no_inspector);
     assert_eq!(wrong_field(json!({"address": "other"}), None, &flags), "address");
@@ -82,25 +82,26 @@ fn the_operators_relay_and_its_headers_go_to_no_other_address() {
 
 #[test]
 fn switches_that_do_not_fit_the_names_are_refused() {
-    for (asked, field) in [
+    for (options, field) in [
         (json!({"former_host": "a"}), "host"),
         (json!({"former_host": "a", "host": "a"}), "host"),
         (json!({"replace": true}), "host"),
         (json!({"former_host": "a", "host": "b", "replace": true}), "replace"),
         (json!({"host": "a", "merge": true}), "merge"),
     ] {
-        assert_eq!(wrong_field(asked, None, &[]), field);
+        assert_eq!(wrong_field(options, None, &[]), field);
     }
     assert!(serde_json::from_value::<NewOffer>(json!({"tracker": "/etc/shadow"})).is_err());
     assert!(check_by("Ada (SSO)").is_ok() && check_by("a\nb").is_err() && check_by("").is_err());
 }
 
 #[test]
-fn an_upgrade_takes_only_the_way_to_the_hub() {
-    let asked = json!({"upgrade": true, "address": "hub", "relay": false});
-    assert!(plan(asked, None, Addresses::default(), &["--checker"]).unwrap().is_upgrade);
-    for asked in [json!({"upgrade": true, "host": "a"}), json!({"upgrade": true, "checker": true})]
+fn an_upgrade_accepts_only_an_address_and_the_relay() {
+    let options = json!({"upgrade": true, "address": "hub", "relay": false});
+    assert!(plan(options, None, Addresses::default(), &["--checker"]).unwrap().is_upgrade);
+    for options in
+        [json!({"upgrade": true, "host": "a"}), json!({"upgrade": true, "checker": true})]
     {
-        assert_eq!(wrong_field(asked, None, &[]), "upgrade");
+        assert_eq!(wrong_field(options, None, &[]), "upgrade");
     }
 }

@@ -13,10 +13,10 @@ fn registered(host: &str, connected_from: Option<&str>) -> RegisteredHost {
     }
 }
 
-fn renamed(is_live: bool) -> Wanted {
-    Wanted {
+fn renamed(is_live: bool) -> AddRequest {
+    AddRequest {
         host: Some(host("store-01")),
-        before: Some(host("shop-01")),
+        previous_name: Some(host("shop-01")),
         is_live,
         replaces: false,
         is_from_dashboard: false,
@@ -30,12 +30,12 @@ fn names(added: &[RegisteredHost]) -> NamesInUse {
 }
 
 #[test]
-fn the_wrong_host_is_refused_with_a_way_out() {
-    let wanted = renamed(false);
+fn the_wrong_host_is_refused_with_advice() {
+    let request = renamed(false);
     for name in ["store-01", "store-01.example.com", "STORE-01", "shop-01"] {
-        assert_eq!(wanted.choose_name(name, &names(&[])), Ok(host("store-01")), "{name}");
+        assert_eq!(request.choose_name(name, &names(&[])), Ok(host("store-01")), "{name}");
     }
-    let reason = wanted.choose_name("store-011", &names(&[])).unwrap_err();
+    let reason = request.choose_name("store-011", &names(&[])).unwrap_err();
     assert!(reason.contains("write store-01 in place of $(uname -n)"), "{reason}");
 }
 
@@ -59,17 +59,17 @@ fn an_interrupted_rename_says_how_to_finish() {
 
 #[test]
 fn without_a_name_the_host_has_its_own() {
-    let wanted = Wanted {
+    let request = AddRequest {
         host: None,
-        before: None,
+        previous_name: None,
         is_live: false,
         replaces: false,
         is_from_dashboard: false,
     };
     let added = [registered("localhost", None)];
-    assert_eq!(wanted.choose_name("web-01", &names(&added)), Ok(host("web-01")));
+    assert_eq!(request.choose_name("web-01", &names(&added)), Ok(host("web-01")));
     for name in ["my machine", "localhost"] {
-        let reason = wanted.choose_name(name, &names(&added)).unwrap_err();
+        let reason = request.choose_name(name, &names(&added)).unwrap_err();
         assert!(reason.contains("another name"), "{reason}");
     }
 }
@@ -77,9 +77,9 @@ fn without_a_name_the_host_has_its_own() {
 #[test]
 fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
     let names = names(&[registered("Store-01", None)]);
-    let add = |host: Option<HostName>, replaces| Wanted {
+    let add = |host: Option<HostName>, replaces| AddRequest {
         host,
-        before: None,
+        previous_name: None,
         is_live: false,
         replaces,
         is_from_dashboard: false,
@@ -94,9 +94,9 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
 #[test]
 fn a_connected_host_keeps_its_credential_unless_it_is_replaced() {
     let names = names(&[registered("web-1", Some("192.0.2.7")), registered("away", None)]);
-    let add = |name, replaces| Wanted {
+    let add = |name, replaces| AddRequest {
         host: Some(host(name)),
-        before: None,
+        previous_name: None,
         is_live: false,
         replaces,
         is_from_dashboard: false,
@@ -111,14 +111,15 @@ fn a_connected_host_keeps_its_credential_unless_it_is_replaced() {
 #[test]
 fn remedies_for_the_dashboard_name_no_flag_and_no_command() {
     let names = names(&[registered("Web-1", Some("192.0.2.7")), registered("store-01", None)]);
-    let add = |name: Option<&str>| Wanted {
+    let add = |name: Option<&str>| AddRequest {
         host: name.map(host),
-        before: None,
+        previous_name: None,
         is_live: false,
         replaces: false,
         is_from_dashboard: true,
     };
-    let rename = |to| Wanted { host: Some(host(to)), is_from_dashboard: true, ..renamed(false) };
+    let rename =
+        |to| AddRequest { host: Some(host(to)), is_from_dashboard: true, ..renamed(false) };
     for reason in [
         add(Some("web-1")).check(&names).unwrap_err(),
         add(Some("Web-1")).check_connected(&names).unwrap_err(),

@@ -26,7 +26,7 @@ struct RunHistory {
 
 /// The sample counts of one host, or the sum over several hosts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-pub(super) struct Account {
+pub(super) struct SampleCounts {
     /// Samples in the ledger.
     pub(super) expected: u64,
     /// Expected samples that are in history.
@@ -38,18 +38,19 @@ pub(super) struct Account {
     pub(super) duplicated: u64,
 }
 
-impl Account {
+impl SampleCounts {
     /// Compares `ledger`, which has the sequence numbers of each run, with `history`.
     pub(super) fn new(ledger: &BTreeMap<String, Sequences>, history: &HostHistory) -> Self {
         let expected: u64 = ledger.values().map(Sequences::len).sum();
-        let noted = history.runs.iter().filter_map(|RunHistory { run, sequences }| {
+        let recorded = history.runs.iter().filter_map(|RunHistory { run, sequences }| {
             ledger.get(run).map(|expected| expected.count_common(sequences))
         });
-        let all_noted: u64 = history.runs.iter().map(|run| run.sequences.len()).sum();
+        let all_recorded: u64 = history.runs.iter().map(|run| run.sequences.len()).sum();
         // A sample whose sequence number is recorded, but which the roll-ups do not count, is lost.
-        let found = noted.sum::<u64>().saturating_sub(all_noted.saturating_sub(history.counted));
+        let found =
+            recorded.sum::<u64>().saturating_sub(all_recorded.saturating_sub(history.counted));
         let duplicated =
-            if history.truncated { 0 } else { history.counted.saturating_sub(all_noted) };
+            if history.truncated { 0 } else { history.counted.saturating_sub(all_recorded) };
         Self { expected, found, missing: expected - found, duplicated }
     }
 
@@ -72,42 +73,42 @@ mod tests {
         HostHistory { counted, runs: runs.into_iter().map(run).collect(), truncated }
     }
 
-    fn account(
+    fn counts(
         ledger: BTreeMap<String, Sequences>,
         counted: u64,
-        noted: BTreeMap<String, Sequences>,
+        recorded: BTreeMap<String, Sequences>,
     ) -> (u64, u64, u64, u64) {
-        let account = Account::new(&ledger, &history(counted, noted, false));
-        (account.expected, account.found, account.missing, account.duplicated)
+        let counts = SampleCounts::new(&ledger, &history(counted, recorded, false));
+        (counts.expected, counts.found, counts.missing, counts.duplicated)
     }
 
     #[test]
-    fn an_account_is_exact_when_every_sample_counts_once() {
+    fn the_counts_are_exact_when_every_sample_counts_once() {
         let ledger = || runs([("a", &[(0, 99)]), ("b", &[(0, 9)])]);
-        assert_eq!(account(ledger(), 110, ledger()), (110, 110, 0, 0));
+        assert_eq!(counts(ledger(), 110, ledger()), (110, 110, 0, 0));
         let with_an_older_run = runs([("a", &[(0, 99)]), ("b", &[(0, 9)]), ("old", &[(0, 4)])]);
-        assert_eq!(account(ledger(), 115, with_an_older_run), (110, 110, 0, 0));
+        assert_eq!(counts(ledger(), 115, with_an_older_run), (110, 110, 0, 0));
     }
 
     #[test]
     fn samples_in_gaps_and_of_unknown_runs_are_missing() {
         let ledger = || runs([("a", &[(0, 99)]), ("b", &[(0, 9)])]);
-        assert_eq!(account(ledger(), 100, runs([("a", &[(0, 49), (52, 101)])])), (110, 98, 12, 0));
-        assert_eq!(account(ledger(), 0, BTreeMap::new()), (110, 0, 110, 0));
+        assert_eq!(counts(ledger(), 100, runs([("a", &[(0, 49), (52, 101)])])), (110, 98, 12, 0));
+        assert_eq!(counts(ledger(), 0, BTreeMap::new()), (110, 0, 110, 0));
     }
 
     #[test]
-    fn counts_above_the_noted_sequences_are_duplicates_and_below_them_losses() {
+    fn counts_above_the_recorded_sequences_are_duplicates_and_below_them_losses() {
         let ledger = || runs([("a", &[(0, 99)])]);
-        assert_eq!(account(ledger(), 103, ledger()), (100, 100, 0, 3));
-        assert_eq!(account(ledger(), 98, ledger()), (100, 98, 2, 0));
+        assert_eq!(counts(ledger(), 103, ledger()), (100, 100, 0, 3));
+        assert_eq!(counts(ledger(), 98, ledger()), (100, 98, 2, 0));
     }
 
     #[test]
     fn runs_that_the_server_did_not_send_are_missing_and_not_duplicated() {
         let runs_sent = runs([("a", &[(0, 79)])]);
         let history = history(100, runs_sent, true);
-        let account = Account::new(&runs([("a", &[(0, 99)])]), &history);
-        assert_eq!((account.missing, account.duplicated), (20, 0));
+        let counts = SampleCounts::new(&runs([("a", &[(0, 99)])]), &history);
+        assert_eq!((counts.missing, counts.duplicated), (20, 0));
     }
 }

@@ -8,11 +8,11 @@ use crate::commands::host::in_use::NamesInUse;
 
 /// A request to add or rename a host.
 #[derive(Debug)]
-pub(in crate::commands::host) struct Wanted {
+pub(in crate::commands::host) struct AddRequest {
     /// The new name. `None` uses the hostname that the host reports.
     pub(in crate::commands::host) host: Option<HostName>,
     /// The previous name, for a rename.
-    pub(in crate::commands::host) before: Option<HostName>,
+    pub(in crate::commands::host) previous_name: Option<HostName>,
     /// Whether the host already sends under its new name, so that only its history remains to be
     /// moved.
     pub(in crate::commands::host) is_live: bool,
@@ -22,7 +22,7 @@ pub(in crate::commands::host) struct Wanted {
     pub(in crate::commands::host) is_from_dashboard: bool,
 }
 
-impl Wanted {
+impl AddRequest {
     /// Chooses the advice for a terminal or for the dashboard.
     pub(super) fn remedy<'a>(&self, in_terminal: &'a str, in_dashboard: &'a str) -> &'a str {
         if self.is_from_dashboard { in_dashboard } else { in_terminal }
@@ -36,8 +36,8 @@ impl Wanted {
     /// Checks that the name would not be shared by two hosts. The error includes advice.
     pub(super) fn check(&self, names: &NamesInUse) -> Result<(), String> {
         let Some(host) = &self.host else { return Ok(()) };
-        let Some(before) = &self.before else {
-            return names.other_user(host).filter(|_| !self.replaces).map_or(Ok(()), |user| {
+        let Some(previous_name) = &self.previous_name else {
+            return names.conflict(host).filter(|_| !self.replaces).map_or(Ok(()), |user| {
                 Err(format!(
                     "{user}, and two hosts with one name hide each other's problems; {}",
                     self.other_name_or_replace()
@@ -46,8 +46,8 @@ impl Wanted {
         };
         // The name is the host's own if it already sends under it, or if the rename only changes
         // the case.
-        let is_own = self.is_live || before.as_str().eq_ignore_ascii_case(host.as_str());
-        if let Some(user) = names.other_user(host).filter(|_| !is_own || names.is_hub(host)) {
+        let is_own = self.is_live || previous_name.as_str().eq_ignore_ascii_case(host.as_str());
+        if let Some(user) = names.conflict(host).filter(|_| !is_own || names.is_hub(host)) {
             let remove = self.remedy("run `resources host remove`", "use Remove");
             return Err(format!(
                 "{user}; take another name, or {remove} first for a host that is gone"
@@ -56,15 +56,15 @@ impl Wanted {
         if !self.is_live && names.has_credentials(host) {
             let merge = self.remedy("run this again with --merge", "choose to merge them");
             return Err(format!(
-                "{host} was added before; if it is {before}, which has its new name already, \
+                "{host} was added before; if it is {previous_name}, which has its new name already, \
                  {merge}; if not, take another name or remove {host} first"
             ));
         }
         if self.is_live
-            && let Some(address) = names.connected_from(before)
+            && let Some(address) = names.connected_from(previous_name)
         {
             return Err(format!(
-                "{before} is still connected from {address}, so it is not {host}; stop its tracker first \
+                "{previous_name} is still connected from {address}, so it is not {host}; stop its tracker first \
                  if you want to merge them for good"
             ));
         }
@@ -74,7 +74,7 @@ impl Wanted {
     /// Checks that no connected host would lose its credentials by accident. The error includes
     /// advice.
     pub(super) fn check_connected(&self, names: &NamesInUse) -> Result<(), String> {
-        let host = self.host.as_ref().filter(|_| self.before.is_none() && !self.replaces);
+        let host = self.host.as_ref().filter(|_| self.previous_name.is_none() && !self.replaces);
         let Some(host) = host else { return Ok(()) };
         names.connected_from(host).map_or(Ok(()), |address| {
             Err(format!(
@@ -86,12 +86,12 @@ impl Wanted {
 
     /// The error for a command that ended early for this `reason`. It explains how to continue.
     pub(super) fn unfinished(&self, reason: &str) -> Failure {
-        let merge = match (&self.before, &self.host) {
+        let merge = match (&self.previous_name, &self.host) {
             (Some(_), Some(_)) if self.is_from_dashboard => {
                 ", and choose to merge if the host sends under its new name".to_owned()
             }
-            (Some(before), Some(host)) => format!(
-                ", or `resources host rename {before} {host} --merge` if the host sends under its \
+            (Some(previous_name), Some(host)) => format!(
+                ", or `resources host rename {previous_name} {host} --merge` if the host sends under its \
                  new name"
             ),
             _ => String::new(),
@@ -113,7 +113,7 @@ impl Wanted {
             // other's credentials.
             let added = || format!("a host called {name} was added before");
             if let Some(user) =
-                names.has_credentials(&host).then(added).or_else(|| names.other_user(&host))
+                names.has_credentials(&host).then(added).or_else(|| names.conflict(&host))
             {
                 let command = format!("`resources host add {name} --replace`");
                 let replace = self.remedy(&command, "one that replaces this name");
@@ -122,7 +122,7 @@ impl Wanted {
             return Ok(host);
         };
         let is = |known: &HostName| is_same(known.as_str(), name);
-        if is(host) || self.before.as_ref().is_some_and(is) {
+        if is(host) || self.previous_name.as_ref().is_some_and(is) {
             return Ok(host.clone());
         }
         Err(format!(
