@@ -29,12 +29,14 @@ pub(crate) struct TokenArgs {
     token_file: Option<PathBuf>,
 }
 
+/// A client for one web server, which optionally sends an API token.
 pub(crate) struct ApiClient {
     base: Url,
     client: Client,
     token: Option<String>,
 }
 
+/// Why a request to the API failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ApiError {
     /// The connection failed, or the response did not arrive in time.

@@ -84,6 +84,7 @@ pub(crate) async fn run(args: CheckArgs, stop: CancellationToken) -> Result<(), 
     }
 }
 
+/// Reads the checks that the arguments name, from a URL or from a file.
 fn select(
     CheckArgs { target, names, settings_dir, .. }: &CheckArgs,
 ) -> Result<Vec<Check>, Failure> {

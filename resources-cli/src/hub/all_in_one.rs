@@ -43,7 +43,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The text that precedes the first admin's setup code in the web server's log.
 const BEFORE_CODE: &str = "first admin in the dashboard, use the code ";
 
-/// Runs all parts until `stop`.
+/// Prepares the volume, and runs all parts until `stop`.
 pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
     let url = configured_url()?;
     let _lock = volume::lock()?;
@@ -91,6 +91,7 @@ async fn wait_until(condition: impl AsyncFn() -> bool) {
     timeout(START_TIMEOUT, waiting).await.ok();
 }
 
+/// Copies the web server's log to standard error, and extracts the first admin's code from it.
 async fn forward_log(log: ChildStderr, code: watch::Sender<Option<String>>) {
     let mut lines = BufReader::new(log).split(b'\n');
     while let Ok(Some(line)) = lines.next_segment().await {

@@ -20,6 +20,7 @@ const FORMAT: u32 = 1;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
+/// Describes the hub that a backup was made of, and lists the backup's files.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Manifest {
     pub(crate) made_ms: u64,
@@ -42,6 +43,7 @@ pub(crate) enum BrokerKind {
     Nats,
 }
 
+/// One file, directory or link in a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Entry {
     pub(crate) path: PathBuf,

@@ -36,6 +36,7 @@ type BrokerCredentials = BTreeMap<String, BrokerEntry>;
 /// The credential that each listed host should have at the broker. `None` removes it.
 type CredentialChanges<'a> = BTreeMap<&'a str, Option<&'a StoredCredential>>;
 
+/// Changes the trackers' credentials both at the broker and in the hub's record.
 #[derive(Debug)]
 pub(crate) struct CredentialStore {
     broker: Broker,
@@ -48,6 +49,7 @@ enum Broker {
     Nats(Box<nats::Accounts>),
 }
 
+/// A tracker's user as the broker has it.
 #[derive(Debug)]
 struct BrokerEntry {
     /// `None` for a user without permissions, which an interrupted command has left.

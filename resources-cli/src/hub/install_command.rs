@@ -41,6 +41,7 @@ pub(crate) const USED_OR_EXPIRED: &str = "this install command was already used 
 /// How long to wait until the final response has been sent.
 const LAST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The HTTP server behind one install or upgrade command. It stops when it is dropped.
 pub(crate) struct InstallServer {
     port: u16,
     handler: Arc<HttpHandler>,
@@ -48,6 +49,7 @@ pub(crate) struct InstallServer {
     _server: AbortOnDropHandle<()>,
 }
 
+/// Whether the command installs a tracker or upgrades one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Install,
@@ -79,6 +81,7 @@ enum Transport {
     Relayed(Relay),
 }
 
+/// A host's request, which the `resources host` command must respond to.
 #[derive(Debug)]
 pub(crate) enum Request {
     /// A host requests its installer. The response is a script.
@@ -278,6 +281,7 @@ fn fetch_script(relay: &Relay) -> String {
     FETCH.trim_end().replace("@INSECURE@", insecure(relay)).replace("@URL@", &relay.url())
 }
 
+/// Authenticates HTTP requests, and forwards them to [`InstallServer::next`].
 struct HttpHandler {
     purpose: Purpose,
     key: Key,

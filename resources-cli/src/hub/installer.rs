@@ -94,6 +94,7 @@ pub(crate) struct Installer<'a> {
     pub(crate) reports: Option<Reports<'a>>,
 }
 
+/// Whether the script installs a tracker or upgrades one.
 pub(crate) enum Task<'a> {
     Install {
         host: &'a HostName,

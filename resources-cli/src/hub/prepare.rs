@@ -127,6 +127,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
     Ok(())
 }
 
+/// Chooses the package's broker at its first start, and writes the services' broker URL.
 async fn choose_broker() -> Result<(), Failure> {
     let (settings, file) = (Path::new(SETTINGS_DIR), Path::new(BROKER_URL_FILE));
     if url_file("resources-analyzer").exists() {

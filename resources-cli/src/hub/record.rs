@@ -18,6 +18,7 @@ const LOCK: &str = "lock";
 
 const FORMAT: u32 = 1;
 
+/// The content of `hub.json`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Record {
     /// The name or address by which other hosts reach the hub.
@@ -37,6 +38,7 @@ pub(crate) struct Record {
     pub(crate) credentials: BTreeMap<String, StoredCredential>,
 }
 
+/// The paths of a certificate and a key that the operator provides for the dashboard.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct OperatorCertificate {
     pub(crate) certificate: PathBuf,

@@ -123,7 +123,7 @@ impl Stage {
     }
 }
 
-/// A folder with the files that examples name.
+/// A directory with the files that examples name.
 fn dir_with_files() -> tempfile::TempDir {
     let dir = tempfile::tempdir().expect("a folder");
     let write = |name: &str, text: &str| {

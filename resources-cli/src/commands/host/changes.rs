@@ -38,6 +38,7 @@ struct Entry {
     is_open: bool,
 }
 
+/// The content of `changes.json`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct ChangeLog {
     /// The address by which the most recently added host reached the hub without the relay.
@@ -119,6 +120,8 @@ impl ChangeLog {
         self.changes.iter().rev().filter(|entry| entry.is_open).map(as_move).collect()
     }
 
+    /// The log as the dashboard shows it. A rename can be undone unless a later change involves one
+    /// of its names.
     pub(super) fn shown(&self) -> MachineChanges {
         let show = |(index, entry): (usize, &Entry)| {
             let is_overtaken = |name: &HostName| {

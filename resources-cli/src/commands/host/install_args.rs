@@ -10,7 +10,7 @@ use crate::hub::layout::is_all_in_one;
 use crate::hub::record::Record;
 use crate::hub::{address, all_in_one};
 
-/// How the other machine gets its tracker.
+/// The flags that decide how a host gets its tracker.
 #[derive(Debug, Clone, Args)]
 pub(super) struct InstallArgs {
     /// The hostname or IP address by which other hosts reach this hub.

@@ -95,6 +95,7 @@ impl Provisioner<'_> {
         Ok(Installer { task, runner, authority, programs, relay, reports }.script())
     }
 
+    /// Finds the tracker for `platform`, and checks that the other needed programs are there.
     pub(super) fn tracker(
         &self,
         platform: &Platform,

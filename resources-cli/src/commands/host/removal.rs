@@ -15,6 +15,7 @@ pub(super) struct Removed {
     pub(super) is_shared: bool,
 }
 
+/// Revokes the credentials of `host`, and announces its removal.
 pub(super) async fn remove(
     config: &BusConfig,
     credentials: &CredentialStore,

@@ -10,6 +10,7 @@ use crate::hub::renewal::{DASHBOARD_CERTIFICATE, operator_certificate_dir};
 /// Listening on a lower port needs a capability.
 const FIRST_FREE_PORT: u16 = 1024;
 
+/// Where the dashboard's certificate comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Https {
     Hub,
@@ -20,6 +21,7 @@ pub(super) enum Https {
     },
 }
 
+/// The address, port and certificate with which users reach the dashboard.
 #[derive(Debug, Clone)]
 pub(super) struct DashboardAccess {
     pub(super) address: String,

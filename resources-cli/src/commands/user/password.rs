@@ -11,7 +11,8 @@ use tokio_util::sync::CancellationToken;
 /// The limit for input, which is above the length of any valid password.
 const MAX_INPUT_BYTES: u64 = 8 * 1024;
 
-/// Where the password comes from. It is never an argument, which others on this machine could see.
+/// Where the password comes from. It is never an argument, which other users of this host could
+/// see.
 #[derive(Debug, Args)]
 pub(crate) struct PasswordArgs {
     /// Read the password from the first line of this file.

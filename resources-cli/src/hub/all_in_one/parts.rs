@@ -36,6 +36,7 @@ const SHARED: [&str; 10] = [
 /// the broker, or make them share a file or port.
 const IGNORED: [&str; 3] = ["RESOURCES_BROKER_", "RESOURCES_HEALTH_", "RESOURCES_METRICS_LISTEN"];
 
+/// One process of the all-in-one image.
 #[derive(Debug)]
 pub(crate) struct Part {
     /// The name of the part's systemd unit in the package, and of its directory in `/var/lib`.
@@ -142,6 +143,7 @@ impl Part {
         has_one.then(|| self.runtime_directory().join("broker-url"))
     }
 
+    /// The command that starts this part as its own user.
     pub(super) fn command(&self) -> Command {
         // Use `setpriv`, because the standard library cannot set supplementary groups.
         let mut command = Command::new("setpriv");
@@ -183,6 +185,7 @@ impl Part {
         files.into_iter().filter_map(|(name, path)| Some((name, path?)))
     }
 
+    /// Whether this part gets a variable from the container's environment.
     fn inherits(&self, (name, value): &(OsString, OsString)) -> bool {
         let name = name.to_string_lossy().to_ascii_uppercase();
         let is_among = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));

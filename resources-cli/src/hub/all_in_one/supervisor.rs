@@ -27,6 +27,7 @@ const PAUSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// A pause polls for the exit, because only the parent of a process can wait for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
+/// Runs a task for each process, which restarts it with an increasing delay.
 pub(super) struct Supervisor {
     control: Control,
     parts: Vec<Supervised>,
@@ -69,6 +70,7 @@ impl Supervisor {
     }
 }
 
+/// Runs one process again and again until `stop`, except while it is paused.
 async fn keep_running(
     name: &str,
     control: Control,
@@ -94,6 +96,7 @@ async fn keep_running(
     }
 }
 
+/// Writes the pid file and waits for the process. On `stop` it first sends SIGTERM.
 async fn run(
     child: io::Result<Child>,
     pid_file: &Path,

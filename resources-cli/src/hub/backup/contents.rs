@@ -162,6 +162,7 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
     Ok(finder.found)
 }
 
+/// Whether a file belongs in a backup, unlike locks, logs and temporary files.
 fn is_wanted(path: &Path) -> bool {
     let name = name(path);
     // `resources repair` keeps damaged databases under such names.
@@ -170,6 +171,7 @@ fn is_wanted(path: &Path) -> bool {
         && !SQLITE_LOG_SUFFIXES.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
 }
 
+/// Collects the entries of a manifest while it walks the hub's directories.
 struct Finder {
     users: IdTable,
     groups: IdTable,

@@ -132,6 +132,7 @@ pub(super) fn check_unmounted(root: &Path, mounts: &str) -> Result<(), Failure> 
     })
 }
 
+/// Creates `entry` at `path` with its owner and mode. A regular file is moved from `unpacked`.
 fn put(entry: &Entry, unpacked: &Path, path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
     match &entry.kind {
         Kind::Directory => fs::create_dir(path)?,

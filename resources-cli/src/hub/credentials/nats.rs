@@ -35,6 +35,7 @@ const HASH_COST: u32 = 4;
 /// Points to the instructions for a server that neither the package nor Compose has set up.
 const MANUAL: &str = "see docs/internals/brokers.md";
 
+/// The trackers' accounts on the hub's NATS server.
 #[derive(Debug)]
 pub(super) struct Accounts {
     dir: PathBuf,

@@ -26,6 +26,7 @@ pub(super) const TLS_PORT: u16 = 5671;
 /// user with the longest name takes 2 KiB.
 const USERS_AT_ONCE: usize = 50;
 
+/// The trackers' users on the hub's RabbitMQ.
 #[derive(Debug)]
 pub(super) struct Users {
     services: BrokerUrl,

@@ -1,4 +1,4 @@
-# Runs the programs in containers, from an image that is made here, so that no registry has to be reached.
+# Runs the programs in containers. The image is built on this host, so no registry has to be reachable.
 
 spool=/var/lib/resources/tracker
 textfile=/var/lib/resources-textfile
@@ -6,7 +6,7 @@ next_image=resources-tracker-next
 
 has_container() { docker container inspect "$1" >/dev/null 2>&1; }
 
-# Makes $next_image, and tests its programs.
+# Builds $next_image, and tests its programs.
 stage_image() {
   root=$(mktemp -d)
   chmod 755 "$root"
@@ -34,7 +34,7 @@ try_in_image() {
 # A container keeps the image that it was made from.
 use_image() { docker tag $next_image resources-tracker && docker rmi $next_image >/dev/null; }
 
-# The file with the authorities of this machine, if it has one. The image has none of its own.
+# Prints this host's file of CA certificates, if it has one. The image has none of its own.
 authorities() {
   for bundle in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt \
     /etc/ssl/ca-bundle.pem; do
@@ -52,9 +52,9 @@ relay_options() {
   [ -z "$bundle" ] || echo "--env SSL_CERT_FILE=/host$bundle"
 }
 
-# run_tracker USER RESULTS: the directory in which the checker has its results.
+# run_tracker USER RESULTS: RESULTS is the directory of the checker's results.
 run_tracker() {
-  # Docker's AppArmor profile would keep it from D-Bus, which reports failed services.
+  # Docker's AppArmor profile would block the tracker's access to D-Bus, which reports failed services.
   # shellcheck disable=SC2046 # Several options.
   docker run --detach --name resources-tracker --restart unless-stopped --user "$1" \
     --network host --uts host --pid host --volume /:/host:ro --volume "$folder:$folder:ro" \
@@ -71,7 +71,7 @@ run_tracker() {
 # run_checker USER
 run_checker() {
   bundle=$(authorities)
-  # The whole folder, as a container does not see a file that an editor replaced.
+  # Mount the whole directory, as a container does not see a single file that an editor has replaced.
   docker run --detach --name resources-checker --restart unless-stopped --user "$1" \
     --network host --volume "$folder:$folder:ro" --volume "$container_checker:$container_checker" \
     --read-only --cap-drop ALL --security-opt no-new-privileges --ulimit nofile=16384 \
@@ -81,17 +81,17 @@ run_checker() {
     --entrypoint "$bin/resources-checker" resources-tracker >/dev/null
 }
 
-# run_inspector GROUP: that of the tracker. It only asks Docker, as the image has no smartctl, zpool or
-# nvidia-smi.
+# run_inspector GROUP: GROUP is the tracker's group. The inspector only queries Docker, as the image has no
+# smartctl, zpool or nvidia-smi.
 run_inspector() {
-  # Without capabilities it could not create this in a folder of another user.
+  # Without capabilities, the inspector could not create this in another user's directory.
   mkdir -p "$inspector_lists"
   if has_failure_logs; then
     set -- --group-add "$1" --env RESOURCES_FAILURE_LOGS=true --env RESOURCES_FAILURE_LOGS_GROUP="$1"
   else
     set --
   fi
-  # As the first process it would ignore SIGTERM. SELinux keeps containers from the socket.
+  # As PID 1 the inspector would ignore SIGTERM. SELinux would block its access to Docker's socket.
   docker run --detach --name resources-inspector --restart unless-stopped --network none \
     --volume /var/run/docker.sock:/run/docker.sock:ro --volume "$textfile:$textfile" \
     --volume "$inspector_state:$inspector_state" --read-only --cap-drop ALL --stop-signal KILL \

@@ -25,7 +25,7 @@ settings() {
   done
 }
 
-# own MODE DIRECTORY
+# own MODE DIRECTORY: creates a directory that belongs to the program's user.
 own() { mkdir -p "$2" && chmod "$1" "$2" && chown "$name:$name" "$2"; }
 
 case $name in
@@ -67,7 +67,8 @@ if [ "$name" = resources-checker ]; then
   ulimit -n 16384 2>/dev/null || true
 fi
 umask 077
-# Each of these becomes the program, so signals reach it. BusyBox's su does so, too; other ones fork.
+# Each of these commands executes the program without forking, so signals reach it. BusyBox's su does so
+# too, but other versions of su fork.
 if setpriv --help 2>&1 | grep -q reuid; then
   exec setpriv --reuid "$(id -u "$name")" --regid "$(id -g "$name")" --clear-groups --no-new-privs "$program"
 elif chroot --help 2>&1 | grep -q userspec; then

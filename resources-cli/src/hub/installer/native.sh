@@ -22,7 +22,7 @@ install_inspector() {
     if [ -z "$has_units" ] && ! command -v unshare >/dev/null; then
       missing='this host has no unshare, which keeps it from the network'
     elif [ -n "$hub_inspector" ] && ! inspector_is_masked; then
-      # Also where it is not enabled, so that enabling it suffices later.
+      # Install it even if it stays disabled, so that the operator only has to enable it later.
       stage_program resources-inspector && install_service resources-inspector || return
     fi
   fi
@@ -60,7 +60,7 @@ check_package() {
   esac
 }
 
-# The tracker of an older package or archive would refuse to start with it.
+# Whether the tracker supports `--send-every auto`. An older one would refuse to start with that value.
 knows_auto() {
   tracker_path=$bin/resources-tracker
   ! has_package || tracker_path=/usr/bin/resources-tracker
@@ -74,7 +74,7 @@ write_drop_in() {
 EnvironmentFile=$folder/hub.env
 EnvironmentFile=-$folder/proxy.env
 END
-  # In the unit, so that tracker.env can override it.
+  # Set this in the unit, so that tracker.env can override it.
   ! knows_auto || echo 'Environment=RESOURCES_SEND_EVERY=auto' >>"$drop_in"
   systemctl daemon-reload
 }
@@ -95,7 +95,7 @@ main() {
   write_uninstaller
   begin
   write_login resources-tracker
-  # A file of its own, as variables in the unit would lose to those in tracker.env.
+  # Use a separate file, as tracker.env would override variables that are set in the unit.
   write 644 "$folder/hub.env" <<END
 RESOURCES_HOST=$host
 RESOURCES_BROKER_CA_FILE=$folder/hub-ca.pem

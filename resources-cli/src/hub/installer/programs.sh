@@ -1,7 +1,7 @@
-# Before the programs, which take long to arrive.
+# Check the host before the programs, which take long to download.
 check_machine
 
-# program NAME
+# program NAME: prints that program, unpacked.
 program() {
   case $1 in
   resources-tracker) cat <<'END' ;;

@@ -1,8 +1,8 @@
-# Starts and stops the programs in /usr/local/bin with what the host has. NAME is that of a program.
+# Starts and stops the programs in /usr/local/bin with the host's init system. NAME is a program's name.
 
 bin=/usr/local/bin
 launcher=$folder/start
-# Whether systemd is new enough for the units that confine the programs. Others run the launcher.
+# Whether systemd is new enough for the units that confine the programs. Otherwise the launcher runs them.
 has_units=
 if [ -d /run/systemd/system ]; then
   init=systemd
@@ -49,7 +49,7 @@ add_macos_user() {
   done
 }
 
-# service_file NAME: prints the path of what starts it.
+# service_file NAME: prints the path of the file that starts the service.
 service_file() {
   case $init in
   systemd) echo "/etc/systemd/system/$1.service" ;;
@@ -76,7 +76,7 @@ write_service() {
   esac
 }
 
-# start_service NAME: now, again if it runs, and at each boot.
+# start_service NAME: starts or restarts it now, and enables it at boot.
 start_service() {
   case $init in
   systemd) systemctl --quiet enable "$1.service" ;;
@@ -134,7 +134,7 @@ process() {
   esac 2>/dev/null || true
 }
 
-# wait_while COMMAND…: for up to 20 s. A tracker stores its samples before it ends.
+# wait_while COMMAND…: waits up to 20 s. A tracker stores its samples before it ends.
 wait_while() {
   for _ in $(seq 20); do
     "$@" >/dev/null 2>&1 || return 0
@@ -162,7 +162,8 @@ service_log() {
   esac
 }
 
-# stage_program NAME: unpacks it beside its place, and tests it. An empty file runs, too, but prints nothing.
+# stage_program NAME: unpacks it next to its destination, and tests it. An empty file also runs, but prints
+# nothing.
 stage_program() {
   mkdir -p $bin && program "$1" | write 755 "$bin/$1.next" && [ -n "$("$bin/$1.next" --version)" ] && return
   rm -f "$bin/$1.next"

@@ -1,5 +1,5 @@
-# Replaces the programs that an installer has put here, and puts them back unless they keep running and the
-# hub gets a sample of the new tracker. It changes no login, setting or spool.
+# Replaces the installed programs. It rolls back unless the new ones keep running and the hub gets a sample
+# from the new tracker. It changes no credentials, settings or spool.
 
 # How long the programs must keep running, and how long the hub may take, in seconds.
 steady=5
@@ -18,7 +18,7 @@ check_machine() {
     runner=service
     host=$(sed -n 's/^RESOURCES_HOST=//p' "$folder/hub.env" 2>/dev/null) || true
     [ -e "$bin/resources-tracker" ] || host=
-    # A host that was added with an older systemd goes on with the launcher, which reads its settings.
+    # A host that was added with an older systemd keeps using the launcher, which reads its settings.
     [ -e "$drop_in" ] || has_units=
   fi
   [ -e "$folder/hub-ca.pem" ] || host=
@@ -28,7 +28,7 @@ check_machine() {
     fail "$host belongs to another hub; get the upgrade command there"
 }
 
-# The functions that differ for services and containers. NAME is that of a program.
+# The functions that differ for services and containers. NAME is a program's name.
 
 has_service() { [ -e "$bin/$1" ]; }
 
@@ -102,7 +102,7 @@ swap_container() {
 restore_container() {
   [ "$1" != resources-tracker ] || docker tag "$old_image" resources-tracker
   has_container "$1-before" || return 0
-  # Stopped first, so that a tracker stores its samples.
+  # Stop it first, so that a tracker stores its samples.
   ! has_container "$1" || { docker stop "$1"; docker rm "$1"; } >/dev/null
   bring_back "$1"
 }

@@ -35,6 +35,7 @@ const LOOPBACK: Part<'_> =
 const GUEST: Part<'_> =
     ("guest.conf", include_str!("../../../../deploy/broker/15-resources-guest.conf"));
 
+/// Under which condition RabbitMQ is opened to other hosts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Opening {
     /// Open RabbitMQ only if no other program uses it, and bind its plain-text port to loopback.
@@ -126,6 +127,7 @@ pub(crate) fn check_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Deletes the user `guest`, with which anybody could connect through the relay.
 pub(super) async fn disable_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     check_guest(contents)?;
     if contents.has_guest() {

@@ -9,6 +9,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::commands::host::progress::Progress;
 
+/// The newest install command. `revision` grows with every change that the dashboard should fetch.
 #[derive(Debug, Clone)]
 pub(super) struct BoardState {
     pub(super) revision: u64,

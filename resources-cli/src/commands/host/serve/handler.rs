@@ -77,6 +77,8 @@ impl RequestHandler {
         })
     }
 
+    /// Lists the hosts and the newest install command. It first waits for a revision other than
+    /// `after`.
     async fn status(&self, after: Option<u64>) -> Result<Machines, MachineRefusal> {
         let BoardState { revision, command, .. } =
             self.board.wait_until(|state| Some(state.revision) != after).await;
@@ -159,6 +161,7 @@ impl RequestHandler {
         Ok(id)
     }
 
+    /// Serves an install or upgrade command to its end, and logs the outcome.
     async fn execute(self: Arc<Self>, plan: Plan, cancel: CancellationToken) {
         let is_upgrade = plan.is_upgrade;
         let outcome = self.jobs.clone().provision(plan, self.board.clone(), cancel).await;
