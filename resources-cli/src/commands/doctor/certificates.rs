@@ -10,11 +10,11 @@ use resources_service::hub_kind::RENEWAL_OVERDUE;
 
 use super::findings::{Findings, format_duration};
 #[cfg(unix)]
-use crate::hub::{
-    certificate_authority::{TLS_DIR, is_valid_for},
-    record::Record,
-    renewal::addresses,
-};
+use crate::hub::certificate_authority::{TLS_DIR, is_valid_for};
+#[cfg(unix)]
+use crate::hub::record::Record;
+#[cfg(unix)]
+use crate::hub::renewal::addresses;
 
 /// The certificate that a hub's broker presents to other hosts. The hub's own programs connect
 /// without TLS, so they never see it.

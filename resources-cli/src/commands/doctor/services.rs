@@ -13,14 +13,13 @@ use tokio::process::Command;
 use super::findings::Findings;
 use super::settings;
 #[cfg(unix)]
-use crate::{
-    http::ApiClient,
-    hub::{
-        all_in_one::{self, PARTS},
-        layout::is_all_in_one,
-        paths::CHECKER_SERVICE,
-    },
-};
+use crate::http::ApiClient;
+#[cfg(unix)]
+use crate::hub::all_in_one::{self, PARTS};
+#[cfg(unix)]
+use crate::hub::layout::is_all_in_one;
+#[cfg(unix)]
+use crate::hub::paths::CHECKER_SERVICE;
 
 /// The services whose units set a health file.
 const SERVICES: [&str; 3] = ["analyzer", "observer", "tracker"];

@@ -164,10 +164,13 @@ impl PendingHost {
                     is_live = true;
                 }
                 (incoming, responder) = server.next() => match incoming {
-                    Request::Installer(requester) => responder.send(error_script(requester.runner, USED_OR_EXPIRED)),
+                    Request::Installer(requester) => {
+                        responder.send(error_script(requester.runner, USED_OR_EXPIRED));
+                    }
                     Request::Step(proof) => match server.step(&proof, nonce) {
                         Some(Step::Started) => {
-                            (waiting, respond_at) = (Some(responder), Instant::now() + LONG_POLL_TIMEOUT);
+                            waiting = Some(responder);
+                            respond_at = Instant::now() + LONG_POLL_TIMEOUT;
                         }
                         Some(Step::Failed) => {
                             let reason = format!("the installer on {host} failed, and says why there");
