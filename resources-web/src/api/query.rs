@@ -37,9 +37,12 @@ impl Query {
         let mut parameters: Vec<(String, String)> = Vec::new();
         for (name, value) in form_urlencoded::parse(sent.unwrap_or_default().as_bytes()) {
             if !known.contains(&&*name) {
+                let hint = match known {
+                    [] => "this route takes no parameters".to_owned(),
+                    known => format!("known are {}", known.join(", ")),
+                };
                 return Err(ApiError::bad_request(format!(
-                    "there is no parameter {name:?} here; known are {}",
-                    known.join(", ")
+                    "there is no parameter {name:?} here; {hint}"
                 )));
             }
             if name != METRIC && parameters.iter().any(|(given, _)| *given == name) {
