@@ -20,7 +20,7 @@ use axum::{Extension, Json};
 use resources_accounts::Role;
 use resources_core::editing::exchange::{self, Unanswered};
 use resources_core::editing::{self, Answer, Change, Edit, Part, Refusal, RefusalKind, Request};
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 pub(super) use self::references::Moved;
@@ -180,20 +180,35 @@ pub(super) async fn apply(
     rights::check(visitor.role, part, edits.iter().map(|edit| &edit.path))?;
     may_edit(&state)?;
     if !is_present(&state, part) {
-        let mut table = json!({});
-        edits
-            .into_iter()
-            .try_for_each(|edit| {
-                Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
-            })
-            .map_err(refused)?;
-        let text = editing::text_of(&table).map_err(refused)?;
-        // A stored secret is not known here.
-        let is_whole = !text.contains("hidden = true");
-        return Err(if is_whole { elsewhere(part).with_text(text) } else { elsewhere(part) });
+        return Err(service_absent_with_toml(part, edits));
     }
     let request = Request::Change { by: author(&state, visitor)?, seen, edits, part_of: None };
     operations::carry_out(state, part, request, Vec::new()).await
+}
+
+/// The error for a change whose service is not available. It carries the change as TOML, which the
+/// user can copy into the service's file.
+fn service_absent_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
+    let mut table = json!({});
+    let applied = edits.into_iter().try_for_each(|edit| {
+        // The table starts empty, so a replaced list entry becomes an added one.
+        Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
+    });
+    match applied.and_then(|()| editing::text_of(&table)) {
+        Err(error) => refused(error),
+        // Only the service knows a stored secret, so the text would be incomplete.
+        Ok(_) if has_hidden_secret(&table) => elsewhere(part),
+        Ok(text) => elsewhere(part).with_text(text),
+    }
+}
+
+/// Whether `value` contains `{"hidden": true}`, the placeholder for a stored secret.
+fn has_hidden_secret(value: &Value) -> bool {
+    match value {
+        Value::Object(table) => value["hidden"] == true || table.values().any(has_hidden_secret),
+        Value::Array(list) => list.iter().any(has_hidden_secret),
+        _ => false,
+    }
 }
 
 pub(super) async fn undo(

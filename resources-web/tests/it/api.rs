@@ -81,3 +81,19 @@ async fn a_route_without_parameters_says_that_it_takes_none() {
     }
     dashboard.stop().await;
 }
+
+#[tokio::test]
+async fn a_change_without_its_service_comes_back_as_toml_unless_it_keeps_a_secret() {
+    let dashboard = Dashboard::start_personal(&[]).await;
+    for (value, has_toml) in [
+        (json!({"type": "ntfy", "url": {"hidden": true}}), false),
+        (json!({"type": "email", "to": [{"hidden": true, "hint": "a…"}]}), false),
+        (json!({"type": "ntfy", "url": "https://example.com/hidden = true"}), true),
+    ] {
+        let body = json!({"edits": [{"path": ["reaction", "phone"], "value": value}]}).to_string();
+        let response = dashboard.send("POST", "/api/v1/settings/rules/changes", &[], &body).await;
+        let text = response.json()["text"].clone();
+        assert_eq!((response.status, text.is_string()), (503, has_toml), "{body}");
+    }
+    dashboard.stop().await;
+}
