@@ -21,7 +21,7 @@ use serde::Deserialize;
 use url::Url;
 
 use self::claims::Claims;
-use self::client::Client;
+use self::client::{Client, Endpoint};
 use self::discovery::Discovery;
 use self::failure::FailureLog;
 pub use self::failure::SsoError;
@@ -122,7 +122,7 @@ impl Provider {
         // Many providers leave groups and e-mail out of the ID token.
         if let Some(userinfo) = &discovery.userinfo {
             let request = self.client.get(userinfo).bearer_auth(&tokens.access_token);
-            match self.client.json("userinfo", request).await {
+            match self.client.json(Endpoint::Userinfo, request).await {
                 Ok(more) => claims.add_userinfo(more)?,
                 // AD FS refuses its own access token there.
                 Err(SsoError::Refused(_)) if claims.groups(claim).is_some() => {}
@@ -150,7 +150,7 @@ impl Provider {
         }
         let issuer = &self.settings.issuer;
         let request = self.client.get(&discovery::address(issuer));
-        let document = self.client.json("discovery", request).await;
+        let document = self.client.json(Endpoint::Discovery, request).await;
         document
             .and_then(|document| Discovery::check(document, issuer).map_err(SsoError::Invalid))
             .map(|discovery| self.discovery.keep(discovery))
@@ -178,7 +178,7 @@ impl Provider {
             form.push(("client_id", id));
             form.extend(secret.map(|secret| ("client_secret", secret)));
         }
-        self.client.json("tokens", self.client.post(&discovery.token, &form, login)).await
+        self.client.json(Endpoint::Token, self.client.post(&discovery.token, &form, login)).await
     }
 
     async fn verify(
@@ -197,7 +197,8 @@ impl Provider {
             // The provider may have a new key. The token came from the provider itself, so no
             // stranger can cause these requests.
             None | Some(Err(TokenError::Signature)) => {
-                let keys = self.client.json("keys", self.client.get(&discovery.keys)).await?;
+                let keys =
+                    self.client.json(Endpoint::Keys, self.client.get(&discovery.keys)).await?;
                 self.keys.keep(keys).verify(id_token, &expected)
             }
             Some(verified) => verified,

@@ -1,6 +1,7 @@
 //! Requests to the provider, with limits on their time, their size and their number.
 
 use std::error::Error;
+use std::fmt;
 use std::path::Path;
 
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
@@ -22,6 +23,27 @@ pub(super) struct Client {
     http: reqwest::Client,
     /// One for each request under way. Without one, a sign-in fails at once.
     permits: Semaphore,
+}
+
+/// The endpoints of the provider that the server calls.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Endpoint {
+    Discovery,
+    Token,
+    Keys,
+    Userinfo,
+}
+
+/// Names the requested data in error messages.
+impl fmt::Display for Endpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Discovery => "discovery",
+            Self::Token => "tokens",
+            Self::Keys => "keys",
+            Self::Userinfo => "userinfo",
+        })
+    }
 }
 
 /// The body of an error of OAuth.
@@ -92,17 +114,17 @@ impl Client {
     /// quotes only the error code.
     pub(super) async fn json<T: DeserializeOwned>(
         &self,
-        what: &str,
+        endpoint: Endpoint,
         request: RequestBuilder,
     ) -> Result<T, SsoError> {
         let _permit = self.permits.try_acquire().map_err(|_| {
             SsoError::Unreachable(format!("{MAX_PROVIDER_REQUESTS} requests wait for the provider"))
         })?;
-        let failed = |error| unreachable(what, error);
+        let failed = |error| unreachable(endpoint, error);
         let mut response =
             request.header(ACCEPT, "application/json").send().await.map_err(failed)?;
         let status = response.status();
-        let answer = format!("the response for {what} from {}", response.url());
+        let answer = format!("the response for {endpoint} from {}", response.url());
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await.map_err(failed)? {
             if body.len() + chunk.len() > MAX_PROVIDER_BYTES {
@@ -122,13 +144,13 @@ impl Client {
         }
         Err(match serde_json::from_slice::<Refusal>(&body) {
             _ if status.is_server_error() => SsoError::Unreachable(format!("{answer} is {status}")),
-            _ if what == "userinfo" => SsoError::Refused(format!(
+            _ if endpoint == Endpoint::Userinfo => SsoError::Refused(format!(
                 "{answer} is {status}; have the provider put the groups into the ID token"
             )),
             Ok(refusal) if status != StatusCode::NOT_FOUND => {
                 SsoError::of_oauth(&refusal.error, refusal.number())
             }
-            _ if what == "tokens" && status == StatusCode::UNAUTHORIZED => {
+            _ if endpoint == Endpoint::Token && status == StatusCode::UNAUTHORIZED => {
                 SsoError::of_oauth("invalid_client", "")
             }
             _ => SsoError::Invalid(format!("{answer} is {status}; check --oidc-issuer")),
@@ -136,7 +158,7 @@ impl Client {
     }
 }
 
-fn unreachable(what: &str, error: reqwest::Error) -> SsoError {
+fn unreachable(endpoint: Endpoint, error: reqwest::Error) -> SsoError {
     let error = error.without_url();
     let causes = std::iter::successors(Some(&error as &dyn Error), |&error| error.source());
     let cause = causes.last().map_or_else(String::new, ToString::to_string);
@@ -144,7 +166,7 @@ fn unreachable(what: &str, error: reqwest::Error) -> SsoError {
         true => "name its CA certificate with --oidc-ca-file",
         false => "check that this host reaches --oidc-issuer",
     };
-    SsoError::Unreachable(format!("cannot request {what} from the provider: {cause}; {remedy}"))
+    SsoError::Unreachable(format!("cannot request {endpoint} from the provider: {cause}; {remedy}"))
 }
 
 fn read_authority(path: &Path) -> Result<Trust, Failure> {
