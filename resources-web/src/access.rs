@@ -24,10 +24,10 @@ use resources_accounts::{Digest, Holder, Role, Users, digest};
 use resources_core::service::now_ms;
 use tokio::time::sleep;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::security::single;
 pub(crate) use arrival::{Arrival, Peer, Way, connection_of};
-use attempts::Attempts;
+use attempts::{Attempts, Counted};
 use first_admin::Code;
 pub(crate) use gate::{Gate, Served};
 pub(crate) use hashing::hash;
@@ -300,10 +300,15 @@ impl Access {
     }
 
     /// The code that adds the first admin now.
-    pub(crate) async fn first_admin_code(&self) -> Result<Option<Code>, ApiError> {
+    pub(crate) async fn first_admin_code(&self) -> ApiResult<Option<Code>> {
         let Some(users) = &self.users else { return Ok(None) };
         let gate = Arc::clone(&self.gate);
         users.with(move |users| Ok(gate.first_admin_code(users.has_user()?))).await
+    }
+
+    /// Counts an attempt to sign in as `name`. The error says how long to wait before the next one.
+    pub(crate) fn begin_attempt(&self, arrival: Arrival, name: &str) -> Result<Counted, Duration> {
+        self.attempts().begin(arrival.peer, arrival.client, name, Instant::now())
     }
 
     pub(crate) fn attempts(&self) -> MutexGuard<'_, Attempts> {

@@ -24,6 +24,7 @@ mod readiness;
 #[cfg(test)]
 mod reference;
 mod relay;
+mod request;
 mod routes;
 mod rules;
 mod runs;
@@ -42,11 +43,9 @@ mod thresholds;
 mod uptime;
 mod usual;
 
-use axum::extract::{FromRequestParts, Path};
-use axum::http::request::Parts;
 use resources_core::contract::HostName;
 
-use crate::error::{ApiError, reader};
+use crate::error::{ApiError, ApiResult};
 
 pub(crate) use machines::follow_moves;
 pub use metrics::{HostMetric, host_metrics};
@@ -55,38 +54,14 @@ pub(crate) use routes::{access_rules, health_router, ping_router, router, status
 /// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
 async fn off_the_live_path<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, ApiError> {
+) -> ApiResult<T> {
     tokio::task::spawn_blocking(work).await.map_err(|error| {
         tracing::error!(%error, "cannot build a response");
         ApiError::internal()
     })
 }
 
-/// The host in the path of an address.
-struct HostPath(HostName);
-
-impl<S: Send + Sync> FromRequestParts<S> for HostPath {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let path = Path::<String>::from_request_parts(parts, state).await;
-        host_name(&path.map_err(ApiError::bad_request)?).map(Self)
-    }
-}
-
-/// The check in the path of an address.
-struct CheckPath(Box<str>);
-
-impl<S: Send + Sync> FromRequestParts<S> for CheckPath {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let path = Path::<String>::from_request_parts(parts, state).await;
-        Ok(Self(path.map_err(ApiError::bad_request)?.0.into()))
-    }
-}
-
-fn host_name(name: &str) -> Result<HostName, ApiError> {
+fn host_name(name: &str) -> ApiResult<HostName> {
     HostName::new(name).map_err(ApiError::bad_request)
 }
 

@@ -9,6 +9,9 @@ use axum::response::{IntoResponse, Response};
 use resources_history::{History, HistoryState, ReadError, Reader};
 use serde::Serialize;
 
+/// The result of a handler, or of one of its steps.
+pub(crate) type ApiResult<T = Response> = Result<T, ApiError>;
+
 /// A status and one sentence that says why.
 #[derive(Debug)]
 pub(crate) struct ApiError {
@@ -97,7 +100,7 @@ impl ApiError {
 ///
 /// # Errors
 /// 503 when history is off, or cannot be opened.
-pub(crate) fn reader(history: &History) -> Result<&Reader, ApiError> {
+pub(crate) fn reader(history: &History) -> ApiResult<&Reader> {
     let off = || match &*history.state().borrow() {
         HistoryState::Lagging { reason } => {
             ApiError::unavailable(format!("history cannot be opened: {reason}"))

@@ -20,7 +20,7 @@ use tokio_util::sync::CancellationToken;
 use self::slots::{Full, Slot, Slots};
 use crate::access::Arrival;
 use crate::config::{RelayArgs, Target};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::seldom_log::SeldomLog;
 
 /// Time limit for a connection to the broker or the installer, with looking the name up.
@@ -121,7 +121,7 @@ impl Relay {
         upgrade: WebSocketUpgrade,
         slot: Slot,
         stop: CancellationToken,
-    ) -> Result<Response, ApiError> {
+    ) -> ApiResult {
         // Before the upgrade, so that the status tells the client.
         let broker = connect(target).await.map_err(|reason| {
             METRICS.no_broker.inc();

@@ -11,7 +11,7 @@ use axum::http::header::{HOST, ORIGIN};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 pub(crate) use headers::add_headers;
 pub use network::Network;
 use refusals::RefusalLog;
@@ -89,7 +89,7 @@ impl Guard {
 ///
 /// # Errors
 /// 400 when there is none, or more than one.
-pub(crate) fn authority(request: &Request) -> Result<Authority, ApiError> {
+pub(crate) fn authority(request: &Request) -> ApiResult<Authority> {
     if let Some(authority) = request.uri().authority() {
         return Ok(authority.clone());
     }

@@ -6,6 +6,7 @@ use axum::http::header::{ORIGIN, VIA};
 use axum::http::{HeaderMap, HeaderValue};
 use url::Url;
 
+use super::NoVisitor;
 use super::forwarded::{self, FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP};
 use crate::security::{Network, is_loopback};
 
@@ -73,6 +74,14 @@ impl Arrival {
             Way::Plain
         };
         Self { way, peer: address, client, is_trusted, is_forwarded, is_direct }
+    }
+
+    /// Fails if others on the network could read the request or its response.
+    pub(crate) fn require_private(self) -> Result<(), NoVisitor> {
+        match self.way {
+            Way::Plain => Err(NoVisitor::NeedsHttps(self.peer)),
+            Way::Local | Way::Https => Ok(()),
+        }
     }
 }
 

@@ -6,7 +6,7 @@ use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// Passwords that are hashed at the same time. Each takes a core and 19 MiB.
 static PERMITS: Semaphore = Semaphore::const_new(2);
@@ -20,7 +20,7 @@ const PERMIT_LIMIT: Duration = Duration::from_secs(5);
 /// 503 when too many others are hashed.
 pub(crate) async fn hash<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, ApiError> {
+) -> ApiResult<T> {
     let Ok(Ok(permit)) = timeout(PERMIT_LIMIT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("others are signing in; try again in a moment"));
     };

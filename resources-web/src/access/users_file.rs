@@ -11,7 +11,7 @@ use resources_store::{Location, OpenError, is_damage};
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// How soon a file that could not be migrated is tried again.
 const MIGRATE_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -109,7 +109,7 @@ impl UsersFile {
     pub(crate) async fn with<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&mut Users) -> rusqlite::Result<T> + Send + 'static,
-    ) -> Result<T, ApiError> {
+    ) -> ApiResult<T> {
         let file = Arc::clone(self);
         let mut opened = Arc::clone(&self.opened).lock_owned().await;
         let done = spawn_blocking(move || file.with_blocking(&mut opened, work)).await;

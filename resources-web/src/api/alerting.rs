@@ -1,31 +1,22 @@
 //! `/api/v1/alerting`: whether the observer runs, and how its notifications fare.
 
-use std::sync::Arc;
+use axum::Json;
 
-use axum::extract::{RawQuery, State};
-use axum::{Extension, Json};
-
-use super::query::Query;
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::request::Context;
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::Alerting;
-use crate::state::AppState;
 
-pub(super) async fn alerting(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Alerting>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    Ok(Json(shown_to(&visitor, &state)))
+pub(super) async fn alerting(cx: Context) -> ApiResult<Json<Alerting>> {
+    cx.require_no_query()?;
+    Ok(Json(shown_to(&cx)))
 }
 
 /// The state of alerting, as far as `visitor` may see it.
-pub(super) fn shown_to(visitor: &Visitor, state: &AppState) -> Alerting {
-    let mut alerting = state.live.alerts(|board| board.alerting().clone());
-    if !visitor.sees_causes() {
+pub(super) fn shown_to(cx: &Context) -> Alerting {
+    let mut alerting = cx.state.live.alerts(|board| board.alerting().clone());
+    if !cx.visitor.sees_causes() {
         alerting.hide_causes();
     }
     alerting

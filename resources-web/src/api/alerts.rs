@@ -1,24 +1,21 @@
 //! `/api/v1/alerts`: active alerts and cleared ones, and their acknowledgement.
 
 use std::collections::HashSet;
-use std::sync::Arc;
 
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{Path, RawQuery, State};
-use axum::response::{IntoResponse as _, Response};
-use axum::{Extension, Json};
+use axum::Json;
+use axum::extract::Path;
+use axum::response::IntoResponse as _;
 use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
 
-use super::events::{publish, read_body, user};
+use super::events::publish;
 use super::query::Query;
+use super::request::{Body, Context};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::{alerting, host_name};
-use crate::access::Visitor;
 use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
@@ -27,12 +24,8 @@ use crate::state::AppState;
 const PARAMETERS: &[&str] =
     &["state", "host", "resource", "kind", "from", "to", "limit", "before", "format"];
 
-pub(super) async fn alerts(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn alerts(cx: Context) -> ApiResult {
+    let query = cx.query(PARAMETERS)?;
     let format = Format::asked(&query)?;
     let AlertQuery { active, cleared, filter, limit, before } = AlertQuery::read(&query)?;
     let (after_active, after_cleared) = match before {
@@ -40,30 +33,30 @@ pub(super) async fn alerts(
         before => (before.map(|before| before.last), None),
     };
     // Read before the alerts, so that it promises no more of them than the answer has.
-    let status = state.live.alerts(|board| board.status());
+    let status = cx.state.live.alerts(|board| board.status());
     // One more than asked for shows whether there are more.
     let most = limit + 1;
     let mut found: Vec<AlertEntry> = Vec::new();
     if active && after_cleared.is_none() {
         let after = after_active.as_ref().map(|(since_ms, id)| (*since_ms, &**id));
-        found = state.live.alerts(|board| board.active_after(after, &filter, most));
+        found = cx.state.live.alerts(|board| board.active_after(after, &filter, most));
     }
     if cleared && found.len() < most {
         let page = Page { filter, after: after_cleared, limit: most - found.len() };
-        found.extend(cleared_alerts(&state, page).await?);
+        found.extend(cleared_alerts(&cx.state, page).await?);
     }
     let has_more = found.len() > limit;
     let mut found = without_duplicates(found);
     found.truncate(limit);
     let last = if has_more { found.last() } else { None };
     let next = last.map(Cursor::after);
-    if !visitor.sees_causes() {
-        found.iter_mut().for_each(|entry| entry.hide_cause(visitor.is_link));
+    if !cx.visitor.sees_causes() {
+        found.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
     }
     if format == Format::Csv {
         return sheet(&found).into_response("alerts");
     }
-    let alerting = alerting::shown_to(&visitor, &state);
+    let alerting = alerting::shown_to(&cx);
     Ok(Json(AlertList { status, alerting, alerts: found, next }).into_response())
 }
 
@@ -105,7 +98,7 @@ fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
 }
 
 /// Cleared alerts: those in the database, and those that are yet to be written there.
-async fn cleared_alerts(state: &AppState, page: Page) -> Result<Vec<AlertEntry>, ApiError> {
+async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntry>> {
     let is_in_page = |entry: &&AlertEntry| {
         let own = (entry.cleared_ms.unwrap_or(0), &entry.id);
         let is_behind = |(cleared_ms, id): &(u64, Box<str>)| own < (*cleared_ms, id);
@@ -127,11 +120,8 @@ async fn cleared_alerts(state: &AppState, page: Page) -> Result<Vec<AlertEntry>,
 }
 
 /// The alert `id`, as `visitor` may see it.
-pub(super) async fn find(
-    state: &AppState,
-    visitor: &Visitor,
-    id: String,
-) -> Result<AlertEntry, ApiError> {
+pub(super) async fn find(cx: &Context, id: String) -> ApiResult<AlertEntry> {
+    let Context { state, visitor, .. } = cx;
     let entry = match state.live.alerts(|board| board.entry(&id).cloned()) {
         Some(entry) => Some(entry),
         None => {
@@ -147,23 +137,22 @@ pub(super) async fn find(
 }
 
 pub(super) async fn acknowledge(
-    State(state): State<Arc<AppState>>,
+    cx: Context,
     Path(id): Path<String>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AlertEntry>, ApiError> {
-    let NewAcknowledgement { by, note } = read_body(body)?;
-    let entry = find(&state, &visitor, id).await?;
+    body: Body<NewAcknowledgement>,
+) -> ApiResult<Json<AlertEntry>> {
+    let NewAcknowledgement { by, note } = body.parse()?;
+    let entry = find(&cx, id).await?;
     let event = Acknowledgement {
         id: entry.id.clone(),
         host: entry.host.clone(),
-        by: user(&state, &visitor, by)?,
+        by: cx.user_name_or(by)?,
         note,
         timestamp_ms: now_ms(),
     };
     event.validate().map_err(ApiError::bad_request)?;
     let host = event.host.clone();
-    publish(&state, host, Kind::Acknowledgement, &event, event.timestamp_ms).await?;
+    publish(&cx.state, host, Kind::Acknowledgement, &event, event.timestamp_ms).await?;
     let Acknowledgement { by, note, timestamp_ms, .. } = event;
     let acknowledged = Some(Acknowledged { by, at_ms: timestamp_ms, note });
     Ok(Json(AlertEntry { acknowledged, ..entry }))
@@ -182,7 +171,7 @@ struct AlertQuery {
 }
 
 impl AlertQuery {
-    fn read(query: &Query) -> Result<Self, ApiError> {
+    fn read(query: &Query) -> ApiResult<Self> {
         let (active, cleared) = match query.value("state") {
             None | Some("active") => (true, false),
             Some("cleared") => (false, true),
@@ -207,7 +196,7 @@ impl AlertQuery {
     }
 }
 
-fn alert_kind(word: &str) -> Result<AlertKind, ApiError> {
+fn alert_kind(word: &str) -> ApiResult<AlertKind> {
     serde_json::from_value(word.into()).map_err(|error| {
         // Its error lists the kinds, also those that are added later.
         let error = error.to_string().replace('`', "");
@@ -234,7 +223,7 @@ impl Cursor {
         }
     }
 
-    fn read(text: &str) -> Result<Self, ApiError> {
+    fn read(text: &str) -> ApiResult<Self> {
         let parts = text.split_once('.').and_then(|(state, last)| {
             let is_cleared = state == "cleared";
             let (ms, id) = last.split_once('.').filter(|_| is_cleared || state == "active")?;

@@ -2,12 +2,10 @@
 //! result as any other setting, so the same restrictions apply.
 
 use std::io;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
 use axum::body::Body;
-use axum::extract::State;
 use axum::http::StatusCode;
 use futures_util::StreamExt as _;
 use resources_import::{Converted, Entry, Upload};
@@ -15,10 +13,9 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::off_the_live_path;
-use super::settings::may_edit;
-use crate::error::ApiError;
+use super::request::Context;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::{CheckImport, ImportedEntry};
-use crate::state::AppState;
 
 pub(crate) const PATH: &str = "/api/v1/check-import";
 
@@ -28,11 +25,8 @@ const PAUSE_LIMIT: Duration = Duration::from_secs(30);
 /// An upload takes room in the temporary directory, so a second one is refused.
 static UPLOADS: Semaphore = Semaphore::const_new(1);
 
-pub(super) async fn convert(
-    State(state): State<Arc<AppState>>,
-    body: Body,
-) -> Result<Json<CheckImport>, ApiError> {
-    may_edit(&state)?;
+pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImport>> {
+    cx.require_editing()?;
     let busy = |_| ApiError::unavailable("another import is in progress; try again");
     let permit = UPLOADS.try_acquire().map_err(busy)?;
     let upload = receive(body).await?;
@@ -56,7 +50,7 @@ pub(super) async fn convert(
     }))
 }
 
-async fn receive(body: Body) -> Result<Upload, ApiError> {
+async fn receive(body: Body) -> ApiResult<Upload> {
     let unwritable = |error: io::Error| {
         ApiError::unavailable(format!(
             "cannot store the upload in the temporary directory: {error}; use `resources check import`"

@@ -1,23 +1,22 @@
 //! `/api/v1/checks`: the checks as their places agree on them now.
 
 use std::collections::HashMap;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{RawQuery, State};
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use resources_core::editing::Part;
 use resources_core::service::now_ms;
 use resources_history::alerts::job_runs;
 use resources_model::jobs::PREFIX;
 
 use super::query::Query;
+use super::request::{Context, NamePath};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
 use super::thresholds::tables;
-use super::{CheckPath, off_the_live_path, uptime};
+use super::{off_the_live_path, uptime};
 use crate::checks::result_of_run;
 use crate::defaults::MAX_CHECK_RESULTS;
-use crate::error::ApiError;
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Check, Checks, Period};
@@ -27,18 +26,15 @@ use crate::uptime::{Pages, Planned, Subject, Timeline};
 const OF_ALL: &[&str] = &["period", "results", "format", "only"];
 const OF_ONE: &[&str] = OF_ALL.split_at(3).0;
 
-pub(super) async fn checks(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), OF_ALL)?;
+pub(super) async fn checks(cx: Context) -> ApiResult {
+    let query = cx.query(OF_ALL)?;
     let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
-    let (now_ms, places) = (now_ms(), state.live.places(now_ms()));
+    let (now_ms, places) = (now_ms(), cx.state.live.places(now_ms()));
     let mut checks = off_the_live_path(move || places.checks()).await?;
     let only = query.names("only")?;
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
-    add_results(&state, &mut checks, &query).await?;
-    complete(&state, &mut checks, period, now_ms).await?;
+    add_results(&cx.state, &mut checks, &query).await?;
+    complete(&cx.state, &mut checks, period, now_ms).await?;
     off_the_live_path(move || match format {
         Format::Json => Ok(Json(Checks { checks }).into_response()),
         Format::Csv => sheet(&checks).into_response("checks"),
@@ -46,11 +42,7 @@ pub(super) async fn checks(
     .await?
 }
 
-async fn add_results(
-    state: &AppState,
-    checks: &mut [Check],
-    query: &Query,
-) -> Result<(), ApiError> {
+async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> ApiResult<()> {
     let Some(count) = query.number("results", 1..=MAX_CHECK_RESULTS as u64)? else { return Ok(()) };
     let count = count.try_into().unwrap_or(usize::MAX);
     let jobs = checks.iter().filter_map(|check| check.name.strip_prefix(PREFIX));
@@ -121,18 +113,14 @@ fn sheet(checks: &[Check]) -> Sheet {
     sheet
 }
 
-pub(super) async fn check(
-    State(state): State<Arc<AppState>>,
-    CheckPath(name): CheckPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), OF_ONE)?;
+pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
+    let query = cx.query(OF_ONE)?;
     let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
     let now_ms = now_ms();
-    let check = state.live.places(now_ms).check(&name);
+    let check = cx.state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
-    add_results(&state, std::slice::from_mut(&mut check), &query).await?;
-    complete(&state, std::slice::from_mut(&mut check), period, now_ms).await?;
+    add_results(&cx.state, std::slice::from_mut(&mut check), &query).await?;
+    complete(&cx.state, std::slice::from_mut(&mut check), period, now_ms).await?;
     match format {
         Format::Json => Ok(Json(check).into_response()),
         Format::Csv => sheet(&[check]).into_response("check"),
@@ -145,7 +133,7 @@ async fn complete(
     checks: &mut [Check],
     period: Option<Period>,
     now_ms: u64,
-) -> Result<(), ApiError> {
+) -> ApiResult<()> {
     evaluate_certificates(state, checks).await;
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
     // The verdicts are shown also while the file is damaged or busy, as the hosts are.

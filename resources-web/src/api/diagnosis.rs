@@ -1,23 +1,19 @@
 //! `/api/v1/alerts/{id}` and `/api/v1/hosts/{host}/changes`: one alert in full, and what else changed.
 
-use std::sync::Arc;
-
-use axum::extract::{Path, RawQuery, State};
-use axum::{Extension, Json};
+use axum::Json;
+use axum::extract::Path;
 use resources_accounts::Role;
 use resources_core::contract::Alert;
 use resources_core::service::now_ms;
 use resources_history::alerts::{read_begun, read_deliveries, read_episodes};
 use resources_history::read::{self, MovedMetrics};
 
-use super::query::Query;
-use super::{HostPath, alerts, reader, unknown_host};
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::request::{Context, HostPath};
+use super::{alerts, reader, unknown_host};
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{AlertReport, HostChanges};
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "limit"];
 /// Most entries of each list in a response.
@@ -26,14 +22,10 @@ const DEFAULT_METRICS: usize = 8;
 const DEFAULT_RANGE_MS: u64 = 15 * 60_000;
 const MAX_DAYS: u64 = 31;
 
-pub(super) async fn alert(
-    State(state): State<Arc<AppState>>,
-    Path(id): Path<String>,
-    Extension(visitor): Extension<Visitor>,
-) -> Result<Json<AlertReport>, ApiError> {
-    let alert = alerts::find(&state, &visitor, id).await?;
-    let log_lines = (visitor.role >= Role::Operator).then(|| alert.log_lines.lines().to_vec());
-    let report = state.alerts.read(move |connection| {
+pub(super) async fn alert(cx: Context, Path(id): Path<String>) -> ApiResult<Json<AlertReport>> {
+    let alert = alerts::find(&cx, id).await?;
+    let log_lines = (cx.visitor.role >= Role::Operator).then(|| alert.log_lines.lines().to_vec());
+    let report = cx.state.alerts.read(move |connection| {
         let episodes = read_episodes(connection, &alert, MOST)?;
         let deliveries = read_deliveries(connection, &alert.id, MOST)?;
         Ok(AlertReport { alert, log_lines, episodes, deliveries })
@@ -41,32 +33,28 @@ pub(super) async fn alert(
     Ok(Json(report.await?))
 }
 
-pub(super) async fn changes(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    Extension(visitor): Extension<Visitor>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<HostChanges>, ApiError> {
-    let reader = reader(&state.history)?;
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostChanges>> {
+    let reader = reader(&cx.state.history)?;
+    let query = cx.query(PARAMETERS)?;
     let (range, limit) =
         (query.short_range(DEFAULT_RANGE_MS, MAX_DAYS)?, query.limit(DEFAULT_METRICS, MOST)?);
-    let (name, retention) = (host.clone(), state.history.retention().unwrap_or_default());
+    let (name, retention) = (host.clone(), cx.state.history.retention().unwrap_or_default());
     let moved = reader
         .read_values(move |view| read::moved(view, &name, range, limit, &retention, now_ms()));
     // A new host is not in history yet, and the hub and the checks have only alerts.
     let is_known = Alert::is_reserved_host(host.as_str())
-        || state.live.fleet(|fleet| fleet.has(host.as_str()));
+        || cx.state.live.fleet(|fleet| fleet.has(host.as_str()));
     let moved = moved
         .await?
         .or_else(|| is_known.then(MovedMetrics::default))
         .ok_or_else(|| unknown_host(host.as_str()))?;
-    let mut alerts = state
+    let mut alerts = cx
+        .state
         .alerts
         .read(move |connection| read_begun(connection, range.from_ms, range.to_ms, MOST))
         .await?;
-    if !visitor.sees_causes() {
-        alerts.iter_mut().for_each(|entry| entry.hide_cause(visitor.is_link));
+    if !cx.visitor.sees_causes() {
+        alerts.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
     }
     Ok(Json(HostChanges { moved, alerts }))
 }

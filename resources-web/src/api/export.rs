@@ -3,22 +3,19 @@
 pub(super) mod format;
 
 use std::io;
-use std::sync::Arc;
 
 use axum::body::{Body, Bytes};
-use axum::extract::{RawQuery, State};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use futures_util::stream;
 use resources_history::read::{self, Exporter, Hosts, Range, Wanted};
 use resources_history::{Reader, Tier};
 
-use super::query::Query;
+use super::request::Context;
 use super::{host_name, reader, unknown_host};
-use crate::error::ApiError;
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::state::AppState;
 use format::Format;
 
 const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier", "format"];
@@ -26,12 +23,9 @@ const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier"
 /// Rows read and sent at a time: about 100 KB of text, read in a few milliseconds.
 const PAGE_ROWS: usize = 2_000;
 
-pub(super) async fn export(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<impl IntoResponse, ApiError> {
-    let reader = reader(&state.history)?;
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
+    let reader = reader(&cx.state.history)?;
+    let query = cx.query(PARAMETERS)?;
     let tier = query.tier()?.unwrap_or(Tier::Minute);
     let format = Format::asked(query.value("format"))?;
     let range = query.range(Range::ALL.to_ms, |_| Range::ALL.from_ms)?;
@@ -43,7 +37,7 @@ pub(super) async fn export(
 }
 
 /// The hosts of these names; every host without names.
-async fn hosts(reader: &Reader, names: Vec<Box<str>>) -> Result<Hosts, ApiError> {
+async fn hosts(reader: &Reader, names: Vec<Box<str>>) -> ApiResult<Hosts> {
     if names.is_empty() {
         return Ok(Hosts::After(0));
     }

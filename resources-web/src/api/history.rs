@@ -1,9 +1,6 @@
 //! `/api/v1/hosts/{host}/history`: one host over time, in columns.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use axum::response::IntoResponse;
 use resources_core::contract::{Figure, HostName};
 use resources_core::service::now_ms;
@@ -13,13 +10,13 @@ use resources_history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples,
 use serde::Serialize;
 
 use super::query::Query;
-use super::{HostPath, reader, unknown_host};
+use super::request::{Context, HostPath};
+use super::{reader, unknown_host};
 use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::fleet::{self, RecentSamples};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric", "stack"];
 
@@ -35,8 +32,7 @@ struct HistoryQuery {
 }
 
 impl HistoryQuery {
-    fn read(sent: Option<&str>, now_ms: u64) -> Result<Self, ApiError> {
-        let query = Query::parse(sent, PARAMETERS)?;
+    fn read(query: &Query, now_ms: u64) -> ApiResult<Self> {
         let range = query.range(now_ms, |to_ms| to_ms.saturating_sub(DEFAULT_RANGE_MS))?;
         let points = query.number("points", 1..=MAX_POINTS)?.unwrap_or(DEFAULT_POINTS);
         let points = usize::try_from(points).unwrap_or(usize::MAX);
@@ -56,7 +52,7 @@ impl HistoryQuery {
     }
 }
 
-fn kind_and_column(pattern: &str) -> Result<(String, String), ApiError> {
+fn kind_and_column(pattern: &str) -> ApiResult<(String, String)> {
     match pattern.split_once(":*:") {
         Some((kind, column)) if Figure::is_name(kind) && Figure::is_name(column) => {
             Ok((kind.into(), column.into()))
@@ -92,18 +88,14 @@ struct Answer {
     series: Vec<Series>,
 }
 
-pub(super) async fn history(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<impl IntoResponse, ApiError> {
-    let reader = reader(&state.history)?;
+pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<impl IntoResponse> {
+    let reader = reader(&cx.state.history)?;
     let now_ms = now_ms();
     let HistoryQuery { range, points, resources, stack } =
-        HistoryQuery::read(sent.as_deref(), now_ms)?;
-    let recent = state.live.fleet(|fleet| fleet.recent(host.as_str(), 0, 0));
+        HistoryQuery::read(&cx.query(PARAMETERS)?, now_ms)?;
+    let recent = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), 0, 0));
     let interval_ms = recent.as_ref().and_then(|recent| recent.interval_ms);
-    let retention = state.history.retention().unwrap_or_default();
+    let retention = cx.state.history.retention().unwrap_or_default();
     let (name, names) = (host.clone(), resources.clone());
     let answer = reader.read_values(move |view| {
         let is_kept_for_alert = stack.is_none()
@@ -136,7 +128,8 @@ pub(super) async fn history(
     });
     // While history lags, the live view still has the last minutes of a few metrics.
     let (start_ms, end_ms) = (grid.start_ms, grid.end_ms());
-    if let Some(recent) = state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms)) {
+    if let Some(recent) = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms))
+    {
         complete(&mut series, &recent, grid);
     }
     let Range { from_ms, to_ms } = range;
@@ -202,7 +195,10 @@ mod tests {
 
     #[test]
     fn a_stack_is_one_column_of_all_items_and_replaces_the_default_metrics() {
-        let read = |stack: &str| HistoryQuery::read(Some(&format!("stack={stack}")), 9_000_000);
+        let read = |stack: &str| {
+            let query = Query::parse(Some(&format!("stack={stack}")), PARAMETERS).unwrap();
+            HistoryQuery::read(&query, 9_000_000)
+        };
         let query = read("container:*:cpu").unwrap();
         assert_eq!(
             (query.stack, query.resources),

@@ -2,41 +2,34 @@
 
 mod sheet;
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use axum::http::header::CONTENT_TYPE;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use resources_core::contract::HostName;
 use resources_core::service::now_ms;
 
-use super::query::Query;
+use super::off_the_live_path;
+use super::request::{Context, HostPath};
 use super::spreadsheet::Format;
-use super::{HostPath, off_the_live_path};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Message, RawAnalysis};
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["format", "metric"];
 const PARAMETERS_OF_ONE: &[&str] = &["format"];
 
-pub(super) async fn hosts(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse_known(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn hosts(cx: Context) -> ApiResult {
+    let query = cx.lenient_query(PARAMETERS)?;
     let metrics = query.resources()?;
     if Format::asked(&query)? == Format::Csv {
-        let sheet = sheet::sheet(&state.live, metrics).await;
+        let sheet = sheet::sheet(&cx.state.live, metrics).await;
         return off_the_live_path(move || sheet.into_response("hosts")).await?;
     }
     if !metrics.is_empty() {
         return Err(ApiError::bad_request("metric adds a column to a CSV file; add format=csv"));
     }
-    let body = state.live.hosts_json().map_err(|error| {
+    let body = cx.state.live.hosts_json().map_err(|error| {
         tracing::error!(%error, "cannot serialise the list of hosts");
         ApiError::internal()
     })?;
@@ -44,13 +37,9 @@ pub(super) async fn hosts(
 }
 
 /// The same message as a page gets that shows the host.
-pub(super) async fn host(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let format = Format::asked(&Query::parse_known(sent.as_deref(), PARAMETERS_OF_ONE)?)?;
-    let known = state.live.detail(host.as_str(), None, now_ms());
+pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
+    let format = Format::asked(&cx.lenient_query(PARAMETERS_OF_ONE)?)?;
+    let known = cx.state.live.detail(host.as_str(), None, now_ms());
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
     match format {
@@ -67,12 +56,9 @@ pub(super) struct CurrentName {
     host: HostName,
 }
 
-pub(super) async fn name(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-) -> Json<CurrentName> {
-    let is_used = state.live.fleet(|fleet| fleet.has(host.as_str()));
-    let successor = state.live.alerts(|board| board.successor_of(&host).cloned());
+pub(super) async fn name(cx: Context, HostPath(host): HostPath) -> Json<CurrentName> {
+    let is_used = cx.state.live.fleet(|fleet| fleet.has(host.as_str()));
+    let successor = cx.state.live.alerts(|board| board.successor_of(&host).cloned());
     Json(CurrentName { host: successor.filter(|_| !is_used).unwrap_or(host) })
 }
 

@@ -2,19 +2,19 @@
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{RawQuery, State};
-use axum::response::{IntoResponse as _, Response};
+use axum::extract::State;
+use axum::response::IntoResponse as _;
 use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 
 use super::off_the_live_path;
 use super::query::{Query, Words};
+use super::request::Context;
 use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, word};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::fleet::{Fleet, Held};
 use crate::live::Live;
 #[cfg(test)]
@@ -22,18 +22,14 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{
     FleetItem, FleetItems, ItemGroup, KindCounts, MetricValue, Metrics, UnknownList,
 };
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] =
     &["kind", "state", "host", "name", "text", "group", "sort", "order", "limit", "format"];
 
-pub(super) async fn items(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let search = Search::read(sent.as_deref())?;
+pub(super) async fn items(cx: Context) -> ApiResult {
+    let search = Search::read(&cx.query(PARAMETERS)?)?;
     let format = search.format;
-    let found = find(&state.live, search).await?;
+    let found = find(&cx.state.live, search).await?;
     match format {
         Format::Json => Ok(Json(found).into_response()),
         Format::Csv => off_the_live_path(move || sheet(&found).into_response("items")).await?,
@@ -59,7 +55,7 @@ fn sheet(found: &FleetItems) -> Sheet {
     sheet
 }
 
-async fn find(live: &Live, mut search: Search) -> Result<FleetItems, ApiError> {
+async fn find(live: &Live, mut search: Search) -> ApiResult<FleetItems> {
     let permit = live.search_permit().await;
     let lists = live.fleet(Fleet::all_lists);
     search.display_names = live.fleet(Fleet::display_names);
@@ -102,7 +98,7 @@ enum Sort {
 }
 
 impl Sort {
-    fn read(word: &str) -> Result<Self, ApiError> {
+    fn read(word: &str) -> ApiResult<Self> {
         match (word, word.strip_prefix("column:")) {
             (_, Some(column)) => Ok(Self::Column(column.into())),
             ("state", _) => Ok(Self::State),
@@ -117,8 +113,7 @@ impl Sort {
 }
 
 impl Search {
-    fn read(sent: Option<&str>) -> Result<Self, ApiError> {
-        let query = Query::parse(sent, PARAMETERS)?;
+    fn read(query: &Query) -> ApiResult<Self> {
         Ok(Self {
             kinds: query.names("kind")?,
             states: query.names("state")?.into_iter().map(state).collect::<Result<_, _>>()?,
@@ -134,7 +129,7 @@ impl Search {
                 Some(_) => return Err(ApiError::bad_request("order must be asc or desc")),
             },
             limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
-            format: Format::asked(&query)?,
+            format: Format::asked(query)?,
         })
     }
 
@@ -239,7 +234,7 @@ impl Search {
     }
 }
 
-fn state(word: Box<str>) -> Result<Option<ItemState>, ApiError> {
+fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
     match ItemState::from(word.clone()) {
         state if state.as_str() == &*word => Ok(Some(state)),
         _ if &*word == "none" => Ok(None),

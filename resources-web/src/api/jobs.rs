@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use axum::Json;
 use axum::body::Body;
-use axum::extract::{Path, RawQuery, Request, State};
+use axum::extract::{Path, Request, State};
 use axum::http::header::CACHE_CONTROL;
 use axum::http::{Method, StatusCode};
-use axum::response::{IntoResponse as _, Response};
-use axum::{Extension, Json};
+use axum::response::IntoResponse as _;
 use futures_util::StreamExt as _;
 use resources_accounts::Role;
 use resources_core::service::now_ms;
@@ -19,10 +19,9 @@ use serde_json::json;
 use tokio::time::timeout;
 
 use super::off_the_live_path;
-use super::query::Query;
-use crate::access::Visitor;
+use super::request::Context;
 use crate::defaults::{MAX_PING_BYTES, PING_BODY_LIMIT, PING_BURST};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::pings::{self, request::BodyEnd, request::PingRequest};
@@ -32,10 +31,7 @@ use crate::state::AppState;
 const OF_SCHEDULE: &[&str] = &["cron", "zone"];
 const NEXT_RUNS: usize = 5;
 
-pub(super) async fn ping(
-    State(state): State<Arc<AppState>>,
-    request: Request,
-) -> Result<Response, ApiError> {
+pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -> ApiResult {
     let (head, body) = request.into_parts();
     let (status, jobs) = state.live.alerts(|board| (board.status(), board.jobs()));
     if status == AlertsStatus::Reading {
@@ -81,22 +77,18 @@ async fn end_of(body: Body) -> BodyEnd {
     end
 }
 
-pub(super) async fn runs(
-    State(state): State<Arc<AppState>>,
-    Path(job): Path<String>,
-    Extension(visitor): Extension<Visitor>,
-) -> Result<Json<JobRuns>, ApiError> {
-    if !state.live.alerts(|board| board.jobs().contains_key(&*job)) {
+pub(super) async fn runs(cx: Context, Path(job): Path<String>) -> ApiResult<Json<JobRuns>> {
+    if !cx.state.live.alerts(|board| board.jobs().contains_key(&*job)) {
         return Err(ApiError::missing(format!("there is no job {job}; /api/v1/checks lists them")));
     }
-    let with_output = visitor.role >= Role::Operator;
-    let mut runs = state.alerts.read(move |file| job_runs(file, &job, with_output)).await?;
+    let with_output = cx.visitor.role >= Role::Operator;
+    let mut runs = cx.state.alerts.read(move |file| job_runs(file, &job, with_output)).await?;
     runs.reverse();
     Ok(Json(JobRuns { runs }))
 }
 
-pub(super) async fn next_runs(RawQuery(sent): RawQuery) -> Result<Json<NextRuns>, ApiError> {
-    let query = Query::parse(sent.as_deref(), OF_SCHEDULE)?;
+pub(super) async fn next_runs(cx: Context) -> ApiResult<Json<NextRuns>> {
+    let query = cx.query(OF_SCHEDULE)?;
     let value = |name, default: &str| query.value(name).unwrap_or(default).to_owned();
     let (cron, zone) = (value("cron", "@daily"), value("zone", "UTC"));
     let wrong = |field| move |reason: String| ApiError::bad_request(reason).at_field([field]);

@@ -1,9 +1,6 @@
 //! `/api/v1/limit-replay`: how often a limit would have raised an alert in the last week.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use resources_core::contract::{HostName, Labels};
 use resources_core::editing::Part;
 use resources_core::metric::MetricName;
@@ -13,16 +10,16 @@ use resources_rules::scope::{Hosts, Scope};
 use resources_rules::thresholds::Values;
 
 use super::query::Query;
+use super::request::Context;
 use super::settings::refused;
 use super::thresholds::tables;
 use super::{host_name, reader};
 use crate::defaults::MAX_REPLAYED_HOSTS;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::LimitReplay;
 use crate::replay::{self, Subject};
-use crate::state::AppState;
 
 /// From `raise` on they are short for keys of `rule`.
 const PARAMETERS: &[&str] = &[
@@ -43,18 +40,16 @@ const PARAMETERS: &[&str] = &[
 /// Both holds, unless the request names them.
 const HOLD: &str = "1m";
 
-pub(super) async fn replay(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<LimitReplay>, ApiError> {
-    let reader = reader(&state.history)?;
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
-    let (draft, known) = (draft(&query)?, state.live.fleet(|fleet| fleet.labels()));
+pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
+    let reader = reader(&cx.state.history)?;
+    let query = cx.query(PARAMETERS)?;
+    let (draft, known) = (draft(&query)?, cx.state.live.fleet(|fleet| fleet.labels()));
     let hosts = hosts(&known, &query)?;
-    let (rules, levels) = (tables(&state, Part::Rules).await?, tables(&state, Part::Levels).await?);
+    let (rules, levels) =
+        (tables(&cx.state, Part::Rules).await?, tables(&cx.state, Part::Levels).await?);
     let read = super::off_the_live_path(move || Ok((rules.rules()?, levels.levels()?)));
     let (rules, levels) = read.await?.map_err(refused)?;
-    let subjects: Vec<Subject> = state.live.fleet(|fleet| {
+    let subjects: Vec<Subject> = cx.state.live.fleet(|fleet| {
         let subject = |host: HostName| Subject {
             current: fleet.current(host.as_str()),
             labels: known.get(&host).cloned().unwrap_or_default(),
@@ -68,7 +63,7 @@ pub(super) async fn replay(
     Ok(Json(LimitReplay { hosts: hosts.len() as u64, ..replayed.await? }))
 }
 
-fn draft(query: &Query) -> Result<Draft, ApiError> {
+fn draft(query: &Query) -> ApiResult<Draft> {
     let mut keys: Values = query.json("rule")?;
     for key in PARAMETERS.iter().skip_while(|key| **key != "raise") {
         if let Some(text) = query.value(key).or_else(|| key.ends_with("hold").then_some(HOLD)) {
@@ -86,7 +81,7 @@ fn draft(query: &Query) -> Result<Draft, ApiError> {
 }
 
 /// The hosts that the request selects, sorted by name.
-fn hosts(known: &Hosts, query: &Query) -> Result<Vec<HostName>, ApiError> {
+fn hosts(known: &Hosts, query: &Query) -> ApiResult<Vec<HostName>> {
     let named = query.value("host").map(host_name).transpose()?;
     let labels = Labels::parse(query.value("label")).map_err(ApiError::bad_request)?;
     if query.value("label").is_some() && labels.is_empty() {

@@ -9,22 +9,19 @@ mod way;
 
 use std::sync::Arc;
 
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{Path, RawQuery, State};
+use axum::Json;
+use axum::extract::Path;
 use axum::http::StatusCode;
-use axum::{Extension, Json};
 use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
 
 pub(crate) use self::carried::follow_moves;
 use self::hub::{ask, ask_if_served};
 use self::way::PageAddress;
-use super::events::{self, read_body};
-use super::query::Query;
-use super::settings::{author, may_edit};
-use crate::access::{Arrival, Visitor, Way};
-use crate::error::ApiError;
+use super::events;
+use super::request::{Body, Context};
+use crate::access::Way;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
     MachineChanges, MachineRequest, Machines, NewOffer, NewRemoval, Offer, RemovedMachine,
 };
@@ -32,79 +29,61 @@ use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["after"];
 
-pub(super) async fn machines(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Machines>, ApiError> {
-    let after = Query::parse(sent.as_deref(), PARAMETERS)?.number("after", 0..=u64::MAX)?;
-    let found: Option<Machines> = ask_if_served(&state, &MachineRequest::Look { after }).await?;
+pub(super) async fn machines(cx: Context) -> ApiResult<Json<Machines>> {
+    let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
+    let found: Option<Machines> = ask_if_served(&cx.state, &MachineRequest::Look { after }).await?;
     let mut machines = found.unwrap_or_default();
-    machines.has_relay = state.settings.args.relay.relay.is_some();
-    machines.settings_problem.clone_from(&state.moves.problem.borrow());
-    if let Some(offer) = machines.offer.as_mut().filter(|_| arrival.way == Way::Plain) {
+    machines.has_relay = cx.state.settings.args.relay.relay.is_some();
+    machines.settings_problem.clone_from(&cx.state.moves.problem.borrow());
+    if let Some(offer) = machines.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
         offer.lines = None;
     }
     Ok(Json(machines))
 }
 
 pub(super) async fn offer(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     page: PageAddress,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<(StatusCode, Json<Offer>), ApiError> {
-    begin(&state, &visitor, &page, read_body(body)?).await
+    body: Body<NewOffer>,
+) -> ApiResult<(StatusCode, Json<Offer>)> {
+    begin(&cx, &page, body.parse()?).await
 }
 
 async fn begin(
-    state: &Arc<AppState>,
-    visitor: &Visitor,
+    cx: &Context,
     page: &PageAddress,
     asked: NewOffer,
-) -> Result<(StatusCode, Json<Offer>), ApiError> {
-    may_edit(state)?;
+) -> ApiResult<(StatusCode, Json<Offer>)> {
+    cx.require_editing()?;
     if page.way == Way::Plain {
         let sentence = "the command contains a secret, and others could read this connection; \
                         use HTTPS, or localhost on the hub";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }
-    let args = &state.settings.args;
+    let args = &cx.state.settings.args;
     let via = page.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
-    let (by, page_host) = (author(state, visitor)?, page.host().map(str::to_owned));
-    let offer: Offer = ask(state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
+    let (by, page_host) = (cx.author()?, page.host().map(str::to_owned));
+    let offer: Offer = ask(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
     Ok((StatusCode::CREATED, Json(offer)))
 }
 
-pub(super) async fn cancel(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    Path(id): Path<String>,
-) -> Result<Json<Offer>, ApiError> {
+pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<Offer>> {
     let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
-    let request = MachineRequest::Cancel { by: author(&state, &visitor)?, id };
-    let offer: Offer = ask(&state, &request).await?;
+    let request = MachineRequest::Cancel { by: cx.author()?, id };
+    let offer: Offer = ask(&cx.state, &request).await?;
     Ok(Json(Offer { lines: None, ..offer }))
 }
 
-pub(super) async fn remove(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<RemovedMachine>, ApiError> {
-    may_edit(&state)?;
-    let NewRemoval { host } = read_body(body)?;
+pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedMachine>> {
+    cx.require_editing()?;
+    let NewRemoval { host } = body.parse()?;
     // In a task, so that a browser that leaves does not stop it halfway.
-    let by = author(&state, &visitor)?;
-    let removing = tokio::spawn(removal(state, by, host));
+    let by = cx.author()?;
+    let removing = tokio::spawn(removal(cx.state, by, host));
     removing.await.map_err(|_| ApiError::internal())?.map(Json)
 }
 
-async fn removal(
-    state: Arc<AppState>,
-    by: String,
-    host: HostName,
-) -> Result<RemovedMachine, ApiError> {
+async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedMachine> {
     let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = ask_if_served(&state, &request).await?;
     let settings_problem = if had_login.is_some() {
@@ -119,20 +98,17 @@ async fn removal(
     Ok(RemovedMachine { has_lost_login: had_login == Some(true), settings_problem })
 }
 
-pub(super) async fn changes(
-    State(state): State<Arc<AppState>>,
-) -> Result<Json<MachineChanges>, ApiError> {
-    let found: Option<MachineChanges> = ask_if_served(&state, &MachineRequest::Changes).await?;
+pub(super) async fn changes(cx: Context) -> ApiResult<Json<MachineChanges>> {
+    let found: Option<MachineChanges> = ask_if_served(&cx.state, &MachineRequest::Changes).await?;
     Ok(Json(found.unwrap_or_default()))
 }
 
 pub(super) async fn undo(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     page: PageAddress,
     Path(id): Path<String>,
-) -> Result<(StatusCode, Json<Offer>), ApiError> {
-    let log: MachineChanges = ask(&state, &MachineRequest::Changes).await?;
+) -> ApiResult<(StatusCode, Json<Offer>)> {
+    let log: MachineChanges = ask(&cx.state, &MachineRequest::Changes).await?;
     let change = log.changes.into_iter().find(|change| change.id.to_string() == id);
     let change = change.ok_or_else(|| {
         ApiError::missing(format!("the change log of hosts has no change {id:?}"))
@@ -143,5 +119,5 @@ pub(super) async fn undo(
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
-    begin(&state, &visitor, &page, NewOffer { host, former_host, ..NewOffer::default() }).await
+    begin(&cx, &page, NewOffer { host, former_host, ..NewOffer::default() }).await
 }

@@ -3,20 +3,18 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use resources_history::defaults::MAX_METRIC_NAMES_IN_ANSWER;
 
-use super::query::{Query, Words};
+use super::query::Words;
+use super::request::Context;
 use crate::defaults::METRIC_NAMES_IN_ANSWER;
-use crate::error::ApiError;
+use crate::error::ApiResult;
 use crate::live::Live;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{FleetMetric, FleetMetrics};
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["text", "limit"];
 
@@ -24,13 +22,10 @@ const PARAMETERS: &[&str] = &["text", "limit"];
 /// a container's interface, may be millions in a fleet.
 const MAX_COUNTED: usize = 50_000;
 
-pub(super) async fn metric_names(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<FleetMetrics>, ApiError> {
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
+    let query = cx.query(PARAMETERS)?;
     let limit = query.limit(METRIC_NAMES_IN_ANSWER, MAX_METRIC_NAMES_IN_ANSWER)?;
-    Ok(Json(search(&state.live, &query.words("text")?.with_exclusions(), limit).await))
+    Ok(Json(search(&cx.state.live, &query.words("text")?.with_exclusions(), limit).await))
 }
 
 async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {

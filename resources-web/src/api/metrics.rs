@@ -4,11 +4,10 @@ mod checks;
 mod hosts;
 mod names;
 
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
-use axum::extract::State;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse;
 use futures_util::stream::try_unfold;
@@ -17,12 +16,12 @@ use resources_core::telemetry::metrics::{self, Gauge};
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
-use crate::error::ApiError;
+use super::request::Context;
+use crate::error::{ApiError, ApiResult};
 use crate::fleet::Fleet;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{Alerting, AlertingState};
-use crate::state::AppState;
 pub use names::{HostMetric, host_metrics};
 
 /// Scrapes at a time. Each holds the parsed analysis of every host until it is sent.
@@ -68,28 +67,29 @@ static BEHIND: LazyLock<metrics::Seconds> = LazyLock::new(|| {
     )
 });
 
-pub(super) async fn metrics(
-    State(state): State<Arc<AppState>>,
-) -> Result<impl IntoResponse, ApiError> {
+pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     let Ok(Ok(permit)) = timeout(PERMIT_LIMIT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("other scrapes are running; try again in a moment"));
     };
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-    HOSTS.set(count(state.live.fleet(Fleet::len)));
-    SOCKETS.set(count(state.sockets.len()));
-    UNWRITTEN_ALERTS.set(count(state.live.alerts(|board| board.unwritten_count())));
+    HOSTS.set(count(cx.state.live.fleet(Fleet::len)));
+    SOCKETS.set(count(cx.state.sockets.len()));
+    UNWRITTEN_ALERTS.set(count(cx.state.live.alerts(|board| board.unwritten_count())));
     let Alerting { state: alerting, targets, .. } =
-        state.live.alerts(|board| board.alerting().clone());
+        cx.state.live.alerts(|board| board.alerting().clone());
     ALERTING_ON.set((alerting == AlertingState::On).into());
     FAILING_TARGETS.set(count(targets.iter().filter(|one| one.failing_since_ms.is_some()).count()));
     let now_ms = now_ms();
-    let behind_ms = state.history.behind_ms(now_ms).unwrap_or_default();
+    let behind_ms = cx.state.history.behind_ms(now_ms).unwrap_or_default();
     BEHIND.set(metrics::seconds_between(now_ms.saturating_sub(behind_ms), now_ms));
     let own = metrics::render();
-    let hosts =
-        if state.settings.args.host_metrics { hosts::read(&state.live).await } else { Vec::new() };
+    let hosts = if cx.state.settings.args.host_metrics {
+        hosts::read(&cx.state.live).await
+    } else {
+        Vec::new()
+    };
     let pages = std::iter::once(own)
-        .chain(checks::page(&state.live.places(now_ms)))
+        .chain(checks::page(&cx.state.live.places(now_ms)))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
 }

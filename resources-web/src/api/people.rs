@@ -9,29 +9,25 @@ pub(super) mod own_password;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;
 use resources_core::service::now_ms;
 
-use super::query::Query;
-use super::settings::may_edit;
-use crate::access::{UsersFile, Visitor, hash};
-use crate::error::ApiError;
+use super::request::Context;
+use crate::access::{UsersFile, hash};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AccountEdited, People, Person};
-use crate::state::AppState;
 use resources_accounts::{
     Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
 };
 
 /// Every user, link and token.
-pub(super) async fn list(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<People>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    let Some(file) = &state.access.users else { return Ok(Json(People { accounts: Vec::new() })) };
+pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
+    cx.require_no_query()?;
+    let Some(file) = &cx.state.access.users else {
+        return Ok(Json(People { accounts: Vec::new() }));
+    };
     // In one transaction, so that no revision is newer than its account.
     let read = file.with(|users| users.consistently(people));
     Ok(Json(People { accounts: read.await? }))
@@ -56,13 +52,13 @@ fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
 
 /// Makes a change in the name of an admin, unless editing is locked.
 async fn as_admin(
-    state: &AppState,
-    visitor: Visitor,
+    cx: Context,
     work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, EditError> + Send + 'static,
-) -> Result<Json<AccountEdited>, ApiError> {
-    may_edit(state)?;
+) -> ApiResult<Json<AccountEdited>> {
+    cx.require_editing()?;
     // Without users only the code from the log adds one.
-    let (Some(file), Some(name), false) = (&state.access.users, visitor.name, visitor.is_open)
+    let (Some(file), Some(name), false) =
+        (&cx.state.access.users, cx.visitor.name, cx.visitor.is_open)
     else {
         return Err(refusal(&EditError::NoUserYet));
     };
@@ -73,7 +69,7 @@ async fn as_admin(
 async fn write(
     file: &Arc<UsersFile>,
     work: impl FnOnce(&mut Users) -> Result<AccountChange, EditError> + Send + 'static,
-) -> Result<Json<AccountEdited>, ApiError> {
+) -> ApiResult<Json<AccountEdited>> {
     let done = file.with(move |users| match work(users) {
         Err(EditError::File(error)) => Err(error),
         done => Ok(done),
@@ -97,7 +93,7 @@ fn refusal(error: &EditError) -> ApiError {
 }
 
 /// Hashes the `password` of a request.
-async fn new_password(password: Box<str>) -> Result<HashedPassword, ApiError> {
+async fn new_password(password: Box<str>) -> ApiResult<HashedPassword> {
     hash(move || HashedPassword::new(&password)).await?.map_err(|error| match error {
         PasswordError::TooShort | PasswordError::TooLong => {
             ApiError::bad_request(error).at_field(["password"])

@@ -1,19 +1,17 @@
 //! `/api/v1/hosts/{host}/processes`: the busiest processes of a host, in the past or now.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use resources_core::contract::{Analysis, HostName};
 use resources_history::read::{self, Busiest};
 use serde::Serialize;
 
 use super::query::Query;
+use super::request::{Context, HostPath};
 use super::spreadsheet::{Format, Sheet, text, utc};
-use super::{HostPath, reader, unknown_host};
+use super::{reader, unknown_host};
 use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;
@@ -29,16 +27,14 @@ pub(super) struct Answer {
     samples: Vec<Busiest>,
 }
 
-pub(super) async fn processes(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn processes(cx: Context, HostPath(host): HostPath) -> ApiResult {
+    let query = cx.query(PARAMETERS)?;
     let format = Format::asked(&query)?;
     let samples = match query.value("when") {
-        None | Some("past") => past(&state, &host, &query).await?,
-        Some("now") if query.value("from").or(query.value("to")).is_none() => now(&state, &host)?,
+        None | Some("past") => past(&cx.state, &host, &query).await?,
+        Some("now") if query.value("from").or(query.value("to")).is_none() => {
+            now(&cx.state, &host)?
+        }
         Some(other) => {
             return Err(ApiError::bad_request(format!(
                 "when must be past, or now without from and to, not {other:?}"
@@ -70,7 +66,7 @@ fn sheet(host: &HostName, samples: &[Busiest]) -> Sheet {
 }
 
 /// The newest processes, with the time and the CPU of the newest sample.
-fn now(state: &AppState, host: &HostName) -> Result<Vec<Busiest>, ApiError> {
+fn now(state: &AppState, host: &HostName) -> ApiResult<Vec<Busiest>> {
     let current = state.live.fleet(|fleet| fleet.current(host.as_str()));
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let analysis = current.ok_or_else(missing)?.last_analysis();
@@ -83,7 +79,7 @@ fn now(state: &AppState, host: &HostName) -> Result<Vec<Busiest>, ApiError> {
     Ok(samples.map(busiest).collect())
 }
 
-async fn past(state: &AppState, host: &HostName, query: &Query) -> Result<Vec<Busiest>, ApiError> {
+async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec<Busiest>> {
     let reader = reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();

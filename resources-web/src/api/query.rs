@@ -9,7 +9,7 @@ use resources_model::time_text::parse_time;
 use url::form_urlencoded;
 
 use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// The one parameter that may be repeated. It has a whole name, which may contain commas.
 const METRIC: &str = "metric";
@@ -23,7 +23,7 @@ impl Query {
     pub(super) fn json<T: serde::de::DeserializeOwned + Default>(
         &self,
         name: &str,
-    ) -> Result<T, ApiError> {
+    ) -> ApiResult<T> {
         let read = self.value(name).map(serde_json::from_str).transpose();
         read.map(Option::unwrap_or_default)
             .map_err(|error| ApiError::bad_request(format!("{name}: {error}")))
@@ -33,7 +33,7 @@ impl Query {
     ///
     /// # Errors
     /// When one is not known, or is given twice.
-    pub(crate) fn parse(sent: Option<&str>, known: &[&str]) -> Result<Self, ApiError> {
+    pub(crate) fn parse(sent: Option<&str>, known: &[&str]) -> ApiResult<Self> {
         let mut parameters: Vec<(String, String)> = Vec::new();
         for (name, value) in form_urlencoded::parse(sent.unwrap_or_default().as_bytes()) {
             if !known.contains(&&*name) {
@@ -53,9 +53,8 @@ impl Query {
         Ok(Self(parameters))
     }
 
-    /// Like [`Self::parse`], for a route that was released without parameters: its clients may send
-    /// others, such as `_=123` against caches.
-    pub(super) fn parse_known(sent: Option<&str>, known: &[&str]) -> Result<Self, ApiError> {
+    /// Like [`Self::parse`], but ignores the parameters that are not `known`.
+    pub(super) fn parse_lenient(sent: Option<&str>, known: &[&str]) -> ApiResult<Self> {
         let pairs = form_urlencoded::parse(sent.unwrap_or_default().as_bytes());
         let pairs = pairs.filter(|(name, _)| known.contains(&&**name));
         let kept = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
@@ -72,7 +71,7 @@ impl Query {
         &self,
         name: &str,
         range: std::ops::RangeInclusive<u64>,
-    ) -> Result<Option<u64>, ApiError> {
+    ) -> ApiResult<Option<u64>> {
         let Some(value) = self.value(name) else { return Ok(None) };
         let number = value.parse().ok().filter(|number| range.contains(number));
         number.map(Some).ok_or_else(|| {
@@ -85,7 +84,7 @@ impl Query {
     }
 
     /// A time: milliseconds since the Unix epoch, or an ISO date.
-    pub(super) fn time(&self, name: &str) -> Result<Option<u64>, ApiError> {
+    pub(super) fn time(&self, name: &str) -> ApiResult<Option<u64>> {
         let Some(value) = self.value(name) else { return Ok(None) };
         // As milliseconds these are days of 1970 to 1973, as seconds times of this century.
         if value.parse().is_ok_and(|number: f64| (1e9..1e11).contains(&number)) {
@@ -114,7 +113,7 @@ impl Query {
         &self,
         default_to_ms: u64,
         default_from_ms: impl FnOnce(u64) -> u64,
-    ) -> Result<Range, ApiError> {
+    ) -> ApiResult<Range> {
         let to_ms = self.time("to")?.unwrap_or(default_to_ms);
         let from_ms = self.time("from")?.unwrap_or_else(|| default_from_ms(to_ms));
         if from_ms >= to_ms {
@@ -127,7 +126,7 @@ impl Query {
     }
 
     /// `from` and `to`, at most `most_days` apart; by default the last `default_ms`.
-    pub(super) fn short_range(&self, default_ms: u64, most_days: u64) -> Result<Range, ApiError> {
+    pub(super) fn short_range(&self, default_ms: u64, most_days: u64) -> ApiResult<Range> {
         let range = self.range(now_ms(), |to_ms| to_ms.saturating_sub(default_ms))?;
         if range.to_ms - range.from_ms > most_days * 24 * HOUR_MS {
             return Err(ApiError::bad_request(format!(
@@ -139,7 +138,7 @@ impl Query {
     }
 
     /// A list of names with commas between them, without duplicates.
-    pub(super) fn names(&self, name: &str) -> Result<Vec<Box<str>>, ApiError> {
+    pub(super) fn names(&self, name: &str) -> ApiResult<Vec<Box<str>>> {
         let mut names: Vec<Box<str>> = Vec::new();
         let Some(value) = self.value(name) else { return Ok(names) };
         // No name begins with a blank, but a folder may end with one.
@@ -163,7 +162,7 @@ impl Query {
     }
 
     /// The names in `resource`, then that of each `metric`, without duplicates.
-    pub(super) fn resources(&self) -> Result<Vec<Box<str>>, ApiError> {
+    pub(super) fn resources(&self) -> ApiResult<Vec<Box<str>>> {
         let mut names = self.names("resource")?;
         for (_, name) in self.0.iter().filter(|(given, _)| given == METRIC) {
             if !names.iter().any(|known| **known == **name) {
@@ -179,13 +178,13 @@ impl Query {
     }
 
     /// `limit`, from 0 to `most`.
-    pub(super) fn limit(&self, default: usize, most: usize) -> Result<usize, ApiError> {
+    pub(super) fn limit(&self, default: usize, most: usize) -> ApiResult<usize> {
         let limit = self.number("limit", 0..=most as u64)?;
         Ok(limit.map_or(default, |limit| limit.try_into().unwrap_or(most)))
     }
 
     /// The words of a search.
-    pub(super) fn words(&self, name: &str) -> Result<Words, ApiError> {
+    pub(super) fn words(&self, name: &str) -> ApiResult<Words> {
         let words = Words::new(self.value(name).unwrap_or_default());
         if words.wanted.len() > MAX_SEARCH_WORDS {
             let problem = format!("{name} may have at most {MAX_SEARCH_WORDS} words");
@@ -195,7 +194,7 @@ impl Query {
     }
 
     /// A tier.
-    pub(super) fn tier(&self) -> Result<Option<Tier>, ApiError> {
+    pub(super) fn tier(&self) -> ApiResult<Option<Tier>> {
         let Some(value) = self.value("tier") else { return Ok(None) };
         let tier = Tier::ALL.into_iter().find(|tier| tier.name() == value);
         tier.map(Some).ok_or_else(|| {

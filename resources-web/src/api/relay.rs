@@ -1,52 +1,45 @@
 //! `/relay`: which requests are relayed, and whether to the broker or to the installer.
 
-use std::sync::Arc;
-
-use axum::Extension;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::{RawQuery, State};
+use axum::http::StatusCode;
 use axum::http::header::ORIGIN;
-use axum::http::{HeaderMap, StatusCode};
-use axum::response::Response;
 
-use crate::access::Arrival;
+use super::request::PublicContext;
 use crate::config::Target;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::relay::installer;
-use crate::state::AppState;
 
 pub(super) async fn relay(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    RawQuery(query): RawQuery,
+    cx: PublicContext,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
-) -> Result<Response, ApiError> {
-    let args = &state.settings.args.relay;
+) -> ApiResult {
+    let args = &cx.state.settings.args.relay;
     let Some(broker) = &args.relay else {
         return Err(ApiError::missing(
             "the relay is off; on the hub, run `sudo resources setup --relay`",
         ));
     };
     // Or any page could use a visitor's browser to reach a broker in a private network.
-    if headers.contains_key(ORIGIN) {
+    if cx.headers.contains_key(ORIGIN) {
         return Err(ApiError::new(
             StatusCode::FORBIDDEN,
             "the relay is for trackers, not for pages",
         ));
     }
-    let slot = match state.relay.slots.take(arrival.client) {
+    let slot = match cx.state.relay.slots.take(cx.arrival.client) {
         Ok(slot) => slot,
-        Err(full) => return Ok(state.relay.refuse(full, arrival)),
+        Err(full) => return Ok(cx.state.relay.refuse(full, cx.arrival)),
     };
-    match (upgrade, query) {
-        (Ok(upgrade), _) => state.relay.open(broker, upgrade, slot, state.closing.clone()).await,
+    match (upgrade, &cx.raw_query) {
+        (Ok(upgrade), _) => {
+            cx.state.relay.open(broker, upgrade, slot, cx.state.closing.clone()).await
+        }
         (Err(_), Some(query)) => {
             let target = Target { port: args.relay_installer_port, ..broker.clone() };
-            installer::fetch(&target, &query, slot).await
+            installer::fetch(&target, query, slot).await
         }
         (Err(_), None) => Err(ApiError::bad_request(
             "a WebSocket is expected; each reverse proxy must pass on the headers Upgrade and Connection",

@@ -13,8 +13,9 @@ use resources_core::bus::RELAY_PATH;
 
 use super::boxed_handler::BoxedHandler;
 use super::people::{self, accounts, additions, first_admin, own_password};
+use super::request::MAX_SMALL_BODY_BYTES;
 use super::{
-    alerting, alerts, check_import, checks, diagnosis, events, export, history, hosts, items, jobs,
+    alerting, alerts, check_import, checks, diagnosis, export, history, hosts, items, jobs,
     limit_replay, machines, metric_names, metrics, page, processes, readiness, relay, rules, runs,
     second_factor, series, session, settings, silences, socket, socket_problem, sso, status,
     status_page, thresholds, uptime, usual,
@@ -189,7 +190,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         let limit = if path.starts_with("/api/v1/settings/") {
             MAX_BODY_BYTES
         } else {
-            events::MAX_BODY_BYTES
+            MAX_SMALL_BODY_BYTES
         };
         router.route(path, handler.layer(DefaultBodyLimit::max(limit)))
     })

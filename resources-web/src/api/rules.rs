@@ -1,23 +1,17 @@
 //! `/api/v1/hosts/{host}/rules`: the rules that the observer applies to a host.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::State;
 use resources_history::alerts::read_rules;
 
-use super::HostPath;
-use crate::error::ApiError;
+use super::request::{Context, HostPath};
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::HostRules;
-use crate::state::AppState;
 
-pub(super) async fn rules(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-) -> Result<Json<HostRules>, ApiError> {
-    let rules = state.alerts.read(move |connection| read_rules(connection, host.as_str())).await?;
+pub(super) async fn rules(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostRules>> {
+    let rules =
+        cx.state.alerts.read(move |connection| read_rules(connection, host.as_str())).await?;
     Ok(Json(rules.unwrap_or_default()))
 }
 

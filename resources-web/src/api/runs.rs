@@ -1,25 +1,17 @@
 //! `/api/v1/hosts/{host}/runs`: which samples are in history.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use resources_history::read::Runs;
 
-use super::query::Query;
-use super::{HostPath, reader, unknown_host};
-use crate::error::ApiError;
+use super::request::{Context, HostPath};
+use super::{reader, unknown_host};
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::Operation;
-use crate::state::AppState;
 
-pub(super) async fn runs(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Runs>, ApiError> {
-    let reader = reader(&state.history)?;
-    Query::parse(sent.as_deref(), &[])?;
+pub(super) async fn runs(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Runs>> {
+    let reader = reader(&cx.state.history)?;
+    cx.require_no_query()?;
     let name = host.clone();
     reader.refresh().await;
     let runs = reader.read_values(move |view| Runs::of(view, name.as_str())).await?;

@@ -3,26 +3,20 @@
 //! A new key is stored only when it comes back with a right code, so a setup that is left half done
 //! locks nobody out.
 
-use std::sync::Arc;
-
-use axum::body::Bytes;
-use axum::extract::State;
-use axum::extract::rejection::BytesRejection;
+use axum::Json;
+use axum::http::StatusCode;
 use axum::http::header::HOST;
-use axum::http::{HeaderMap, StatusCode};
-use axum::{Extension, Json};
 use resources_core::service::now_ms;
 use serde::Deserialize;
 use url::form_urlencoded;
 
-use super::events::read_secret_body;
+use super::request::{Body, Context};
 use super::session::{check_password, no_random_bytes, users_of};
-use crate::access::{Arrival, Credential, Visitor};
-use crate::error::ApiError;
+use crate::access::Credential;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
-use crate::state::AppState;
 use resources_accounts::{Code, Digest, SecondFactor, TotpKey};
 
 /// A second factor that is to be turned on.
@@ -30,7 +24,7 @@ use resources_accounts::{Code, Digest, SecondFactor, TotpKey};
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewSecondFactor {
+pub(super) struct NewSecondFactor {
     /// The password of the user.
     password: Box<str>,
     /// From `POST /api/v1/second-factor/key`.
@@ -43,20 +37,19 @@ struct NewSecondFactor {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct SecondFactorRemoval {
+pub(super) struct SecondFactorRemoval {
     /// The password of the user.
     password: Box<str>,
 }
 
 /// Whether the sender has a second factor, or could have one.
-pub(super) async fn show(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-) -> Result<Json<SecondFactorStatus>, ApiError> {
-    let user = local_user(&state, &visitor).await?;
+pub(super) async fn show(cx: Context) -> ApiResult<Json<SecondFactorStatus>> {
+    let user = local_user(&cx).await?;
     let is_available = user.is_some();
     let factor = match user {
-        Some((name, _)) => users_of(&state)?.with(move |users| users.second_factor(&name)).await?,
+        Some((name, _)) => {
+            users_of(&cx.state)?.with(move |users| users.second_factor(&name)).await?
+        }
         None => None,
     };
     Ok(Json(SecondFactorStatus {
@@ -67,15 +60,11 @@ pub(super) async fn show(
 }
 
 /// Makes a key, and stores nothing.
-pub(super) async fn new_key(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    headers: HeaderMap,
-) -> Result<Json<NewTotpKey>, ApiError> {
-    let (name, _) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
+pub(super) async fn new_key(cx: Context) -> ApiResult<Json<NewTotpKey>> {
+    let (name, _) = local_user(&cx).await?.ok_or_else(no_local_user)?;
     let key = TotpKey::random().map_err(no_random_bytes)?.reveal();
     // With the host, as an app replaces an entry of the same name from another hub.
-    let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
+    let host = cx.headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let account = format!("{name}@{host}").replace(':', " ");
     let account: String = form_urlencoded::byte_serialize(account.as_bytes()).collect();
     let account = account.replace('+', "%20");
@@ -85,19 +74,17 @@ pub(super) async fn new_key(
 
 /// Turns the second factor on.
 pub(super) async fn add(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<RecoveryCodes>, ApiError> {
-    let (name, session) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
+    cx: Context,
+    body: Body<NewSecondFactor>,
+) -> ApiResult<Json<RecoveryCodes>> {
+    let (name, session) = local_user(&cx).await?.ok_or_else(no_local_user)?;
     let NewSecondFactor { password, key, code } =
-        read_secret_body(body, arrival, "`password`, `key` and `code`")?;
+        body.parse_secret("`password`, `key` and `code`")?;
     let key = TotpKey::parse(&key).ok_or_else(|| {
         ApiError::bad_request("`key` is not valid; get one from POST /api/v1/second-factor/key")
     })?;
-    let users = users_of(&state)?;
-    confirm_password(&state, arrival, name.clone(), password).await?;
+    let users = users_of(&cx.state)?;
+    confirm_password(&cx, name.clone(), password).await?;
     let (mut factor, recovery_codes) = SecondFactor::new(key).map_err(no_random_bytes)?;
     if !Code::parse(&code).is_some_and(|code| factor.spend(&code, now_ms())) {
         return Err(ApiError::bad_request(
@@ -115,25 +102,18 @@ pub(super) async fn add(
 }
 
 /// Turns the second factor off.
-pub(super) async fn remove(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<StatusCode, ApiError> {
-    let (name, _) = local_user(&state, &visitor).await?.ok_or_else(no_local_user)?;
-    let SecondFactorRemoval { password } = read_secret_body(body, arrival, "`password`")?;
-    let users = users_of(&state)?;
-    confirm_password(&state, arrival, name.clone(), password).await?;
+pub(super) async fn remove(cx: Context, body: Body<SecondFactorRemoval>) -> ApiResult<StatusCode> {
+    let (name, _) = local_user(&cx).await?.ok_or_else(no_local_user)?;
+    let SecondFactorRemoval { password } = body.parse_secret("`password`")?;
+    let users = users_of(&cx.state)?;
+    confirm_password(&cx, name.clone(), password).await?;
     users.with(move |users| users.remove_second_factor(&name, now_ms())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// The name and the session of a visitor who signed in with a password; `None` for all others.
-async fn local_user(
-    state: &AppState,
-    visitor: &Visitor,
-) -> Result<Option<(Box<str>, Digest)>, ApiError> {
+async fn local_user(cx: &Context) -> ApiResult<Option<(Box<str>, Digest)>> {
+    let Context { state, visitor, .. } = cx;
     let (Credential::Session(session), Some(name)) = (&visitor.credential, &visitor.name) else {
         return Ok(None);
     };
@@ -143,13 +123,8 @@ async fn local_user(
 }
 
 /// Checks the password of a user who is signed in.
-async fn confirm_password(
-    state: &AppState,
-    arrival: Arrival,
-    name: Box<str>,
-    password: Box<str>,
-) -> Result<(), ApiError> {
-    match check_password(state, users_of(state)?, arrival, name, password).await {
+async fn confirm_password(cx: &Context, name: Box<str>, password: Box<str>) -> ApiResult<()> {
+    match check_password(&cx.state, users_of(&cx.state)?, cx.arrival, name, password).await {
         Err(error) if error.status() == StatusCode::UNAUTHORIZED => {
             let sentence = "this is not your password; type the one that you sign in with";
             Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["password"]))

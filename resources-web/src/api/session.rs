@@ -3,23 +3,19 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{RawQuery, State};
+use axum::Json;
+use axum::http::StatusCode;
 use axum::http::header::{HOST, SET_COOKIE};
 use axum::http::uri::Authority;
-use axum::http::{HeaderMap, StatusCode};
-use axum::response::{IntoResponse, Response};
-use axum::{Extension, Json};
+use axum::response::IntoResponse;
 use resources_accounts::folded_name;
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
-use super::events::read_secret_body;
-use super::query::Query;
+use super::request::{Body, PublicContext};
 use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
 use crate::defaults::LOGIN_LENGTH;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Lack, Login, LoginState};
@@ -35,7 +31,7 @@ const END_PARAMETERS: &[&str] = &["everywhere"];
 #[derive(Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-enum SignIn {
+pub(super) enum SignIn {
     Password {
         /// The name of the user.
         name: Box<str>,
@@ -51,42 +47,39 @@ enum SignIn {
 }
 
 /// Who looks at the page, and whether they have to sign in.
-pub(super) async fn show(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Login>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    let user_header = state.settings.args.user_header.as_ref();
-    let login = match state.access.sender(&headers, user_header, arrival).await {
+pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
+    cx.require_no_query()?;
+    let user_header = cx.state.settings.args.user_header.as_ref();
+    let login = match cx.state.access.sender(&cx.headers, user_header, cx.arrival).await {
         Ok(visitor) => {
             let can_sign_out =
                 matches!(visitor.credential, Credential::Session(_)) && !visitor.is_open;
+            let is_open_to_others = cx.state.access.is_open_to_others(&visitor, cx.arrival);
             Login {
                 state: if visitor.is_open { LoginState::Off } else { LoginState::On },
                 can_sign_out,
                 can_sign_out_everywhere: can_sign_out && !visitor.is_link,
-                open_to_others: state.access.is_open_to_others(&visitor, arrival).then_some(true),
+                open_to_others: is_open_to_others.then_some(true),
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
-                lacks: lacks(&state),
+                lacks: lacks(&cx.state),
                 ..Login::without_visitor(LoginState::On)
             }
         }
         Err(NoVisitor::SignIn) => Login {
-            sso_label: state.settings.oidc.as_ref().map(|oidc| oidc.args.oidc_label.clone()),
+            sso_label: cx.state.settings.oidc.as_ref().map(|oidc| oidc.args.oidc_label.clone()),
             ..Login::without_visitor(LoginState::Needed)
         },
         Err(NoVisitor::NeedsHttps(_)) => Login::without_visitor(LoginState::NeedsHttps),
         Err(NoVisitor::NoUsers) => Login::without_visitor(LoginState::NoUsers),
         Err(NoVisitor::Unknown(error)) => return Err(error),
     };
-    let https_remedy = (arrival.way == Way::Plain).then(|| {
-        let host = single(&headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
+    let https_remedy = (cx.arrival.way == Way::Plain).then(|| {
+        let host =
+            single(&cx.headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = host.as_ref().map_or("ADDRESS", Authority::host);
-        Refused { place: state.settings.place, host, arrival }.plain_http()
+        Refused { place: cx.state.settings.place, host, arrival: cx.arrival }.plain_http()
     });
     Ok(Json(Login { https_remedy, ..login }))
 }
@@ -101,32 +94,28 @@ fn lacks(state: &AppState) -> Vec<Lack> {
 }
 
 /// Signs a browser in. The answer has the cookie of its session.
-pub(super) async fn begin(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Response, ApiError> {
+pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
     let fields = "`name` and `password`, or `link`";
-    let sign_in: SignIn = read_secret_body(body, arrival, fields)?;
-    let users = users_of(&state)?;
+    let sign_in = body.parse_secret(fields)?;
+    let users = users_of(&cx.state)?;
     let proof = match sign_in {
         SignIn::Password { name, password, code } => {
             let name = users.with(move |users| users.spelling_of(&name)).await?;
-            let proof = check_password(&state, users, arrival, name.clone(), password).await?;
-            check_code(&state, users, arrival, name, code.as_deref()).await?;
+            let proof =
+                check_password(&cx.state, users, cx.arrival, name.clone(), password).await?;
+            check_code(&cx.state, users, cx.arrival, name, code.as_deref()).await?;
             proof
         }
         SignIn::Link { link } => Proof::Link(digest(&*link)),
     };
-    let (cookie, holder) = start(&state, arrival, &headers, proof, LOGIN_LENGTH).await?;
+    let (cookie, holder) = start(&cx, proof, LOGIN_LENGTH).await?;
     let login = Login {
         can_sign_out: true,
         can_sign_out_everywhere: !holder.is_link,
         name: Some(holder.name),
         role: Some(holder.role),
         ends_ms: holder.ends_ms,
-        lacks: lacks(&state),
+        lacks: lacks(&cx.state),
         ..Login::without_visitor(LoginState::On)
     };
     Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())
@@ -134,16 +123,14 @@ pub(super) async fn begin(
 
 /// Starts a session of this `length`, or until the end of its link. Returns its cookie.
 pub(super) async fn start(
-    state: &AppState,
-    Arrival { way, client, .. }: Arrival,
-    headers: &HeaderMap,
+    cx: &PublicContext,
     proof: Proof,
     length: Duration,
-) -> Result<(String, Holder), ApiError> {
+) -> ApiResult<(String, Holder)> {
     let secret = Secret::random().map_err(no_random_bytes)?;
     let session = secret.digest();
-    let before = Credential::of(headers, None);
-    let holder = users_of(state)?.with(move |users| {
+    let before = Credential::of(&cx.headers, None);
+    let holder = users_of(&cx.state)?.with(move |users| {
         let now_ms = now_ms();
         let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
         let holder = users.sign_in(&proof, &session, now_ms, ends_ms)?;
@@ -157,12 +144,12 @@ pub(super) async fn start(
     });
     let holder =
         holder.await?.ok_or_else(|| refused("this session has expired, or was revoked"))?;
-    tracing::info!(%client, "{} signed in", holder.name);
+    tracing::info!(client = %cx.arrival.client, "{} signed in", holder.name);
     let length_ms = holder.ends_ms.unwrap_or_default().saturating_sub(now_ms());
-    Ok((cookie(state, headers, secret.reveal(), length_ms / 1_000, way), holder))
+    Ok((cookie(cx, secret.reveal(), length_ms / 1_000), holder))
 }
 
-pub(super) fn users_of(state: &AppState) -> Result<&Arc<UsersFile>, ApiError> {
+pub(super) fn users_of(state: &AppState) -> ApiResult<&Arc<UsersFile>> {
     let no_users = || ApiError::unavailable("this server has no users (--users)");
     state.access.users.as_ref().ok_or_else(no_users)
 }
@@ -173,13 +160,8 @@ pub(super) fn no_random_bytes(error: std::io::Error) -> ApiError {
 }
 
 /// Signs this browser out, or all browsers of the same user.
-pub(super) async fn end(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let query = Query::parse(sent.as_deref(), END_PARAMETERS)?;
+pub(super) async fn end(cx: PublicContext) -> ApiResult {
+    let query = cx.query(END_PARAMETERS)?;
     let everywhere = match query.value("everywhere") {
         None | Some("false") => false,
         Some("true") => true,
@@ -188,9 +170,9 @@ pub(super) async fn end(
             return Err(ApiError::bad_request(sentence));
         }
     };
-    let visitor = state.access.visitor(Credential::of(&headers, None), arrival).await?;
+    let visitor = cx.state.access.visitor(Credential::of(&cx.headers, None), cx.arrival).await?;
     let (Some(users), Credential::Session(id), Some(name)) =
-        (&state.access.users, visitor.credential, visitor.name)
+        (&cx.state.access.users, visitor.credential, visitor.name)
     else {
         return Err(ApiError::bad_request("only a browser that signed in can sign out"));
     };
@@ -199,14 +181,12 @@ pub(super) async fn end(
                         `everywhere`";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }
-    let ended =
-        users.with(
-            move |users| {
-                if everywhere { users.end_sessions(&name) } else { users.end_session(&id) }
-            },
-        );
-    ended.await?;
-    let cookie = cookie(&state, &headers, "", 0, arrival.way);
+    if everywhere {
+        users.with(move |users| users.end_sessions(&name)).await?;
+    } else {
+        users.with(move |users| users.end_session(&id)).await?;
+    }
+    let cookie = cookie(&cx, "", 0);
     Ok((StatusCode::NO_CONTENT, [(SET_COOKIE, cookie)]).into_response())
 }
 
@@ -214,11 +194,11 @@ pub(super) async fn end(
 pub(super) async fn check_password(
     state: &AppState,
     users: &Arc<UsersFile>,
-    Arrival { peer, client, .. }: Arrival,
+    arrival: Arrival,
     name: Box<str>,
     password: Box<str>,
-) -> Result<Proof, ApiError> {
-    let counted = state.access.attempts().begin(peer, client, &folded_name(&name), Instant::now());
+) -> ApiResult<Proof> {
+    let counted = state.access.begin_attempt(arrival, &folded_name(&name));
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     let compared = compare(users, name.clone(), password).await;
     // Only a wrong password counts.
@@ -228,7 +208,7 @@ pub(super) async fn check_password(
     let (is_right, hashed) = compared?;
     if !is_right {
         // Without the name: somebody may have typed the password there.
-        tracing::warn!(%client, "somebody could not sign in");
+        tracing::warn!(client = %arrival.client, "somebody could not sign in");
         return Err(refused("name or password is wrong"));
     }
     Ok(Proof::Password(name, hashed))
@@ -238,10 +218,10 @@ pub(super) async fn check_password(
 async fn check_code(
     state: &AppState,
     users: &Arc<UsersFile>,
-    Arrival { client, .. }: Arrival,
+    arrival: Arrival,
     name: Box<str>,
     code: Option<&str>,
-) -> Result<(), ApiError> {
+) -> ApiResult<()> {
     let user = name.clone();
     if users.with(move |users| users.second_factor(&user)).await?.is_none() {
         return Ok(());
@@ -260,7 +240,7 @@ async fn check_code(
     let user = name.clone();
     let spent = users.with(move |users| users.spend_code(&user, &code, now_ms())).await;
     if matches!(spent, Ok(false)) {
-        tracing::warn!(%client, "somebody has the password of {name}, but sent a wrong code");
+        tracing::warn!(client = %arrival.client, "somebody has the password of {name}, but sent a wrong code");
         return Err(refused("this code is wrong or was used; try the next one"));
     }
     if let Some(counted) = counted {
@@ -274,7 +254,7 @@ async fn compare(
     users: &Arc<UsersFile>,
     name: Box<str>,
     password: Box<str>,
-) -> Result<(bool, HashedPassword), ApiError> {
+) -> ApiResult<(bool, HashedPassword)> {
     let hashed = users.with(move |users| users.password(&name)).await?;
     let hashed = hashed.unwrap_or_else(HashedPassword::of_nobody);
     hash(move || (hashed.matches(&password), hashed)).await
@@ -285,10 +265,23 @@ fn refused(sentence: &str) -> ApiError {
 }
 
 /// Scripts cannot read it, and browsers send it only with requests of pages of this server.
-fn cookie(state: &AppState, headers: &HeaderMap, secret: &str, max_age_s: u64, way: Way) -> String {
-    let (name, path) = (cookie_name(headers), &state.settings.args.base_path);
-    let secure = if way == Way::Https { "; Secure" } else { "" };
-    format!("{name}={secret}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}")
+fn cookie(cx: &PublicContext, secret: &str, max_age_s: u64) -> String {
+    set_cookie(cx, &cookie_name(&cx.headers), secret, max_age_s, "Strict")
+}
+
+/// The value of a `Set-Cookie` header for a cookie that scripts cannot read.
+pub(super) fn set_cookie(
+    cx: &PublicContext,
+    name: &str,
+    value: &str,
+    max_age_s: u64,
+    same_site: &str,
+) -> String {
+    let path = &cx.state.settings.args.base_path;
+    let secure = if cx.arrival.way == Way::Https { "; Secure" } else { "" };
+    format!(
+        "{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite={same_site}{secure}"
+    )
 }
 
 #[cfg(test)]

@@ -7,16 +7,13 @@ pub(super) mod operations;
 mod references;
 mod rights;
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{Path, State};
+use axum::Json;
+use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
-use axum::response::{IntoResponse, Response};
-use axum::{Extension, Json};
+use axum::response::IntoResponse;
 use resources_accounts::Role;
 use resources_core::editing::exchange::{self, Unanswered};
 use resources_core::editing::{self, Answer, Change, Edit, Part, Refusal, RefusalKind, Request};
@@ -24,9 +21,8 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 pub(super) use self::references::Moved;
-use super::events::{known_user, read_body};
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::request::{Body, Context};
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
     Editing, NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
 };
@@ -39,24 +35,6 @@ const TRIAL_LIMIT: Duration = Duration::from_secs(14);
 /// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
 /// those for each user and not for each server.
 static WAITING: Semaphore = Semaphore::const_new(16);
-
-/// Who changes something where nobody has to sign in.
-const NO_NAME: &str = "a visitor";
-
-/// Refuses when `--editing off` locks the page.
-pub(super) fn may_edit(state: &AppState) -> Result<(), ApiError> {
-    if state.settings.args.edit.editing {
-        return Ok(());
-    }
-    let sentence =
-        "editing in the dashboard is locked (--editing off); change the files on the hub";
-    Err(ApiError::new(StatusCode::LOCKED, sentence))
-}
-
-/// The name under which a change of `visitor` is logged.
-pub(super) fn author(state: &AppState, visitor: &Visitor) -> Result<String, ApiError> {
-    Ok(known_user(state, visitor)?.map_or_else(|| NO_NAME.to_owned(), String::from))
-}
 
 fn editing(state: &AppState) -> Editing {
     let args = &state.settings.args.edit;
@@ -75,7 +53,7 @@ fn is_present(state: &AppState, part: Part) -> bool {
     folder(state, part).is_some_and(|folder| exchange::is_attended(&folder))
 }
 
-fn part_called(name: &str) -> Result<Part, ApiError> {
+fn part_called(name: &str) -> ApiResult<Part> {
     Part::ALL.into_iter().find(|part| part.name() == name).ok_or_else(|| {
         let known = Part::ALL.map(Part::name).join(", ");
         ApiError::missing(format!("there are no settings called {name:?}; there are {known}"))
@@ -83,7 +61,7 @@ fn part_called(name: &str) -> Result<Part, ApiError> {
 }
 
 /// What the service of `part` last published; empty if it never did.
-pub(super) async fn published(state: &AppState, part: Part) -> Result<editing::State, ApiError> {
+pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing::State> {
     let Some(folder) = folder(state, part) else { return Ok(editing::State::default()) };
     let read = tokio::task::spawn_blocking(move || exchange::state(&folder)).await;
     read.map_err(|_| ApiError::internal())?.map(Option::unwrap_or_default).map_err(|error| {
@@ -94,45 +72,37 @@ pub(super) async fn published(state: &AppState, part: Part) -> Result<editing::S
     })
 }
 
-pub(super) async fn overview(State(state): State<Arc<AppState>>) -> Json<SettingsOverview> {
-    let present = Part::ALL.into_iter().filter(|part| is_present(&state, *part)).collect();
-    Json(SettingsOverview { editing: editing(&state), present })
+pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {
+    let present = Part::ALL.into_iter().filter(|part| is_present(&cx.state, *part)).collect();
+    Json(SettingsOverview { editing: editing(&cx.state), present })
 }
 
-pub(super) async fn show(
-    State(state): State<Arc<AppState>>,
-    Extension(Visitor { role, .. }): Extension<Visitor>,
-    Path(part): Path<String>,
-) -> Result<Json<PartSettings>, ApiError> {
+pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Json<PartSettings>> {
     let part = part_called(&part)?;
-    let found = published(&state, part).await?;
+    let found = published(&cx.state, part).await?;
     let mistake = found.mistake.clone().map(|cause| {
         let without_cause = || {
             "The dashboard's settings file has an error; admins can see the details here".to_owned()
         };
-        if role >= Role::Admin { cause } else { without_cause() }
+        if cx.visitor.role >= Role::Admin { cause } else { without_cause() }
     });
     Ok(Json(PartSettings {
-        editing: editing(&state),
+        editing: editing(&cx.state),
         service: part.service().to_owned(),
-        is_present: is_present(&state, part),
+        is_present: is_present(&cx.state, part),
         revision: found.revision(),
-        own: rights::visible(role, part, found.own),
+        own: rights::visible(cx.visitor.role, part, found.own),
         own_file: found.own_file,
-        page: rights::visible(role, part, found.page),
+        page: rights::visible(cx.visitor.role, part, found.page),
         page_file: Some(found.page_file).filter(|path| !path.is_empty()),
         mistake,
-        warnings: if role >= Role::Operator { found.warnings } else { Vec::new() },
+        warnings: if cx.visitor.role >= Role::Operator { found.warnings } else { Vec::new() },
     }))
 }
 
-pub(super) async fn text(
-    State(state): State<Arc<AppState>>,
-    Extension(Visitor { role, .. }): Extension<Visitor>,
-    Path(part): Path<String>,
-) -> Result<Response, ApiError> {
+pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = part_called(&part)?;
-    let mut page = rights::visible(role, part, published(&state, part).await?.page);
+    let mut page = rights::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
     if part == Part::Checks {
         editing::fill_in_hints(&mut page);
     }
@@ -144,14 +114,15 @@ pub(super) async fn text(
 }
 
 pub(super) async fn changes(
-    State(state): State<Arc<AppState>>,
-    Extension(Visitor { role, .. }): Extension<Visitor>,
+    cx: Context,
     Path(part): Path<String>,
-) -> Result<Json<SettingsChanges>, ApiError> {
+) -> ApiResult<Json<SettingsChanges>> {
     let part = part_called(&part)?;
-    let mut changes = published(&state, part).await?.changes;
+    let mut changes = published(&cx.state, part).await?.changes;
     changes.retain_mut(|Change { edits, .. }| {
-        edits.retain(|edit| edit.path.first().is_some_and(|key| rights::may_see(role, part, key)));
+        edits.retain(|edit| {
+            edit.path.first().is_some_and(|key| rights::may_see(cx.visitor.role, part, key))
+        });
         !edits.is_empty()
     });
     changes.reverse();
@@ -159,31 +130,29 @@ pub(super) async fn changes(
 }
 
 pub(super) async fn change(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     Path(part): Path<String>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<Change>, ApiError> {
+    body: Body<NewChange>,
+) -> ApiResult<Json<Change>> {
     let part = part_called(&part)?;
-    apply(state, &visitor, part, read_body(body)?).await.map(Json)
+    apply(cx, part, body.parse()?).await.map(Json)
 }
 
 pub(super) async fn apply(
-    state: Arc<AppState>,
-    visitor: &Visitor,
+    cx: Context,
     part: Part,
     NewChange { seen, edits }: NewChange,
-) -> Result<Change, ApiError> {
+) -> ApiResult<Change> {
     if edits.is_empty() {
         return Err(ApiError::bad_request("edits is empty; it has what to change"));
     }
-    rights::check(visitor.role, part, edits.iter().map(|edit| &edit.path))?;
-    may_edit(&state)?;
-    if !is_present(&state, part) {
+    rights::check(cx.visitor.role, part, edits.iter().map(|edit| &edit.path))?;
+    cx.require_editing()?;
+    if !is_present(&cx.state, part) {
         return Err(service_absent_with_toml(part, edits));
     }
-    let request = Request::Change { by: author(&state, visitor)?, seen, edits, part_of: None };
-    operations::carry_out(state, part, request, Vec::new()).await
+    let request = Request::Change { by: cx.author()?, seen, edits, part_of: None };
+    operations::carry_out(cx.state, part, request, Vec::new()).await
 }
 
 /// The error for a change whose service is not available. It carries the change as TOML, which the
@@ -212,41 +181,40 @@ fn has_hidden_secret(value: &Value) -> bool {
 }
 
 pub(super) async fn undo(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     Path((part, id)): Path<(String, String)>,
-) -> Result<Json<Change>, ApiError> {
+) -> ApiResult<Json<Change>> {
     let part = part_called(&part)?;
-    let changes = published(&state, part).await?.changes;
+    let changes = published(&cx.state, part).await?.changes;
     let change = changes.iter().find(|change| change.id.to_string() == id).ok_or_else(|| {
         ApiError::missing(format!("the log of the {} has no change {id:?}", part.name()))
     })?;
-    rights::check(visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
-    may_edit(&state)?;
+    rights::check(cx.visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
+    cx.require_editing()?;
     if change.part_of.as_ref().is_some_and(|operation| operation.is_rename) {
         let sentence = "this is a part of a rename; undo that under /api/v1/machines/changes";
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
-    let also = operations::siblings(&state, part, change).await?;
+    let also = operations::siblings(&cx.state, part, change).await?;
     for (other, change) in &also {
-        rights::check(visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
+        rights::check(cx.visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
     }
-    let request = Request::Undo { by: author(&state, &visitor)?, id: change.id, part_of: None };
-    operations::carry_out(state, part, request, also).await.map(Json)
+    let request = Request::Undo { by: cx.author()?, id: change.id, part_of: None };
+    operations::carry_out(cx.state, part, request, also).await.map(Json)
 }
 
 pub(super) async fn trial(
-    State(state): State<Arc<AppState>>,
+    cx: Context,
     Path(part): Path<String>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<Tried>, ApiError> {
+    body: Body<NewTrial>,
+) -> ApiResult<Json<Tried>> {
     let part = part_called(&part)?;
-    let NewTrial { name, edits } = read_body(body)?;
+    let NewTrial { name, edits } = body.parse()?;
     // With edits a trial calls any address.
     if !edits.is_empty() {
-        may_edit(&state)?;
+        cx.require_editing()?;
     }
-    match ask(&state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
+    match ask(&cx.state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
         Answer::Tried(result) => {
             Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
@@ -260,7 +228,7 @@ async fn ask(
     part: Part,
     request: &Request,
     limit: Duration,
-) -> Result<Answer, ApiError> {
+) -> ApiResult<Answer> {
     let folder = folder(state, part).ok_or_else(|| elsewhere(part))?;
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
@@ -280,7 +248,7 @@ async fn ask(
     })
 }
 
-fn changed(answer: Answer) -> Result<Change, ApiError> {
+fn changed(answer: Answer) -> ApiResult<Change> {
     match answer {
         Answer::Changed(change) => Ok(change),
         Answer::Refused(refusal) => Err(refused(refusal)),

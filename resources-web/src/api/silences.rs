@@ -7,23 +7,19 @@ mod plan;
 mod subject;
 
 use std::slice;
-use std::sync::Arc;
 
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{Path, RawQuery, State};
+use axum::Json;
+use axum::extract::Path;
 use axum::http::StatusCode;
-use axum::{Extension, Json};
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
 use resources_history::alerts::Filter;
 use resources_model::alert_subject::AlertSubject;
 
-use super::events::{self, known_user, read_body, user};
-use super::query::Query;
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::events;
+use super::request::{Body, Context};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
@@ -35,37 +31,31 @@ const END_PARAMETERS: &[&str] = &["by"];
 /// Silences of a label that wait for their confirms.
 const AT_A_TIME: usize = 128;
 
-pub(super) async fn silences(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Silences>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    state.live.change_alerts(|board| board.tick(now_ms()));
-    Ok(Json(state.live.alerts(|board| Silences {
+pub(super) async fn silences(cx: Context) -> ApiResult<Json<Silences>> {
+    cx.require_no_query()?;
+    cx.state.live.change_alerts(|board| board.tick(now_ms()));
+    Ok(Json(cx.state.live.alerts(|board| Silences {
         silences: board.running_silences(),
         planned: board.planned_silences(),
     })))
 }
 
 pub(super) async fn begin(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<(StatusCode, Json<protocol::Silence>), ApiError> {
-    let asked: NewSilence = read_body(body)?;
-    let silence = new_silence(&state, &visitor, asked)?;
-    check_match(&state, &silence, slice::from_ref(&silence.host))?;
-    check_room(&state, 1)?;
-    Ok((StatusCode::CREATED, publish(&state, silence).await?))
+    cx: Context,
+    body: Body<NewSilence>,
+) -> ApiResult<(StatusCode, Json<protocol::Silence>)> {
+    let silence = new_silence(&cx, body.parse()?)?;
+    check_match(&cx.state, &silence, slice::from_ref(&silence.host))?;
+    check_room(&cx.state, 1)?;
+    Ok((StatusCode::CREATED, publish(&cx.state, silence).await?))
 }
 
 /// Begins a silence for each host that has the label now. They share their times, by which the page
 /// shows them as one.
 pub(super) async fn begin_for_label(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<(StatusCode, Json<Silences>), ApiError> {
+    cx: Context,
+    body: Body<NewLabelSilence>,
+) -> ApiResult<(StatusCode, Json<Silences>)> {
     let NewLabelSilence {
         label,
         resource,
@@ -77,12 +67,12 @@ pub(super) async fn begin_for_label(
         repeat,
         maintenance,
         notice,
-    } = read_body(body)?;
+    } = body.parse()?;
     let labels = Labels::parse([&*label]).map_err(ApiError::bad_request)?;
     let (name, value) = labels.iter().next().ok_or_else(|| {
         ApiError::bad_request("label is empty; write a label such as role=web, or a tag")
     })?;
-    let hosts = state.live.fleet(|fleet| fleet.labelled(name, value));
+    let hosts = cx.state.live.fleet(|fleet| fleet.labelled(name, value));
     let Some(host) = hosts.first().cloned() else {
         let label = Labels::written((name, value));
         return Err(ApiError::missing(format!("no host has the label {label}")));
@@ -99,30 +89,26 @@ pub(super) async fn begin_for_label(
         maintenance,
         notice,
     };
-    let first = new_silence(&state, &visitor, asked)?;
-    check_match(&state, &first, &hosts)?;
-    check_room(&state, hosts.len())?;
+    let first = new_silence(&cx, asked)?;
+    check_match(&cx.state, &first, &hosts)?;
+    check_room(&cx.state, hosts.len())?;
     let silences = hosts.into_iter().map(|host| {
         let mut one = first.clone();
         (one.silence.id, one.silence.host) = (new_id(), host);
         one
     });
-    let publishing = stream::iter(silences).map(|silence| publish(&state, silence));
+    let publishing = stream::iter(silences).map(|silence| publish(&cx.state, silence));
     let silences = publishing.buffered(AT_A_TIME).map_ok(|Json(one)| one).try_collect().await?;
     Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
 }
 
-fn new_silence(
-    state: &AppState,
-    visitor: &Visitor,
-    asked: NewSilence,
-) -> Result<SilenceMessage, ApiError> {
-    let by = user(state, visitor, asked.by.clone())?;
+fn new_silence(cx: &Context, asked: NewSilence) -> ApiResult<SilenceMessage> {
+    let by = cx.user_name_or(asked.by.clone())?;
     plan::message(asked, new_id(), by, now_ms()).map_err(ApiError::bad_request)
 }
 
 /// Checks that `silence` can cover an alert of one of `hosts`. A host need not have sent yet.
-fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> Result<(), ApiError> {
+fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiResult<()> {
     let Silence { host, resource, kind, .. } = silence;
     let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
     let Err(sentence) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
@@ -149,7 +135,7 @@ fn new_id() -> Box<str> {
     format!("{:016x}", fastrand::u64(..)).into()
 }
 
-fn check_room(state: &AppState, needed: usize) -> Result<(), ApiError> {
+fn check_room(state: &AppState, needed: usize) -> ApiResult<()> {
     match state.live.alerts(|board| board.room_for_silences()) {
         0 => Err(ApiError::unavailable("there are too many silences; end one first")),
         room if room < needed => Err(ApiError::unavailable(format!(
@@ -160,25 +146,21 @@ fn check_room(state: &AppState, needed: usize) -> Result<(), ApiError> {
     }
 }
 
-pub(super) async fn end(
-    State(state): State<Arc<AppState>>,
-    Path(id): Path<String>,
-    RawQuery(sent): RawQuery,
-    Extension(visitor): Extension<Visitor>,
-) -> Result<Json<protocol::Silence>, ApiError> {
-    let query = Query::parse(sent.as_deref(), END_PARAMETERS)?;
+pub(super) async fn end(cx: Context, Path(id): Path<String>) -> ApiResult<Json<protocol::Silence>> {
+    let query = cx.query(END_PARAMETERS)?;
     let missing = || ApiError::missing(format!("there is no silence {id:?} now"));
-    let found = state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
+    let found =
+        cx.state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
     let message = found.ok_or_else(missing)?;
-    let by = match known_user(&state, &visitor)? {
+    let by = match cx.user_name()? {
         Some(name) => name,
         None => query.value("by").map_or_else(|| message.by.clone(), Into::into),
     };
-    end_now(&state, message, by).await
+    end_now(&cx.state, message, by).await
 }
 
 /// Ends the silences of a removed check, which would otherwise mute a new check of that name.
-pub(super) async fn end_of_check(state: &AppState, name: &str, by: &str) -> Result<(), ApiError> {
+pub(super) async fn end_of_check(state: &AppState, name: &str, by: &str) -> ApiResult<()> {
     let is_of_check = |silence: &&SilenceMessage| {
         silence.resource.as_deref().is_some_and(|resource| {
             AlertSubject::of_silence(silence.host.as_str(), resource).check() == Some(name)
@@ -196,7 +178,7 @@ async fn end_now(
     state: &AppState,
     mut message: SilenceMessage,
     by: Box<str>,
-) -> Result<Json<protocol::Silence>, ApiError> {
+) -> ApiResult<Json<protocol::Silence>> {
     let now_ms = now_ms();
     message.end_at(now_ms);
     (message.silence.by, message.silence.timestamp_ms) = (by, now_ms);
@@ -204,10 +186,7 @@ async fn end_now(
 }
 
 /// Publishes `silence`, and returns it as pages know it.
-async fn publish(
-    state: &AppState,
-    silence: SilenceMessage,
-) -> Result<Json<protocol::Silence>, ApiError> {
+async fn publish(state: &AppState, silence: SilenceMessage) -> ApiResult<Json<protocol::Silence>> {
     silence.validate::<Zone>().map_err(ApiError::bad_request)?;
     let (host, timestamp_ms) = (silence.host.clone(), silence.timestamp_ms);
     events::publish(state, host, Kind::Silence, &silence, timestamp_ms).await?;

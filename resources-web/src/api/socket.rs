@@ -6,24 +6,21 @@
 use std::future::ready;
 use std::sync::Arc;
 
-use axum::Extension;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Message, WebSocketUpgrade};
-use axum::extract::{RawQuery, State};
-use axum::http::HeaderMap;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use futures_util::SinkExt as _;
 use tokio::sync::Semaphore;
 
 use super::query::Query;
-use crate::access::{Arrival, NoVisitor, Visitor};
-use crate::error::ApiError;
+use super::request::PublicContext;
+use crate::access::NoVisitor;
+use crate::error::{ApiError, ApiResult};
 use crate::live::session::{self, End};
 use crate::live::{Resume, without_causes};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::MAX_LOOK_BYTES;
-use crate::state::AppState;
 
 /// The parameters of the address.
 const PARAMETERS: &[&str] = &["resume"];
@@ -40,15 +37,11 @@ const READ_BUFFER_BYTES: usize = 512;
 static REFUSALS: Semaphore = Semaphore::const_new(100);
 
 pub(super) async fn socket(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Option<Visitor>>,
-    headers: HeaderMap,
-    RawQuery(sent): RawQuery,
+    cx: PublicContext,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
-) -> Result<Response, ApiError> {
+) -> ApiResult {
     let upgrade = upgrade.map_err(|rejection| {
-        let cause = state.settings.guard.refusals.no_upgrade(&headers);
+        let cause = cx.state.settings.guard.refusals.no_upgrade(&cx.headers);
         let cause = cause.map_or_else(|| rejection.to_string(), str::to_owned);
         ApiError::new(rejection.status(), format!("a WebSocket is expected: {cause}"))
     })?;
@@ -58,7 +51,8 @@ pub(super) async fn socket(
         .max_frame_size(MAX_LOOK_BYTES)
         .read_buffer_size(READ_BUFFER_BYTES)
         .write_buffer_size(WRITE_BUFFER_BYTES);
-    let resume = resume(sent.as_deref())?;
+    let resume = resume(&cx.query(PARAMETERS)?)?;
+    let PublicContext { state, visitor, arrival, .. } = cx;
     let Some(visitor) = visitor else {
         let permit = REFUSALS.try_acquire().map_err(|_| NoVisitor::SignIn)?;
         return Ok(upgrade.on_upgrade(async move |mut socket| {
@@ -89,8 +83,7 @@ pub(super) async fn socket(
     }))
 }
 
-fn resume(sent: Option<&str>) -> Result<Option<Resume>, ApiError> {
-    let query = Query::parse(sent, PARAMETERS)?;
+fn resume(query: &Query) -> ApiResult<Option<Resume>> {
     query.value("resume").map(str::parse).transpose().map_err(ApiError::bad_request)
 }
 

@@ -5,14 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use resources_core::text::escape_direction_marks;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 
 use super::export::format::{self, as_text};
 use super::query::Query;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::MetricValue;
 
 /// Most columns for names that hosts choose, such as labels. Further names share the column `more`.
@@ -26,7 +26,7 @@ pub(super) enum Format {
 }
 
 impl Format {
-    pub(super) fn asked(query: &Query) -> Result<Self, ApiError> {
+    pub(super) fn asked(query: &Query) -> ApiResult<Self> {
         match query.value("format") {
             None | Some("json") => Ok(Self::Json),
             Some("csv") => Ok(Self::Csv),
@@ -70,7 +70,7 @@ impl Sheet {
     }
 
     /// The file `resources-NAME.csv`.
-    pub(super) fn into_response(self, name: &str) -> Result<Response, ApiError> {
+    pub(super) fn into_response(self, name: &str) -> ApiResult {
         let Some(body) = self.written() else {
             tracing::error!("cannot write the table of {name} as CSV");
             return Err(ApiError::internal());

@@ -1,25 +1,19 @@
 //! `/api/v1/session/sso`: the way of a browser to the OpenID Connect provider, and back.
 
-use std::sync::Arc;
-use std::time::Instant;
-
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{RawQuery, State};
+use axum::Json;
 use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
-use axum::response::{AppendHeaders, IntoResponse, Response};
-use axum::{Extension, Json};
+use axum::response::{AppendHeaders, IntoResponse};
 use resources_accounts::oidc::{Pending, Person, Provider, SsoError};
 use resources_core::service::now_ms;
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded;
 
-use super::events::read_secret_body;
+use super::request::{Body, PublicContext};
 use super::session;
-use crate::access::{Arrival, NoVisitor, Way, cookie_name, cookie_value};
+use crate::access::{NoVisitor, cookie_name, cookie_value};
 use crate::defaults::{SSO_LOGIN_LENGTH, SSO_PENDING_LENGTH};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::state::AppState;
@@ -32,7 +26,7 @@ const MAX_LOGGED_GROUPS: usize = 20;
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewSso {
+pub(super) struct NewSso {
     /// The view to open afterwards: what follows the `#` in its address.
     #[serde(default)]
     view: String,
@@ -47,25 +41,20 @@ struct BegunSso {
 }
 
 /// Answers with the provider's address, and with the cookie that binds the sign-in to this browser.
-pub(super) async fn begin(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Response, ApiError> {
-    let provider = provider(&state)?;
-    let NewSso { view } = read_secret_body(body, arrival, "at most `view`")?;
+pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
+    let provider = provider(&cx.state)?;
+    let NewSso { view } = body.parse_secret("at most `view`")?;
     let page_url = &provider.settings.page_url;
     // The browser would come back to another host, without its cookie.
     let own = page_url.origin().ascii_serialization();
-    if headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != own.as_bytes()) {
+    if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != own.as_bytes()) {
         let sentence =
             format!("this way to sign in works only at {page_url}; open the dashboard there");
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
     let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
     let address = provider.begin(&pending).await.map_err(|error| {
-        provider.failures.warn(arrival.client, &error);
+        provider.failures.warn(cx.arrival.client, &error);
         let problem = match error {
             SsoError::Unreachable(_) => "the sign-in provider does not respond",
             _ => "the response of the sign-in provider cannot be used",
@@ -75,7 +64,7 @@ pub(super) async fn begin(
         ))
     })?;
     let max_age_s = SSO_PENDING_LENGTH.as_secs();
-    let cookie = pending_cookie(&state, &headers, &pending.cookie(), max_age_s, arrival.way);
+    let cookie = pending_cookie(&cx, &pending.cookie(), max_age_s);
     Ok(([(SET_COOKIE, cookie)], Json(BegunSso { address: address.into() })).into_response())
 }
 
@@ -83,32 +72,25 @@ pub(super) async fn begin(
 ///
 /// The session's cookie is `Strict`, so the request for the page itself comes without it. That
 /// request needs none, and the page's own requests have it.
-pub(super) async fn callback(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    headers: HeaderMap,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    let provider = provider(&state)?;
-    if arrival.way == Way::Plain {
-        return Err(NoVisitor::NeedsHttps(arrival.peer).into());
-    }
-    let sent = sent.unwrap_or_default();
-    let pending = cookie_value(&headers, &pending_name(&headers)).and_then(Pending::of_cookie);
-    let pending = pending.filter(|pending| parameter(&sent, "state") == Some(pending.state()));
+pub(super) async fn callback(cx: PublicContext) -> ApiResult {
+    let provider = provider(&cx.state)?;
+    cx.arrival.require_private()?;
+    let pending =
+        cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::of_cookie);
+    let pending = pending.filter(|pending| parameter(&cx, "state") == Some(pending.state()));
     let (mut page, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
     let outcome = match &pending {
         Some(pending) => {
             page.set_fragment(pending.view());
-            let outcome = sign_in(&state, provider, arrival, &headers, pending, &sent).await;
+            let outcome = sign_in(&cx, provider, pending).await;
             outcome.map(|session| {
-                cookies = vec![session, pending_cookie(&state, &headers, "", 0, arrival.way)];
+                cookies = vec![session, pending_cookie(&cx, "", 0)];
             })
         }
         None => Err(SsoError::Expired),
     };
     if let Err(error) = outcome {
-        provider.failures.warn(arrival.client, &error);
+        provider.failures.warn(cx.arrival.client, &error);
         page.set_query(Some(&format!("sso={}", error.word())));
     }
     let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
@@ -117,17 +99,13 @@ pub(super) async fn callback(
 
 /// Returns the cookie of the new session.
 async fn sign_in(
-    state: &AppState,
+    cx: &PublicContext,
     provider: &Provider,
-    arrival: Arrival,
-    headers: &HeaderMap,
     pending: &Pending,
-    sent: &str,
 ) -> Result<String, SsoError> {
-    let Person { identity, groups, role } =
-        identify(state, provider, arrival, pending, sent).await?;
+    let Person { identity, groups, role } = identify(cx, provider, pending).await?;
     let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
-    let users = session::users_of(state).map_err(failed)?;
+    let users = session::users_of(&cx.state).map_err(failed)?;
     let claim = &provider.settings.args.oidc_groups_claim;
     let mut groups = match groups {
         Ok(groups) => groups,
@@ -151,42 +129,40 @@ async fn sign_in(
         users.has_user()?.then(|| users.admit(&identity, role, now_ms())).transpose()
     });
     let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(NoVisitor::NoUsers.into()))?;
-    let started = session::start(state, arrival, headers, Proof::Sso(name), SSO_LOGIN_LENGTH).await;
+    let started = session::start(cx, Proof::Sso(name), SSO_LOGIN_LENGTH).await;
     started.map(|(cookie, _)| cookie).map_err(failed)
 }
 
 /// Asks the provider who signed in.
 async fn identify(
-    state: &AppState,
+    cx: &PublicContext,
     provider: &Provider,
-    Arrival { peer, client, .. }: Arrival,
     pending: &Pending,
-    sent: &str,
 ) -> Result<Person, SsoError> {
-    if let Some(error) = parameter(sent, "error") {
-        let description = parameter(sent, "error_description").unwrap_or_default();
+    if let Some(error) = parameter(cx, "error") {
+        let description = parameter(cx, "error_description").unwrap_or_default();
         return Err(SsoError::of_oauth(&error, &description));
     }
-    let code = parameter(sent, "code").ok_or(SsoError::Expired)?;
+    let code = parameter(cx, "code").ok_or(SsoError::Expired)?;
     // Invented codes count like wrong passwords, or strangers could flood the provider in our name.
-    let counted = state.access.attempts().begin(peer, client, &pending.state(), Instant::now());
+    let counted = cx.state.access.begin_attempt(cx.arrival, &pending.state());
     let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
-    let issuer = parameter(sent, "iss");
+    let issuer = parameter(cx, "iss");
     let person = provider.finish(pending, &code, issuer.as_deref()).await;
     if !matches!(person, Err(SsoError::Expired | SsoError::InvalidCode(_))) {
-        state.access.attempts().take_back(counted);
+        cx.state.access.attempts().take_back(counted);
     }
     person
 }
 
-fn provider(state: &AppState) -> Result<&Provider, ApiError> {
+fn provider(state: &AppState) -> ApiResult<&Provider> {
     let none = || ApiError::missing("this server has no OpenID Connect provider (--oidc-issuer)");
     state.provider.as_ref().ok_or_else(none)
 }
 
 /// Providers add parameters of their own, so unknown ones are no error here.
-fn parameter(sent: &str, name: &str) -> Option<String> {
-    let mut all = form_urlencoded::parse(sent.as_bytes());
+fn parameter(cx: &PublicContext, name: &str) -> Option<String> {
+    let mut all = form_urlencoded::parse(cx.raw_query.as_deref()?.as_bytes());
     all.find(|(given, _)| given == name).map(|(_, value)| value.into_owned())
 }
 
@@ -195,16 +171,8 @@ fn pending_name(headers: &HeaderMap) -> String {
 }
 
 /// It is `Lax`, as a browser sends no `Strict` cookie when it comes back from another site.
-fn pending_cookie(
-    state: &AppState,
-    headers: &HeaderMap,
-    value: &str,
-    max_age_s: u64,
-    way: Way,
-) -> String {
-    let (name, path) = (pending_name(headers), &state.settings.args.base_path);
-    let secure = if way == Way::Https { "; Secure" } else { "" };
-    format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}")
+fn pending_cookie(cx: &PublicContext, value: &str, max_age_s: u64) -> String {
+    session::set_cookie(cx, &pending_name(&cx.headers), value, max_age_s, "Lax")
 }
 
 #[cfg(test)]

@@ -1,22 +1,17 @@
 //! `/api/v1/history`: the state of history.
 
-use std::sync::Arc;
-
-use axum::extract::{RawQuery, State};
+use axum::Json;
 use axum::response::IntoResponse;
-use axum::{Extension, Json};
 use resources_core::service::now_ms;
 use resources_history::HistoryState;
 use resources_history::read::Overview;
 use serde::Serialize;
 
-use super::query::Query;
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::request::Context;
+use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{HistoryExtent, StorageProblem};
-use crate::state::AppState;
 
 /// The state and the size of history.
 #[derive(Serialize)]
@@ -37,15 +32,11 @@ struct Answer {
     storage: Vec<StorageProblem>,
 }
 
-pub(super) async fn status(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    RawQuery(sent): RawQuery,
-) -> Result<impl IntoResponse, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    let mut storage = state.live.alerts(|board| board.storage().to_vec());
-    storage.iter_mut().filter(|_| visitor.is_link).for_each(StorageProblem::hide_cause);
-    let history = &state.history;
+pub(super) async fn status(cx: Context) -> ApiResult<impl IntoResponse> {
+    cx.require_no_query()?;
+    let mut storage = cx.state.live.alerts(|board| board.storage().to_vec());
+    storage.iter_mut().filter(|_| cx.visitor.is_link).for_each(StorageProblem::hide_cause);
+    let history = &cx.state.history;
     let overview = match history.reader() {
         Some(reader) => match reader.read(Overview::read).await {
             // This answer is where programs learn of the damage.

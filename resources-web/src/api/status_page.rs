@@ -6,10 +6,10 @@ use std::time::Duration;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::header::REFRESH;
 use axum::http::{HeaderMap, HeaderValue};
-use axum::response::{Redirect, Response};
+use axum::response::Redirect;
 use tokio::time::timeout;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::Period;
@@ -23,16 +23,15 @@ pub(super) const PATH: &str = "/status";
 const FEED_WAIT: Duration = Duration::from_secs(10);
 
 type App = State<Arc<AppState>>;
-type Answer = Result<Response, ApiError>;
 
 /// The links of the page are relative, and need the slash. So is this one, for proxies.
-pub(super) async fn to_page(State(state): App, query: RawQuery) -> Result<Redirect, ApiError> {
+pub(super) async fn to_page(State(state): App, query: RawQuery) -> ApiResult<Redirect> {
     rendered(&state)?;
     let query = query.0.map(|query| format!("?{query}")).unwrap_or_default();
     Ok(Redirect::temporary(&format!("status/{query}")))
 }
 
-pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> Answer {
+pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> ApiResult {
     let rendered = rendered(&state)?;
     let mut response = answer(&rendered, &Document::Page(period(&query)?), &headers)?;
     if parameter(&query, "reload") != Some("off") {
@@ -41,18 +40,18 @@ pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap)
     Ok(response)
 }
 
-pub(super) async fn json(State(state): App, headers: HeaderMap) -> Answer {
+pub(super) async fn json(State(state): App, headers: HeaderMap) -> ApiResult {
     answer(&*rendered(&state)?, &Document::Json, &headers)
 }
 
-pub(super) async fn feed(State(state): App, headers: HeaderMap) -> Answer {
+pub(super) async fn feed(State(state): App, headers: HeaderMap) -> ApiResult {
     // A feed reader would keep the notes of missing incidents as announcements.
     let starting = |_| ApiError::unavailable("the status page is starting; try again");
     timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
     answer(&*rendered(&state)?, &Document::Feed, &headers)
 }
 
-pub(super) async fn badge(State(state): App, headers: HeaderMap) -> Answer {
+pub(super) async fn badge(State(state): App, headers: HeaderMap) -> ApiResult {
     answer(&*rendered(&state)?, &Document::Badge, &headers)
 }
 
@@ -60,7 +59,7 @@ pub(super) async fn state_badge(
     State(state): App,
     Path(entry): Path<String>,
     headers: HeaderMap,
-) -> Answer {
+) -> ApiResult {
     answer(&*rendered(&state)?, &Document::StateBadge(entry.to_lowercase()), &headers)
 }
 
@@ -69,7 +68,7 @@ pub(super) async fn uptime_badge(
     Path(entry): Path<String>,
     query: RawQuery,
     headers: HeaderMap,
-) -> Answer {
+) -> ApiResult {
     let rendered = rendered(&state)?;
     answer(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
 }
@@ -79,11 +78,11 @@ pub(super) async fn nothing() -> ApiError {
     ApiError::missing("there is nothing at this address")
 }
 
-fn rendered(state: &AppState) -> Result<Arc<Rendered>, ApiError> {
+fn rendered(state: &AppState) -> ApiResult<Arc<Rendered>> {
     state.status_page.get().ok_or_else(|| ApiError::missing("there is no status page"))
 }
 
-fn answer(rendered: &Rendered, document: &Document, request: &HeaderMap) -> Answer {
+fn answer(rendered: &Rendered, document: &Document, request: &HeaderMap) -> ApiResult {
     rendered.answer(document, request).ok_or_else(|| {
         ApiError::missing("the status page has no such entry; status.json has the `slug` of each")
     })
@@ -94,7 +93,7 @@ fn parameter<'a>(query: &'a RawQuery, name: &str) -> Option<&'a str> {
     query.0.as_deref()?.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }
 
-fn period(query: &RawQuery) -> Result<Period, ApiError> {
+fn period(query: &RawQuery) -> ApiResult<Period> {
     let Some(wanted) = parameter(query, "period") else { return Ok(DEFAULT_PERIOD) };
     let found = Period::ALL.into_iter().find(|period| period.name().eq_ignore_ascii_case(wanted));
     found.ok_or_else(|| ApiError::bad_request("period is 24h, 7d, 30d or 365d"))

@@ -2,16 +2,16 @@ use axum::response::IntoResponse as _;
 use resources_history::read::Range;
 
 use super::query::Query;
-use super::*;
+use crate::error::ApiResult;
 
 const KNOWN: &[&str] = &["from", "to", "points", "resource", "tier"];
 
-fn query(sent: &str) -> Result<Query, ApiError> {
+fn query(sent: &str) -> ApiResult<Query> {
     Query::parse(Some(sent), KNOWN)
 }
 
 /// The sentence of an error with status 400.
-fn bad_request<T: std::fmt::Debug>(outcome: Result<T, ApiError>) -> String {
+fn bad_request<T: std::fmt::Debug>(outcome: ApiResult<T>) -> String {
     let error = outcome.unwrap_err();
     let sentence = format!("{error:?}");
     assert_eq!(error.into_response().status(), 400, "{sentence}");

@@ -1,11 +1,7 @@
 //! `/api/v1/settings/{part}/thresholds`: the thresholds that apply, as `resources-rules` resolves them.
 
-use std::sync::Arc;
-
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{Path, RawQuery, State};
-use axum::{Extension, Json};
+use axum::Json;
+use axum::extract::Path;
 use resources_core::editing::{Change, Part, Refusal};
 use resources_core::metric::MetricName;
 use resources_rules::thresholds::{
@@ -14,11 +10,9 @@ use resources_rules::thresholds::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::events::read_body;
-use super::query::Query;
-use super::settings::{apply, may_edit, published, refused};
-use crate::access::Visitor;
-use crate::error::ApiError;
+use super::request::{Body, Context};
+use super::settings::{apply, published, refused};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::NewChange;
@@ -38,7 +32,7 @@ pub(super) struct ThresholdList {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct ThresholdChange {
+pub(super) struct ThresholdChange {
     /// The `revision` of the part that was read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seen: Option<u64>,
@@ -58,49 +52,44 @@ pub(super) struct ThresholdChanged {
     change: Option<Change>,
 }
 
-pub(super) async fn list(
-    State(state): State<Arc<AppState>>,
-    Path(part): Path<String>,
-) -> Result<Json<ThresholdList>, ApiError> {
-    resolve(&state, part_called(&part)?, |it| Ok(Json(ThresholdList { thresholds: it.all() })))
+pub(super) async fn list(cx: Context, Path(part): Path<String>) -> ApiResult<Json<ThresholdList>> {
+    resolve(&cx.state, part_called(&part)?, |it| Ok(Json(ThresholdList { thresholds: it.all() })))
         .await
 }
 
 pub(super) async fn show(
-    State(state): State<Arc<AppState>>,
+    cx: Context,
     Path(part): Path<String>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<ThresholdDetail>, ApiError> {
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+) -> ApiResult<Json<ThresholdDetail>> {
+    let query = cx.query(PARAMETERS)?;
     let metric = MetricName::of_resource(query.value("metric").unwrap_or("cpu")).to_string();
     let target = ThresholdTarget { metric, scope: query.json("scope")? };
-    resolve(&state, part_called(&part)?, move |it| it.detail(&target).map(Json)).await
+    resolve(&cx.state, part_called(&part)?, move |it| it.detail(&target).map(Json)).await
 }
 
 pub(super) async fn change(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     Path(part): Path<String>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<ThresholdChanged>, ApiError> {
+    body: Body<ThresholdChange>,
+) -> ApiResult<Json<ThresholdChanged>> {
     let part = part_called(&part)?;
-    let ThresholdChange { seen, mut target, values } = read_body(body)?;
-    may_edit(&state)?;
+    let ThresholdChange { seen, mut target, values } = body.parse()?;
+    cx.require_editing()?;
     target.metric = MetricName::of_resource(&target.metric).to_string();
-    let Some(edit) = resolve(&state, part, move |it| it.edit(&target, values)).await? else {
+    let Some(edit) = resolve(&cx.state, part, move |it| it.edit(&target, values)).await? else {
         return Ok(Json(ThresholdChanged { change: None }));
     };
-    let change = apply(state, &visitor, part, NewChange { seen, edits: vec![edit] }).await?;
+    let change = apply(cx, part, NewChange { seen, edits: vec![edit] }).await?;
     Ok(Json(ThresholdChanged { change: Some(change) }))
 }
 
-fn part_called(name: &str) -> Result<Part, ApiError> {
+fn part_called(name: &str) -> ApiResult<Part> {
     let found = [Part::Rules, Part::Levels].into_iter().find(|part| part.name() == name);
     found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
 }
 
 /// The active tables; empty ones where the service shares none.
-pub(super) async fn tables(state: &AppState, part: Part) -> Result<Tables, ApiError> {
+pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
     let found = published(state, part).await?;
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
     Ok(Tables { own: or_empty(found.own), page: or_empty(found.fallback.unwrap_or(found.page)) })
@@ -110,7 +99,7 @@ async fn resolve<T: Send + 'static>(
     state: &AppState,
     part: Part,
     ask: impl FnOnce(&Resolver<'_>) -> Result<T, Refusal> + Send + 'static,
-) -> Result<T, ApiError> {
+) -> ApiResult<T> {
     let (tables, hosts) = (tables(state, part).await?, state.live.fleet(|fleet| fleet.labels()));
     let answer = tokio::task::spawn_blocking(move || ask(&Resolver::new(part, tables, &hosts)?));
     answer.await.map_err(|_| ApiError::internal())?.map_err(refused)

@@ -2,22 +2,18 @@
 
 mod table;
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
-use axum::response::Response;
 use resources_core::service::now_ms;
 
 use super::query::Query;
+use super::request::{Context, HostPath, NamePath};
 use super::spreadsheet::Format;
-use super::{CheckPath, HostPath, host_name, off_the_live_path};
+use super::{host_name, off_the_live_path};
 use crate::defaults::MAX_UPTIME_ROWS;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Period, Uptime};
-use crate::state::AppState;
 use crate::uptime::{Pages, Subject, Timeline, all_subjects, report};
 use table::{OutageRow, Row, Table, UptimeRow};
 
@@ -27,7 +23,7 @@ const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
 const DEFAULT_PERIOD: Period = Period::Month;
 
 /// The parameter `period`.
-pub(super) fn period(query: &Query) -> Result<Option<Period>, ApiError> {
+pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     let Some(value) = query.value("period") else { return Ok(None) };
     let period = Period::ALL.into_iter().find(|period| period.name() == value);
     period.map(Some).ok_or_else(|| {
@@ -35,40 +31,26 @@ pub(super) fn period(query: &Query) -> Result<Option<Period>, ApiError> {
     })
 }
 
-pub(super) async fn of_check(
-    State(state): State<Arc<AppState>>,
-    CheckPath(name): CheckPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Uptime>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    report(&state, &Subject::Check(name), now_ms()).await.map(Json)
+pub(super) async fn of_check(cx: Context, NamePath(name): NamePath) -> ApiResult<Json<Uptime>> {
+    cx.require_no_query()?;
+    report(&cx.state, &Subject::Check(name), now_ms()).await.map(Json)
 }
 
-pub(super) async fn of_host(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Uptime>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    report(&state, &Subject::Host(host), now_ms()).await.map(Json)
+pub(super) async fn of_host(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Uptime>> {
+    cx.require_no_query()?;
+    report(&cx.state, &Subject::Host(host), now_ms()).await.map(Json)
 }
 
-pub(super) async fn uptime(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    answer::<UptimeRow>(&state, sent.as_deref()).await
+pub(super) async fn uptime(cx: Context) -> ApiResult {
+    answer::<UptimeRow>(&cx).await
 }
 
-pub(super) async fn outages(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Response, ApiError> {
-    answer::<OutageRow>(&state, sent.as_deref()).await
+pub(super) async fn outages(cx: Context) -> ApiResult {
+    answer::<OutageRow>(&cx).await
 }
 
-async fn answer<R: Row>(state: &AppState, sent: Option<&str>) -> Result<Response, ApiError> {
-    let query = Query::parse(sent, PARAMETERS)?;
+async fn answer<R: Row>(cx: &Context) -> ApiResult {
+    let query = cx.query(PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
     let (format, now_ms) = (Format::asked(&query)?, now_ms());
     let mut unseen: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
@@ -76,8 +58,8 @@ async fn answer<R: Row>(state: &AppState, sent: Option<&str>) -> Result<Response
         unseen.push(Subject::Host(host_name(&host)?));
     }
     let subjects =
-        if unseen.is_empty() { all_subjects(state, now_ms).await? } else { unseen.clone() };
-    let mut pages = Pages::new(state, subjects, period, now_ms).await?;
+        if unseen.is_empty() { all_subjects(&cx.state, now_ms).await? } else { unseen.clone() };
+    let mut pages = Pages::new(&cx.state, subjects, period, now_ms).await?;
     let mut rows = Vec::new();
     while let Some(page) = pages.next(move |it: &Timeline| R::read(it, period)).await? {
         for (subject, found) in page {

@@ -1,21 +1,17 @@
 //! `/api/v1/hosts/{host}/usual`: the range in which a figure usually is, hour by hour.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{RawQuery, State};
 use resources_core::contract::HostName;
 use resources_core::usual::HOUR_MS;
 use resources_history::read::{self, Band};
 use serde::Serialize;
 
-use super::query::Query;
-use super::{HostPath, reader};
+use super::reader;
+use super::request::{Context, HostPath};
 use crate::defaults::MAX_USUAL_DAYS;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 
@@ -30,13 +26,9 @@ pub(super) struct Answer {
     hours: Vec<Band>,
 }
 
-pub(super) async fn usual(
-    State(state): State<Arc<AppState>>,
-    HostPath(host): HostPath,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<Answer>, ApiError> {
-    let reader = reader(&state.history)?;
-    let query = Query::parse(sent.as_deref(), PARAMETERS)?;
+pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Answer>> {
+    let reader = reader(&cx.state.history)?;
+    let query = cx.query(PARAMETERS)?;
     let range = query.short_range(24 * HOUR_MS, MAX_USUAL_DAYS)?;
     let resource: Box<str> = match &*query.resources()? {
         [] => "cpu".into(),

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes};
 use axum::http::header::CONTENT_TYPE;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use futures_util::stream::try_unfold;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
@@ -17,7 +17,7 @@ use tokio::time::timeout;
 use super::connect;
 use super::slots::Slot;
 use crate::config::Target;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// How long `host add` may take to answer: it compresses the tracker, or changes a login.
 const ANSWER_LIMIT: Duration = Duration::from_secs(100);
@@ -27,7 +27,7 @@ const MAX_HEAD_BYTES: u64 = 1024;
 /// Requests at a time; further ones are refused. They must leave connections for the page.
 static PERMITS: Semaphore = Semaphore::const_new(16);
 
-pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> Result<Response, ApiError> {
+pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> ApiResult {
     let busy = |_| ApiError::unavailable("too many installers are being fetched; try again");
     let permit = PERMITS.try_acquire().map_err(busy)?;
     let body = timeout(ANSWER_LIMIT, ask(target, query)).await.ok().flatten().ok_or_else(|| {

@@ -13,7 +13,7 @@ use axum::response::{IntoResponse as _, Response};
 use crate::access::{
     AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, forwarded, is_read,
 };
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::remedies::{self, Refused};
 use crate::security::authority;
 use crate::state::AppState;
@@ -70,7 +70,7 @@ pub(super) async fn access(
     response
 }
 
-async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Result<(), ApiError> {
+async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> ApiResult<()> {
     let arrival = arrival(state, request);
     if needed == Needed::Socket || !is_read(request.method()) {
         let is_https = arrival.way == Way::Https;
@@ -88,21 +88,18 @@ async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> Resul
         state.access.sender(headers, user_header, arrival).await
     };
     let visitor = match sender {
-        Ok(visitor) => Some(visitor),
+        Ok(visitor) => visitor,
         Err(NoVisitor::SignIn | NoVisitor::NeedsHttps(_) | NoVisitor::NoUsers)
             if needed == Needed::Socket =>
         {
-            None
+            return Ok(());
         }
         Err(reason) => return Err(reason.into()),
     };
-    if let (Needed::Role(role), Some(visitor)) = (needed, &visitor)
+    if let Needed::Role(role) = needed
         && visitor.role < role
     {
         return Err(visitor.lacks(role));
-    }
-    if let Some(visitor) = &visitor {
-        request.extensions_mut().insert(visitor.clone());
     }
     request.extensions_mut().insert(visitor);
     Ok(())

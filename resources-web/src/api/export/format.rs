@@ -9,7 +9,7 @@ use resources_history::read::Row;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// The format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub(super) struct Line<'a> {
 
 impl Format {
     /// The format of this name; CSV when none is given.
-    pub(super) fn asked(name: Option<&str>) -> Result<Self, ApiError> {
+    pub(super) fn asked(name: Option<&str>) -> ApiResult<Self> {
         match name {
             None | Some("csv") => Ok(Self::Csv),
             Some("jsonl") => Ok(Self::JsonLines),

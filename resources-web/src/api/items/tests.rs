@@ -5,6 +5,10 @@ use serde_json::json;
 use super::*;
 use crate::live::tests::{containers, live};
 
+fn parse(sent: &str) -> ApiResult<Search> {
+    Search::read(&Query::parse(Some(sent), PARAMETERS)?)
+}
+
 fn search(sent: &str) -> FleetItems {
     let live = live(Duration::ZERO);
     let mut list = containers(&[("db", "ok", 5), ("mail", "failed", 6)]);
@@ -13,7 +17,7 @@ fn search(sent: &str) -> FleetItems {
     live.receive_now("b", 1, json!({"failed_services": [{"name": "mail.service"}]}));
     live.receive_now("c", 1, json!({"lists": [containers(&[("db", "ok", 7)])]}));
     live.silence("c");
-    Search::read(Some(sent)).unwrap().run(&live.fleet(Fleet::all_lists), 0)
+    parse(sent).unwrap().run(&live.fleet(Fleet::all_lists), 0)
 }
 
 fn names(sent: &str) -> String {
@@ -72,7 +76,7 @@ async fn groups_span_hosts_and_that_with_the_worst_item_comes_first() {
         list["items"][2]["facts"] = json!({"project": "shop"});
         live.receive_now(host, 1, json!({"lists": [list]}));
     }
-    let search = Search::read(Some("group=project&limit=5")).unwrap();
+    let search = parse("group=project&limit=5").unwrap();
     let found = search.run(&live.fleet(Fleet::all_lists), 0);
     let names: Vec<_> = found.items.iter().map(|it| format!("{}/{}", it.host, it.name)).collect();
     assert_eq!(names.join(" "), "b/db a/db a/cms b/cms a/alone");
@@ -102,12 +106,12 @@ fn a_wrong_parameter_is_refused_with_what_is_allowed() {
         ("limit=10001", "from 0 to 10000"),
         ("text=a+b+c+d+e+f+g+h+i", "at most 8 words"),
     ] {
-        assert!(format!("{:?}", Search::read(Some(sent)).unwrap_err()).contains(words), "{sent}");
+        assert!(format!("{:?}", parse(sent).unwrap_err()).contains(words), "{sent}");
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_search_waits_while_others_run() {
     let live = live(Duration::ZERO);
-    live.assert_waits_for_permit(find(&live, Search::read(None).unwrap())).await.unwrap();
+    live.assert_waits_for_permit(find(&live, parse("").unwrap())).await.unwrap();
 }

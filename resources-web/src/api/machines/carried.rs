@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::hub::ask;
 use crate::api::settings::{Moved, operations};
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::{MachineMove, MachineRequest};
 use crate::state::AppState;
 
@@ -86,7 +86,7 @@ pub(super) async fn catch_up(state: &AppState) -> Option<String> {
 async fn move_open(
     state: &AppState,
     done: &mut BTreeMap<u64, Vec<Part>>,
-) -> Result<Option<String>, ApiError> {
+) -> ApiResult<Option<String>> {
     let open: Vec<MachineMove> = ask(state, &MachineRequest::Moves { done: Vec::new() }).await?;
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;

@@ -7,7 +7,7 @@ use resources_core::editing::exchange::{self, Unanswered};
 use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::{MachineRefusal, MachineRequest};
 use crate::state::AppState;
 
@@ -23,7 +23,7 @@ static ACTING: Semaphore = Semaphore::const_new(12);
 pub(super) async fn ask<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
-) -> Result<T, ApiError> {
+) -> ApiResult<T> {
     ask_if_served(state, request).await?.ok_or_else(|| {
         ApiError::unavailable(
             "`resources hub serve` does not run, or shares no --settings-dir with the web server; \
@@ -36,7 +36,7 @@ pub(super) async fn ask<T: DeserializeOwned>(
 pub(super) async fn ask_if_served<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
-) -> Result<Option<T>, ApiError> {
+) -> ApiResult<Option<T>> {
     let Some(folder) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
         return Ok(None);
     };

@@ -9,7 +9,7 @@ use axum::http::uri::Authority;
 
 use crate::access::{Arrival, Way};
 use crate::base_path::BasePath;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::protocol::NewOffer;
 use crate::security::{is_loopback, single};
 
@@ -22,7 +22,7 @@ pub(in crate::api) struct PageAddress {
 impl<S: Send + Sync> FromRequestParts<S> for PageAddress {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> ApiResult<Self> {
         let in_header = || Authority::try_from(single(&parts.headers, &HOST)?.as_bytes()).ok();
         let authority = parts.uri.authority().cloned().or_else(in_header);
         // The checks before every handler have refused a request without one.
@@ -44,7 +44,7 @@ impl PageAddress {
         asked: &NewOffer,
         has_relay: bool,
         base_path: &BasePath,
-    ) -> Result<Option<String>, ApiError> {
+    ) -> ApiResult<Option<String>> {
         let is_public = self.way == Way::Https && self.host().is_some();
         if !asked.relay.unwrap_or(has_relay && is_public) {
             return Ok(None);

@@ -1,40 +1,26 @@
 //! `/api/v1/people/accounts/{name}`: changes to an account that exists.
 
-use std::sync::Arc;
-
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{FromRequestParts, Path, State};
-use axum::http::request::Parts;
-use axum::{Extension, Json};
+use axum::Json;
 use serde::Deserialize;
 
 use super::{as_admin, new_password};
-use crate::access::{Arrival, Visitor};
-use crate::api::events::{read_body, read_secret_body};
 use crate::api::query::Query;
-use crate::error::ApiError;
+use crate::api::request::{Body, Context, NamePath};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::AccountEdited;
-use crate::state::AppState;
 use resources_accounts::{Edit, Role};
 
 const PARAMETERS: &[&str] = &["seen"];
 
 const REMOVE_PARAMETERS: &[&str] = &["seen", "keep_tokens"];
 
-/// The account that an address names, and the parameters of the address.
-pub(in crate::api) struct Target {
-    name: String,
-    sent: Option<String>,
-}
-
 /// The new role of a user.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewRole {
+pub(in crate::api) struct NewRole {
     /// What the user may do.
     role: Role,
 }
@@ -44,96 +30,71 @@ struct NewRole {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewPassword {
+pub(in crate::api) struct NewPassword {
     /// At least 8 characters.
     password: Box<str>,
 }
 
-impl<S: Send + Sync> FromRequestParts<S> for Target {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let path = Path::<String>::from_request_parts(parts, state).await;
-        let name = path.map_err(ApiError::bad_request)?.0;
-        Ok(Self { name, sent: parts.uri.query().map(str::to_owned) })
-    }
-}
-
-impl Target {
-    /// The revision that the sender saw. `known` are the parameters of the route.
-    fn seen(&self, known: &[&str]) -> Result<Option<u64>, ApiError> {
-        let query = Query::parse(self.sent.as_deref(), known)?;
-        let seen = query.value("seen").map(str::parse::<u64>).transpose();
-        seen.map_err(|_| {
-            ApiError::bad_request("seen must be the `revision` of the account, a number")
-        })
-    }
-
-    async fn edit(
-        self,
-        state: &AppState,
-        visitor: Visitor,
-        known: &[&str],
-        edit: Edit<'static>,
-    ) -> Result<Json<AccountEdited>, ApiError> {
-        let seen = self.seen(known)?;
-        as_admin(state, visitor, move |users, by| users.edit(by, &self.name, edit, seen)).await
-    }
-}
-
 pub(in crate::api) async fn set_role(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    target: Target,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
-    let NewRole { role } = read_body(body)?;
-    target.edit(&state, visitor, PARAMETERS, Edit::SetRole(role)).await
+    cx: Context,
+    NamePath(name): NamePath,
+    body: Body<NewRole>,
+) -> ApiResult<Json<AccountEdited>> {
+    let NewRole { role } = body.parse()?;
+    edit(cx, name, Edit::SetRole(role), PARAMETERS).await
 }
 
 pub(in crate::api) async fn set_password(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    target: Target,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
-    let NewPassword { password } = read_secret_body(body, arrival, "`password`")?;
-    let seen = target.seen(PARAMETERS)?;
+    cx: Context,
+    NamePath(name): NamePath,
+    body: Body<NewPassword>,
+) -> ApiResult<Json<AccountEdited>> {
+    let NewPassword { password } = body.parse_secret("`password`")?;
+    let seen = seen_revision(&cx.query(PARAMETERS)?)?;
     let password = new_password(password).await?;
-    as_admin(&state, visitor, move |users, by| {
-        users.edit(by, &target.name, Edit::SetPassword(&password), seen)
-    })
-    .await
+    as_admin(cx, move |users, by| users.edit(by, &name, Edit::SetPassword(&password), seen)).await
 }
 
 pub(in crate::api) async fn sign_out(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    target: Target,
-) -> Result<Json<AccountEdited>, ApiError> {
-    target.edit(&state, visitor, PARAMETERS, Edit::SignOut).await
+    cx: Context,
+    NamePath(name): NamePath,
+) -> ApiResult<Json<AccountEdited>> {
+    edit(cx, name, Edit::SignOut, PARAMETERS).await
 }
 
 pub(in crate::api) async fn reset_second_factor(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    target: Target,
-) -> Result<Json<AccountEdited>, ApiError> {
-    target.edit(&state, visitor, PARAMETERS, Edit::ResetSecondFactor).await
+    cx: Context,
+    NamePath(name): NamePath,
+) -> ApiResult<Json<AccountEdited>> {
+    edit(cx, name, Edit::ResetSecondFactor, PARAMETERS).await
 }
 
 pub(in crate::api) async fn remove(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
-    target: Target,
-) -> Result<Json<AccountEdited>, ApiError> {
-    let query = Query::parse(target.sent.as_deref(), REMOVE_PARAMETERS)?;
+    cx: Context,
+    NamePath(name): NamePath,
+) -> ApiResult<Json<AccountEdited>> {
+    let query = cx.query(REMOVE_PARAMETERS)?;
     let keep_made = query.value("keep_tokens").map_or(Ok(false), str::parse::<bool>);
     let keep_made =
         keep_made.map_err(|_| ApiError::bad_request("keep_tokens must be true or false"))?;
-    let edit = Edit::Remove { even_last: false, keep_made };
-    target.edit(&state, visitor, REMOVE_PARAMETERS, edit).await
+    edit(cx, name, Edit::Remove { even_last: false, keep_made }, REMOVE_PARAMETERS).await
+}
+
+/// Applies `edit` to the account `name`. `known` are the parameters of the route.
+async fn edit(
+    cx: Context,
+    name: Box<str>,
+    edit: Edit<'static>,
+    known: &[&str],
+) -> ApiResult<Json<AccountEdited>> {
+    let seen = seen_revision(&cx.query(known)?)?;
+    as_admin(cx, move |users, by| users.edit(by, &name, edit, seen)).await
+}
+
+/// The revision of the account that the admin saw. The change fails if there is a newer one.
+fn seen_revision(query: &Query) -> ApiResult<Option<u64>> {
+    let seen = query.value("seen").map(str::parse::<u64>).transpose();
+    seen.map_err(|_| ApiError::bad_request("seen must be the `revision` of the account, a number"))
 }
 
 #[cfg(test)]

@@ -1,21 +1,14 @@
 //! Adds users, links and tokens. Each request or its answer has a secret, so plain HTTP is refused.
 
-use std::sync::Arc;
-
-use axum::body::Bytes;
-use axum::extract::State;
-use axum::extract::rejection::BytesRejection;
-use axum::{Extension, Json};
+use axum::Json;
 use serde::Deserialize;
 
 use super::{as_admin, new_password};
-use crate::access::{Arrival, Visitor};
-use crate::api::events::read_secret_body;
-use crate::error::ApiError;
+use crate::api::request::{Body, Context};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::AccountEdited;
-use crate::state::AppState;
 use resources_accounts::{Edit, Role, Secret, parse_end};
 
 /// A user to add.
@@ -23,7 +16,7 @@ use resources_accounts::{Edit, Role, Secret, parse_end};
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewUser {
+pub(in crate::api) struct NewUser {
     /// 1 to 64 characters.
     name: Box<str>,
     /// What the user may do.
@@ -36,7 +29,7 @@ struct NewUser {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewLink {
+pub(in crate::api) struct NewLink {
     /// 1 to 64 characters.
     name: Box<str>,
     /// A date such as `2027-01-31` (UTC, that day included), a time, or a duration such as `30d`.
@@ -47,7 +40,7 @@ struct NewLink {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewToken {
+pub(in crate::api) struct NewToken {
     /// 1 to 64 characters.
     name: Box<str>,
     /// What the program may do; by default `viewer`.
@@ -57,58 +50,48 @@ struct NewToken {
 }
 
 pub(in crate::api) async fn user(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
+    cx: Context,
+    body: Body<NewUser>,
+) -> ApiResult<Json<AccountEdited>> {
     let fields = "`name`, `password` and `role` (viewer, operator or admin)";
-    let NewUser { name, role, password } = read_secret_body(body, arrival, fields)?;
+    let NewUser { name, role, password } = body.parse_secret(fields)?;
     let password = new_password(password).await?;
-    as_admin(&state, visitor, move |users, by| {
-        users.edit(by, &name, Edit::AddUser(role, &password), None)
-    })
-    .await
+    as_admin(cx, move |users, by| users.edit(by, &name, Edit::AddUser(role, &password), None)).await
 }
 
 pub(in crate::api) async fn link(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
+    cx: Context,
+    body: Body<NewLink>,
+) -> ApiResult<Json<AccountEdited>> {
     let fields = "`name` and `until`, such as \"2027-01-31\" or \"30d\"";
-    let NewLink { name, until } = read_secret_body(body, arrival, fields)?;
+    let NewLink { name, until } = body.parse_secret(fields)?;
     let (ends_ms, secret) = (end(&until)?, new_secret()?);
     let text = secret.reveal().to_owned();
-    let made = as_admin(&state, visitor, move |users, by| {
-        users.edit(by, &name, Edit::AddLink(&secret, ends_ms), None)
-    });
+    let made =
+        as_admin(cx, move |users, by| users.edit(by, &name, Edit::AddLink(&secret, ends_ms), None));
     Ok(Json(AccountEdited { secret: Some(text), ..made.await?.0 }))
 }
 
 pub(in crate::api) async fn token(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
+    cx: Context,
+    body: Body<NewToken>,
+) -> ApiResult<Json<AccountEdited>> {
     let fields =
         "`name`, and optionally `role` (viewer, operator or admin) and `until`, such as \"30d\"";
-    let NewToken { name, role, until } = read_secret_body(body, arrival, fields)?;
+    let NewToken { name, role, until } = body.parse_secret(fields)?;
     let (ends_ms, secret) = (until.as_deref().map(end).transpose()?, new_secret()?);
     let (role, text) = (role.unwrap_or(Role::Viewer), secret.reveal().to_owned());
-    let made = as_admin(&state, visitor, move |users, by| {
+    let made = as_admin(cx, move |users, by| {
         users.edit(by, &name, Edit::AddToken(role, &secret, ends_ms), None)
     });
     Ok(Json(AccountEdited { secret: Some(text), ..made.await?.0 }))
 }
 
-fn end(until: &str) -> Result<u64, ApiError> {
+fn end(until: &str) -> ApiResult<u64> {
     parse_end(until).map_err(|sentence| ApiError::bad_request(sentence).at_field(["until"]))
 }
 
-fn new_secret() -> Result<Secret, ApiError> {
+fn new_secret() -> ApiResult<Secret> {
     Secret::random().map_err(|error| {
         tracing::error!(%error, "cannot make a secret");
         ApiError::internal()

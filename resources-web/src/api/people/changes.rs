@@ -1,27 +1,20 @@
 //! `/api/v1/people/changes`: the log of changes to accounts, and undoing one.
 
-use std::sync::Arc;
-
+use axum::Json;
+use axum::extract::Path;
 use axum::extract::rejection::PathRejection;
-use axum::extract::{Path, RawQuery, State};
-use axum::{Extension, Json};
 use resources_core::service::now_ms;
 
 use super::as_admin;
-use crate::access::Visitor;
-use crate::api::query::Query;
-use crate::error::ApiError;
+use crate::api::request::Context;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AccountChanges, AccountEdited};
-use crate::state::AppState;
 
-pub(in crate::api) async fn list(
-    State(state): State<Arc<AppState>>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<AccountChanges>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    let changes = match &state.access.users {
+pub(in crate::api) async fn list(cx: Context) -> ApiResult<Json<AccountChanges>> {
+    cx.require_no_query()?;
+    let changes = match &cx.state.access.users {
         Some(file) => file.with(|users| users.changes(now_ms())).await?,
         None => Vec::new(),
     };
@@ -29,12 +22,11 @@ pub(in crate::api) async fn list(
 }
 
 pub(in crate::api) async fn undo(
-    State(state): State<Arc<AppState>>,
-    Extension(visitor): Extension<Visitor>,
+    cx: Context,
     id: Result<Path<u64>, PathRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
+) -> ApiResult<Json<AccountEdited>> {
     let Path(id) = id.map_err(|_| ApiError::bad_request("the id of a change is a number"))?;
-    as_admin(&state, visitor, move |users, by| users.undo(by, id)).await
+    as_admin(cx, move |users, by| users.undo(by, id)).await
 }
 
 #[cfg(test)]

@@ -1,26 +1,17 @@
 //! `/api/v1/first-admin`: adds the first admin, with the code from the server's log.
 
-use std::sync::Arc;
-use std::time::Instant;
-
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{RawQuery, State};
+use axum::Json;
 use axum::http::StatusCode;
-use axum::{Extension, Json};
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
 use super::{new_password, refusal, write};
-use crate::access::{Arrival, Way};
-use crate::api::events::read_secret_body;
-use crate::api::query::Query;
-use crate::api::settings::may_edit;
-use crate::error::ApiError;
+use crate::access::Way;
+use crate::api::request::{Body, PublicContext};
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AccountEdited, FirstAdmin, FirstAdminState};
-use crate::state::AppState;
 use resources_accounts::EditError;
 
 /// Guesses at the code count as attempts at this name, which no account can have.
@@ -31,7 +22,7 @@ const COUNTED_AS: &str = "\0first admin";
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct NewAdmin {
+pub(in crate::api) struct NewAdmin {
     /// The code that the server printed at its last start.
     code: Box<str>,
     /// 1 to 64 characters.
@@ -40,22 +31,18 @@ struct NewAdmin {
     password: Box<str>,
 }
 
-pub(in crate::api) async fn show(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    RawQuery(sent): RawQuery,
-) -> Result<Json<FirstAdmin>, ApiError> {
-    Query::parse(sent.as_deref(), &[])?;
-    let Some(file) = &state.access.users else {
+pub(in crate::api) async fn show(cx: PublicContext) -> ApiResult<Json<FirstAdmin>> {
+    cx.require_no_query()?;
+    let Some(file) = &cx.state.access.users else {
         return Ok(Json(FirstAdmin { state: FirstAdminState::NoFile }));
     };
     let found = if file.with(|users| users.has_user()).await? {
         FirstAdminState::HasUser
-    } else if may_edit(&state).is_err() {
+    } else if cx.require_editing().is_err() {
         FirstAdminState::Locked
-    } else if state.access.first_admin_code().await?.is_none() {
+    } else if cx.state.access.first_admin_code().await?.is_none() {
         FirstAdminState::UsersLost
-    } else if arrival.way == Way::Plain {
+    } else if cx.arrival.way == Way::Plain {
         FirstAdminState::NeedsHttps
     } else {
         FirstAdminState::Possible
@@ -64,17 +51,15 @@ pub(in crate::api) async fn show(
 }
 
 pub(in crate::api) async fn add(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
-    let NewAdmin { code, name, password } =
-        read_secret_body(body, arrival, "`code`, `name` and `password`")?;
-    may_edit(&state)?;
+    cx: PublicContext,
+    body: Body<NewAdmin>,
+) -> ApiResult<Json<AccountEdited>> {
+    let NewAdmin { code, name, password } = body.parse_secret("`code`, `name` and `password`")?;
+    cx.require_editing()?;
     let conflict = |sentence: &str| ApiError::new(StatusCode::CONFLICT, sentence);
     let no_file = || conflict("this server has no file for users; start it with --history FILE");
-    let file = state.access.users.as_ref().ok_or_else(no_file)?;
-    let Some(printed) = state.access.first_admin_code().await? else {
+    let file = cx.state.access.users.as_ref().ok_or_else(no_file)?;
+    let Some(printed) = cx.state.access.first_admin_code().await? else {
         return Err(match file.with(|users| users.has_user()).await? {
             true => refusal(&EditError::HasUser),
             false => {
@@ -82,20 +67,20 @@ pub(in crate::api) async fn add(
             }
         });
     };
-    let Arrival { peer, client, .. } = arrival;
-    let counted = state.access.attempts().begin(peer, client, COUNTED_AS, Instant::now());
+
+    let counted = cx.state.access.begin_attempt(cx.arrival, COUNTED_AS);
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     if !printed.matches(&code) {
-        tracing::warn!(%client, "somebody tried a wrong code for the first admin");
+        tracing::warn!(client = %cx.arrival.client, "somebody tried a wrong code for the first admin");
         let sentence = "this is not the code; take the last one in the server's log, as each start \
                         prints a new one";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["code"]));
     }
-    state.access.attempts().take_back(counted);
+    cx.state.access.attempts().take_back(counted);
     let password = new_password(password).await?;
     let added = write(file, move |users| users.add_first_admin(&name, &password, now_ms())).await?;
     // The gate records the user and forgets the code, even if no request follows.
-    state.access.first_admin_code().await?;
+    cx.state.access.first_admin_code().await?;
     Ok(added)
 }
 

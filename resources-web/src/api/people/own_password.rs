@@ -1,31 +1,25 @@
 //! `/api/v1/account/password`: users change their own password, also while editing is locked.
 
-use std::sync::Arc;
-
-use axum::body::Bytes;
-use axum::extract::State;
-use axum::extract::rejection::BytesRejection;
+use axum::Json;
 use axum::http::StatusCode;
-use axum::{Extension, Json};
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
 use super::{new_password, write};
-use crate::access::{Arrival, Credential, Visitor};
-use crate::api::events::read_secret_body;
+use crate::access::Credential;
+use crate::api::request::{Body, Context};
 use crate::api::session::check_password;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::AccountEdited;
-use crate::state::AppState;
 
 /// The old and the new password of the sender.
 // No `Debug`, as it must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct OwnPassword {
+pub(in crate::api) struct OwnPassword {
     /// The password so far.
     old_password: Box<str>,
     /// The new one, of at least 8 characters.
@@ -33,25 +27,23 @@ struct OwnPassword {
 }
 
 pub(in crate::api) async fn set(
-    State(state): State<Arc<AppState>>,
-    Extension(arrival): Extension<Arrival>,
-    Extension(visitor): Extension<Visitor>,
-    body: Result<Bytes, BytesRejection>,
-) -> Result<Json<AccountEdited>, ApiError> {
+    cx: Context,
+    body: Body<OwnPassword>,
+) -> ApiResult<Json<AccountEdited>> {
     let OwnPassword { old_password, password } =
-        read_secret_body(body, arrival, "`old_password` and `password`")?;
+        body.parse_secret("`old_password` and `password`")?;
     let no_password = || {
         let sentence = "only a user who signed in with a password can change it";
         ApiError::new(StatusCode::FORBIDDEN, sentence)
     };
     let (Some(file), Credential::Session(session), Some(name)) =
-        (&state.access.users, visitor.credential, visitor.name)
+        (&cx.state.access.users, cx.visitor.credential, cx.visitor.name)
     else {
         return Err(no_password());
     };
     let own = name.clone();
     file.with(move |users| users.password(&own)).await?.ok_or_else(no_password)?;
-    check_password(&state, file, arrival, name, old_password).await.map_err(|error| {
+    check_password(&cx.state, file, cx.arrival, name, old_password).await.map_err(|error| {
         // 401 would say that the session has ended.
         match error.status() {
             StatusCode::UNAUTHORIZED => {

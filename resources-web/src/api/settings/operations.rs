@@ -13,7 +13,7 @@ use super::references::Moved;
 use super::{CHANGE_LIMIT, ask, changed, published};
 use crate::api::silences;
 use crate::checks::Places;
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
 /// Checks first, so that an undo brings a check back before what refers to it.
@@ -32,7 +32,7 @@ pub(super) async fn siblings(
     state: &AppState,
     part: Part,
     change: &Change,
-) -> Result<Vec<(Part, Change)>, ApiError> {
+) -> ApiResult<Vec<(Part, Change)>> {
     let (operation, mut found) = (operation_of(part, change), Vec::new());
     if change.part_of.is_none()
         && change.undoes.is_none()
@@ -57,7 +57,7 @@ pub(super) async fn carry_out(
     part: Part,
     request: Request,
     also: Vec<(Part, Change)>,
-) -> Result<Change, ApiError> {
+) -> ApiResult<Change> {
     // In a task, so that a browser that leaves does not stop it halfway.
     let task = tokio::spawn(async move {
         let places = state.live.places(now_ms());
@@ -106,11 +106,7 @@ fn gone_jobs(change: &Change) -> Vec<String> {
 }
 
 /// The checks that `change` removed, unless the operator's file or another of the `places` before it has them.
-async fn gone_checks(
-    state: &AppState,
-    change: &Change,
-    places: &Places,
-) -> Result<Vec<String>, ApiError> {
+async fn gone_checks(state: &AppState, change: &Change, places: &Places) -> ApiResult<Vec<String>> {
     let now = published(state, Part::Checks).await?;
     let before =
         change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
@@ -133,7 +129,7 @@ pub(in crate::api) async fn follow(
     by: &str,
     operation: &SettingsOperation,
     moved: Moved<'_>,
-) -> Result<(), ApiError> {
+) -> ApiResult<()> {
     let found = published(state, part).await?;
     let file = state.settings.args.edit.folder.of(part.name()).map(|it| it.join(part.file_name()));
     let is_empty = found.page.as_object().is_none_or(Map::is_empty);

@@ -5,7 +5,7 @@ use resources_accounts::Role;
 use resources_core::editing::Part;
 use serde_json::{Map, Value};
 
-use crate::error::ApiError;
+use crate::error::{ApiError, ApiResult};
 
 /// The least role that may change the top-level `key`.
 fn to_change(part: Part, key: &str) -> Role {
@@ -34,7 +34,7 @@ pub(super) fn check<'a>(
     role: Role,
     part: Part,
     paths: impl IntoIterator<Item = &'a Vec<String>>,
-) -> Result<(), ApiError> {
+) -> ApiResult<()> {
     let mut keys = paths.into_iter().map(|path| path.first().map_or("", String::as_str));
     keys.find(|key| role < to_change(part, key)).map_or(Ok(()), |key| {
         let sentence = format!("only an admin may change {key:?} in the {}", part.name());

@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use axum::Json;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use resources_core::contract::HostName;
 use serde::Serialize;
 
 use crate::api::spreadsheet::{Format, Sheet, text, utc};
-use crate::error::ApiError;
+use crate::error::ApiResult;
 use crate::protocol::{Outage, Period, Times};
 use crate::uptime::{Subject, Timeline};
 
@@ -132,7 +132,7 @@ impl Row for OutageRow {
 }
 
 impl<R: Row> Table<R> {
-    pub(super) fn into_response(self, format: Format) -> Result<Response, ApiError> {
+    pub(super) fn into_response(self, format: Format) -> ApiResult {
         if let Format::Json = format {
             return Ok(Json(self).into_response());
         }
