@@ -4,7 +4,6 @@ use std::collections::HashSet;
 
 use axum::Json;
 use axum::extract::Path;
-use axum::response::IntoResponse as _;
 use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
@@ -27,37 +26,43 @@ const PARAMETERS: &[&str] =
 pub(super) async fn alerts(cx: Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let format = Format::asked(&query)?;
-    let AlertQuery { active, cleared, filter, limit, before } = AlertQuery::read(&query)?;
+    let search = AlertQuery::read(&query)?;
+    // Read the status first, so that it never promises more alerts than the response has.
+    let status = cx.state.live.alerts(|board| board.status());
+    let (mut alerts, next) = find_page(&cx.state, search).await?;
+    if !cx.visitor.sees_causes() {
+        alerts.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
+    }
+    let list = AlertList { status, alerting: alerting::shown_to(&cx), alerts, next };
+    format.respond("alerts", &list, |list| sheet(&list.alerts))
+}
+
+/// Returns one page of alerts, the active ones first, and the cursor of the next page if any.
+async fn find_page(
+    state: &AppState,
+    search: AlertQuery,
+) -> ApiResult<(Vec<AlertEntry>, Option<Box<str>>)> {
+    let AlertQuery { active, cleared, filter, limit, before } = search;
     let (after_active, after_cleared) = match before {
         Some(Cursor { is_cleared: true, last }) => (None, Some(last)),
         before => (before.map(|before| before.last), None),
     };
-    // Read before the alerts, so that it promises no more of them than the answer has.
-    let status = cx.state.live.alerts(|board| board.status());
-    // One more than asked for shows whether there are more.
-    let most = limit + 1;
+    // One extra alert shows whether there is a next page.
+    let wanted = limit + 1;
     let mut found: Vec<AlertEntry> = Vec::new();
     if active && after_cleared.is_none() {
         let after = after_active.as_ref().map(|(since_ms, id)| (*since_ms, &**id));
-        found = cx.state.live.alerts(|board| board.active_after(after, &filter, most));
+        found = state.live.alerts(|board| board.active_after(after, &filter, wanted));
     }
-    if cleared && found.len() < most {
-        let page = Page { filter, after: after_cleared, limit: most - found.len() };
-        found.extend(cleared_alerts(&cx.state, page).await?);
+    if cleared && found.len() < wanted {
+        let page = Page { filter, after: after_cleared, limit: wanted - found.len() };
+        found.extend(cleared_alerts(state, page).await?);
     }
     let has_more = found.len() > limit;
     let mut found = without_duplicates(found);
     found.truncate(limit);
-    let last = if has_more { found.last() } else { None };
-    let next = last.map(Cursor::after);
-    if !cx.visitor.sees_causes() {
-        found.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
-    }
-    if format == Format::Csv {
-        return sheet(&found).into_response("alerts");
-    }
-    let alerting = alerting::shown_to(&cx);
-    Ok(Json(AlertList { status, alerting, alerts: found, next }).into_response())
+    let next = found.last().filter(|_| has_more).map(Cursor::after);
+    Ok((found, next))
 }
 
 fn sheet(alerts: &[AlertEntry]) -> Sheet {

@@ -1,9 +1,8 @@
 //! `/api/v1/checks`: the checks as their places agree on them now.
 
 use std::collections::HashMap;
+use std::slice;
 
-use axum::Json;
-use axum::response::IntoResponse as _;
 use resources_core::editing::Part;
 use resources_core::service::now_ms;
 use resources_history::alerts::job_runs;
@@ -35,11 +34,8 @@ pub(super) async fn checks(cx: Context) -> ApiResult {
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
     add_results(&cx.state, &mut checks, &query).await?;
     complete(&cx.state, &mut checks, period, now_ms).await?;
-    off_the_live_path(move || match format {
-        Format::Json => Ok(Json(Checks { checks }).into_response()),
-        Format::Csv => sheet(&checks).into_response("checks"),
-    })
-    .await?
+    let list = Checks { checks };
+    off_the_live_path(move || format.respond("checks", &list, |list| sheet(&list.checks))).await?
 }
 
 async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> ApiResult<()> {
@@ -119,12 +115,9 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     let now_ms = now_ms();
     let check = cx.state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
-    add_results(&cx.state, std::slice::from_mut(&mut check), &query).await?;
-    complete(&cx.state, std::slice::from_mut(&mut check), period, now_ms).await?;
-    match format {
-        Format::Json => Ok(Json(check).into_response()),
-        Format::Csv => sheet(&[check]).into_response("check"),
-    }
+    add_results(&cx.state, slice::from_mut(&mut check), &query).await?;
+    complete(&cx.state, slice::from_mut(&mut check), period, now_ms).await?;
+    format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
 /// Adds what the databases know: maintenance, and the uptime in `period`.

@@ -1,6 +1,6 @@
 //! `/api/v1/export`: stored rows as text, as fast as the client reads them.
 
-pub(super) mod format;
+mod format;
 
 use std::io;
 
@@ -16,7 +16,7 @@ use super::{host_name, reader, unknown_host};
 use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use format::Format;
+use format::ExportFormat;
 
 const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier", "format"];
 
@@ -27,7 +27,7 @@ pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
     let reader = reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let tier = query.tier()?.unwrap_or(Tier::Minute);
-    let format = Format::asked(query.value("format"))?;
+    let format = ExportFormat::asked(query.value("format"))?;
     let range = query.range(Range::ALL.to_ms, |_| Range::ALL.from_ms)?;
     let hosts = hosts(reader, query.names("host")?).await?;
     let wanted = Wanted { tier, range, hosts, resources: query.resources()? };
@@ -65,7 +65,7 @@ async fn hosts(reader: &Reader, names: Vec<Box<str>>) -> ApiResult<Hosts> {
 fn pages(
     reader: Reader,
     wanted: Wanted,
-    format: Format,
+    format: ExportFormat,
 ) -> impl stream::Stream<Item = io::Result<Bytes>> {
     let begin = Some((reader, Exporter::new(wanted), Vec::from(format.head())));
     stream::try_unfold(begin, move |step| async move {

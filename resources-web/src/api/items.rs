@@ -3,9 +3,7 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
 
-use axum::Json;
 use axum::extract::State;
-use axum::response::IntoResponse as _;
 use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 
@@ -30,10 +28,7 @@ pub(super) async fn items(cx: Context) -> ApiResult {
     let search = Search::read(&cx.query(PARAMETERS)?)?;
     let format = search.format;
     let found = find(&cx.state.live, search).await?;
-    match format {
-        Format::Json => Ok(Json(found).into_response()),
-        Format::Csv => off_the_live_path(move || sheet(&found).into_response("items")).await?,
-    }
+    off_the_live_path(move || format.respond("items", &found, sheet)).await?
 }
 
 fn sheet(found: &FleetItems) -> Sheet {

@@ -1,7 +1,5 @@
 //! `/api/v1/hosts/{host}/processes`: the busiest processes of a host, in the past or now.
 
-use axum::Json;
-use axum::response::IntoResponse as _;
 use resources_core::contract::{Analysis, HostName};
 use resources_history::read::{self, Busiest};
 use serde::Serialize;
@@ -41,13 +39,10 @@ pub(super) async fn processes(cx: Context, HostPath(host): HostPath) -> ApiResul
             )));
         }
     };
-    match format {
-        Format::Json => Ok(Json(Answer { host, samples }).into_response()),
-        Format::Csv => sheet(&host, &samples).into_response("processes"),
-    }
+    format.respond("processes", &Answer { host, samples }, sheet)
 }
 
-fn sheet(host: &HostName, samples: &[Busiest]) -> Sheet {
+fn sheet(Answer { host, samples }: &Answer) -> Sheet {
     let mut sheet = Sheet::new("timestamp_ms,time_utc,host,pid,name,cpu_percent,memory_bytes");
     for Busiest { timestamp_ms, processes, .. } in samples {
         for process in processes {

@@ -2,18 +2,22 @@
 //!
 //! No cell has a line break, so a client can choose and order rows by their first cell.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
 
+use axum::Json;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use resources_core::text::escape_direction_marks;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 
-use super::export::format::{self, as_text};
 use super::query::Query;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::MetricValue;
+
+pub(super) const CSV_CONTENT_TYPE: &str = "text/csv; charset=utf-8; header=present";
 
 /// Most columns for names that hosts choose, such as labels. Further names share the column `more`.
 const MAX_NAMED_COLUMNS: usize = 100;
@@ -33,6 +37,19 @@ impl Format {
             Some(other) => {
                 Err(ApiError::bad_request(format!("format must be json or csv, not {other:?}")))
             }
+        }
+    }
+
+    /// Responds with `value` as JSON, or with its `sheet` as the file `resources-NAME.csv`.
+    pub(super) fn respond<T: Serialize>(
+        self,
+        name: &str,
+        value: &T,
+        sheet: impl FnOnce(&T) -> Sheet,
+    ) -> ApiResult {
+        match self {
+            Self::Json => Ok(Json(value).into_response()),
+            Self::Csv => sheet(value).into_response(name),
         }
     }
 
@@ -76,7 +93,7 @@ impl Sheet {
             return Err(ApiError::internal());
         };
         let file = format!("attachment; filename=\"resources-{name}.csv\"");
-        let kind = format::Format::Csv.content_type().to_owned();
+        let kind = CSV_CONTENT_TYPE.to_owned();
         Ok(([(CONTENT_TYPE, kind), (CONTENT_DISPOSITION, file)], body).into_response())
     }
 
@@ -84,7 +101,7 @@ impl Sheet {
         let names: BTreeSet<_> = self.rows.iter().flat_map(|(_, named)| named.keys()).collect();
         let has_more = names.len() > MAX_NAMED_COLUMNS;
         let names: Vec<String> = names.into_iter().take(MAX_NAMED_COLUMNS).cloned().collect();
-        let mut csv = format::csv_writer("\u{feff}".into());
+        let mut csv = csv_writer("\u{feff}".into());
         let head = self.columns.split(',').map(String::from).chain(names.iter().map(text));
         csv.write_record(head.chain(has_more.then(|| "more".to_owned()))).ok()?;
         for (mut cells, mut named) in self.rows {
@@ -133,6 +150,53 @@ pub(super) fn metric(name: &str, MetricValue { value, unit }: &MetricValue) -> (
     (column, value.to_string())
 }
 
+const MONTHS: [&str; 12] = [
+    "january",
+    "february",
+    "march",
+    "april",
+    "may",
+    "june",
+    "july",
+    "august",
+    "september",
+    "october",
+    "november",
+    "december",
+];
+
+/// A name, written so that it stays a text in a spreadsheet: `007` would become 7, `mar-1` a date, and
+/// `-a` a formula.
+pub(super) fn as_text(name: &str) -> Cow<'_, str> {
+    let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
+    let letters = letters.to_ascii_lowercase();
+    let is_digit = |c: char| c.is_ascii_digit();
+    let is_converted = match letters.as_str() {
+        "" => name.parse::<Ipv4Addr>().is_err(),
+        "e" => name.starts_with(is_digit),
+        "true" | "false" => name.len() == letters.len(),
+        word => {
+            let is_month = |month: &&str| word.len() > 2 && month.starts_with(word);
+            name.contains(is_digit) && MONTHS.iter().any(is_month)
+        }
+    };
+    if is_converted || name.starts_with(['-', '=', '+', '@']) {
+        format!("=\"{}\"", name.replace('"', "\"\"")).into()
+    } else {
+        name.into()
+    }
+}
+
+/// A unit, likewise. `%` needs no protection, although it has no letter.
+pub(super) fn unit_as_text(unit: &str) -> Cow<'_, str> {
+    if matches!(unit, "" | "%") { unit.into() } else { as_text(unit) }
+}
+
+/// Appends rows of CSV to `text`.
+pub(super) fn csv_writer(text: Vec<u8>) -> csv::Writer<Vec<u8>> {
+    csv::WriterBuilder::new().has_headers(false).terminator(csv::Terminator::CRLF).from_writer(text)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -148,6 +212,23 @@ mod tests {
         }
         assert_eq!(text("@a\"&b"), "=\"@a\"\"&b\"");
         assert_eq!(text("a\r\n=b"), "a  =b");
+    }
+
+    #[test]
+    fn names_stay_texts_in_a_spreadsheet() {
+        for host in ["007", "1e5", "10.1", "mar-1", "1-2", "TRUE", "-web", "June5"] {
+            assert_eq!(as_text(host), format!("=\"{host}\""));
+        }
+        for host in
+            ["web-1", "may", "db1.example.com", "e2e", "marc-us1", "10.0.0.7", "e1", "true-1"]
+        {
+            assert_eq!(as_text(host), host);
+        }
+        for resource in ["cpu", "load_1m", "disk:/", "disk:/mnt/may-1", "temperature:Core 0"] {
+            assert_eq!(as_text(resource), resource);
+        }
+        assert_eq!(as_text("=A1&\"b\""), "=\"=A1&\"\"b\"\"\"", "a resource of another sender");
+        assert_eq!(["%", "B/s", "=1"].map(unit_as_text), ["%", "B/s", "=\"=1\""]);
     }
 
     #[test]

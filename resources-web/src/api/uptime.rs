@@ -77,7 +77,7 @@ async fn answer<R: Row>(cx: &Context) -> ApiResult {
         return Err(unknown.unknown());
     }
     let table = Table { period, from_ms: period.start_ms(now_ms), until_ms: now_ms, rows };
-    off_the_live_path(move || table.into_response(format)).await?
+    off_the_live_path(move || table.respond(format)).await?
 }
 
 #[cfg(test)]

@@ -2,18 +2,18 @@
 
 use std::borrow::Cow;
 use std::io;
-use std::net::Ipv4Addr;
 
 use resources_core::text::escape_direction_marks;
 use resources_history::read::Row;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 
+use crate::api::spreadsheet::{CSV_CONTENT_TYPE, as_text, csv_writer, unit_as_text};
 use crate::error::{ApiError, ApiResult};
 
 /// The format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::api) enum Format {
+pub(super) enum ExportFormat {
     /// Comma-separated values with a line of names first, as RFC 4180 has it, for spreadsheets: these
     /// take a text without a byte-order mark for one in an old encoding.
     Csv,
@@ -48,7 +48,7 @@ pub(super) struct Line<'a> {
     unit: Option<Cow<'a, str>>,
 }
 
-impl Format {
+impl ExportFormat {
     /// The format of this name; CSV when none is given.
     pub(super) fn asked(name: Option<&str>) -> ApiResult<Self> {
         match name {
@@ -60,9 +60,9 @@ impl Format {
         }
     }
 
-    pub(in crate::api) const fn content_type(self) -> &'static str {
+    pub(super) const fn content_type(self) -> &'static str {
         match self {
-            Self::Csv => "text/csv; charset=utf-8; header=present",
+            Self::Csv => CSV_CONTENT_TYPE,
             Self::JsonLines => "application/jsonl",
         }
     }
@@ -92,11 +92,6 @@ impl Format {
             Self::JsonLines => RowWriter::JsonLines(text),
         }
     }
-}
-
-/// Appends rows of CSV to `text`.
-pub(in crate::api) fn csv_writer(text: Vec<u8>) -> csv::Writer<Vec<u8>> {
-    csv::WriterBuilder::new().has_headers(false).terminator(csv::Terminator::CRLF).from_writer(text)
 }
 
 /// Writes rows as text.
@@ -142,55 +137,13 @@ impl RowWriter {
     }
 }
 
-const MONTHS: [&str; 12] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
-];
-
-/// A name, written so that it stays a text in a spreadsheet: `007` would become 7, `mar-1` a date, and
-/// `-a` a formula.
-pub(in crate::api) fn as_text(name: &str) -> Cow<'_, str> {
-    let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
-    let letters = letters.to_ascii_lowercase();
-    let is_digit = |c: char| c.is_ascii_digit();
-    let is_converted = match letters.as_str() {
-        "" => name.parse::<Ipv4Addr>().is_err(),
-        "e" => name.starts_with(is_digit),
-        "true" | "false" => name.len() == letters.len(),
-        word => {
-            let is_month = |month: &&str| word.len() > 2 && month.starts_with(word);
-            name.contains(is_digit) && MONTHS.iter().any(is_month)
-        }
-    };
-    if is_converted || name.starts_with(['-', '=', '+', '@']) {
-        format!("=\"{}\"", name.replace('"', "\"\"")).into()
-    } else {
-        name.into()
-    }
-}
-
-/// A unit, likewise. `%` needs no protection, although it has no letter.
-pub(in crate::api) fn unit_as_text(unit: &str) -> Cow<'_, str> {
-    if matches!(unit, "" | "%") { unit.into() } else { as_text(unit) }
-}
-
 #[cfg(test)]
 mod tests {
     use resources_history::read::{Decimal, Rollup};
 
     use super::*;
 
-    fn written(format: Format, resource: &str) -> String {
+    fn written(format: ExportFormat, resource: &str) -> String {
         let [minimum, maximum, total] = [0, 10_000, 12_345].map(Decimal::hundredths);
         let cell = Rollup { minimum, maximum, total, samples: 2 };
         let row = Row { host: "web-1", resource, unit: Some("%"), time_ms: 60_000, cell };
@@ -203,44 +156,28 @@ mod tests {
     fn a_row_of_csv_has_the_fields_of_the_first_line() {
         let expected = "\u{feff}host,resource,timestamp_ms,minimum,average,maximum,samples,time_utc,unit\r\n\
                         web-1,cpu,60000,0.0,61.73,100.0,2,1970-01-01 00:01:00,%\r\n";
-        assert_eq!(written(Format::Csv, "cpu"), expected);
-    }
-
-    #[test]
-    fn names_stay_texts_in_a_spreadsheet() {
-        for host in ["007", "1e5", "10.1", "mar-1", "1-2", "TRUE", "-web", "June5"] {
-            assert_eq!(as_text(host), format!("=\"{host}\""));
-        }
-        for host in
-            ["web-1", "may", "db1.example.com", "e2e", "marc-us1", "10.0.0.7", "e1", "true-1"]
-        {
-            assert_eq!(as_text(host), host);
-        }
-        for resource in ["cpu", "load_1m", "disk:/", "disk:/mnt/may-1", "temperature:Core 0"] {
-            assert_eq!(as_text(resource), resource);
-        }
-        assert_eq!(as_text("=A1&\"b\""), "=\"=A1&\"\"b\"\"\"", "a resource of another sender");
-        assert_eq!(["%", "B/s", "=1"].map(unit_as_text), ["%", "B/s", "=\"=1\""]);
+        assert_eq!(written(ExportFormat::Csv, "cpu"), expected);
     }
 
     #[test]
     fn names_with_separators_are_quoted() {
         assert!(
-            written(Format::Csv, "disk:/a,\"b\"\n").contains(",\"disk:/a,\"\"b\"\"\n\",60000,")
+            written(ExportFormat::Csv, "disk:/a,\"b\"\n")
+                .contains(",\"disk:/a,\"\"b\"\"\n\",60000,")
         );
-        assert!(written(Format::JsonLines, "disk:/a,\"b\"\n").ends_with("}\n"));
+        assert!(written(ExportFormat::JsonLines, "disk:/a,\"b\"\n").ends_with("}\n"));
     }
 
     #[test]
     fn a_row_of_json_is_one_line() {
         let expected = "{\"host\":\"web-1\",\"resource\":\"cpu\",\"timestamp_ms\":60000,\
                         \"minimum\":0.0,\"average\":61.73,\"maximum\":100.0,\"samples\":2,\"unit\":\"%\"}\n";
-        assert_eq!(written(Format::JsonLines, "cpu"), expected);
+        assert_eq!(written(ExportFormat::JsonLines, "cpu"), expected);
     }
 
     #[test]
     fn a_name_cannot_change_the_direction_of_its_row() {
-        for format in [Format::Csv, Format::JsonLines] {
+        for format in [ExportFormat::Csv, ExportFormat::JsonLines] {
             assert!(written(format, "disk:/a\u{202e}b").contains("disk:/a\\u202eb"));
         }
     }

@@ -3,8 +3,9 @@
 use resources_core::service::now_ms;
 use resources_history::lateness::lateness_allowance_ms;
 
-use crate::api::export::format::unit_as_text;
-use crate::api::spreadsheet::{NamedCells, Sheet, metric, number, optional, text, utc, word};
+use crate::api::spreadsheet::{
+    NamedCells, Sheet, metric, number, optional, text, unit_as_text, utc, word,
+};
 use crate::fleet::Current;
 use crate::live::{Live, column_values};
 use crate::protocol::{Detail, Field, RawAnalysis};

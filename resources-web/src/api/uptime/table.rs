@@ -2,8 +2,6 @@
 
 use std::ops::Range;
 
-use axum::Json;
-use axum::response::IntoResponse as _;
 use resources_core::contract::HostName;
 use serde::Serialize;
 
@@ -132,14 +130,15 @@ impl Row for OutageRow {
 }
 
 impl<R: Row> Table<R> {
-    pub(super) fn into_response(self, format: Format) -> ApiResult {
-        if let Format::Json = format {
-            return Ok(Json(self).into_response());
-        }
+    pub(super) fn respond(&self, format: Format) -> ApiResult {
+        format.respond(&format!("{}-{}", R::NAME, self.period.name()), self, Self::sheet)
+    }
+
+    fn sheet(&self) -> Sheet {
         let mut sheet = Sheet::new(format!("kind,name,{}", R::COLUMNS));
         for row in &self.rows {
             sheet.add(row.cells(&(self.from_ms..self.until_ms)));
         }
-        sheet.into_response(&format!("{}-{}", R::NAME, self.period.name()))
+        sheet
     }
 }
