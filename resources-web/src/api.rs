@@ -1,8 +1,6 @@
 //! The handler of every address, in the table of `routes`.
 
-mod alerting;
 mod alerts;
-mod boxed_handler;
 pub(crate) mod check_import;
 mod checks;
 mod diagnosis;
@@ -16,7 +14,6 @@ mod limit_replay;
 mod machines;
 mod metric_names;
 mod metrics;
-pub(crate) mod page;
 mod people;
 mod processes;
 mod query;
@@ -26,18 +23,13 @@ mod reference;
 mod relay;
 mod request;
 mod routes;
-mod rules;
-mod runs;
 mod second_factor;
-mod series;
 mod session;
 mod settings;
 mod silences;
 mod socket;
-mod socket_problem;
 mod spreadsheet;
 mod sso;
-mod status;
 mod status_page;
 mod thresholds;
 mod uptime;

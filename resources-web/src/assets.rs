@@ -1,15 +1,15 @@
 //! Serves the page: the built-in one, one from a folder, or a note how to build it.
 
-mod embedded;
-
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use axum::body::Body;
 use axum::extract::Request;
-use axum::http::header::{ALLOW, CACHE_CONTROL};
-use axum::http::{HeaderValue, Method, StatusCode};
+use axum::http::header::{ALLOW, CACHE_CONTROL, CONTENT_TYPE, ETAG};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::response::{Html, IntoResponse as _, Response};
+use resources_status::etag::{entity_tag, is_unchanged};
+use rust_embed::RustEmbed;
 use tower_http::services::ServeDir;
 
 use crate::error::ApiError;
@@ -44,7 +44,7 @@ impl Page {
     pub(crate) fn new(folder: Option<&Path>) -> Self {
         match folder {
             None => {
-                if !embedded::has_page() {
+                if !is_embedded() {
                     tracing::warn!(
                         "built without the dashboard; open the address to see how to get it"
                     );
@@ -60,7 +60,7 @@ impl Page {
     /// Where the page comes from, for the log.
     pub(crate) fn describe(&self) -> String {
         match self {
-            Self::Embedded if embedded::has_page() => "built in".to_owned(),
+            Self::Embedded if is_embedded() => "built in".to_owned(),
             Self::Embedded => "none: build it with `make page`".to_owned(),
             Self::Folder { folder, .. } => folder.display().to_string(),
         }
@@ -80,7 +80,7 @@ impl Page {
             return ApiError::not_found(&path).into_response();
         }
         let mut response = match self {
-            Self::Embedded => embedded::serve(&path, request.headers()),
+            Self::Embedded => serve_embedded(&path, request.headers()),
             Self::Folder { files, .. } => from_folder(files.as_ref().clone(), request).await,
         };
         if response.status() == StatusCode::NOT_FOUND {
@@ -108,4 +108,35 @@ async fn from_folder(mut files: ServeDir, request: Request) -> Response {
             ApiError::internal().into_response()
         }
     }
+}
+
+/// The built page: compiled in by release builds, read from its folder by debug builds. `build.rs`
+/// names the folder.
+#[derive(RustEmbed)]
+#[folder = "$RESOURCES_PAGE"]
+struct Dist;
+
+/// Whether a page was built.
+fn is_embedded() -> bool {
+    Dist::get("index.html").is_some()
+}
+
+/// The file at `path`, or an empty 404.
+fn serve_embedded(path: &str, headers: &HeaderMap) -> Response {
+    let name = match path {
+        "/" => "index.html",
+        _ => path.trim_start_matches('/'),
+    };
+    let Some(file) = Dist::get(name) else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let tag = entity_tag(&file.metadata.sha256_hash());
+    if is_unchanged(headers, &tag) {
+        return (StatusCode::NOT_MODIFIED, [(ETAG, tag)]).into_response();
+    }
+    let kind = match file.metadata.mimetype() {
+        text if text.starts_with("text/") => format!("{text}; charset=utf-8"),
+        other => other.to_owned(),
+    };
+    ([(ETAG, tag), (CONTENT_TYPE, kind)], Body::from(file.data)).into_response()
 }

@@ -1,10 +1,8 @@
 //! Settings of the dashboard, checked before anything starts.
 
-mod editing;
 mod history;
 mod login;
 mod relay;
-mod status_page;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -12,6 +10,7 @@ use std::time::Duration;
 
 use axum::http::HeaderName;
 use clap::Args;
+use resources_core::editing::SettingsDir;
 use resources_core::service::{Failure, file_parser, parse_duration};
 use resources_core::text::{parse_listen_address, parse_switch};
 use resources_history::defaults::MAX_HOSTS;
@@ -24,7 +23,6 @@ use crate::defaults::{
 };
 use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
 
-pub use editing::EditingArgs;
 pub use history::{HistoryArgs, HistoryStorage};
 use login::Places;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
@@ -33,7 +31,6 @@ pub(crate) use relay::Target;
 pub use relay::{INSTALLER_PORT, RelayArgs};
 pub use resources_accounts::oidc::OidcArgs;
 pub(crate) use resources_accounts::oidc::OidcSettings;
-pub use status_page::StatusPageArgs;
 
 /// What the other containers of Docker Compose call the server.
 pub(crate) const NAME_IN_COMPOSE: &str = "resources-web";
@@ -234,60 +231,6 @@ pub struct WebArgs {
     pub edit: EditingArgs,
 }
 
-/// Settings of the dashboard, checked.
-#[derive(Debug, Clone)]
-pub struct Settings {
-    pub(crate) args: WebArgs,
-    pub(crate) guard: Guard,
-    /// Where history is stored; `None` when it is off.
-    pub(crate) history: Option<Location>,
-    pub(crate) retention: Retention,
-    /// The file of users; `None` when nobody can have a login.
-    pub(crate) users: Option<PathBuf>,
-    pub(crate) users_path: UsersPath,
-    pub(crate) login_records: Records,
-    /// `None` without an OpenID Connect provider.
-    pub(crate) oidc: Option<OidcSettings>,
-    /// The certificate and its key; `None` for plain HTTP.
-    pub(crate) tls: Option<TlsPaths>,
-    /// See [`personal`](Self::personal).
-    pub(crate) is_personal: bool,
-    /// The kind of hub that this server belongs to, which decides the remedies that it names.
-    pub(crate) place: Option<Place>,
-    /// See [`with_temporary_settings`](Self::with_temporary_settings).
-    pub(crate) has_temporary_settings: bool,
-}
-
-impl Settings {
-    /// For a server that a person started for their own use. While it has no user and serves only
-    /// this machine, a request that comes directly from this machine is that of an admin.
-    #[must_use]
-    pub fn personal(self) -> Self {
-        Self { is_personal: true, place: None, ..self }
-    }
-
-    /// Says whether the settings directory is deleted when the program ends, which the dashboard warns of.
-    #[must_use]
-    pub fn with_temporary_settings(self, has_temporary_settings: bool) -> Self {
-        Self { has_temporary_settings, ..self }
-    }
-
-    /// Whether other machines can reach the server.
-    pub(crate) fn is_remote(&self) -> bool {
-        !self.args.listen.ip().to_canonical().is_loopback()
-    }
-
-    /// Whether the settings are those of a server for other machines, directly or through a proxy.
-    pub(crate) fn serves_others(&self) -> bool {
-        self.args.serves_others()
-    }
-
-    /// Whether the server speaks HTTPS.
-    pub(crate) const fn has_tls(&self) -> bool {
-        self.tls.is_some()
-    }
-}
-
 impl WebArgs {
     /// Whether other machines can reach the port itself.
     pub(crate) fn is_exposed(&self) -> bool {
@@ -363,6 +306,105 @@ impl WebArgs {
             has_temporary_settings: false,
             history,
         })
+    }
+}
+
+/// Settings of the public status page.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Status page")]
+pub struct StatusPageArgs {
+    /// A TOML file with the checks and hosts to show on the public status page at `/status/`.
+    ///
+    /// The status page is off while neither this file nor the dashboard's settings have an entry. The
+    /// file is reloaded when it changes, and on SIGHUP.
+    #[arg(long, value_name = "FILE", env = "RESOURCES_STATUS_PAGE", value_parser = file_parser())]
+    pub(crate) status_page: Option<PathBuf>,
+
+    /// Also serve the status page and ping URLs, and nothing else, on this address: over plain HTTP,
+    /// under any hostname, and with its own connection limit.
+    ///
+    /// It may be reachable from other hosts without `--allow-remote`.
+    #[arg(
+        long,
+        value_name = "ADDRESS:PORT",
+        env = "RESOURCES_STATUS_LISTEN",
+        value_parser = |text: &str| parse_listen_address(text, 8889)
+    )]
+    pub(crate) status_listen: Option<SocketAddr>,
+}
+
+/// Settings of editing on the page.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Editing in the dashboard")]
+pub struct EditingArgs {
+    /// Where the page's settings are.
+    #[command(flatten)]
+    pub folder: SettingsDir,
+
+    /// `off` makes settings, hosts and users read-only in the dashboard and the API. Existing settings
+    /// stay active.
+    #[arg(
+        long,
+        value_name = "on|off",
+        env = "RESOURCES_EDITING",
+        default_value = "on",
+        action = clap::ArgAction::Set,
+        value_parser = parse_switch
+    )]
+    pub editing: bool,
+}
+
+/// Settings of the dashboard, checked.
+#[derive(Debug, Clone)]
+pub struct Settings {
+    pub(crate) args: WebArgs,
+    pub(crate) guard: Guard,
+    /// Where history is stored; `None` when it is off.
+    pub(crate) history: Option<Location>,
+    pub(crate) retention: Retention,
+    /// The file of users; `None` when nobody can have a login.
+    pub(crate) users: Option<PathBuf>,
+    pub(crate) users_path: UsersPath,
+    pub(crate) login_records: Records,
+    /// `None` without an OpenID Connect provider.
+    pub(crate) oidc: Option<OidcSettings>,
+    /// The certificate and its key; `None` for plain HTTP.
+    pub(crate) tls: Option<TlsPaths>,
+    /// See [`personal`](Self::personal).
+    pub(crate) is_personal: bool,
+    /// The kind of hub that this server belongs to, which decides the remedies that it names.
+    pub(crate) place: Option<Place>,
+    /// See [`with_temporary_settings`](Self::with_temporary_settings).
+    pub(crate) has_temporary_settings: bool,
+}
+
+impl Settings {
+    /// For a server that a person started for their own use. While it has no user and serves only
+    /// this machine, a request that comes directly from this machine is that of an admin.
+    #[must_use]
+    pub fn personal(self) -> Self {
+        Self { is_personal: true, place: None, ..self }
+    }
+
+    /// Says whether the settings directory is deleted when the program ends, which the dashboard warns of.
+    #[must_use]
+    pub fn with_temporary_settings(self, has_temporary_settings: bool) -> Self {
+        Self { has_temporary_settings, ..self }
+    }
+
+    /// Whether other machines can reach the server.
+    pub(crate) fn is_remote(&self) -> bool {
+        !self.args.listen.ip().to_canonical().is_loopback()
+    }
+
+    /// Whether the settings are those of a server for other machines, directly or through a proxy.
+    pub(crate) fn serves_others(&self) -> bool {
+        self.args.serves_others()
+    }
+
+    /// Whether the server speaks HTTPS.
+    pub(crate) const fn has_tls(&self) -> bool {
+        self.tls.is_some()
     }
 }
 

@@ -59,7 +59,6 @@ const SEND_BUFFER_BYTES: u32 = 256 * 1024;
 fn router(state: Arc<AppState>) -> Router {
     let rules = Arc::new(api::access_rules());
     let everything = api::router()
-        .fallback(api::page::page)
         .layer(from_fn_with_state((Arc::clone(&state), rules), checks::access))
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));

@@ -2,6 +2,7 @@
 
 use axum::http::HeaderMap;
 use axum::http::header::IF_NONE_MATCH;
+
 /// A weak tag, because compression changes the bytes but not the content.
 pub fn entity_tag(hash: &[u8]) -> String {
     let hash: String = hash.iter().take(16).map(|byte| format!("{byte:02x}")).collect();

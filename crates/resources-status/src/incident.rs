@@ -2,6 +2,10 @@
 
 use serde::Serialize;
 
+use crate::defaults::STATUS_NOTE_ON_TOP_MS;
+
+const MINUTE_MS: u64 = 60_000;
+
 /// Outages that began together.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -37,4 +41,20 @@ pub(crate) struct StatusNote {
     pub(crate) text: String,
     /// The names of the entries that it is about; none for all.
     pub(crate) about: Vec<String>,
+}
+
+impl StatusNote {
+    /// Whether an announcement stands above the entries.
+    pub(crate) fn is_current(&self, now_ms: u64) -> bool {
+        now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
+    }
+}
+
+impl StatusIncident {
+    /// The page shows whole minutes, and people copy their times from it.
+    pub(crate) fn takes(&self, note: &StatusNote) -> bool {
+        let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
+        minutes.contains(&(note.at_ms / MINUTE_MS))
+            && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))
+    }
 }

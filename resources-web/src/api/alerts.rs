@@ -9,15 +9,15 @@ use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
 
 use super::events::publish;
+use super::host_name;
 use super::query::Query;
 use super::request::{Body, Context};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
-use super::{alerting, host_name};
 use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{Acknowledged, AlertEntry, AlertList, NewAcknowledgement};
+use crate::protocol::{Acknowledged, AlertEntry, AlertList, Alerting, NewAcknowledgement};
 use crate::state::AppState;
 
 const PARAMETERS: &[&str] =
@@ -33,7 +33,7 @@ pub(super) async fn alerts(cx: Context) -> ApiResult {
     if !cx.visitor.sees_causes() {
         alerts.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
     }
-    let list = AlertList { status, alerting: alerting::shown_to(&cx), alerts, next };
+    let list = AlertList { status, alerting: alerting_for_visitor(&cx), alerts, next };
     format.respond("alerts", &list, |list| sheet(&list.alerts))
 }
 
@@ -163,6 +163,21 @@ pub(super) async fn acknowledge(
     Ok(Json(AlertEntry { acknowledged, ..entry }))
 }
 
+/// Reports whether the observer runs, and which notification channels are failing.
+pub(super) async fn alerting(cx: Context) -> ApiResult<Json<Alerting>> {
+    cx.require_no_query()?;
+    Ok(Json(alerting_for_visitor(&cx)))
+}
+
+/// The state of alerting, as far as `visitor` may see it.
+fn alerting_for_visitor(cx: &Context) -> Alerting {
+    let mut alerting = cx.state.live.alerts(|board| board.alerting().clone());
+    if !cx.visitor.sees_causes() {
+        alerting.hide_causes();
+    }
+    alerting
+}
+
 /// The parameters of a request for alerts.
 #[derive(Debug)]
 struct AlertQuery {
@@ -276,6 +291,13 @@ pub(super) fn describe_acknowledge() -> Operation {
         .json::<AlertEntry>(200, "The alert as it will be.")
         .status(404, "The alert does not exist.")
         .publishes()
+}
+
+#[cfg(test)]
+pub(super) fn describe_alerting() -> Operation {
+    Operation::new("Whether the observer runs, and how its notifications fare.")
+        .query(&[], [])
+        .json::<Alerting>(200, "The state of alerting.")
 }
 
 #[cfg(test)]

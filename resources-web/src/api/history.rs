@@ -4,9 +4,11 @@ use axum::Json;
 use axum::response::IntoResponse;
 use resources_core::contract::{Figure, HostName};
 use resources_core::service::now_ms;
-use resources_history::Tier;
 use resources_history::defaults::ITEMS_IN_STACK;
-use resources_history::read::{self, Decimal, Grid, Plan, Range, Rollup, Samples, Series};
+use resources_history::read::{
+    self, Decimal, Grid, Overview, Plan, Range, Rollup, Runs, Samples, Series,
+};
+use resources_history::{HistoryState, Tier};
 use serde::Serialize;
 
 use super::query::Query;
@@ -17,6 +19,7 @@ use crate::error::{ApiError, ApiResult};
 use crate::fleet::{self, RecentSamples};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
+use crate::protocol::{HistoryExtent, HostSeries, StorageProblem};
 
 const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric", "stack"];
 
@@ -65,8 +68,8 @@ fn kind_and_column(pattern: &str) -> ApiResult<(String, String)> {
 
 /// The history of one host. A column without samples is a gap.
 #[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostHistory"))]
-struct Answer {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct HostHistory {
     /// Its name.
     host: HostName,
     /// As requested.
@@ -133,7 +136,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
         complete(&mut series, &recent, grid);
     }
     let Range { from_ms, to_ms } = range;
-    Ok(Json(Answer {
+    Ok(Json(HostHistory {
         host,
         from_ms,
         to_ms,
@@ -158,6 +161,69 @@ fn complete(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
         }
         one.complete_with(&cells);
     }
+}
+
+/// Lists the names and units of the series that history has for the host.
+pub(super) async fn series(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostSeries>> {
+    let reader = reader(&cx.state.history)?;
+    cx.require_no_query()?;
+    let name = host.clone();
+    let series = reader.read_values(move |view| read::series_of_host(view, name)).await?;
+    series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+}
+
+/// Reports which samples history has counted, for each run of the host's tracker.
+pub(super) async fn runs(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Runs>> {
+    let reader = reader(&cx.state.history)?;
+    cx.require_no_query()?;
+    let name = host.clone();
+    reader.refresh().await;
+    let runs = reader.read_values(move |view| Runs::of(view, name.as_str())).await?;
+    runs.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+}
+
+/// The state and the size of history.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "History"))]
+struct HistoryStatus {
+    #[serde(flatten)]
+    state: HistoryState,
+    #[serde(flatten)]
+    overview: Overview,
+    /// Absent when history is off.
+    #[serde(flatten)]
+    extent: Option<HistoryExtent>,
+    /// Age of the newest sample that charts have while some wait to be written, else 0; `null`
+    /// when nothing was written since the start.
+    behind_ms: Option<u64>,
+    /// The problems of the server's disk and files; absent without any.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    storage: Vec<StorageProblem>,
+}
+
+/// Reports the state and the size of history.
+pub(super) async fn status(cx: Context) -> ApiResult<impl IntoResponse> {
+    cx.require_no_query()?;
+    let mut storage = cx.state.live.alerts(|board| board.storage().to_vec());
+    storage.iter_mut().filter(|_| cx.visitor.is_link).for_each(StorageProblem::hide_cause);
+    let history = &cx.state.history;
+    let overview = match history.reader() {
+        Some(reader) => match reader.read(Overview::read).await {
+            // This answer is where programs learn of the damage.
+            Err(_) if reader.database().damage().is_some() => Overview::default(),
+            overview => overview?,
+        },
+        None => Overview::default(),
+    };
+    let extent = history.extent().await;
+    let state = history.state().borrow().clone();
+    Ok(Json(HistoryStatus {
+        state,
+        overview,
+        extent,
+        behind_ms: history.behind_ms(now_ms()),
+        storage,
+    }))
 }
 
 #[cfg(test)]
@@ -185,8 +251,36 @@ pub(super) fn describe() -> Operation {
              long as the alert is kept.\n\n\
              The newest columns include samples that are not in the database yet. A metric without \
              samples has only gaps.")
-.host().query(PARAMETERS, parameters).json::<Answer>(200, "The columns.")
+.host().query(PARAMETERS, parameters).json::<HostHistory>(200, "The columns.")
 .status(404, "The host is not in the database, and has not sent since this server started.").reads_history()
+}
+
+#[cfg(test)]
+pub(super) fn describe_series() -> Operation {
+    Operation::new("The names and units of the series that history has of one host.")
+        .host()
+        .query(&[], [])
+        .json::<HostSeries>(200, "The series.")
+        .status(404, "History does not have the host.")
+        .reads_history()
+}
+
+#[cfg(test)]
+pub(super) fn describe_runs() -> Operation {
+    Operation::new("Which samples of a host history has counted.")
+        .host()
+        .query(&[], [])
+        .json::<Runs>(200, "Each run of its tracker.")
+        .status(404, "History does not have the host.")
+        .reads_history()
+}
+
+#[cfg(test)]
+pub(super) fn describe_status() -> Operation {
+    Operation::new("The state of history.")
+        .query(&[], [])
+        .json::<HistoryStatus>(200, "Also when history is off.")
+        .status(503, "Too many requests wait for the database.")
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse as _;
 use resources_core::contract::HostName;
 use resources_core::service::now_ms;
+use resources_history::alerts::read_rules;
 
 use super::off_the_live_path;
 use super::request::{Context, HostPath};
@@ -14,7 +15,7 @@ use super::spreadsheet::Format;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{Message, RawAnalysis};
+use crate::protocol::{HostRules, Message, RawAnalysis};
 
 const PARAMETERS: &[&str] = &["format", "metric"];
 const PARAMETERS_OF_ONE: &[&str] = &["format"];
@@ -62,6 +63,13 @@ pub(super) async fn name(cx: Context, HostPath(host): HostPath) -> Json<CurrentN
     Json(CurrentName { host: successor.filter(|_| !is_used).unwrap_or(host) })
 }
 
+/// Returns the rules that the observer last reported for the host.
+pub(super) async fn rules(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostRules>> {
+    let rules =
+        cx.state.alerts.read(move |connection| read_rules(connection, host.as_str())).await?;
+    Ok(Json(rules.unwrap_or_default()))
+}
+
 #[cfg(test)]
 pub(super) fn describe_name() -> Operation {
     Operation::new("The name of a host after its renames.")
@@ -86,6 +94,15 @@ pub(super) fn describe_one() -> Operation {
         .json::<DetailMessage>(200, "The same message as on the WebSocket; as CSV, its metrics.")
         .content::<String>(200, "text/csv")
         .status(404, "The server has no such host now.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_rules() -> Operation {
+    Operation::new("The rules that the observer applies to one host, in words.")
+.details("These are the lines of `resources observer check --host`. Both lists are empty for a host that \
+             no observer has reported. A report is deleted after three days.")
+.host().json::<HostRules>(200, "The rules as the observer reported them last.")
+.status(503, "The database is damaged, or too many requests wait for it.")
 }
 
 /// The one variant of [`Message`] with which [`host`] answers.

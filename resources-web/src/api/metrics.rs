@@ -1,6 +1,5 @@
 //! `/metrics`: the figures of this process and, with `--host-metrics`, of every host.
 
-mod checks;
 mod hosts;
 mod names;
 
@@ -11,12 +10,14 @@ use axum::body::{Body, Bytes};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse;
 use futures_util::stream::try_unfold;
+use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
 use resources_core::telemetry::metrics::{self, Gauge};
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
 use super::request::Context;
+use crate::checks::Places;
 use crate::error::{ApiError, ApiResult};
 use crate::fleet::Fleet;
 #[cfg(test)]
@@ -32,6 +33,8 @@ const PERMIT_LIMIT: Duration = Duration::from_secs(5);
 
 /// How long sending a scrape may take.
 const SEND_LIMIT: Duration = Duration::from_secs(10);
+
+const CHECK_VERDICT: &str = "resources_check_verdict";
 
 static HOSTS: LazyLock<Gauge> =
     LazyLock::new(|| metrics::gauge("resources_web_hosts", "Known hosts"));
@@ -89,9 +92,26 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
         Vec::new()
     };
     let pages = std::iter::once(own)
-        .chain(checks::page(&cx.state.live.places(now_ms)))
+        .chain(check_verdicts(&cx.state.live.places(now_ms)))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
+}
+
+/// A line for each check; nothing without checks.
+fn check_verdicts(places: &Places) -> Option<String> {
+    let lines = places.checks().into_iter().map(|check| {
+        let verdict = match check.verdict {
+            Verdict::Up => "up",
+            Verdict::Down => "down",
+            _ => "unknown",
+        };
+        let check = hosts::Escaped(&check.name);
+        format!("{CHECK_VERDICT}{{check=\"{check}\",verdict=\"{verdict}\"}} 1\n")
+    });
+    let lines: String = lines.collect();
+    let help = "1 for the verdict that the locations of a check agree on: up, down or unknown";
+    (!lines.is_empty())
+        .then(|| format!("# HELP {CHECK_VERDICT} {help}\n# TYPE {CHECK_VERDICT} gauge\n{lines}"))
 }
 
 /// A body of `pages`. It holds `permit` until the client has read all of it, disconnects, or takes

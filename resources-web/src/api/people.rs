@@ -1,14 +1,14 @@
 //! `/api/v1/people`: admins see and change users, links and tokens. The rules are in `users/edit`.
 
 pub(super) mod accounts;
-pub(super) mod additions;
-pub(super) mod changes;
 pub(super) mod first_admin;
 pub(super) mod own_password;
 
 use std::sync::Arc;
 
 use axum::Json;
+use axum::extract::Path;
+use axum::extract::rejection::PathRejection;
 use axum::http::StatusCode;
 use resources_core::service::now_ms;
 
@@ -17,7 +17,7 @@ use crate::access::{UsersFile, hash};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
-use crate::protocol::{AccountEdited, People, Person};
+use crate::protocol::{AccountChanges, AccountEdited, People, Person};
 use resources_accounts::{
     Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
 };
@@ -48,6 +48,23 @@ fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
         })
     };
     users.accounts(now_ms())?.into_iter().map(person).collect()
+}
+
+pub(super) async fn changes(cx: Context) -> ApiResult<Json<AccountChanges>> {
+    cx.require_no_query()?;
+    let changes = match &cx.state.access.users {
+        Some(file) => file.with(|users| users.changes(now_ms())).await?,
+        None => Vec::new(),
+    };
+    Ok(Json(AccountChanges { changes }))
+}
+
+pub(super) async fn undo(
+    cx: Context,
+    id: Result<Path<u64>, PathRejection>,
+) -> ApiResult<Json<AccountEdited>> {
+    let Path(id) = id.map_err(|_| ApiError::bad_request("the id of a change is a number"))?;
+    as_admin(cx, move |users, by| users.undo(by, id)).await
 }
 
 /// Makes a change in the name of an admin, unless editing is locked.
@@ -111,6 +128,24 @@ pub(super) fn describe() -> Operation {
         .query(&[], [])
         .json::<People>(200, "Without passwords and secrets.")
         .status(503, "The users file cannot be used.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_changes() -> Operation {
+    let most = resources_accounts::defaults::MAX_ACCOUNT_CHANGES;
+    Operation::new("Who changed which user, link or token, and when.")
+        .details(format!("The last {most} changes, also those of `resources user`."))
+        .query(&[], [])
+        .json::<AccountChanges>(200, "Newest first.")
+        .status(503, "The users file cannot be used.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_undo() -> Operation {
+    let days = resources_accounts::defaults::UNDO_ACCOUNT_CHANGE_MS / 86_400_000;
+    describe_edit("Undoes a new role, a new account or the removal of a user.")
+        .details(format!("Only the last change to an account can be undone, for {days} days."))
+        .path("id", "The `id` of the change.", "7")
 }
 
 /// What all routes share with which an admin changes an account.

@@ -4,25 +4,28 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::DefaultBodyLimit;
+use axum::extract::{DefaultBodyLimit, Request, State};
+use axum::handler::Handler;
 use axum::http::Method;
+use axum::response::Response;
 use axum::routing::{MethodFilter, MethodRouter, any, get, on};
+use futures_util::future::BoxFuture;
 use resources_accounts::Role;
 use resources_accounts::oidc::CALLBACK_PATH;
 use resources_core::bus::RELAY_PATH;
 
-use super::boxed_handler::BoxedHandler;
-use super::people::{self, accounts, additions, first_admin, own_password};
+use super::people::{self, accounts, first_admin, own_password};
 use super::request::MAX_SMALL_BODY_BYTES;
 use super::{
-    alerting, alerts, check_import, checks, diagnosis, export, history, hosts, items, jobs,
-    limit_replay, machines, metric_names, metrics, page, processes, readiness, relay, rules, runs,
-    second_factor, series, session, settings, silences, socket, socket_problem, sso, status,
-    status_page, thresholds, uptime, usual,
+    alerts, check_import, checks, diagnosis, export, history, hosts, items, jobs, limit_replay,
+    machines, metric_names, metrics, processes, readiness, relay, second_factor, session, settings,
+    silences, socket, sso, status_page, thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
 use crate::defaults::MAX_BODY_BYTES;
+#[cfg(test)]
+use crate::operation::Operation;
 use crate::pings::request::{HEALTHCHECKS, KUMA};
 use crate::state::AppState;
 
@@ -39,7 +42,28 @@ pub(super) struct Route {
     pub(super) needed: Needed,
     handler: MethodRouter<Arc<AppState>>,
     #[cfg(test)]
-    pub(super) describe: fn() -> crate::operation::Operation,
+    pub(super) describe: fn() -> Operation,
+}
+
+type Responding = BoxFuture<'static, Response>;
+
+/// One type for the handlers of all routes, so that the compiler builds axum's services around a
+/// handler once, and not for each route.
+#[derive(Clone)]
+struct BoxedHandler(Arc<dyn Fn(Request, Arc<AppState>) -> Responding + Send + Sync>);
+
+impl BoxedHandler {
+    fn new<Extractors>(handler: impl Handler<Extractors, Arc<AppState>>) -> Self {
+        Self(Arc::new(move |request, state| Box::pin(handler.clone().call(request, state))))
+    }
+}
+
+impl Handler<(), Arc<AppState>> for BoxedHandler {
+    type Future = Responding;
+
+    fn call(self, request: Request, state: Arc<AppState>) -> Responding {
+        (self.0)(request, state)
+    }
 }
 
 macro_rules! table {
@@ -62,12 +86,12 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts/{host}", VIEWER, hosts::host, hosts::describe_one;
         GET "/api/v1/hosts/{host}/name", VIEWER, hosts::name, hosts::describe_name;
         GET "/api/v1/hosts/{host}/history", VIEWER, history::history, history::describe;
-        GET "/api/v1/hosts/{host}/series", VIEWER, series::series, series::describe;
+        GET "/api/v1/hosts/{host}/series", VIEWER, history::series, history::describe_series;
         GET "/api/v1/hosts/{host}/processes", VIEWER, processes::processes, processes::describe;
         GET "/api/v1/hosts/{host}/usual", VIEWER, usual::usual, usual::describe;
         GET "/api/v1/hosts/{host}/changes", VIEWER, diagnosis::changes, diagnosis::describe_changes;
-        GET "/api/v1/hosts/{host}/rules", VIEWER, rules::rules, rules::describe;
-        GET "/api/v1/hosts/{host}/runs", VIEWER, runs::runs, runs::describe;
+        GET "/api/v1/hosts/{host}/rules", VIEWER, hosts::rules, hosts::describe_rules;
+        GET "/api/v1/hosts/{host}/runs", VIEWER, history::runs, history::describe_runs;
         GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::of_host, uptime::describe_of_host;
         GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
         GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
@@ -86,8 +110,8 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/items", VIEWER, items::items, items::describe;
         GET "/api/v1/metrics", VIEWER, metric_names::metric_names, metric_names::describe;
         GET "/api/v1/export", VIEWER, export::export, export::describe;
-        GET "/api/v1/history", VIEWER, status::status, status::describe;
-        GET "/api/v1/alerting", VIEWER, alerting::alerting, alerting::describe;
+        GET "/api/v1/history", VIEWER, history::status, history::describe_status;
+        GET "/api/v1/alerting", VIEWER, alerts::alerting, alerts::describe_alerting;
         GET "/api/v1/limit-replay", VIEWER, limit_replay::replay, limit_replay::describe;
         GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
         GET "/api/v1/alerts/{id}", VIEWER, diagnosis::alert, diagnosis::describe_alert;
@@ -119,9 +143,9 @@ pub(super) fn all() -> Vec<Route> {
         POST "/api/v1/second-factor/removal", VIEWER,
             second_factor::remove, second_factor::describe_remove;
         GET "/api/v1/people", ADMIN, people::list, people::describe;
-        POST "/api/v1/people/users", ADMIN, additions::user, additions::describe_user;
-        POST "/api/v1/people/links", ADMIN, additions::link, additions::describe_link;
-        POST "/api/v1/people/tokens", ADMIN, additions::token, additions::describe_token;
+        POST "/api/v1/people/users", ADMIN, accounts::add_user, accounts::describe_user;
+        POST "/api/v1/people/links", ADMIN, accounts::add_link, accounts::describe_link;
+        POST "/api/v1/people/tokens", ADMIN, accounts::add_token, accounts::describe_token;
         DELETE "/api/v1/people/accounts/{name}", ADMIN, accounts::remove, accounts::describe_remove;
         PUT "/api/v1/people/accounts/{name}/role", ADMIN,
             accounts::set_role, accounts::describe_role;
@@ -131,9 +155,9 @@ pub(super) fn all() -> Vec<Route> {
             accounts::sign_out, accounts::describe_sign_out;
         DELETE "/api/v1/people/accounts/{name}/second-factor", ADMIN,
             accounts::reset_second_factor, accounts::describe_second_factor;
-        GET "/api/v1/people/changes", ADMIN, people::changes::list, people::changes::describe;
+        GET "/api/v1/people/changes", ADMIN, people::changes, people::describe_changes;
         POST "/api/v1/people/changes/{id}/undo", ADMIN,
-            people::changes::undo, people::changes::describe_undo;
+            people::undo, people::describe_undo;
         PUT "/api/v1/account/password", VIEWER, own_password::set, own_password::describe;
         // The code from the server's log stands for a login.
         GET "/api/v1/first-admin", ANYBODY, first_admin::show, first_admin::describe;
@@ -144,8 +168,8 @@ pub(super) fn all() -> Vec<Route> {
         POST "/api/v1/session/sso", ANYBODY, sso::begin, sso::describe_begin;
         GET CALLBACK_PATH, ANYBODY, sso::callback, sso::describe_callback;
         GET "/api/v1/socket-problem", ANYBODY,
-            socket_problem::socket_problem, socket_problem::describe;
-        GET "/", ANYBODY, page::page, page::describe;
+            socket::socket_problem, socket::describe_problem;
+        GET "/", ANYBODY, dashboard, describe_dashboard;
         GET "/ws", Needed::Socket, socket::socket, socket::describe;
         // The broker checks the login, and `host add` its own secret.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
@@ -186,7 +210,7 @@ pub(crate) fn ping_router(base_path: &BasePath) -> Router<Arc<AppState>> {
 /// Serves every other route.
 pub(crate) fn router() -> Router<Arc<AppState>> {
     let routes = all().into_iter().filter(|route| !is_ping(route.path));
-    routes.fold(Router::new(), |router, Route { path, handler, .. }| {
+    routes.fold(Router::new().fallback(dashboard), |router, Route { path, handler, .. }| {
         let limit = if path.starts_with("/api/v1/settings/") {
             MAX_BODY_BYTES
         } else {
@@ -220,6 +244,22 @@ pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
 /// What a request for each route needs.
 pub(crate) fn access_rules() -> AccessRules {
     all().into_iter().map(|route| (route.method, route.path, route.needed)).collect()
+}
+
+/// Serves the dashboard's files, at `/` and at every path that no route has.
+async fn dashboard(State(state): State<Arc<AppState>>, request: Request) -> Response {
+    state.page.serve(request).await
+}
+
+#[cfg(test)]
+fn describe_dashboard() -> Operation {
+    let details = "Its files under `/assets/` never change and may be cached for a year. The dashboard \
+                   itself must be revalidated.";
+    Operation::new("The dashboard.")
+        .details(details)
+        .status(200, "The dashboard.")
+        .content::<String>(200, "text/html")
+        .status(304, "The dashboard is unchanged.")
 }
 
 #[cfg(test)]

@@ -6,15 +6,18 @@
 use std::future::ready;
 use std::sync::Arc;
 
+use axum::Json;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Message, WebSocketUpgrade};
+use axum::http::{HeaderValue, header};
 use axum::response::IntoResponse as _;
 use futures_util::SinkExt as _;
+use serde::Serialize;
 use tokio::sync::Semaphore;
 
 use super::query::Query;
 use super::request::PublicContext;
-use crate::access::NoVisitor;
+use crate::access::{NoVisitor, Way};
 use crate::error::{ApiError, ApiResult};
 use crate::live::session::{self, End};
 use crate::live::{Resume, without_causes};
@@ -24,6 +27,8 @@ use crate::protocol::MAX_LOOK_BYTES;
 
 /// The parameters of the address.
 const PARAMETERS: &[&str] = &["resume"];
+
+const PROBLEM_PARAMETERS: &[&str] = &["origin"];
 
 /// Each message is written at once: it is in memory once, and its send waits for the browser.
 const WRITE_BUFFER_BYTES: usize = 0;
@@ -85,6 +90,40 @@ pub(super) async fn socket(
 
 fn resume(query: &Query) -> ApiResult<Option<Resume>> {
     query.value("resume").map(str::parse).transpose().map_err(ApiError::bad_request)
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct SocketProblem {
+    /// The cause and its remedy.
+    problem: String,
+}
+
+/// Explains why a dashboard at `origin` gets no WebSocket although it reaches the server.
+pub(super) async fn socket_problem(mut cx: PublicContext) -> ApiResult<Json<SocketProblem>> {
+    let query = cx.query(PROBLEM_PARAMETERS)?;
+    if let Some(origin) = query.value("origin") {
+        let invalid = |_| ApiError::bad_request("origin must be one such as https://example.com");
+        cx.headers.insert(header::ORIGIN, HeaderValue::from_str(origin).map_err(invalid)?);
+    }
+    let guard = &cx.state.settings.guard;
+    let problem = match guard.check_origin(&cx.headers, cx.arrival.way == Way::Https) {
+        Err(sentence) => sentence,
+        Ok(()) if cx.state.socket_permits.available_permits() == 0 => {
+            "all WebSockets are taken; close other pages, or raise --max-connections".to_owned()
+        }
+        Ok(()) => guard.refusals.dropped_upgrade().to_owned(),
+    };
+    Ok(Json(SocketProblem { problem }))
+}
+
+#[cfg(test)]
+pub(super) fn describe_problem() -> Operation {
+    let origin =
+        Parameter::text("origin", "The origin of the dashboard.", "https://monitor.example.com");
+    Operation::new("The likely cause when a page reaches the server but gets no WebSocket.")
+        .query(PROBLEM_PARAMETERS, [origin])
+        .json::<SocketProblem>(200, "The cause, which the server also logs.")
 }
 
 #[cfg(test)]

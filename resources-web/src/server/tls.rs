@@ -112,6 +112,19 @@ impl Tls {
     }
 }
 
+/// Checks that a server could serve HTTPS with this `certificate` and `key`.
+///
+/// # Errors
+/// Names the file that cannot be used.
+pub fn check_certificate(certificate: &Path, key: &Path) -> Result<(), Failure> {
+    let paths = TlsPaths { certificate: certificate.to_owned(), key: key.to_owned() };
+    Files::read(&paths)
+        .map_err(Failure::settings)?
+        .config(&paths)
+        .map(drop)
+        .map_err(Failure::settings)
+}
+
 /// Makes the acceptor of each connection.
 #[derive(Debug, Clone)]
 pub(super) struct Acceptors(watch::Receiver<Arc<ServerConfig>>);
@@ -138,19 +151,6 @@ struct ReadError {
 struct Files {
     certificate: Vec<u8>,
     key: Vec<u8>,
-}
-
-/// Checks that a server could serve HTTPS with this `certificate` and `key`.
-///
-/// # Errors
-/// Names the file that cannot be used.
-pub fn check_certificate(certificate: &Path, key: &Path) -> Result<(), Failure> {
-    let paths = TlsPaths { certificate: certificate.to_owned(), key: key.to_owned() };
-    Files::read(&paths)
-        .map_err(Failure::settings)?
-        .config(&paths)
-        .map(drop)
-        .map_err(Failure::settings)
 }
 
 impl Files {

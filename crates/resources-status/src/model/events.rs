@@ -5,16 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use super::{Observed, Window};
-use crate::defaults::{MAX_STATUS_EVENTS, STATUS_NOTE_ON_TOP_MS, STATUS_PAST_MS};
+use crate::defaults::{MAX_STATUS_EVENTS, STATUS_PAST_MS};
 use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
 
 /// Outages that overlap and begin within this time are one incident. Without the bound, one long
 /// outage would swallow all later ones, and the feed would announce none of them.
-const TOGETHER_MS: u64 = 5 * MINUTE_MS;
-
-const MINUTE_MS: u64 = 60_000;
+const TOGETHER_MS: u64 = 5 * 60_000;
 
 /// Running or planned maintenance.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -31,22 +29,6 @@ pub(crate) struct StatusMaintenance {
     pub(crate) notice: Option<String>,
     /// The names of the entries that it covers.
     pub(crate) about: Vec<String>,
-}
-
-impl StatusNote {
-    /// Whether an announcement stands above the entries.
-    pub(crate) fn is_current(&self, now_ms: u64) -> bool {
-        now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
-    }
-}
-
-impl StatusIncident {
-    /// The page shows whole minutes, and people copy their times from it.
-    fn takes(&self, note: &StatusNote) -> bool {
-        let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
-        minutes.contains(&(note.at_ms / MINUTE_MS))
-            && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))
-    }
 }
 
 /// The incidents with their notes, and the other notes.
