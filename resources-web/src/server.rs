@@ -254,95 +254,118 @@ impl Server {
         }
     }
 
-    /// Serves until `stop`, or until history that could not be opened can be.
+    /// Serves until `stop`, until a task ends by itself, or until history becomes available.
     async fn serve(self, stop: &CancellationToken) -> Result<(), Failure> {
-        let Self {
-            listener,
-            state,
-            recording,
-            unopened,
-            alerts_feed,
-            pipeline,
-            tls,
-            status_file,
-            status_listener,
-            ..
-        } = self;
-        let AppState { live, bus, sockets, closing, .. } = &*state;
-        // The parts stop together: at `stop`, or when one of them ends.
-        let mut parts = JoinSet::new();
-        let handover = recording.map(|recording| {
-            let handover = Arc::<Handover>::default();
-            parts.spawn(recording.run(bus.clone(), Arc::clone(&handover), closing.clone()));
-            handover
-        });
-        parts.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
-        parts.spawn(publish_for_board(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
-        parts.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
-        let forget_after = state.settings.args.forget_after;
-        parts.spawn(Arc::clone(live).broadcast(forget_after, closing.clone()).map(Ok));
+        let state = &self.state;
         let history_file = state.settings.args.history.file().ok().flatten();
         let results_file = history_file.map(|file| file.with_extension("results.json"));
-        results_file.iter().for_each(|file| live.restore_results(file));
-        let checks = closing.clone().run_until_cancelled_owned(Arc::clone(live).watch_checks());
-        parts.spawn(checks.map(|_| Ok(())));
-        let restoring = feed::restore::run(
-            state.history.clone(),
-            Arc::clone(live),
-            forget_after,
-            closing.clone(),
-        );
-        parts.spawn(restoring.map(Ok));
-        let arrivals = pipeline.arrivals();
-        parts.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
-        let rendering = status_page_feed::run(Arc::clone(&state), status_file, closing.clone());
-        parts.spawn(rendering.map(Ok));
-        let shared = Arc::clone(&state);
-        let heartbeats =
-            async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
-        parts.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
-        parts.spawn(api::follow_moves(Arc::clone(&state)).map(Ok));
-        if let Some((listener, _)) = status_listener {
-            // Without TLS: the certificate of the dashboard has its internal names.
-            let router = status_router(Arc::clone(&state));
-            parts.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
-        }
-        let (shared, flow) = (Arc::clone(&state), pipeline.pipeline());
-        let welcome = async move { welcome::print(&shared, flow).await };
-        // Not among the parts, as it ends by itself.
-        tokio::spawn(closing.clone().run_until_cancelled_owned(welcome));
-        parts.spawn(pipeline.run(closing.clone()).map(Ok));
-        let acceptors = tls.as_ref().map(Tls::acceptors);
-        if let Some(tls) = tls {
-            parts.spawn(tls.run(closing.clone()).map(Ok));
-        }
-        let accept = accept::run(listener, router(Arc::clone(&state)), acceptors, closing.clone());
-        parts.spawn(accept.map(Ok));
-        #[cfg(unix)]
-        if let Some(path) = state.settings.args.local_socket.clone() {
-            let (router, stop) = (router(Arc::clone(&state)), closing.clone());
-            parts.spawn(async move { local::run(&path, router, stop).await }.map(Ok));
-        }
+        results_file.iter().for_each(|file| state.live.restore_results(file));
 
-        let early = tokio::select! {
+        let mut tasks = Tasks::new();
+        spawn_alert_tasks(&mut tasks, state, self.alerts_feed);
+        spawn_sample_tasks(&mut tasks, state, self.recording, self.pipeline);
+        spawn_background_tasks(&mut tasks, state, self.status_file);
+        spawn_listeners(&mut tasks, state, self.listener, self.tls, self.status_listener);
+
+        let ended_early = tokio::select! {
             () = stop.cancelled() => None,
-            () = storage::watch(&state, unopened) => None,
-            ended = parts.join_next() => ended,
+            () = storage::watch(state, self.unopened) => None,
+            ended = tasks.join_next() => ended,
         };
-        closing.cancel();
-        sockets.close();
+        state.closing.cancel();
+        state.sockets.close();
         within(GRACE, "closing connections", async {
-            while parts.join_next().await.is_some() {}
-            sockets.wait().await;
+            while tasks.join_next().await.is_some() {}
+            state.sockets.wait().await;
         })
         .await;
-        results_file.iter().for_each(|file| live.store_results(file));
-        match early {
+        results_file.iter().for_each(|file| state.live.store_results(file));
+        match ended_early {
             None => Ok(()),
             Some(Ok(Err(failure))) => Err(failure),
             Some(Ok(Ok(()))) => Err(Failure::failed("a part of the dashboard ended by itself")),
             Some(Err(panic)) => Err(Failure::failed(format!("a part of the dashboard: {panic}"))),
         }
+    }
+}
+
+/// The tasks of a running server. They stop together: at shutdown, or when one of them ends.
+type Tasks = JoinSet<Result<(), Failure>>;
+
+/// Starts the tasks that read the stream of alerts and watch the observer's heartbeats.
+fn spawn_alert_tasks(tasks: &mut Tasks, state: &AppState, alerts_feed: AlertsFeed) {
+    let AppState { live, bus, closing, .. } = state;
+    tasks.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
+    tasks.spawn(publish_for_board(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
+    tasks.spawn(watch_signs(bus.clone(), Arc::clone(live), closing.clone()));
+}
+
+/// Starts the tasks that take samples from the broker to history and to the browsers.
+fn spawn_sample_tasks(
+    tasks: &mut Tasks,
+    state: &Arc<AppState>,
+    recording: Option<Recording>,
+    pipeline: PipelineWatch,
+) {
+    let AppState { live, bus, history, closing, .. } = &**state;
+    let handover = recording.map(|recording| {
+        let handover = Arc::<Handover>::default();
+        tasks.spawn(recording.run(bus.clone(), Arc::clone(&handover), closing.clone()));
+        handover
+    });
+    let forget_after = state.settings.args.forget_after;
+    tasks.spawn(Arc::clone(live).broadcast(forget_after, closing.clone()).map(Ok));
+    let checks = closing.clone().run_until_cancelled_owned(Arc::clone(live).watch_checks());
+    tasks.spawn(checks.map(|_| Ok(())));
+    let restoring =
+        feed::restore::run(history.clone(), Arc::clone(live), forget_after, closing.clone());
+    tasks.spawn(restoring.map(Ok));
+    let arrivals = pipeline.arrivals();
+    tasks.spawn(feed::run(bus.clone(), Arc::clone(live), arrivals, handover, closing.clone()));
+
+    let (shared, flow) = (Arc::clone(state), pipeline.pipeline());
+    let welcome = async move { welcome::print(&shared, flow).await };
+    // This task ends after printing, so it must not be one of `tasks`.
+    tokio::spawn(closing.clone().run_until_cancelled_owned(welcome));
+    tasks.spawn(pipeline.run(closing.clone()).map(Ok));
+}
+
+/// Starts the tasks that render the status page, send heartbeats for jobs, and move the settings
+/// of renamed hosts.
+fn spawn_background_tasks(tasks: &mut Tasks, state: &Arc<AppState>, status_file: Followed) {
+    let closing = &state.closing;
+    tasks.spawn(status_page_feed::run(Arc::clone(state), status_file, closing.clone()).map(Ok));
+    let shared = Arc::clone(state);
+    let heartbeats =
+        async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
+    tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
+    tasks.spawn(api::follow_moves(Arc::clone(state)).map(Ok));
+}
+
+/// Starts accepting connections on `--listen`, `--status-listen` and `--local-socket`.
+fn spawn_listeners(
+    tasks: &mut Tasks,
+    state: &Arc<AppState>,
+    listener: TcpListener,
+    tls: Option<Tls>,
+    status_listener: Option<(TcpListener, SocketAddr)>,
+) {
+    let closing = &state.closing;
+    if let Some((listener, _)) = status_listener {
+        // No TLS here: the dashboard's certificate would reveal its internal names.
+        let router = status_router(Arc::clone(state));
+        tasks.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
+    }
+    let acceptors = tls.as_ref().map(Tls::acceptors);
+    if let Some(tls) = tls {
+        tasks.spawn(tls.run(closing.clone()).map(Ok));
+    }
+    let accept = accept::run(listener, router(Arc::clone(state)), acceptors, closing.clone());
+    tasks.spawn(accept.map(Ok));
+    #[cfg(unix)]
+    if let Some(path) = state.settings.args.local_socket.clone() {
+        let (router, stop) = (router(Arc::clone(state)), closing.clone());
+        tasks.spawn(async move { local::run(&path, router, stop).await }.map(Ok));
     }
 }
 

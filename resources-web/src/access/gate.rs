@@ -75,34 +75,7 @@ impl Gate {
         let users = users.map(|path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
         let (mode, serves_others) = (settings.args.login.login, settings.serves_others());
         if let Some(path) = users.as_deref().filter(|_| mode != LoginMode::Optional) {
-            let is_lost = match settings.users_path {
-                UsersPath::Mistyped => true,
-                // For others, a missing file is a typo more often than a first start.
-                UsersPath::New => serves_others,
-                // No program leaves an empty file.
-                UsersPath::Expected => {
-                    serves_others && fs::metadata(path).is_ok_and(|file| file.len() == 0)
-                }
-            };
-            if settings.users_path == UsersPath::Mistyped {
-                tracing::warn!(
-                    "{} does not exist, and either its directory is missing too or a file nearby \
-                     had users; for a first start without sign-in, set --login optional \
-                     (RESOURCES_LOGIN) and name a new file",
-                    path.display()
-                );
-            }
-            if is_lost {
-                // A failure shows when the mark is written, and when the file is opened.
-                let _created = path.parent().map(fs::create_dir_all);
-                Mark::Required.set(path);
-            } else if settings.users_path == UsersPath::New {
-                tracing::warn!(
-                    "{} does not exist, and is created without a user; if your users are in \
-                     another file, correct --users (RESOURCES_USERS)",
-                    path.display()
-                );
-            }
+            mark_if_lost(path, settings.users_path, serves_others);
         }
         Self {
             mode,
@@ -315,6 +288,38 @@ impl Gate {
         tracing::error!(
             "the dashboard is closed to everybody: {lack}, but {cause}; correct --users \
              (RESOURCES_USERS), restore the file, or {ADD_USER}{to_open}"
+        );
+    }
+}
+
+/// Marks the users file at `path` as one that must have a user, if it looks lost or mistyped.
+fn mark_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
+    let is_lost = match users_path {
+        UsersPath::Mistyped => true,
+        // For others, a missing file is a typo more often than a first start.
+        UsersPath::New => serves_others,
+        // No program leaves an empty file.
+        UsersPath::Expected => {
+            serves_others && fs::metadata(path).is_ok_and(|file| file.len() == 0)
+        }
+    };
+    if users_path == UsersPath::Mistyped {
+        tracing::warn!(
+            "{} does not exist, and either its directory is missing too or a file nearby \
+                     had users; for a first start without sign-in, set --login optional \
+                     (RESOURCES_LOGIN) and name a new file",
+            path.display()
+        );
+    }
+    if is_lost {
+        // A failure shows when the mark is written, and when the file is opened.
+        let _created = path.parent().map(fs::create_dir_all);
+        Mark::Required.set(path);
+    } else if users_path == UsersPath::New {
+        tracing::warn!(
+            "{} does not exist, and is created without a user; if your users are in \
+                     another file, correct --users (RESOURCES_USERS)",
+            path.display()
         );
     }
 }

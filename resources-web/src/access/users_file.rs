@@ -144,14 +144,7 @@ impl UsersFile {
         if let Some(copy) = opened.as_mut().filter(|opened| opened.users.is_copy())
             && copy.since.elapsed() >= MIGRATE_AGAIN_AFTER
         {
-            // Opening would create a file that is gone.
-            FileId::of(&self.path)?;
-            let mut new = Opened::open(&self.path, &self.changed)?;
-            new.users.take_unwritten(&mut copy.users);
-            *copy = new;
-            if !copy.users.is_copy() {
-                self.changed.send_replace(());
-            }
+            self.retry_migration(copy)?;
         }
         let Opened { users, .. } = match opened {
             // Somebody may have put another file in its place, such as a copy.
@@ -181,6 +174,19 @@ impl UsersFile {
             self.changed.send_replace(());
         }
         done.map_err(|error| self.failure(users, error))
+    }
+
+    /// Opens the file again in place of its in-memory `copy`, and keeps the pending writes.
+    fn retry_migration(&self, copy: &mut Opened) -> Result<(), FileError> {
+        // Fail if the file is gone, as opening it would create an empty one.
+        FileId::of(&self.path)?;
+        let mut new = Opened::open(&self.path, &self.changed)?;
+        new.users.take_unwritten(&mut copy.users);
+        *copy = new;
+        if !copy.users.is_copy() {
+            self.changed.send_replace(());
+        }
+        Ok(())
     }
 
     fn failure(&self, users: &Users, error: rusqlite::Error) -> FileError {

@@ -114,13 +114,8 @@ pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
         let low = disks.filter(|(_, disk)| disk.is_low()).min_by_key(|(_, disk)| disk.free_bytes);
         let of_disk = low.map(|(file, disk)| disk_problem(file, disk, history.deleted()));
         let before = std::mem::replace(&mut shown, of_disk.as_ref().map(|problem| problem.kind));
-        match &of_disk {
-            _ if before == shown => {}
-            Some(StorageProblem { kind: DiskFull, text }) => {
-                tracing::error!("the disk is full: {text}");
-            }
-            Some(StorageProblem { text, .. }) => tracing::warn!("the disk is nearly full: {text}"),
-            None => tracing::info!("the disk has free space again"),
+        if before != shown {
+            log_disk_state(of_disk.as_ref());
         }
         let damage = match &unopened {
             Some(Unopened::Damaged(damage, _)) => Some(damage.as_str()),
@@ -141,6 +136,16 @@ pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
         if may_open && can_open(Arc::clone(state)).await {
             return;
         }
+    }
+}
+
+fn log_disk_state(problem: Option<&StorageProblem>) {
+    match problem {
+        Some(StorageProblem { kind: DiskFull, text }) => {
+            tracing::error!("the disk is full: {text}")
+        }
+        Some(StorageProblem { text, .. }) => tracing::warn!("the disk is nearly full: {text}"),
+        None => tracing::info!("the disk has free space again"),
     }
 }
 

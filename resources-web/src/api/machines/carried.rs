@@ -91,41 +91,8 @@ async fn move_open(
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
-        let mut held: Vec<&HostName> = Vec::new();
-        for one @ MachineMove { id, at_ms, by, from, to } in &open {
-            if done.get(id).is_some_and(|parts| parts.contains(&part)) {
-                continue;
-            }
-            let names = || std::iter::once(from).chain(to);
-            if names().any(|name| held.contains(&name)) {
-                held.extend(names());
-                continue;
-            }
-            let moved = if is_overtaken(state, one) {
-                Ok(())
-            } else {
-                let operation = SettingsOperation {
-                    id: format!("machines/{id}/{at_ms}"),
-                    is_rename: to.is_some(),
-                };
-                let moved = Moved {
-                    kind: "host",
-                    from: from.as_str(),
-                    to: to.as_ref().map(HostName::as_str),
-                };
-                operations::follow(state, part, by, &operation, moved).await
-            };
-            let Err(error) = moved else {
-                done.entry(*id).or_default().push(part);
-                continue;
-            };
-            problem.get_or_insert_with(|| described(part, from, &error));
-            held.extend(names());
-            // Moves of other names do not wait behind one that may be refused each time.
-            if error.status() != StatusCode::BAD_REQUEST {
-                break;
-            }
-        }
+        let of_part = move_in_part(state, part, &open, done).await;
+        problem = problem.or(of_part);
     }
     let whole = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
     let whole: Vec<u64> = whole.map(|(id, _)| *id).collect();
@@ -133,6 +100,51 @@ async fn move_open(
         ask::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
     }
     Ok(problem)
+}
+
+/// Applies the `open` moves to one part in order, and records each success in `done`. Returns the
+/// first failure.
+async fn move_in_part(
+    state: &AppState,
+    part: Part,
+    open: &[MachineMove],
+    done: &mut BTreeMap<u64, Vec<Part>>,
+) -> Option<String> {
+    let mut problem = None;
+    // The host names in moves that failed or wait. A later move of such a name must wait too.
+    let mut blocked: Vec<&HostName> = Vec::new();
+    for host_move @ MachineMove { id, from, to, .. } in open {
+        if done.get(id).is_some_and(|parts| parts.contains(&part)) {
+            continue;
+        }
+        let names = || std::iter::once(from).chain(to);
+        if names().any(|name| blocked.contains(&name)) {
+            blocked.extend(names());
+            continue;
+        }
+        let Err(error) = apply_move(state, part, host_move).await else {
+            done.entry(*id).or_default().push(part);
+            continue;
+        };
+        problem.get_or_insert_with(|| described(part, from, &error));
+        blocked.extend(names());
+        // A move that the service rejects may fail forever, so it must not hold up other hosts.
+        if error.status() != StatusCode::BAD_REQUEST {
+            break;
+        }
+    }
+    problem
+}
+
+async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> ApiResult<()> {
+    if is_overtaken(state, host_move) {
+        return Ok(());
+    }
+    let MachineMove { id, at_ms, by, from, to } = host_move;
+    let operation =
+        SettingsOperation { id: format!("machines/{id}/{at_ms}"), is_rename: to.is_some() };
+    let moved = Moved { kind: "host", from: from.as_str(), to: to.as_ref().map(HostName::as_str) };
+    operations::follow(state, part, by, &operation, moved).await
 }
 
 /// Whether the former name belongs to another machine by now, whose settings must stay.

@@ -58,39 +58,45 @@ pub(super) async fn carry_out(
     request: Request,
     also: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
-    // In a task, so that a browser that leaves does not stop it halfway.
-    let task = tokio::spawn(async move {
-        let places = state.live.places(now_ms());
-        let mut change = changed(ask(&state, part, &request, CHANGE_LIMIT).await?)?;
-        let (operation, mut results) = (operation_of(part, &change), Vec::new());
-        for (other, Change { id, .. }) in also {
-            let undo =
-                Request::Undo { by: change.by.clone(), id, part_of: Some(operation.clone()) };
-            results.push((
-                other,
-                ask(&state, other, &undo, CHANGE_LIMIT).await.and_then(changed).map(drop),
-            ));
-        }
-        let gone = match part {
-            Part::Checks => gone_checks(&state, &change, &places).await?,
-            Part::Rules => gone_jobs(&change),
-            _ => Vec::new(),
-        };
-        for from in &gone {
-            for other in [Part::Rules, Part::Status] {
-                let moved = Moved { kind: "check", from, to: None };
-                results.push((other, follow(&state, other, &change.by, &operation, moved).await));
-            }
-            if let Err(error) = silences::end_of_check(&state, from, &change.by).await {
-                change.warnings.push(format!("{from} is still silenced: {}", error.sentence()));
-            }
-        }
-        change.warnings.extend(results.into_iter().filter_map(|(other, result)| {
-            Some(format!("{} did not follow: {}", other.file_name(), result.err()?.sentence()))
-        }));
-        Ok(change)
-    });
+    // A separate task is not cancelled halfway when the browser disconnects.
+    let task = tokio::spawn(async move { change_all_parts(&state, part, &request, also).await });
     task.await.map_err(|_| ApiError::internal())?
+}
+
+async fn change_all_parts(
+    state: &AppState,
+    part: Part,
+    request: &Request,
+    also: Vec<(Part, Change)>,
+) -> ApiResult<Change> {
+    let locations_before = state.live.places(now_ms());
+    let mut change = changed(ask(state, part, request, CHANGE_LIMIT).await?)?;
+    let operation = operation_of(part, &change);
+    let mut failures = Vec::new();
+    for (other, Change { id, .. }) in also {
+        let undo = Request::Undo { by: change.by.clone(), id, part_of: Some(operation.clone()) };
+        let undone = ask(state, other, &undo, CHANGE_LIMIT).await.and_then(changed);
+        failures.extend(undone.err().map(|error| (other, error)));
+    }
+    let gone = match part {
+        Part::Checks => gone_checks(state, &change, &locations_before).await?,
+        Part::Rules => gone_jobs(&change),
+        _ => Vec::new(),
+    };
+    for check in &gone {
+        let moved = Moved { kind: "check", from: check, to: None };
+        for other in [Part::Rules, Part::Status] {
+            let updated = follow(state, other, &change.by, &operation, moved).await;
+            failures.extend(updated.err().map(|error| (other, error)));
+        }
+        if let Err(error) = silences::end_of_check(state, check, &change.by).await {
+            change.warnings.push(format!("{check} is still silenced: {}", error.sentence()));
+        }
+    }
+    for (other, error) in failures {
+        change.warnings.push(format!("{} did not follow: {}", other.file_name(), error.sentence()));
+    }
+    Ok(change)
 }
 
 /// The checks of the jobs that `change` removed.
