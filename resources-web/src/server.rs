@@ -192,31 +192,26 @@ impl Server {
     }
 
     /// The address on which it listens, with the port that the system picked for port 0.
-    #[must_use]
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
     /// The same for `--status-listen`.
-    #[must_use]
     pub fn status_address(&self) -> Option<SocketAddr> {
         self.status_listener.as_ref().map(|(_, address)| *address)
     }
 
     /// Whether the status page is on now.
-    #[must_use]
     pub fn has_status_page(&self) -> bool {
         self.status_file.borrow().is_some()
     }
 
     /// The path of the page.
-    #[must_use]
     pub fn base_path(&self) -> &BasePath {
         &self.state.settings.args.base_path
     }
 
     /// The stored history.
-    #[must_use]
     pub fn history(&self) -> &History {
         &self.state.history
     }

@@ -48,7 +48,6 @@ pub struct Editor {
 
 impl Editor {
     /// Somebody who runs a command on the machine of the file.
-    #[must_use]
     pub fn at_terminal(name: &str, now_ms: u64) -> Self {
         Self { name: name.into(), is_account: false, now_ms }
     }

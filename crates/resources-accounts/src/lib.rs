@@ -99,7 +99,6 @@ impl Role {
     const ALL: [Self; 3] = [Self::Viewer, Self::Operator, Self::Admin];
 
     /// Its word, in the command line and the file.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
@@ -113,7 +112,6 @@ impl AccountKind {
     const ALL: [Self; 4] = [Self::User, Self::Link, Self::Token, Self::Sso];
 
     /// Its word, in the command line and the file.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::User => "user",
@@ -170,13 +168,11 @@ pub fn check_name(name: &str) -> Result<(), &'static str> {
 }
 
 /// Whether two names differ at most in the case of their letters.
-#[must_use]
 pub fn is_same_name(one: &str, other: &str) -> bool {
     folded_name(one) == folded_name(other)
 }
 
 /// The same for names that differ only in case.
-#[must_use]
 pub fn folded_name(name: &str) -> String {
     // Through upper case, so that `ß` is `ss`. A Turkish `İ` leaves a combining dot behind.
     name.to_lowercase().to_uppercase().replace('\u{307}', "")
@@ -186,7 +182,6 @@ pub fn folded_name(name: &str) -> String {
 ///
 /// Reads `text` as a code, a key, a cookie and each answer of a provider. Returns whether it is an
 /// ID token that the set of `keys` accepts.
-#[must_use]
 pub fn read_any(keys: &str, text: &str) -> bool {
     let _read = (Code::parse(text), TotpKey::parse(text));
     oidc::read_any(keys, text)

@@ -30,7 +30,6 @@ impl Secret {
     }
 
     /// The secret itself, for its owner alone.
-    #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
     }

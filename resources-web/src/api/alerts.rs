@@ -276,10 +276,11 @@ pub(super) fn describe() -> Operation {
         Format::describe(),
     ];
     Operation::new("Active and cleared alerts.")
-.details("An empty list means that all is well only while `status` and `alerting` are both `on`.")
-.query(PARAMETERS, parameters).json::<AlertList>(200, "Active alerts, then cleared ones; both newest first.")
-.content::<String>(200, "text/csv")
-.status(503, "The database is damaged, or too many requests wait for it.")
+        .details("An empty list means that all is well only while `status` and `alerting` are both `on`.")
+        .query(PARAMETERS, parameters)
+        .json::<AlertList>(200, "Active alerts, then cleared ones; both newest first.")
+        .content::<String>(200, "text/csv")
+        .status(503, "The database is damaged, or too many requests wait for it.")
 }
 
 #[cfg(test)]

@@ -108,14 +108,17 @@ pub(super) fn describe() -> Operation {
         .default("csv"),
     ];
     Operation::new("Rows of history; without parameters, all.")
-.details("- CSV is made for spreadsheets. It begins with a byte-order mark and the names of the fields. A \
+        .details("- CSV is made for spreadsheets. It begins with a byte-order mark and the names of the fields. A \
              name that would be taken for a number, a date or a formula is written `=\"007\"`. Programs \
              read `jsonl`.\n\
              - The rows of one host and metric are in order of time; hosts and metrics come in any order. \
              Rows that are written meanwhile may be missing, and no row comes twice.\n\
              - A connection lasts at most 2 minutes, and a longer response is cut off in a way that clients \
              notice. Request a large export in several ranges or by host.")
-.query(PARAMETERS, parameters).status(200, "The rows, as a file to save.")
-.content::<String>(200, "text/csv").content::<format::Line<'_>>(200, "application/jsonl")
-.status(404, "History does not have one of the hosts.").reads_history()
+        .query(PARAMETERS, parameters)
+        .status(200, "The rows, as a file to save.")
+        .content::<String>(200, "text/csv")
+        .content::<format::Line<'_>>(200, "application/jsonl")
+        .status(404, "History does not have one of the hosts.")
+        .reads_history()
 }

@@ -245,14 +245,17 @@ pub(super) fn describe() -> Operation {
         Parameter::text("stack", &stack, "container:*:memory"),
     ];
     Operation::new("The history of one host, in columns.")
-.details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
+        .details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
              no wider than the range divided by `points`. If none is that narrow, the finest answers. `raw` \
              has every sample; it also answers for a range within 10 minutes of the start of an alert, for as \
              long as the alert is kept.\n\n\
              The newest columns include samples that are not in the database yet. A metric without \
              samples has only gaps.")
-.host().query(PARAMETERS, parameters).json::<HostHistory>(200, "The columns.")
-.status(404, "The host is not in the database, and has not sent since this server started.").reads_history()
+        .host()
+        .query(PARAMETERS, parameters)
+        .json::<HostHistory>(200, "The columns.")
+        .status(404, "The host is not in the database, and has not sent since this server started.")
+        .reads_history()
 }
 
 #[cfg(test)]

@@ -99,10 +99,11 @@ pub(super) fn describe_one() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_rules() -> Operation {
     Operation::new("The rules that the observer applies to one host, in words.")
-.details("These are the lines of `resources observer check --host`. Both lists are empty for a host that \
+        .details("These are the lines of `resources observer check --host`. Both lists are empty for a host that \
              no observer has reported. A report is deleted after three days.")
-.host().json::<HostRules>(200, "The rules as the observer reported them last.")
-.status(503, "The database is damaged, or too many requests wait for it.")
+        .host()
+        .json::<HostRules>(200, "The rules as the observer reported them last.")
+        .status(503, "The database is damaged, or too many requests wait for it.")
 }
 
 /// The one variant of [`Message`] with which [`host`] answers.

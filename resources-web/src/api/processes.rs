@@ -94,8 +94,12 @@ pub(super) fn describe() -> Operation {
     let when = "`now` answers with the newest sample, also without history, and takes no range.";
     let when = Parameter::word("when", when, &["past", "now"], "past").default("past");
     Operation::new("The busiest processes of one host, in the past or now.")
-.details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \
+        .details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \
              long as buckets of a minute.")
-.host().query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), when, Format::describe()])
-.json::<Answer>(200, "The samples.").content::<String>(200, "text/csv").status(404, "History does not have the host.").reads_history()
+        .host()
+        .query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), when, Format::describe()])
+        .json::<Answer>(200, "The samples.")
+        .content::<String>(200, "text/csv")
+        .status(404, "History does not have the host.")
+        .reads_history()
 }

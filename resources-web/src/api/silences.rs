@@ -204,10 +204,11 @@ pub(super) fn describe() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_begin() -> Operation {
     Operation::new("Begins or plans a silence: a time without notifications about a host.")
-.details(format!("The host need not have sent yet, so a script can silence a host before it sets it up. {}", events::TAKES_EFFECT))
-.body::<NewSilence>().json::<protocol::Silence>(201, "The silence.")
-.status(400, "No alert can have this `resource` and `kind`, a known host is written in another case, `from_ms` is in the past, or `repeat` is wrong.")
-.status(503, "There are 10,000 silences, or the broker did not confirm within 5 s.")
+        .details(format!("The host need not have sent yet, so a script can silence a host before it sets it up. {}", events::TAKES_EFFECT))
+        .body::<NewSilence>()
+        .json::<protocol::Silence>(201, "The silence.")
+        .status(400, "No alert can have this `resource` and `kind`, a known host is written in another case, `from_ms` is in the past, or `repeat` is wrong.")
+        .status(503, "There are 10,000 silences, or the broker did not confirm within 5 s.")
 }
 
 #[cfg(test)]
@@ -230,7 +231,7 @@ pub(super) fn describe_end() -> Operation {
     let by = "Who ends it, 1–64 characters; by default the user who began it. The name of a sender who is \
               signed in, or whom a reverse proxy names, counts instead.";
     Operation::new("Ends a silence early.")
-.details("It also cancels a planned silence, and ends a whole series. Past occurrences stay maintenance.")
+        .details("It also cancels a planned silence, and ends a whole series. Past occurrences stay maintenance.")
         .path("id", "The id of the silence.", "20c5f8e6b1a9")
         .query(END_PARAMETERS, [Parameter::text("by", by, "Ada")])
         .json::<protocol::Silence>(200, "The silence with its new end, and who ended it.")

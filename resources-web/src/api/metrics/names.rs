@@ -47,7 +47,6 @@ pub(super) enum Source {
 }
 
 /// Every gauge that `--host-metrics` adds to `/metrics`, in the order of a scrape.
-#[must_use]
 pub fn host_metrics() -> Vec<HostMetric> {
     let other = |name, labels: &[_], help: &str, source| HostMetric {
         name: format!("resources_host_{name}"),
