@@ -179,7 +179,7 @@ impl Visitor {
 
     /// Finds out who presents `credential`.
     fn find(
-        users: &Users,
+        users: &mut Users,
         gate: &Gate,
         credential: Credential,
         arrival: Arrival,
@@ -201,7 +201,7 @@ impl Visitor {
             // Its owner decides where a program sends it, such as in a private network.
             Credential::Token(secret) => users.token(secret, now_ms)?,
             _ if arrival.way == Way::Plain => return Ok(Err(NoVisitor::NeedsHttps(arrival.peer))),
-            Credential::Session(id) => users.session(id, now_ms)?,
+            Credential::Session(id) => users.sessions().find(id, now_ms)?,
             Credential::None | Credential::Proxy(_) => None,
         };
         Ok(match holder {

@@ -4,7 +4,7 @@ use resources_store::Format;
 use resources_store::repair::{Kind, Saved};
 use rusqlite::Connection;
 
-use super::store::FORMAT;
+use super::users::FORMAT;
 
 /// How the file of users is repaired. Sessions are left out: one that was ended must not return.
 pub const REPAIR: Kind = Kind {

@@ -12,7 +12,7 @@ fn hash(text: &str) -> HashedPassword {
 
 fn sign_in(users: &mut Users, proof: &Proof) -> Option<(Digest, Holder)> {
     let session = Secret::random().unwrap().digest();
-    let holder = users.sign_in(proof, &session, NOW_MS, NOW_MS + 10).unwrap();
+    let holder = users.sessions().start(proof, &session, NOW_MS, NOW_MS + 10).unwrap();
     holder.map(|holder| (session, holder))
 }
 
@@ -74,7 +74,7 @@ fn a_name_belongs_to_one_account() {
     assert_eq!(names, [("ada", Role::Admin), ("prometheus", Role::Viewer)]);
     assert!(!users.set_password("prometheus", &hash("c")).unwrap(), "it has none");
     assert!(!users.set_role("nobody", Role::Viewer).unwrap());
-    assert_eq!(users.sign_out("nobody").unwrap(), None);
+    assert_eq!(users.sessions().delete_all("nobody").unwrap(), None);
 }
 
 #[test]
@@ -87,10 +87,10 @@ fn a_session_ends_by_its_date_or_when_it_is_ended() {
     let (name, ends_ms) = ("ada".into(), Some(NOW_MS + 10));
     let ada = Holder { name, role: Role::Operator, ends_ms, is_link: false };
     assert_eq!(holder, ada);
-    assert_eq!(users.session(&first, NOW_MS + 9).unwrap(), Some(ada));
-    assert_eq!(users.session(&first, NOW_MS + 10).unwrap(), None);
-    users.end_session(&first).unwrap();
-    assert_eq!(users.session(&first, NOW_MS).unwrap(), None);
+    assert_eq!(users.sessions().find(&first, NOW_MS + 9).unwrap(), Some(ada));
+    assert_eq!(users.sessions().find(&first, NOW_MS + 10).unwrap(), None);
+    users.sessions().end(&first).unwrap();
+    assert_eq!(users.sessions().find(&first, NOW_MS).unwrap(), None);
 }
 
 #[test]
@@ -102,12 +102,12 @@ fn a_new_password_signs_out_everywhere() {
     let (session, _) = sign_in(&mut users, &proof).unwrap();
     assert_eq!(users.accounts(NOW_MS).unwrap()[0].browsers, 1);
     assert!(command_line.set_password("ada", &hash("b")).unwrap());
-    assert_eq!(users.session(&session, NOW_MS).unwrap(), None);
+    assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
     assert!(sign_in(&mut users, &proof).is_none(), "the old password matched too late");
     let proof = Proof::Password("ada".into(), hash("b"));
     let (session, _) = sign_in(&mut users, &proof).unwrap();
-    assert_eq!(command_line.sign_out("ada").unwrap(), Some(1));
-    assert_eq!(users.session(&session, NOW_MS).unwrap(), None);
+    assert_eq!(command_line.sessions().delete_all("ada").unwrap(), Some(1));
+    assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
 }
 
 #[test]
@@ -122,10 +122,10 @@ fn a_link_signs_in_until_its_end() {
     assert_eq!((&*holder.name, holder.ends_ms), ("lobby", Some(NOW_MS + 500)));
     assert!(holder.is_link);
     assert_eq!(users.token(&secret.digest(), NOW_MS).unwrap(), None, "it is no token");
-    let late = users.sign_in(&proof, &[1; 32], NOW_MS + 500, NOW_MS + 900).unwrap();
+    let late = users.sessions().start(&proof, &[1; 32], NOW_MS + 500, NOW_MS + 900).unwrap();
     assert_eq!(late, None);
     assert_eq!(users.remove("lobby", false).unwrap(), Removal::Removed);
-    assert_eq!(users.session(&session, NOW_MS).unwrap(), None);
+    assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
 }
 
 #[test]
@@ -157,7 +157,7 @@ fn the_last_user_is_removed_only_on_purpose() {
 /// Writes a file of format 1 with the admin `ada`, who is signed in with the session `[1; 32]`.
 fn write_format_1(path: &std::path::Path) {
     let format = resources_store::SharedFormat {
-        application_id: store::FORMAT.application_id,
+        application_id: users::FORMAT.application_id,
         versions: &[include_str!("version_1.sql")],
     };
     let old = resources_store::open_shared(path, &format).unwrap();
@@ -171,7 +171,7 @@ fn a_file_of_format_1_keeps_its_users_and_sessions() {
     let folder = tempfile::tempdir().unwrap();
     write_format_1(&folder.path().join(FILE_NAME));
     let mut users = open(&folder);
-    assert_eq!(users.session(&[1; 32], NOW_MS).unwrap().unwrap().role, Role::Admin);
+    assert_eq!(users.sessions().find(&[1; 32], NOW_MS).unwrap().unwrap().role, Role::Admin);
     assert!(!users.accounts(NOW_MS).unwrap()[0].has_second_factor);
     assert!(sign_in(&mut users, &Proof::Password("ada".into(), hash("a"))).is_some());
 }

@@ -98,10 +98,12 @@ async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
 #[test]
 fn once_there_are_users_only_a_trusted_proxy_names_one() {
     let folder = tempfile::tempdir().unwrap();
-    let users = Users::open(&folder.path().join("users.sqlite")).unwrap();
+    let path = folder.path().join("users.sqlite");
+    let users = Users::open(&path).unwrap();
     let role_of_ada = |way, is_trusted| {
         let (ada, arrival) = (Credential::Proxy("ada".into()), arrival(way, is_trusted));
-        let found = Visitor::find(&users, &Gate::default(), ada, arrival, 1).unwrap();
+        let mut users = Users::open(&path).unwrap();
+        let found = Visitor::find(&mut users, &Gate::default(), ada, arrival, 1).unwrap();
         found.map(|visitor| (visitor.name, visitor.role))
     };
     let ada: Option<Box<str>> = Some("ada".into());

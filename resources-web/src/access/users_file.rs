@@ -89,11 +89,9 @@ impl UsersFile {
     }
 
     /// Writes the sessions that wait in memory, if the disk has room for them.
-    pub(crate) async fn store_sessions(self: &Arc<Self>) {
+    pub(crate) async fn flush_pending_writes(self: &Arc<Self>) {
         if self.has_unwritten.load(Ordering::Relaxed) {
-            drop(
-                self.with(|users| Ok(users.store_spent_codes().and(users.store_sessions()))).await,
-            );
+            drop(self.with(|users| Ok(users.flush_pending_writes())).await);
         }
     }
 
@@ -165,12 +163,12 @@ impl UsersFile {
                 Err(error) => return Err(error.into()),
             },
         };
-        let before = users.unwritten_count();
+        let before = users.pending_write_count();
         let done = work(users);
-        let is_waiting = users.unwritten_count() > 0 || users.is_copy();
+        let is_waiting = users.pending_write_count() > 0 || users.is_copy();
         self.has_unwritten.store(is_waiting, Ordering::Relaxed);
         // No watch on the file sees a session end in memory.
-        if users.unwritten_count() != before {
+        if users.pending_write_count() != before {
             self.changed.send_replace(());
         }
         done.map_err(|error| self.failure(users, error))
@@ -181,7 +179,7 @@ impl UsersFile {
         // Fail if the file is gone, as opening it would create an empty one.
         FileId::of(&self.path)?;
         let mut new = Opened::open(&self.path, &self.changed)?;
-        new.users.take_unwritten(&mut copy.users);
+        new.users.take_pending_writes(&mut copy.users);
         *copy = new;
         if !copy.users.is_copy() {
             self.changed.send_replace(());
@@ -284,15 +282,15 @@ mod tests {
             "ada".into(),
             file.with(|users| users.password("ada")).await.unwrap().unwrap(),
         );
-        let holder = file.with(move |users| users.sign_in(&proof, &[1; 32], 2, 9)).await;
+        let holder = file.with(move |users| users.sessions().start(&proof, &[1; 32], 2, 9)).await;
         assert!(holder.unwrap().is_some());
         let refused = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
         assert!(refused.sentence().contains("nothing was saved"), "{}", refused.sentence());
 
         set_write_version(1);
         file.opened.lock().await.as_mut().unwrap().since -= MIGRATE_AGAIN_AFTER;
-        file.store_sessions().await;
-        let stored = Users::open(&path).unwrap().session(&[1; 32], 3).unwrap();
+        file.flush_pending_writes().await;
+        let stored = Users::open(&path).unwrap().sessions().find(&[1; 32], 3).unwrap();
         assert_eq!(stored.unwrap().role, Role::Admin);
     }
 

@@ -37,7 +37,7 @@ fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
     let person = |account: Account| -> rusqlite::Result<Person> {
         Ok(Person {
             made_by: users.maker(&account.name)?,
-            revision: users.revision(&account.name)?,
+            revision: users.change_log().revision(&account.name)?,
             name: account.name,
             kind: account.kind,
             role: account.role,
@@ -53,7 +53,7 @@ fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
 pub(super) async fn changes(cx: Context) -> ApiResult<Json<AccountChanges>> {
     cx.require_no_query()?;
     let changes = match &cx.state.access.users {
-        Some(file) => file.with(|users| users.changes(now_ms())).await?,
+        Some(file) => file.with(|users| users.change_log().list(now_ms())).await?,
         None => Vec::new(),
     };
     Ok(Json(AccountChanges { changes }))

@@ -48,7 +48,7 @@ pub(super) async fn show(cx: Context) -> ApiResult<Json<SecondFactorStatus>> {
     let is_available = user.is_some();
     let factor = match user {
         Some((name, _)) => {
-            users_of(&cx.state)?.with(move |users| users.second_factor(&name)).await?
+            users_of(&cx.state)?.with(move |users| users.second_factors().get(&name)).await?
         }
         None => None,
     };
@@ -93,7 +93,9 @@ pub(super) async fn add(
         )
         .at_field(["code"]));
     }
-    if !users.with(move |users| users.add_second_factor(&name, &factor, &session, now_ms())).await?
+    if !users
+        .with(move |users| users.second_factors().add(&name, &factor, &session, now_ms()))
+        .await?
     {
         let sentence = "you already have two-factor authentication; turn it off first";
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
@@ -107,7 +109,7 @@ pub(super) async fn remove(cx: Context, body: Body<SecondFactorRemoval>) -> ApiR
     let SecondFactorRemoval { password } = body.parse_secret("`password`")?;
     let users = users_of(&cx.state)?;
     confirm_password(&cx, name.clone(), password).await?;
-    users.with(move |users| users.remove_second_factor(&name, now_ms())).await?;
+    users.with(move |users| users.second_factors().remove(&name, now_ms())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

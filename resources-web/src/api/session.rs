@@ -133,12 +133,12 @@ pub(super) async fn start(
     let holder = users_of(&cx.state)?.with(move |users| {
         let now_ms = now_ms();
         let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
-        let holder = users.sign_in(&proof, &session, now_ms, ends_ms)?;
+        let holder = users.sessions().start(&proof, &session, now_ms, ends_ms)?;
         // The new cookie replaces that of the session before.
         if holder.is_some()
             && let Credential::Session(before) = before
         {
-            users.end_session(&before)?;
+            users.sessions().end(&before)?;
         }
         Ok(holder)
     });
@@ -182,9 +182,9 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }
     if everywhere {
-        users.with(move |users| users.end_sessions(&name)).await?;
+        users.with(move |users| users.sessions().end_all(&name)).await?;
     } else {
-        users.with(move |users| users.end_session(&id)).await?;
+        users.with(move |users| users.sessions().end(&id)).await?;
     }
     let cookie = cookie(&cx, "", 0);
     Ok((StatusCode::NO_CONTENT, [(SET_COOKIE, cookie)]).into_response())
@@ -223,7 +223,7 @@ async fn check_code(
     code: Option<&str>,
 ) -> ApiResult<()> {
     let user = name.clone();
-    if users.with(move |users| users.second_factor(&user)).await?.is_none() {
+    if users.with(move |users| users.second_factors().get(&user)).await?.is_none() {
         return Ok(());
     }
     let code = code.ok_or_else(|| {
@@ -238,7 +238,8 @@ async fn check_code(
         .then(|| state.access.attempts().begin_code(&name, Instant::now()));
     let counted = counted.transpose().map_err(ApiError::too_many_attempts)?;
     let user = name.clone();
-    let spent = users.with(move |users| users.spend_code(&user, &code, now_ms())).await;
+    let spent =
+        users.with(move |users| users.second_factors().spend_code(&user, &code, now_ms())).await;
     if matches!(spent, Ok(false)) {
         tracing::warn!(client = %arrival.client, "somebody has the password of {name}, but sent a wrong code");
         return Err(refused("this code is wrong or was used; try the next one"));

@@ -111,7 +111,10 @@ async fn sign_in(
         Ok(groups) => groups,
         Err(why) => {
             let reason = format!("{:?} has no role, as the claim {claim:?} {why}", identity.name);
-            users.with(move |users| users.suspend(&identity, now_ms())).await.map_err(failed)?;
+            users
+                .with(move |users| users.sso_accounts().suspend(&identity, now_ms()))
+                .await
+                .map_err(failed)?;
             return Err(SsoError::NoRole(reason));
         }
     };
@@ -122,11 +125,17 @@ async fn sign_in(
              add one to --oidc-viewer-groups, or check --oidc-groups-claim and --oidc-scopes",
             identity.name
         );
-        users.with(move |users| users.dismiss(&identity, now_ms())).await.map_err(failed)?;
+        users
+            .with(move |users| users.sso_accounts().remove(&identity, now_ms()))
+            .await
+            .map_err(failed)?;
         return Err(SsoError::NoRole(reason));
     };
     let admitted = users.with(move |users| {
-        users.has_user()?.then(|| users.admit(&identity, role, now_ms())).transpose()
+        users
+            .has_user()?
+            .then(|| users.sso_accounts().create_or_update(&identity, role, now_ms()))
+            .transpose()
     });
     let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(NoVisitor::NoUsers.into()))?;
     let started = session::start(cx, Proof::Sso(name), SSO_LOGIN_LENGTH).await;

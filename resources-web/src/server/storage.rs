@@ -126,7 +126,7 @@ pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
         sleep(LOOK_EVERY).await;
 
         if let Some(users) = &access.users {
-            users.store_sessions().await;
+            users.flush_pending_writes().await;
         }
         let may_open = match &unopened {
             Some(Unopened::DiskFull) => Disk::of(&files[0], 0).is_none_or(|disk| !disk.is_full()),

@@ -85,7 +85,7 @@ async fn each_code_signs_in_once_and_a_reset_removes_them() {
     let file = String::from_utf8_lossy(&std::fs::read(&team.path).unwrap()).to_lowercase();
     assert!(!file.contains(&recovery[1]) && !file.contains(&recovery[1].replace('-', "")));
 
-    assert!(team.users().reset_second_factor("vera").unwrap());
+    assert!(team.users().second_factors().reset("vera").unwrap());
     assert_eq!(status(&dashboard, ROUTE, &[("cookie", &cookie)]).await, 401);
     sign_in(&dashboard, "vera").await;
     dashboard.stop().await;

@@ -1,7 +1,7 @@
 use super::*;
-use crate::changes::KEPT_COLUMNS;
 use crate::defaults::{MAX_ACCOUNT_CHANGES, UNDO_ACCOUNT_CHANGE_MS};
-use crate::{FILE_NAME, Proof, REPAIR};
+use crate::users::change_log::KEPT_COLUMNS;
+use crate::{Digest, FILE_NAME, Mark, Proof, REPAIR};
 
 const NOW_MS: u64 = 1_000_000;
 
@@ -66,7 +66,7 @@ fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
 #[test]
 fn a_change_to_an_account_that_was_changed_meanwhile_is_refused() {
     let (mut users, _folder) = team();
-    let seen = Some(users.revision("vera").unwrap());
+    let seen = Some(users.change_log().revision("vera").unwrap());
     users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Viewer, &hash("z")), None).unwrap();
     let first = users.edit(&by("ada"), "vera", Edit::SetRole(Role::Operator), seen).unwrap();
     let second = users.edit(&by("bob"), "vera", Edit::SetRole(Role::Admin), seen);
@@ -116,10 +116,10 @@ fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
         let refused = users.edit(&by(editor), leaver, keep, None);
         assert_eq!(refused, Err(EditError::CannotKeep(leaver.into())), "{editor}");
     }
-    let seen = users.revision("ada").unwrap();
+    let seen = users.change_log().revision("ada").unwrap();
     users.edit(&by("ada"), "bob", keep, None).unwrap();
     assert_eq!(users.maker("second").unwrap().as_deref(), Some("first"));
-    assert!(users.revision("ada").unwrap() > seen, "more ends with ada now");
+    assert!(users.change_log().revision("ada").unwrap() > seen, "more ends with ada now");
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
     let undo = users.undo(&by("ada"), added.id);
     assert_eq!(undo, Err(EditError::HasDependents("zoe".into(), "script".into())));
     assert_eq!(role_of(&users, &token), Some(Role::Admin));
-    let seen = users.revision("zoe").unwrap();
+    let seen = users.change_log().revision("zoe").unwrap();
     users.edit(&by("ada"), "zoe", REMOVE, Some(seen)).unwrap();
 }
 
@@ -158,7 +158,7 @@ fn only_the_last_change_to_an_account_is_undone_and_only_for_a_while() {
     assert_eq!(users.undo(&by("ada"), first.id), Err(EditError::CannotUndo));
     let late = Editor::account("ada".into(), NOW_MS + UNDO_ACCOUNT_CHANGE_MS + 1);
     assert_eq!(users.undo(&late, second.id), Err(EditError::CannotUndo));
-    assert!(!users.changes(late.now_ms).unwrap()[0].can_undo);
+    assert!(!users.change_log().list(late.now_ms).unwrap()[0].can_undo);
     users.undo(&by("ada"), second.id).unwrap();
     assert_eq!(users.account("vera", NOW_MS).unwrap().role, Role::Operator);
     assert_eq!(users.undo(&by("ada"), second.id), Err(EditError::CannotUndo));
@@ -199,11 +199,12 @@ fn the_log_is_bounded_and_forgets_removed_users() {
     };
     assert_eq!(kept(&users), 1);
     let filled = users.atomically(|users| {
-        (0..MAX_ACCOUNT_CHANGES)
-            .try_for_each(|_| users.log(("ada", NOW_MS), "bob", String::new(), None).map(drop))
+        (0..MAX_ACCOUNT_CHANGES).try_for_each(|_| {
+            users.change_log().append(("ada", NOW_MS), "bob", String::new(), None).map(drop)
+        })
     });
     filled.unwrap();
-    assert_eq!(users.changes(NOW_MS).unwrap().len() as u64, MAX_ACCOUNT_CHANGES);
+    assert_eq!(users.change_log().list(NOW_MS).unwrap().len() as u64, MAX_ACCOUNT_CHANGES);
     assert_eq!(kept(&users), 0);
 }
 
@@ -212,10 +213,10 @@ fn an_own_password_keeps_only_the_own_session() {
     let (mut users, _folder) = team();
     let proof = Proof::Password("vera".into(), hash("vera"));
     for session in [[1; 32], [2; 32]] {
-        users.sign_in(&proof, &session, NOW_MS, NOW_MS + 9).unwrap().unwrap();
+        users.sessions().start(&proof, &session, NOW_MS, NOW_MS + 9).unwrap().unwrap();
     }
     users.set_own_password(&[1; 32], &hash("new"), NOW_MS).unwrap();
-    assert!(users.session(&[1; 32], NOW_MS).unwrap().is_some());
+    assert!(users.sessions().find(&[1; 32], NOW_MS).unwrap().is_some());
     assert_eq!(users.set_own_password(&[2; 32], &hash("x"), NOW_MS), Err(EditError::EditorChanged));
     assert_eq!(users.password("vera").unwrap(), Some(hash("new")));
     let own = users.edit(&by("ada"), "ada", Edit::SetPassword(&hash("x")), None);
@@ -230,7 +231,7 @@ fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
     let path = folder.path().join(FILE_NAME);
     REPAIR.repair(&path, "test").unwrap();
     let users = Users::open(&path).unwrap();
-    let changes = users.changes(NOW_MS).unwrap();
+    let changes = users.change_log().list(NOW_MS).unwrap();
     assert!(changes.len() == 4 && changes.iter().all(|change| !change.can_undo), "{changes:?}");
     assert_eq!(users.maker("script").unwrap().as_deref(), Some("ada"));
 }

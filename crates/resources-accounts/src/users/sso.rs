@@ -8,7 +8,8 @@ use resources_model::text::plain_line;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::Users;
-use crate::{Role, SSO_SUFFIX, is_same_name};
+use crate::Role;
+use crate::account::{SSO_SUFFIX, is_same_name};
 
 /// Who makes these changes, in the log of changes.
 const EDITOR: &str = "the sign-in provider";
@@ -22,15 +23,21 @@ pub struct Identity {
     pub name: String,
 }
 
-impl Users {
+/// The single sign-on accounts in a users file.
+#[derive(Debug)]
+pub struct SsoAccounts<'a> {
+    pub(super) users: &'a mut Users,
+}
+
+impl SsoAccounts<'_> {
     /// Gives the person's account this role, and creates it at the first sign-in. Returns its name.
-    pub fn admit(
+    pub fn create_or_update(
         &mut self,
         person: &Identity,
         role: Role,
         now_ms: u64,
     ) -> rusqlite::Result<Box<str>> {
-        self.atomically(|users| {
+        self.users.atomically(|users| {
             let file = &users.connection;
             let (name, summary) = match name_of(file, person)? {
                 Some(name) => {
@@ -53,7 +60,7 @@ impl Users {
                     (name, summary)
                 }
             };
-            users.log((EDITOR, now_ms), &name, summary, None)?;
+            users.change_log().append((EDITOR, now_ms), &name, summary, None)?;
             Ok(name)
         })
     }
@@ -61,29 +68,29 @@ impl Users {
     /// Signs out a person whose groups did not arrive, and makes the account a viewer. The cause
     /// may be a wrong setting, so the account keeps its links and tokens.
     pub fn suspend(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
-        let Some(name) = name_of(&self.connection, person)? else { return Ok(()) };
-        self.end_sessions(&name)?;
-        match self.admit(person, Role::Viewer, now_ms) {
-            Err(error) if self.cannot_write(&error) => Ok(()),
+        let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
+        self.users.sessions().end_all(&name)?;
+        match self.create_or_update(person, Role::Viewer, now_ms) {
+            Err(error) if self.users.cannot_write(&error) => Ok(()),
             lowered => lowered.map(drop),
         }
     }
 
     /// Signs out a person who has no role any more, and removes the account. The links and tokens
     /// that the person made end with it, or they would keep the access open.
-    pub fn dismiss(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
-        let Some(name) = name_of(&self.connection, person)? else { return Ok(()) };
+    pub fn remove(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
+        let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         // First by itself, as this also works on a full disk.
-        self.end_sessions(&name)?;
-        let removed = self.atomically(|users| {
+        self.users.sessions().end_all(&name)?;
+        let removed = self.users.atomically(|users| {
             let ended = users.dependents(&name)?.join(", ");
             let ended = if ended.is_empty() { ended } else { format!("; this ended {ended}") };
             users.connection.execute("DELETE FROM account WHERE name = ?1", [&name])?;
             let summary = format!("Removed {name}, whose groups have no role{ended}");
-            users.log((EDITOR, now_ms), &name, summary, None).map(drop)
+            users.change_log().append((EDITOR, now_ms), &name, summary, None).map(drop)
         });
         match removed {
-            Err(error) if self.cannot_write(&error) => Ok(()),
+            Err(error) if self.users.cannot_write(&error) => Ok(()),
             removed => removed,
         }
     }
@@ -126,7 +133,11 @@ mod tests {
         users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
         let mut admit = |issuer: &str, subject: &str, name: &str| {
             let [issuer, subject, name] = [issuer, subject, name].map(str::to_owned);
-            users.admit(&Identity { issuer, subject, name }, Role::Viewer, 2).unwrap().into_string()
+            users
+                .sso_accounts()
+                .create_or_update(&Identity { issuer, subject, name }, Role::Viewer, 2)
+                .unwrap()
+                .into_string()
         };
         assert_eq!(admit("a", "1", "ada"), "ada (SSO)");
         assert_eq!(admit("a", "1", "renamed"), "ada (SSO)");

@@ -1,4 +1,6 @@
-//! The second factors of users in the file.
+//! Stores the second factors of users (2FA), and records which codes are used.
+
+use std::collections::HashMap;
 
 use resources_store::begin_write;
 use rusqlite::{Connection, OptionalExtension as _, Row};
@@ -6,15 +8,36 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 use super::Users;
 use crate::{Code, Digest, SecondFactor, TotpKey};
 
-impl Users {
+/// The second factors in a users file.
+#[derive(Debug)]
+pub struct SecondFactors<'a> {
+    pub(super) users: &'a mut Users,
+}
+
+/// The second factors whose codes were used while the disk was full, by user name.
+#[derive(Debug, Default)]
+pub(super) struct PendingFactors(HashMap<Box<str>, SecondFactor>);
+
+impl PendingFactors {
+    pub(super) fn count(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Returns the `stored` factor, or its newer state in memory.
+    fn newest(&self, name: &str, stored: SecondFactor) -> SecondFactor {
+        self.0.get(name).filter(|newer| newer.key == stored.key).cloned().unwrap_or(stored)
+    }
+}
+
+impl SecondFactors<'_> {
     /// Removes the second factor of a user who lost it, and signs the user out everywhere. Returns
     /// whether the user had one.
     ///
     /// # Errors
     /// When the file cannot be written.
-    pub fn reset_second_factor(&mut self, name: &str) -> rusqlite::Result<bool> {
-        self.atomically(|users| {
-            let had_one = remove(&users.connection, name)?;
+    pub fn reset(&mut self, name: &str) -> rusqlite::Result<bool> {
+        self.users.atomically(|users| {
+            let had_one = delete(&users.connection, name)?;
             if had_one {
                 users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
             }
@@ -23,11 +46,11 @@ impl Users {
     }
 
     /// Removes the second factor at the wish of its user, who stays signed in.
-    pub fn remove_second_factor(&mut self, name: &str, now_ms: u64) -> rusqlite::Result<()> {
-        self.atomically(|users| {
-            if remove(&users.connection, name)? {
+    pub fn remove(&mut self, name: &str, now_ms: u64) -> rusqlite::Result<()> {
+        self.users.atomically(|users| {
+            if delete(&users.connection, name)? {
                 let summary = format!("Turned off two-factor authentication for {name}");
-                users.log((name, now_ms), name, summary, None)?;
+                users.change_log().append((name, now_ms), name, summary, None)?;
             }
             Ok(())
         })
@@ -35,14 +58,14 @@ impl Users {
 
     /// Gives a user a second factor. Browsers other than that of `session` never showed it, so they
     /// are signed out. Returns `false` if the user has one already.
-    pub fn add_second_factor(
+    pub fn add(
         &mut self,
         name: &str,
         factor: &SecondFactor,
         session: &Digest,
         now_ms: u64,
     ) -> rusqlite::Result<bool> {
-        let is_added = self.atomically(|users| -> rusqlite::Result<bool> {
+        let is_added = self.users.atomically(|users| -> rusqlite::Result<bool> {
             let file = &users.connection;
             let add = "UPDATE account SET totp_key = ?2
                        WHERE name = ?1 AND kind = 'user' AND totp_key IS NULL";
@@ -51,38 +74,35 @@ impl Users {
             }
             write_spent(file, name, factor)?;
             file.execute("DELETE FROM session WHERE account = ?1 AND id != ?2", (name, session))?;
-            users.log(
-                (name, now_ms),
-                name,
-                format!("Turned on two-factor authentication for {name}"),
-                None,
-            )?;
+            let summary = format!("Turned on two-factor authentication for {name}");
+            users.change_log().append((name, now_ms), name, summary, None)?;
             Ok(true)
         })?;
         if is_added {
-            self.unwritten.forget_begun(name, Some(session));
+            self.users.pending_sessions.forget_begun(name, Some(session));
         }
         Ok(is_added)
     }
 
     /// The second factor of a user, if there is one.
-    pub fn second_factor(&self, name: &str) -> rusqlite::Result<Option<SecondFactor>> {
-        Ok(read(&self.connection, name)?.map(|stored| self.unwritten.newest_factor(name, stored)))
+    pub fn get(&self, name: &str) -> rusqlite::Result<Option<SecondFactor>> {
+        Ok(read(&self.users.connection, name)?
+            .map(|stored| self.users.pending_factors.newest(name, stored)))
     }
 
     /// Returns whether `code` is right for the user and unused. It is used afterwards, also while the
     /// disk is full.
     pub fn spend_code(&mut self, name: &str, code: &Code, now_ms: u64) -> rusqlite::Result<bool> {
-        let transaction = begin_write(&mut self.connection)?;
+        let transaction = begin_write(&mut self.users.connection)?;
         let Some(stored) = read(&transaction, name)? else { return Ok(false) };
-        let mut factor = self.unwritten.newest_factor(name, stored);
+        let mut factor = self.users.pending_factors.newest(name, stored);
         if !factor.spend(code, now_ms) {
             return Ok(false);
         }
         match write_spent(&transaction, name, &factor).and_then(|()| transaction.commit()) {
-            Ok(()) => self.unwritten.factors.remove(name),
-            Err(error) if self.cannot_write(&error) => {
-                self.unwritten.factors.insert(name.into(), factor)
+            Ok(()) => self.users.pending_factors.0.remove(name),
+            Err(error) if self.users.cannot_write(&error) => {
+                self.users.pending_factors.0.insert(name.into(), factor)
             }
             Err(error) => return Err(error),
         };
@@ -90,19 +110,19 @@ impl Users {
     }
 
     /// Writes the codes that were used while the disk was full.
-    pub fn store_spent_codes(&mut self) -> rusqlite::Result<()> {
-        for (name, factor) in &self.unwritten.factors {
-            write_spent(&self.connection, name, factor)?;
+    pub(super) fn flush(&mut self) -> rusqlite::Result<()> {
+        for (name, factor) in &self.users.pending_factors.0 {
+            write_spent(&self.users.connection, name, factor)?;
         }
-        self.unwritten.factors.clear();
+        self.users.pending_factors.0.clear();
         Ok(())
     }
 }
 
-fn remove(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
-    let remove = "UPDATE account SET totp_key = NULL, totp_step = NULL, recovery_codes = NULL
+fn delete(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
+    let update = "UPDATE account SET totp_key = NULL, totp_step = NULL, recovery_codes = NULL
                   WHERE name = ?1 AND totp_key IS NOT NULL";
-    Ok(connection.execute(remove, [name])? > 0)
+    Ok(connection.execute(update, [name])? > 0)
 }
 
 fn read(connection: &Connection, name: &str) -> rusqlite::Result<Option<SecondFactor>> {
@@ -139,7 +159,7 @@ mod tests {
         let mut users = Users::open(&path).unwrap();
         users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
         let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();
-        assert!(users.add_second_factor("ada", &factor, &[0; 32], 1).unwrap());
+        assert!(users.second_factors().add("ada", &factor, &[0; 32], 1).unwrap());
         // Each change of an account then needs further pages, which the file cannot get.
         let fill = "CREATE TABLE filler (bytes BLOB);
                     CREATE TRIGGER fill AFTER UPDATE ON account
@@ -147,13 +167,13 @@ mod tests {
                     PRAGMA max_page_count = 1";
         users.connection.execute_batch(fill).unwrap();
         let code = Code::parse(&codes[0]).unwrap();
-        assert!(users.spend_code("ada", &code, 2).unwrap());
-        assert_eq!(users.unwritten_count(), 1);
-        assert!(!users.spend_code("ada", &code, 2).unwrap());
+        assert!(users.second_factors().spend_code("ada", &code, 2).unwrap());
+        assert_eq!(users.pending_write_count(), 1);
+        assert!(!users.second_factors().spend_code("ada", &code, 2).unwrap());
 
         users.connection.execute_batch("PRAGMA max_page_count = 1000").unwrap();
-        users.store_spent_codes().unwrap();
-        assert_eq!(users.unwritten_count(), 0);
-        assert!(!Users::open(&path).unwrap().spend_code("ada", &code, 2).unwrap());
+        users.flush_pending_writes().unwrap();
+        assert_eq!(users.pending_write_count(), 0);
+        assert!(!Users::open(&path).unwrap().second_factors().spend_code("ada", &code, 2).unwrap());
     }
 }

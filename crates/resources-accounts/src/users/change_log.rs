@@ -1,11 +1,11 @@
-//! The log of changes to accounts, and what is kept to undo them.
+//! The log of changes to accounts, and the data that is kept to undo them.
 
 use rusqlite::types::{FromSql, FromSqlResult, ToSqlOutput, ValueRef};
-use rusqlite::{OptionalExtension as _, Row, ToSql};
+use rusqlite::{Connection, OptionalExtension as _, Row, ToSql};
 use serde::Serialize;
 
-use super::makers::FAMILY;
-use super::{Role, Users};
+use super::FAMILY;
+use crate::Role;
 use crate::defaults::{MAX_ACCOUNT_CHANGES, UNDO_ACCOUNT_CHANGE_MS};
 
 /// The columns that `removed` keeps of an account.
@@ -36,9 +36,15 @@ pub(super) enum Undo {
     SetRole(Role),
 }
 
-impl Users {
+/// The change log of a users file.
+#[derive(Debug)]
+pub struct ChangeLog<'a> {
+    pub(super) connection: &'a Connection,
+}
+
+impl ChangeLog<'_> {
     /// The log, newest first.
-    pub fn changes(&self, now_ms: u64) -> rusqlite::Result<Vec<AccountChange>> {
+    pub fn list(&self, now_ms: u64) -> rusqlite::Result<Vec<AccountChange>> {
         let mut all = self.connection.prepare(
             "SELECT id, at_ms, editor, summary, undo IS NOT NULL AND at_ms >= ?1
              FROM change ORDER BY id DESC",
@@ -78,14 +84,14 @@ impl Users {
 
     /// Logs a change, and deletes what is too old. Earlier changes to the account can no longer be
     /// undone, as that would overwrite this one.
-    pub(super) fn log(
+    pub(super) fn append(
         &self,
         (by, now_ms): (&str, u64),
         name: &str,
         summary: String,
         undo: Option<Undo>,
     ) -> rusqlite::Result<AccountChange> {
-        let file = &self.connection;
+        let file = self.connection;
         file.execute(
             "UPDATE change SET undo = NULL WHERE undo IS NOT NULL AND (account = ?1 OR at_ms < ?2)",
             (name, oldest_undo_ms(now_ms)),

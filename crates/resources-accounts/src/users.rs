@@ -1,0 +1,518 @@
+//! The users file: a SQLite database of accounts, their sessions, and the log of changes to them.
+//!
+//! [`Users`] opens the file, runs transactions, and reads and writes accounts. Each other subject
+//! has a type that borrows it: [`Sessions`], [`SecondFactors`], [`SsoAccounts`] and [`ChangeLog`].
+//! [`Users::edit`] changes an account under the rules in `edit`.
+//!
+//! People must be able to sign in while the disk is full. So sessions and used 2FA codes can wait
+//! in memory as pending writes, and a file that cannot be created or migrated is replaced by a
+//! read-only copy in memory.
+
+mod change_log;
+mod edit;
+mod second_factors;
+mod sessions;
+mod sso;
+
+use std::path::{Path, PathBuf};
+
+use resources_store::{Location, OpenError, SharedFormat, lacks_room, open_shared};
+use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension as _, Row};
+
+pub use self::change_log::{AccountChange, ChangeLog};
+use self::edit::EditTransaction;
+pub use self::edit::{Edit, Editor};
+use self::second_factors::PendingFactors;
+pub use self::second_factors::SecondFactors;
+use self::sessions::PendingSessions;
+pub use self::sessions::{Proof, Sessions};
+pub use self::sso::{Identity, SsoAccounts};
+use crate::account::is_same_name;
+use crate::{Account, AccountKind, Digest, EditError, HashedPassword, Mark, Role, Secret};
+
+pub(crate) const FORMAT: SharedFormat = SharedFormat {
+    // "RUse"
+    application_id: 0x5255_7365,
+    versions: &[include_str!("version_1.sql"), include_str!("version_2.sql")],
+};
+
+/// SQL that defines the table `family`: the account `?1`, the links and tokens that it created,
+/// those that they created, and so on.
+const FAMILY: &str = "WITH RECURSIVE family (name) AS (
+    SELECT ?1 UNION SELECT account.name FROM account JOIN family ON made_by = family.name)";
+
+/// An open users file.
+#[derive(Debug)]
+pub struct Users {
+    pub(crate) connection: Connection,
+    path: PathBuf,
+    /// Whether this is a read-only copy in memory.
+    is_copy: bool,
+    pending_sessions: PendingSessions,
+    pending_factors: PendingFactors,
+}
+
+/// What became of an account that was to be removed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Removal {
+    /// It was removed, and its browsers are signed out.
+    Removed,
+    /// There is none of this name.
+    Missing,
+    /// It is the last user, without whom nobody would have to sign in.
+    LastUser,
+}
+
+/// Who signed in, or whose token it is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Holder {
+    pub name: Box<str>,
+    pub role: Role,
+    /// When the session or the token ends.
+    pub ends_ms: Option<u64>,
+    /// Whether they came by a link, which others may have, too.
+    pub is_link: bool,
+}
+
+impl Users {
+    // Opening the file
+
+    /// Opens the file, and creates it if it does not exist.
+    pub fn open(path: &Path) -> Result<Self, OpenError> {
+        let connection = open_shared(path, &FORMAT).map_err(|error| match error {
+            OpenError::Foreign { reason, .. }
+                if Mark::of(path) == Some(Mark::Required) && reason == OpenError::NO_DATABASE =>
+            {
+                let reason = "its header is overwritten".to_owned();
+                OpenError::Damaged { location: Location::File(path.to_owned()), reason }
+            }
+            error => error,
+        })?;
+        Ok(Self::new(connection, path))
+    }
+
+    /// Opens the file. A file of format 1 that cannot be migrated, because it is read-only or the
+    /// disk is full, is copied into memory instead.
+    pub fn open_or_copy(path: &Path) -> Result<Self, OpenError> {
+        Self::open(path).or_else(|error| {
+            let is_unwritable = error.lacks_room()
+                || matches!(&error, OpenError::Sqlite { source, .. } if is_read_only(source));
+            is_unwritable.then(|| Self::copy_format_1(path).ok()).flatten().ok_or(error)
+        })
+    }
+
+    /// Returns an empty copy in memory, for when the disk has no space for a new file at `path`.
+    pub fn empty(path: &Path) -> rusqlite::Result<Self> {
+        Self::finish_copy(Connection::open_in_memory()?, path, FORMAT.versions)
+    }
+
+    fn copy_format_1(path: &Path) -> rusqlite::Result<Self> {
+        // Without the flag to create, as `ATTACH` inherits it.
+        let connection = Connection::open_in_memory_with_flags(OpenFlags::SQLITE_OPEN_READ_WRITE)?;
+        let (first, later) = FORMAT.versions.split_at(1);
+        connection.execute_batch(&first.concat())?;
+        connection.execute("ATTACH ?1 AS stored", [path.to_string_lossy()])?;
+        connection.execute_batch(
+            "BEGIN;
+             INSERT INTO main.account SELECT * FROM stored.account;
+             INSERT INTO main.session SELECT * FROM stored.session;
+             COMMIT;
+             DETACH stored",
+        )?;
+        Self::finish_copy(connection, path, later)
+    }
+
+    /// Applies the remaining migrations, `versions`, to a copy and makes it read-only.
+    fn finish_copy(
+        connection: Connection,
+        path: &Path,
+        versions: &[&str],
+    ) -> rusqlite::Result<Self> {
+        connection.execute_batch(&versions.concat())?;
+        // A change would be reported as made, and then be lost.
+        connection.pragma_update(None, "query_only", true)?;
+        Ok(Self { is_copy: true, ..Self::new(connection, path) })
+    }
+
+    fn new(connection: Connection, path: &Path) -> Self {
+        Self {
+            connection,
+            path: path.to_owned(),
+            is_copy: false,
+            pending_sessions: PendingSessions::default(),
+            pending_factors: PendingFactors::default(),
+        }
+    }
+
+    /// Whether this is a read-only copy in memory.
+    pub const fn is_copy(&self) -> bool {
+        self.is_copy
+    }
+
+    // The other subjects in the file
+
+    pub const fn sessions(&mut self) -> Sessions<'_> {
+        Sessions { users: self }
+    }
+
+    pub const fn second_factors(&mut self) -> SecondFactors<'_> {
+        SecondFactors { users: self }
+    }
+
+    pub const fn sso_accounts(&mut self) -> SsoAccounts<'_> {
+        SsoAccounts { users: self }
+    }
+
+    pub const fn change_log(&self) -> ChangeLog<'_> {
+        ChangeLog { connection: &self.connection }
+    }
+
+    // Transactions and pending writes
+
+    /// Runs `work` in a write transaction, or in the transaction that is already open. If it fails,
+    /// nothing is written.
+    fn atomically<T, E: From<rusqlite::Error>>(
+        &mut self,
+        work: impl FnOnce(&mut Self) -> Result<T, E>,
+    ) -> Result<T, E> {
+        if !self.connection.is_autocommit() {
+            return work(self);
+        }
+        self.connection.execute_batch("BEGIN IMMEDIATE")?;
+        let done = work(self).and_then(|value| {
+            self.connection.execute_batch("COMMIT")?;
+            Ok(value)
+        });
+        // After some errors SQLite has rolled back by itself.
+        if !self.connection.is_autocommit() {
+            self.connection.execute_batch("ROLLBACK")?;
+        }
+        done
+    }
+
+    /// Runs `read` in a transaction, so that all its queries see the same state of the file.
+    pub fn consistently<T>(
+        &self,
+        read: impl FnOnce(&Self) -> rusqlite::Result<T>,
+    ) -> rusqlite::Result<T> {
+        let _transaction = self.connection.unchecked_transaction()?;
+        read(self)
+    }
+
+    /// Whether a write failed because the disk is full, or because this is a copy.
+    pub fn cannot_write(&self, error: &rusqlite::Error) -> bool {
+        lacks_room(error, &self.path) || (self.is_copy && is_read_only(error))
+    }
+
+    /// The number of sessions that began or ended, and of users who used a 2FA code, that are
+    /// recorded only in memory.
+    pub fn pending_write_count(&self) -> usize {
+        self.pending_sessions.count() + self.pending_factors.count()
+    }
+
+    /// Stores the pending writes, as far as the disk has space for them.
+    pub fn flush_pending_writes(&mut self) -> rusqlite::Result<()> {
+        let codes = self.second_factors().flush();
+        let sessions = self.sessions().flush();
+        codes.and(sessions)
+    }
+
+    /// Takes over the pending writes of `copy`, which this file replaces.
+    pub fn take_pending_writes(&mut self, copy: &mut Self) {
+        self.pending_sessions = std::mem::take(&mut copy.pending_sessions);
+        self.pending_factors = std::mem::take(&mut copy.pending_factors);
+    }
+
+    // Reading accounts
+
+    /// Whether a user with a password exists. If so, everybody has to sign in.
+    pub fn has_user(&self) -> rusqlite::Result<bool> {
+        let exists = "SELECT EXISTS (SELECT 1 FROM account WHERE kind = 'user')";
+        self.connection.prepare_cached(exists)?.query_row([], |row| row.get(0))
+    }
+
+    /// Returns all accounts, sorted by name.
+    pub fn accounts(&self, now_ms: u64) -> rusqlite::Result<Vec<Account>> {
+        let mut all = self.connection.prepare(
+            "SELECT name, kind, role, created_ms, ends_ms,
+                 (SELECT count(*) FROM session WHERE account = name AND session.ends_ms > ?1),
+                 totp_key IS NOT NULL
+             FROM account ORDER BY name",
+        )?;
+        let account = |row: &Row<'_>| {
+            let name: Box<str> = row.get(0)?;
+            Ok(Account {
+                role: self.role_in_effect(&name)?.unwrap_or(Role::Viewer),
+                name,
+                kind: row.get(1)?,
+                created_ms: row.get(3)?,
+                ends_ms: row.get(4)?,
+                browsers: row.get(5)?,
+                has_second_factor: row.get(6)?,
+            })
+        };
+        all.query_map([now_ms], account)?.collect()
+    }
+
+    /// Returns the account `name`, or [`EditError::Missing`].
+    pub fn account(&self, name: &str, now_ms: u64) -> Result<Account, EditError> {
+        let found = self.accounts(now_ms)?.into_iter().find(|account| &*account.name == name);
+        found.ok_or_else(|| EditError::Missing(name.to_owned()))
+    }
+
+    /// Returns the account `name`, and fails unless it is a user with a password.
+    pub fn user(&self, name: &str, now_ms: u64) -> Result<Account, EditError> {
+        let account = self.account(name, now_ms)?;
+        match account.kind {
+            AccountKind::User => Ok(account),
+            AccountKind::Sso => Err(EditError::OfProvider(name.to_owned())),
+            kind => Err(EditError::NoUser(name.to_owned(), kind)),
+        }
+    }
+
+    /// Fails with [`EditError::Taken`] if an account has `name` in any letter case, because a
+    /// reverse proxy may not distinguish such names.
+    pub fn check_free(&self, name: &str) -> Result<(), EditError> {
+        match self.accounts(0)?.into_iter().find(|other| is_same_name(&other.name, name)) {
+            Some(other) => Err(EditError::Taken {
+                name: name.to_owned(),
+                kind: other.kind,
+                other: other.name.into(),
+            }),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the stored spelling of a user name that was typed in any letter case. Unless exactly
+    /// one user matches, returns `name` unchanged.
+    pub fn spelling_of(&self, name: &str) -> rusqlite::Result<Box<str>> {
+        let mut users =
+            self.connection.prepare_cached("SELECT name FROM account WHERE kind = 'user'")?;
+        let mut alike: Vec<Box<str>> =
+            users.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;
+        alike.retain(|user| is_same_name(user, name));
+        Ok(alike.pop().filter(|_| alike.is_empty()).unwrap_or_else(|| name.into()))
+    }
+
+    /// Returns a user's password hash; `None` for an unknown name.
+    pub fn password(&self, name: &str) -> rusqlite::Result<Option<HashedPassword>> {
+        let password = "SELECT password FROM account WHERE name = ?1 AND kind = 'user'";
+        let password = self.connection.query_row(password, [name], |row| row.get(0)).optional()?;
+        Ok(password.map(HashedPassword::stored))
+    }
+
+    /// The role of a person whom a proxy names: that of the user with this name, or else operator.
+    ///
+    /// Many proxies accept a name in any case and pass it on as it was typed; others tell `Ada` from
+    /// `ada`. So the lowest role counts among those that the name could stand for.
+    pub fn role_by_proxy(&self, name: &str) -> rusqlite::Result<Role> {
+        let mut users =
+            self.connection.prepare_cached("SELECT name, role FROM account WHERE kind = 'user'")?;
+        let users = users.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let users: Vec<(String, Role)> = users.collect::<Result<_, _>>()?;
+        let is_known = users.iter().any(|(user, _)| user == name);
+        let highest = if is_known { Role::Admin } else { Role::Operator };
+        let alike = users.iter().filter(|(user, _)| is_same_name(user, name));
+        Ok(alike.map(|(_, role)| *role).fold(highest, Role::min))
+    }
+
+    /// Returns who authenticates with this API token; `None` if it is unknown or has expired.
+    pub fn token(&self, secret: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        let token = "SELECT name, role, ends_ms, kind = 'link' FROM account
+                     WHERE secret = ?1 AND kind = 'token' AND (ends_ms IS NULL OR ends_ms > ?2)";
+        let found = self.connection.prepare_cached(token)?.query_row((secret, now_ms), holder);
+        let Some(found) = found.optional()? else { return Ok(None) };
+        Ok(self.role_in_effect(&found.name)?.map(|role| Holder { role, ..found }))
+    }
+
+    /// Returns the account that created a link or a token; `None` if `resources user` did.
+    pub fn maker(&self, name: &str) -> rusqlite::Result<Option<Box<str>>> {
+        let maker = "SELECT made_by FROM account WHERE name = ?1";
+        self.connection.prepare_cached(maker)?.query_row([name], |row| row.get(0))
+    }
+
+    /// Returns the sorted names of the links and tokens that are revoked with an account: those
+    /// that it created, directly or through one of its tokens.
+    pub fn dependents(&self, name: &str) -> rusqlite::Result<Vec<String>> {
+        let names = format!("{FAMILY} SELECT name FROM family WHERE name != ?1 ORDER BY name");
+        let mut names = self.connection.prepare(&names)?;
+        names.query_map([name], |row| row.get(0))?.collect()
+    }
+
+    /// Returns the lowest role among an account and its chain of creators, as a link or a token
+    /// never has a higher role than its creator. `None` for an unknown name.
+    fn role_in_effect(&self, name: &str) -> rusqlite::Result<Option<Role>> {
+        let mut roles = self.connection.prepare_cached(
+            "WITH RECURSIVE makers (name) AS (
+                 SELECT ?1 UNION SELECT made_by FROM account JOIN makers USING (name))
+             SELECT role FROM account JOIN makers USING (name)",
+        )?;
+        let roles: Vec<Role> =
+            roles.query_map([name], |row| row.get(0))?.collect::<Result<_, _>>()?;
+        Ok(roles.into_iter().min())
+    }
+
+    // Changes that are checked and logged. When one fails, nothing is changed.
+
+    /// Changes the account `name`. With `seen`, the account must still have that revision.
+    pub fn edit(
+        &mut self,
+        by: &Editor,
+        name: &str,
+        edit: Edit<'_>,
+        seen: Option<u64>,
+    ) -> Result<AccountChange, EditError> {
+        let change =
+            self.atomically(|users| EditTransaction { users, by }.edit(name, edit, seen))?;
+        if matches!(edit, Edit::AddUser(..)) {
+            Mark::Required.set(&self.path);
+        }
+        Ok(change)
+    }
+
+    /// Undoes the change `id` with a new change, under the same rules as any other.
+    pub fn undo(&mut self, by: &Editor, id: u64) -> Result<AccountChange, EditError> {
+        self.atomically(|users| EditTransaction { users, by }.undo(id))
+    }
+
+    /// Adds an admin, unless a user exists already.
+    pub fn add_first_admin(
+        &mut self,
+        name: &str,
+        password: &HashedPassword,
+        now_ms: u64,
+    ) -> Result<AccountChange, EditError> {
+        let by = Editor::at_terminal(&format!("{name} (with the code from the log)"), now_ms);
+        let change = self.atomically(|users| match users.has_user()? {
+            true => Err(EditError::HasUser),
+            false => {
+                EditTransaction { users, by: &by }.apply(name, Edit::AddUser(Role::Admin, password))
+            }
+        })?;
+        Mark::Required.set(&self.path);
+        Ok(change)
+    }
+
+    /// Sets the password of the user with this session, and ends the user's other sessions.
+    pub fn set_own_password(
+        &mut self,
+        session: &Digest,
+        password: &HashedPassword,
+        now_ms: u64,
+    ) -> Result<AccountChange, EditError> {
+        self.atomically(|users| {
+            // A new password from an admin has ended the session, and must not be overwritten.
+            let name =
+                users.sessions().find(session, now_ms)?.ok_or(EditError::EditorChanged)?.name;
+            users.user(&name, now_ms)?;
+            let file = &users.connection;
+            file.execute(
+                "UPDATE account SET password = ?2 WHERE name = ?1",
+                (&name, password.as_str()),
+            )?;
+            file.execute("DELETE FROM session WHERE account = ?1 AND id != ?2", (&name, session))?;
+            let summary = format!("Changed the password of {name}");
+            Ok(users.change_log().append((&name, now_ms), &name, summary, None)?)
+        })
+    }
+
+    // Plain writes, which check no rule and log nothing. `edit` builds on them, as do tests.
+
+    /// Adds a user. Returns whether the name was free.
+    pub fn add_user(
+        &self,
+        name: &str,
+        role: Role,
+        password: &HashedPassword,
+        now_ms: u64,
+    ) -> rusqlite::Result<bool> {
+        let added = self.connection.execute(
+            "INSERT INTO account (name, kind, role, password, created_ms)
+             VALUES (?1, 'user', ?2, ?3, ?4) ON CONFLICT (name) DO NOTHING",
+            (name, role, password.as_str(), now_ms),
+        )?;
+        // Inside a transaction the user does not exist yet, and the caller sets the mark.
+        if added > 0 && self.connection.is_autocommit() {
+            Mark::Required.set(&self.path);
+        }
+        Ok(added > 0)
+    }
+
+    /// Adds a link or a token. Returns whether the name was free.
+    pub fn add_secret(
+        &self,
+        name: &str,
+        (kind, role): (AccountKind, Role),
+        secret: &Secret,
+        now_ms: u64,
+        ends_ms: Option<u64>,
+    ) -> rusqlite::Result<bool> {
+        let added = self.connection.execute(
+            "INSERT INTO account (name, kind, role, secret, created_ms, ends_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (name) DO NOTHING",
+            (name, kind, role, secret.digest(), now_ms, ends_ms),
+        )?;
+        Ok(added > 0)
+    }
+
+    /// Sets the password of a user, who is then signed out everywhere. Returns whether the user
+    /// exists.
+    pub fn set_password(
+        &mut self,
+        name: &str,
+        password: &HashedPassword,
+    ) -> rusqlite::Result<bool> {
+        self.atomically(|users| {
+            let changed = users.connection.execute(
+                "UPDATE account SET password = ?2 WHERE name = ?1 AND kind = 'user'",
+                (name, password.as_str()),
+            )?;
+            if changed > 0 {
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            }
+            Ok(changed > 0)
+        })
+    }
+
+    /// Gives a user another role. Returns whether the user exists.
+    pub fn set_role(&self, name: &str, role: Role) -> rusqlite::Result<bool> {
+        let changed = self.connection.execute(
+            "UPDATE account SET role = ?2 WHERE name = ?1 AND kind = 'user'",
+            (name, role),
+        )?;
+        Ok(changed > 0)
+    }
+
+    /// Removes a user, a link or a token. The last user is removed only if `even_last`.
+    pub fn remove(&mut self, name: &str, even_last: bool) -> rusqlite::Result<Removal> {
+        self.atomically(|users| {
+            let is_last = "SELECT kind = 'user'
+                           AND (SELECT count(*) FROM account WHERE kind = 'user') = 1
+                       FROM account WHERE name = ?1";
+            let is_last: Option<bool> =
+                users.connection.query_row(is_last, [name], |row| row.get(0)).optional()?;
+            let removal = match is_last {
+                None => Removal::Missing,
+                Some(true) if !even_last => Removal::LastUser,
+                Some(is_last) => {
+                    users.connection.execute("DELETE FROM account WHERE name = ?1", [name])?;
+                    // Before the commit, or a server would take the empty file for an accident.
+                    if is_last {
+                        Mark::Off.set(&users.path);
+                    }
+                    Removal::Removed
+                }
+            };
+            Ok(removal)
+        })
+    }
+}
+
+/// Reads a row of name, role, expiry, and whether the account is a link.
+fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
+    Ok(Holder { name: row.get(0)?, role: row.get(1)?, ends_ms: row.get(2)?, is_link: row.get(3)? })
+}
+
+fn is_read_only(error: &rusqlite::Error) -> bool {
+    error.sqlite_error_code() == Some(ErrorCode::ReadOnly)
+}

@@ -1,0 +1,323 @@
+//! The rules for changing accounts, which the dashboard and `resources user` share. A change is
+//! checked, made and logged in one transaction.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use super::change_log::Undo;
+use super::{AccountChange, Users};
+use crate::{Account, AccountKind, EditError, HashedPassword, Role, Secret, check_name};
+
+/// A change to the account of some name.
+#[derive(Debug, Clone, Copy)]
+pub enum Edit<'a> {
+    /// Adds a user.
+    AddUser(Role, &'a HashedPassword),
+    /// Adds a link that ends at this time.
+    AddLink(&'a Secret, u64),
+    /// Adds a token, which may have an end.
+    AddToken(Role, &'a Secret, Option<u64>),
+    /// Gives a user another role.
+    SetRole(Role),
+    /// Sets the password of a user, who is then signed out everywhere.
+    SetPassword(&'a HashedPassword),
+    /// Removes the second factor of a user, who is then signed out everywhere.
+    ResetSecondFactor,
+    /// Signs out every browser.
+    SignOut,
+    /// Removes the account, with the links and tokens that it made.
+    Remove {
+        /// Whether the last user is removed, too.
+        even_last: bool,
+        /// Whether the editor takes over those links and tokens, so that they go on working.
+        keep_made: bool,
+    },
+}
+
+/// Who changes accounts, and when.
+#[derive(Debug, Clone)]
+pub struct Editor {
+    /// The name in the log.
+    name: Box<str>,
+    /// Whether `name` is that of an account. Otherwise the editor has the file itself.
+    is_account: bool,
+    now_ms: u64,
+}
+
+impl Editor {
+    /// Somebody who runs a command on the machine of the file.
+    pub fn at_terminal(name: &str, now_ms: u64) -> Self {
+        Self { name: name.into(), is_account: false, now_ms }
+    }
+
+    /// An admin on the page, or a token.
+    pub const fn account(name: Box<str>, now_ms: u64) -> Self {
+        Self { name, is_account: true, now_ms }
+    }
+
+    fn own_account(&self) -> Option<&str> {
+        self.is_account.then_some(&*self.name)
+    }
+}
+
+/// The changes of one editor, within a transaction that [`Users`] has opened.
+pub(super) struct EditTransaction<'a> {
+    pub(super) users: &'a mut Users,
+    pub(super) by: &'a Editor,
+}
+
+impl EditTransaction<'_> {
+    /// Applies `edit`, unless the account has a newer revision than `seen`.
+    pub(super) fn edit(
+        &mut self,
+        name: &str,
+        edit: Edit<'_>,
+        seen: Option<u64>,
+    ) -> Result<AccountChange, EditError> {
+        self.check_editor()?;
+        let log = self.users.change_log();
+        if let Some(seen) = seen
+            && log.revision(name)? > seen
+            && let Some((by, summary)) = log.last_change(name)?
+        {
+            return Err(EditError::Changed { by, summary });
+        }
+        self.apply(name, edit)
+    }
+
+    pub(super) fn undo(&mut self, id: u64) -> Result<AccountChange, EditError> {
+        self.check_editor()?;
+        let undo = self.users.change_log().undo_of(id, self.by.now_ms)?;
+        let (name, undo) = undo.ok_or(EditError::CannotUndo)?;
+        match undo {
+            Undo::SetRole(role) => self.apply(&name, Edit::SetRole(role)),
+            Undo::Remove => {
+                let dependents = self.users.dependents(&name)?;
+                if !dependents.is_empty() {
+                    return Err(EditError::HasDependents(name, dependents.join(", ")));
+                }
+                self.apply(&name, Edit::Remove { even_last: false, keep_made: false })
+            }
+            Undo::Restore => {
+                self.users.check_free(&name)?;
+                self.users.change_log().restore(id)?;
+                self.log(&name, format!("Restored the user {name}"), Some(Undo::Remove))
+            }
+        }
+    }
+
+    /// Checks the rules of `edit`, makes it, and logs it.
+    pub(super) fn apply(&mut self, name: &str, edit: Edit<'_>) -> Result<AccountChange, EditError> {
+        let now_ms = self.by.now_ms;
+        let (summary, undo) = match edit {
+            Edit::AddUser(role, password) => {
+                self.check_new(name)?;
+                // Undoing the first user would turn the login off.
+                let undo = self.users.has_user()?.then_some(Undo::Remove);
+                self.users.add_user(name, role, password, now_ms)?;
+                (format!("Added the user {name} as {}", role.name()), undo)
+            }
+            Edit::AddLink(secret, ends_ms) => {
+                self.add_link_or_token(
+                    name,
+                    (AccountKind::Link, Role::Viewer),
+                    secret,
+                    Some(ends_ms),
+                )?;
+                (format!("Made the link {name}"), Some(Undo::Remove))
+            }
+            Edit::AddToken(role, secret, ends_ms) => {
+                self.add_link_or_token(name, (AccountKind::Token, role), secret, ends_ms)?;
+                (format!("Made the token {name} as {}", role.name()), Some(Undo::Remove))
+            }
+            Edit::SetRole(role) => {
+                let user = self.users.user(name, now_ms)?;
+                if role != Role::Admin {
+                    self.check_other_admin(&user)?;
+                }
+                self.users.set_role(name, role)?;
+                let summary = format!(
+                    "Changed the role of {name} from {} to {}",
+                    user.role.name(),
+                    role.name()
+                );
+                (summary, Some(Undo::SetRole(user.role)))
+            }
+            Edit::SetPassword(_) | Edit::ResetSecondFactor
+                if self.by.own_account() == Some(name) =>
+            {
+                return Err(EditError::OwnAccount);
+            }
+            Edit::SetPassword(password) => {
+                self.users.user(name, now_ms)?;
+                self.users.set_password(name, password)?;
+                (format!("Set a new password for {name}"), None)
+            }
+            Edit::ResetSecondFactor => {
+                self.users.user(name, now_ms)?;
+                if !self.users.second_factors().reset(name)? {
+                    return Err(EditError::NoSecondFactor(name.to_owned()));
+                }
+                (format!("Reset two-factor authentication for {name}"), None)
+            }
+            Edit::SignOut => {
+                let Account { kind, browsers, .. } = self.users.account(name, now_ms)?;
+                if kind == AccountKind::Token {
+                    return Err(EditError::TokenSignOut(name.to_owned()));
+                }
+                self.users.sessions().end_all(name)?;
+                let plural = if browsers == 1 { "" } else { "s" };
+                (format!("Signed {name} out in {browsers} browser{plural}"), None)
+            }
+            Edit::Remove { even_last, keep_made } => {
+                return self.remove(name, even_last, keep_made);
+            }
+        };
+        self.log(name, summary, undo)
+    }
+
+    fn add_link_or_token(
+        &self,
+        name: &str,
+        kind_and_role: (AccountKind, Role),
+        secret: &Secret,
+        ends_ms: Option<u64>,
+    ) -> Result<(), EditError> {
+        if !self.users.has_user()? {
+            return Err(EditError::NoUserYet);
+        }
+        self.check_new(name)?;
+        self.check_expires_with_editor(ends_ms)?;
+        self.users.add_secret(name, kind_and_role, secret, self.by.now_ms, ends_ms)?;
+        let set_creator = "UPDATE account SET made_by = ?2 WHERE name = ?1";
+        self.users.connection.execute(set_creator, (name, self.by.own_account()))?;
+        Ok(())
+    }
+
+    fn remove(
+        &mut self,
+        name: &str,
+        even_last: bool,
+        keep_made: bool,
+    ) -> Result<AccountChange, EditError> {
+        let account = self.users.account(name, self.by.now_ms)?;
+        let is_user = account.kind == AccountKind::User;
+        let accounts = self.users.accounts(0)?;
+        let user_count = accounts.iter().filter(|one| one.kind == AccountKind::User).count();
+        let is_last = is_user && user_count == 1;
+        if !even_last {
+            // `LastUser` suggests a command. In the dashboard, `LastAdmin` is the more useful error.
+            if is_last && !(self.by.is_account && account.role == Role::Admin) {
+                return Err(EditError::LastUser(name.to_owned()));
+            }
+            self.check_other_admin(&account)?;
+        }
+        let mut revoked = self.users.dependents(name)?;
+        if keep_made {
+            self.take_over_all(name, &std::mem::take(&mut revoked))?;
+        }
+        // A link or a token is often revoked because it leaked, so an undo never brings one back.
+        let undo = (is_user && !is_last).then_some(Undo::Restore);
+        let summary = format!("Removed the {} {name}{}", account.kind.name(), along_with(&revoked));
+        let change = self.log(name, summary, undo)?;
+        if undo.is_some() {
+            self.users.change_log().keep_for_undo(change.id, name)?;
+        }
+        self.users.remove(name, true)?;
+        Ok(change)
+    }
+
+    /// Makes the editor the creator of the links and tokens that the account `removed` created.
+    fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), EditError> {
+        // Otherwise a token could free itself, or the tokens that it created, from its creator.
+        let depends_on_removed =
+            |own: &str| own == removed || dependents.iter().any(|one| one == own);
+        if self.by.own_account().is_some_and(depends_on_removed) {
+            return Err(EditError::CannotKeep(removed.to_owned()));
+        }
+        for name in dependents {
+            if self.users.maker(name)?.as_deref() == Some(removed) {
+                self.take_over(removed, name)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn take_over(&self, removed: &str, name: &str) -> Result<(), EditError> {
+        let account = self.users.account(name, self.by.now_ms)?;
+        self.check_expires_with_editor(account.ends_ms)?;
+        // Store the effective role, or else it could rise with the role of the new creator.
+        let take = "UPDATE account SET made_by = ?2, role = ?3 WHERE name = ?1";
+        self.users.connection.execute(take, (name, self.by.own_account(), account.role))?;
+        // This entry also raises the revision of the new creator.
+        let summary = format!("Kept the {} {name}, which {removed} made", account.kind.name());
+        self.log(name, summary, None).map(drop)
+    }
+
+    fn log(
+        &self,
+        name: &str,
+        summary: String,
+        undo: Option<Undo>,
+    ) -> Result<AccountChange, EditError> {
+        Ok(self.users.change_log().append((&self.by.name, self.by.now_ms), name, summary, undo)?)
+    }
+
+    /// Checks that the editor is still an admin, as its account may have changed since the request
+    /// was authenticated.
+    fn check_editor(&self) -> Result<(), EditError> {
+        match self.by.own_account() {
+            Some(own) if self.users.role_in_effect(own)? != Some(Role::Admin) => {
+                Err(EditError::EditorChanged)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks the name of a new account.
+    fn check_new(&self, name: &str) -> Result<(), EditError> {
+        check_name(name).map_err(EditError::BadName)?;
+        if matches!(name, "." | "..") {
+            // Browsers remove them from the path of a request.
+            return Err(EditError::BadName("a name cannot be `.` or `..`; take another one"));
+        }
+        self.users.check_free(name)
+    }
+
+    /// Checks that an admin with a password remains without `account`. The command line needs none,
+    /// as it can add another admin at any time.
+    fn check_other_admin(&self, account: &Account) -> Result<(), EditError> {
+        let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
+        if self.by.is_account
+            && is_admin(account)
+            && self.users.accounts(0)?.iter().filter(|one| is_admin(one)).count() == 1
+        {
+            return Err(EditError::LastAdmin(account.name.to_string()));
+        }
+        Ok(())
+    }
+
+    /// Checks that a token does not create links or tokens that outlive it.
+    fn check_expires_with_editor(&self, ends_ms: Option<u64>) -> Result<(), EditError> {
+        let Some(own) = self.by.own_account() else { return Ok(()) };
+        let editor = self.users.account(own, self.by.now_ms)?;
+        match editor.ends_ms.filter(|_| editor.kind == AccountKind::Token) {
+            Some(limit_ms) if ends_ms.is_none_or(|ends_ms| ends_ms > limit_ms) => {
+                let limit =
+                    humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(limit_ms));
+                Err(EditError::OutlivesMaker(own.to_owned(), limit.to_string()))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The end of a summary that names the links and tokens which share the fate of their maker.
+fn along_with(names: &[String]) -> String {
+    match names {
+        [] => String::new(),
+        names => format!(", with these links and tokens: {}", names.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests;

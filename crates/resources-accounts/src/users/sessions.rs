@@ -1,0 +1,276 @@
+//! The sessions of signed-in browsers. While the disk is full, sessions begin and end in memory,
+//! and are stored later.
+
+use std::collections::VecDeque;
+
+use resources_store::begin_write;
+use rusqlite::OptionalExtension as _;
+
+use super::{Holder, Users, holder};
+use crate::defaults::MAX_BROWSERS;
+use crate::{Digest, HashedPassword};
+
+/// The limit for each list of pending sessions. When `begun` is full, its oldest session is
+/// dropped; when `ended` is full, signing out fails.
+const MAX_PENDING: usize = 1_000;
+
+/// What a browser signs in with.
+#[derive(Debug, Clone)]
+pub enum Proof {
+    /// The name of a user, and the hash that their password matched.
+    Password(Box<str>, HashedPassword),
+    /// The secret of a link.
+    Link(Digest),
+    /// The account of a person whom the provider has just signed in.
+    Sso(Box<str>),
+}
+
+/// The sessions in a users file, and those that wait in memory.
+#[derive(Debug)]
+pub struct Sessions<'a> {
+    pub(super) users: &'a mut Users,
+}
+
+/// The sessions that began or ended while the disk was full.
+#[derive(Debug, Default)]
+pub(super) struct PendingSessions {
+    /// Newest first.
+    begun: VecDeque<Begun>,
+    ended: Vec<Digest>,
+}
+
+/// It keeps its proof, so that it ends with a changed password or a removed account, as others do.
+#[derive(Debug, Clone)]
+struct Begun {
+    id: Digest,
+    proof: Proof,
+    begun_ms: u64,
+    ends_ms: u64,
+}
+
+impl PendingSessions {
+    pub(super) fn count(&self) -> usize {
+        self.begun.len() + self.ended.len()
+    }
+
+    /// Ends the sessions of a person that began in memory, other than `kept`.
+    pub(super) fn forget_begun(&mut self, name: &str, kept: Option<&Digest>) {
+        self.begun.retain(|begun| match &begun.proof {
+            Proof::Password(user, _) | Proof::Sso(user) => {
+                **user != *name || kept == Some(&begun.id)
+            }
+            Proof::Link(_) => true,
+        });
+    }
+}
+
+impl Sessions<'_> {
+    /// Signs a browser in until `ends_ms`, or until the end of its link. Returns `None` when the
+    /// account was removed or its password changed meanwhile.
+    pub fn start(
+        &mut self,
+        proof: &Proof,
+        session: &Digest,
+        now_ms: u64,
+        ends_ms: u64,
+    ) -> rusqlite::Result<Option<Holder>> {
+        match self.write(proof, session, now_ms, ends_ms) {
+            Err(error) if self.users.cannot_write(&error) => {
+                let begun = Begun { id: *session, proof: proof.clone(), begun_ms: now_ms, ends_ms };
+                // A wrong link must not push out the session of somebody else.
+                if self.holder_of(&begun, now_ms)?.is_some() {
+                    self.users.pending_sessions.begun.push_front(begun);
+                    self.users.pending_sessions.begun.truncate(MAX_PENDING);
+                }
+            }
+            written => written?,
+        }
+        self.find(session, now_ms)
+    }
+
+    /// Who is signed in with this session; `None` after its end.
+    pub fn find(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        match self.users.pending_sessions.begun.iter().find(|begun| begun.id == *id) {
+            Some(begun) => self.holder_of(begun, now_ms),
+            None if self.users.pending_sessions.ended.contains(id) => Ok(None),
+            None => self.read(id, now_ms),
+        }
+    }
+
+    /// Ends a session.
+    pub fn end(&mut self, id: &Digest) -> rusqlite::Result<()> {
+        self.users.pending_sessions.begun.retain(|begun| begun.id != *id);
+        match self.delete(id) {
+            Err(error)
+                if self.users.cannot_write(&error)
+                    && self.users.pending_sessions.ended.len() < MAX_PENDING =>
+            {
+                self.users.pending_sessions.ended.push(*id);
+                Ok(())
+            }
+            deleted => deleted,
+        }
+    }
+
+    /// Ends every session of a user.
+    pub fn end_all(&mut self, name: &str) -> rusqlite::Result<()> {
+        self.users.pending_sessions.forget_begun(name, None);
+        match self.delete_all(name) {
+            Err(error) if self.users.cannot_write(&error) => {
+                let ids: Vec<Digest> = self
+                    .users
+                    .connection
+                    .prepare("SELECT id FROM session WHERE account = ?1")?
+                    .query_map([name], |row| row.get(0))?
+                    .collect::<Result<_, _>>()?;
+                ids.iter().try_for_each(|id| self.end(id))
+            }
+            ended => ended.map(drop),
+        }
+    }
+
+    /// Stores the pending sessions, as far as the disk has space for them.
+    pub(super) fn flush(&mut self) -> rusqlite::Result<()> {
+        while let Some(id) = self.users.pending_sessions.ended.last() {
+            self.delete(id)?;
+            self.users.pending_sessions.ended.pop();
+        }
+        while let Some(Begun { id, proof, begun_ms, ends_ms }) =
+            self.users.pending_sessions.begun.back().cloned()
+        {
+            self.write(&proof, &id, begun_ms, ends_ms)?;
+            self.users.pending_sessions.begun.pop_back();
+        }
+        Ok(())
+    }
+
+    /// Checks the proof of a pending session again, and returns who it authenticates.
+    fn holder_of(&self, begun: &Begun, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        let found = match &begun.proof {
+            Proof::Password(name, password) => self.users.connection.query_row(
+                "SELECT name, role, ?1, false FROM account
+                 WHERE name = ?2 AND kind = 'user' AND password = ?3 AND ?1 > ?4",
+                (begun.ends_ms, name, password.as_str(), now_ms),
+                holder,
+            ),
+            Proof::Link(secret) => self.users.connection.query_row(
+                "SELECT name, role, ends_ms, true FROM account
+                 WHERE secret = ?1 AND kind = 'link' AND ends_ms > ?2",
+                (secret, now_ms),
+                holder,
+            ),
+            Proof::Sso(name) => self.users.connection.query_row(
+                "SELECT name, role, ?1, false FROM account
+                 WHERE name = ?2 AND kind = 'sso' AND ?1 > ?3",
+                (begun.ends_ms, name, now_ms),
+                holder,
+            ),
+        };
+        found.optional()
+    }
+
+    /// Stores a session, unless `proof` is no longer valid.
+    fn write(
+        &mut self,
+        proof: &Proof,
+        session: &Digest,
+        now_ms: u64,
+        ends_ms: u64,
+    ) -> rusqlite::Result<()> {
+        let transaction = begin_write(&mut self.users.connection)?;
+        // Nobody uses a session after its end, so they would pile up.
+        transaction.execute("DELETE FROM session WHERE ends_ms <= ?1", [now_ms])?;
+        let begun = match proof {
+            Proof::Password(name, password) => transaction.execute(
+                "INSERT INTO session (id, account, begun_ms, ends_ms)
+                 SELECT ?1, name, ?2, ?3 FROM account
+                 WHERE name = ?4 AND kind = 'user' AND password = ?5",
+                (session, now_ms, ends_ms, name, password.as_str()),
+            )?,
+            Proof::Link(secret) => transaction.execute(
+                "INSERT INTO session (id, account, begun_ms, ends_ms)
+                 SELECT ?1, name, ?2, ends_ms FROM account
+                 WHERE secret = ?3 AND kind = 'link' AND ends_ms > ?2",
+                (session, now_ms, secret),
+            )?,
+            Proof::Sso(name) => transaction.execute(
+                "INSERT INTO session (id, account, begun_ms, ends_ms)
+                 SELECT ?1, name, ?2, ?3 FROM account WHERE name = ?4 AND kind = 'sso'",
+                (session, now_ms, ends_ms, name),
+            )?,
+        };
+        if begun == 0 {
+            return Ok(());
+        }
+        transaction.execute(
+            "DELETE FROM session WHERE id IN (
+                 SELECT id FROM session
+                 WHERE account = (SELECT account FROM session WHERE id = ?1)
+                 ORDER BY begun_ms DESC LIMIT -1 OFFSET ?2)",
+            (session, MAX_BROWSERS),
+        )?;
+        transaction.commit()
+    }
+
+    fn read(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+        let session = "SELECT name, role, session.ends_ms, kind = 'link'
+                       FROM session JOIN account ON name = account
+                       WHERE id = ?1 AND session.ends_ms > ?2";
+        self.users.connection.prepare_cached(session)?.query_row((id, now_ms), holder).optional()
+    }
+
+    fn delete(&self, id: &Digest) -> rusqlite::Result<()> {
+        self.users.connection.execute("DELETE FROM session WHERE id = ?1", [id]).map(drop)
+    }
+
+    /// Deletes the stored sessions of an account. Returns how many there were; `None` for an
+    /// unknown name.
+    pub(crate) fn delete_all(&mut self, name: &str) -> rusqlite::Result<Option<usize>> {
+        self.users.atomically(|users| {
+            let exists = "SELECT EXISTS (SELECT 1 FROM account WHERE name = ?1)";
+            let exists: bool = users.connection.query_row(exists, [name], |row| row.get(0))?;
+            if !exists {
+                return Ok(None);
+            }
+            let count =
+                users.connection.execute("DELETE FROM session WHERE account = ?1", [name])?;
+            Ok(Some(count))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Role, digest};
+
+    #[test]
+    fn sessions_without_room_count_from_memory_and_are_written_later() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("users.sqlite");
+        let mut users = Users::open(&path).unwrap();
+        let password = HashedPassword::new("correct horse").unwrap();
+        users.add_user("ada", Role::Admin, &password, 1).unwrap();
+        users
+            .connection
+            .execute_batch("PRAGMA max_page_count = 1; PRAGMA synchronous = OFF")
+            .unwrap();
+        let (proof, id) =
+            (Proof::Password("ada".into(), password), |n: u32| digest(&*n.to_string()));
+        for number in 0..200 {
+            assert!(users.sessions().start(&proof, &id(number), 2, 9).unwrap().is_some());
+        }
+        let unwritten = users.pending_write_count();
+        assert!(unwritten > 0 && users.flush_pending_writes().is_err());
+        assert_eq!(users.sessions().start(&Proof::Link(id(0)), &id(200), 2, 9).unwrap(), None);
+        assert_eq!(users.pending_write_count(), unwritten);
+        assert_eq!(users.sessions().find(&id(199), 9).unwrap(), None, "it has ended");
+        users.sessions().end(&id(198)).unwrap();
+
+        users.connection.execute_batch("PRAGMA max_page_count = 1000").unwrap();
+        users.flush_pending_writes().unwrap();
+        let mut users = Users::open(&path).unwrap();
+        assert_eq!(users.sessions().find(&id(199), 3).unwrap().unwrap().role, Role::Admin);
+        assert_eq!(users.sessions().find(&id(198), 3).unwrap(), None);
+    }
+}
