@@ -9,8 +9,8 @@ use resources_history::alerts::{read_begun, read_deliveries, read_episodes};
 use resources_history::read::{self, MovedMetrics};
 
 use super::request::{Context, HostPath};
-use super::{alerts, reader, unknown_host};
-use crate::error::ApiResult;
+use super::{alerts, unknown_host};
+use crate::error::{ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{AlertReport, HostChanges};

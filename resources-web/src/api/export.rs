@@ -12,8 +12,8 @@ use resources_history::read::{self, Exporter, Hosts, Range, Wanted};
 use resources_history::{Reader, Tier};
 
 use super::request::Context;
-use super::{host_name, reader, unknown_host};
-use crate::error::ApiResult;
+use super::{host_name, unknown_host};
+use crate::error::{ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use format::ExportFormat;

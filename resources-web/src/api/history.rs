@@ -13,9 +13,9 @@ use serde::Serialize;
 
 use super::query::Query;
 use super::request::{Context, HostPath};
-use super::{reader, unknown_host};
+use super::unknown_host;
 use crate::defaults::{DEFAULT_POINTS, DEFAULT_RANGE_MS, MAX_FIGURES, MAX_POINTS};
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiResult, reader};
 use crate::fleet::{self, RecentSamples};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};

@@ -3,7 +3,6 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
 
-use axum::extract::State;
 use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 

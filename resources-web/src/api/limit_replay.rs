@@ -9,13 +9,13 @@ use resources_rules::replay::Draft;
 use resources_rules::scope::{Hosts, Scope};
 use resources_rules::thresholds::Values;
 
+use super::host_name;
 use super::query::Query;
 use super::request::Context;
 use super::settings::refused;
 use super::thresholds::tables;
-use super::{host_name, reader};
 use crate::defaults::MAX_REPLAYED_HOSTS;
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::LimitReplay;

@@ -7,9 +7,9 @@ use serde::Serialize;
 use super::query::Query;
 use super::request::{Context, HostPath};
 use super::spreadsheet::{Format, Sheet, text, utc};
-use super::{reader, unknown_host};
+use super::unknown_host;
 use crate::defaults::{DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS};
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::state::AppState;

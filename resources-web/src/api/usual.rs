@@ -6,10 +6,9 @@ use resources_core::usual::HOUR_MS;
 use resources_history::read::{self, Band};
 use serde::Serialize;
 
-use super::reader;
 use super::request::{Context, HostPath};
 use crate::defaults::MAX_USUAL_DAYS;
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiResult, reader};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 
