@@ -156,10 +156,10 @@ pub(crate) fn unify_error(response: Response) -> Response {
         StatusCode::PAYLOAD_TOO_LARGE => "the body of the request is too large",
         _ => status.canonical_reason().unwrap_or("the request was not accepted"),
     };
-    let mut answer = ApiError::new(status, sentence).into_response();
+    let mut unified = ApiError::new(status, sentence).into_response();
     // The one header of such answers that matters: which methods are allowed.
     if let Some(allow) = response.headers().get(axum::http::header::ALLOW) {
-        answer.headers_mut().insert(axum::http::header::ALLOW, allow.clone());
+        unified.headers_mut().insert(axum::http::header::ALLOW, allow.clone());
     }
-    answer
+    unified
 }

@@ -14,7 +14,7 @@ use crate::config::Settings;
 const LIMIT: Duration = Duration::from_secs(3);
 
 /// Most bytes of an answer that are read.
-const MAX_ANSWER_BYTES: u64 = 64 * 1024;
+const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
 
 /// Whether the dashboard with these settings can receive analyses.
 ///
@@ -27,11 +27,11 @@ pub async fn check(settings: &Settings) -> Result<(), Failure> {
             "--health-check needs the port the dashboard listens on, not port 0",
         ));
     }
-    let answer = match timeout(LIMIT, ask(address)).await {
-        Ok(answer) => answer.map_err(|error| format!("http://{address}/readyz: {error}")),
+    let response = match timeout(LIMIT, request_readiness(address)).await {
+        Ok(response) => response.map_err(|error| format!("http://{address}/readyz: {error}")),
         Err(_) => Err(format!("http://{address}/readyz: no response within {LIMIT:?}")),
     };
-    answer.and_then(|answer| judge(&answer)).map_err(Failure::failed)
+    response.and_then(|response| judge(&response)).map_err(Failure::failed)
 }
 
 /// The address by which this machine reaches a server that listens on `listen`.
@@ -44,21 +44,21 @@ fn reachable(listen: SocketAddr) -> SocketAddr {
     SocketAddr::new(ip, listen.port())
 }
 
-async fn ask(address: SocketAddr) -> std::io::Result<Vec<u8>> {
+async fn request_readiness(address: SocketAddr) -> std::io::Result<Vec<u8>> {
     let mut stream = TcpStream::connect(address).await?;
     // This name is always allowed, whatever the address.
     let request = "GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n";
     stream.write_all(request.as_bytes()).await?;
-    let mut answer = Vec::new();
-    stream.take(MAX_ANSWER_BYTES).read_to_end(&mut answer).await?;
-    Ok(answer)
+    let mut response = Vec::new();
+    stream.take(MAX_RESPONSE_BYTES).read_to_end(&mut response).await?;
+    Ok(response)
 }
 
 /// Whether the answer is that of a ready dashboard.
-fn judge(answer: &[u8]) -> Result<(), String> {
-    let answer = String::from_utf8_lossy(answer);
+fn judge(response: &[u8]) -> Result<(), String> {
+    let response = String::from_utf8_lossy(response);
     let foreign = || "another program responds there, not a dashboard".to_owned();
-    let (head, body) = answer.split_once("\r\n\r\n").ok_or_else(foreign)?;
+    let (head, body) = response.split_once("\r\n\r\n").ok_or_else(foreign)?;
     let status = head.split(' ').nth(1).ok_or_else(foreign)?;
     let body: serde_json::Value = serde_json::from_str(body).map_err(|_| foreign())?;
     match (status, body["status"].as_str(), body["reason"].as_str()) {
@@ -74,23 +74,25 @@ mod tests {
 
     #[test]
     fn a_server_on_every_address_is_asked_over_loopback() {
-        for (listen, asked) in [
+        for (listen, requested) in [
             ("127.0.0.1:8888", "127.0.0.1:8888"),
             ("0.0.0.0:80", "127.0.0.1:80"),
             ("[::]:80", "[::1]:80"),
             ("192.0.2.7:80", "192.0.2.7:80"),
         ] {
-            assert_eq!(reachable(listen.parse().unwrap()), asked.parse().unwrap());
+            assert_eq!(reachable(listen.parse().unwrap()), requested.parse().unwrap());
         }
     }
 
     #[test]
     fn only_ready_is_healthy() {
-        let answer = |status: &str, body: &str| format!("HTTP/1.1 {status}\r\na: b\r\n\r\n{body}");
-        assert_eq!(judge(answer("200 OK", r#"{"status":"ready"}"#).as_bytes()), Ok(()));
-        let not_ready = answer("503 x", r#"{"status":"not ready","reason":"it is down"}"#);
+        let response =
+            |status: &str, body: &str| format!("HTTP/1.1 {status}\r\na: b\r\n\r\n{body}");
+        assert_eq!(judge(response("200 OK", r#"{"status":"ready"}"#).as_bytes()), Ok(()));
+        let not_ready = response("503 x", r#"{"status":"not ready","reason":"it is down"}"#);
         assert!(judge(not_ready.as_bytes()).unwrap_err().contains("it is down"));
-        for foreign in ["", "HTTP/1.1 200 OK", &answer("200 OK", "hello"), &answer("200 OK", "{}")]
+        for foreign in
+            ["", "HTTP/1.1 200 OK", &response("200 OK", "hello"), &response("200 OK", "{}")]
         {
             assert!(judge(foreign.as_bytes()).unwrap_err().contains("not a dashboard"));
         }

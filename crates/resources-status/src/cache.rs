@@ -137,7 +137,7 @@ impl Rendered {
     }
 
     /// The answer to a request with these headers; `None` for a badge of no entry.
-    pub fn answer(&self, document: &Document, request: &HeaderMap) -> Option<Response> {
+    pub fn respond(&self, document: &Document, request: &HeaderMap) -> Option<Response> {
         let bodies = if Instant::now() < self.outdated_at { &self.fresh } else { &self.outdated };
         let body = bodies.get(document)?;
         let kind = (CONTENT_TYPE, document.media_type());

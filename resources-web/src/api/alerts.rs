@@ -25,7 +25,7 @@ const PARAMETERS: &[&str] =
 
 pub(super) async fn alerts(cx: Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
-    let format = Format::asked(&query)?;
+    let format = Format::from_query(&query)?;
     let search = AlertQuery::read(&query)?;
     // Read the status first, so that it never promises more alerts than the response has.
     let status = cx.state.live.alerts(|board| board.status());

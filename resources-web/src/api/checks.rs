@@ -27,7 +27,7 @@ const OF_ONE: &[&str] = OF_ALL.split_at(3).0;
 
 pub(super) async fn checks(cx: Context) -> ApiResult {
     let query = cx.query(OF_ALL)?;
-    let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
+    let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let (now_ms, places) = (now_ms(), cx.state.live.places(now_ms()));
     let mut checks = off_the_live_path(move || places.checks()).await?;
     let only = query.names("only")?;
@@ -111,7 +111,7 @@ fn sheet(checks: &[Check]) -> Sheet {
 
 pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     let query = cx.query(OF_ONE)?;
-    let (period, format) = (uptime::period(&query)?, Format::asked(&query)?);
+    let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let now_ms = now_ms();
     let check = cx.state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;

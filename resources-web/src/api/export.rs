@@ -27,7 +27,7 @@ pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
     let reader = reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let tier = query.tier()?.unwrap_or(Tier::Minute);
-    let format = ExportFormat::asked(query.value("format"))?;
+    let format = ExportFormat::from_name(query.value("format"))?;
     let range = query.range(Range::ALL.to_ms, |_| Range::ALL.from_ms)?;
     let hosts = hosts(reader, query.names("host")?).await?;
     let wanted = Wanted { tier, range, hosts, resources: query.resources()? };

@@ -100,7 +100,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let interval_ms = recent.as_ref().and_then(|recent| recent.interval_ms);
     let retention = cx.state.history.retention().unwrap_or_default();
     let (name, names) = (host.clone(), resources.clone());
-    let answer = reader.read_values(move |view| {
+    let reading = reader.read_values(move |view| {
         let is_kept_for_alert = stack.is_none()
             && read::is_kept_for_alert(view.connection, name.as_str(), &names, &range.ms())?;
         let plan = Plan::new(
@@ -122,7 +122,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
         }
         Ok((plan, series))
     });
-    let (Plan { tier, grid }, stored) = answer.await?;
+    let (Plan { tier, grid }, stored) = reading.await?;
     if stored.is_none() && recent.is_none() {
         return Err(unknown_host(host.as_str()));
     }

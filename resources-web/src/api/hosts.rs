@@ -23,7 +23,7 @@ const PARAMETERS_OF_ONE: &[&str] = &["format"];
 pub(super) async fn hosts(cx: Context) -> ApiResult {
     let query = cx.lenient_query(PARAMETERS)?;
     let metrics = query.resources()?;
-    if Format::asked(&query)? == Format::Csv {
+    if Format::from_query(&query)? == Format::Csv {
         let sheet = sheet::sheet(&cx.state.live, metrics).await;
         return off_the_live_path(move || sheet.into_response("hosts")).await?;
     }
@@ -39,7 +39,7 @@ pub(super) async fn hosts(cx: Context) -> ApiResult {
 
 /// The same message as a page gets that shows the host.
 pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
-    let format = Format::asked(&cx.lenient_query(PARAMETERS_OF_ONE)?)?;
+    let format = Format::from_query(&cx.lenient_query(PARAMETERS_OF_ONE)?)?;
     let known = cx.state.live.detail(host.as_str(), None, now_ms());
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;

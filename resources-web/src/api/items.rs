@@ -123,7 +123,7 @@ impl Search {
                 Some(_) => return Err(ApiError::bad_request("order must be asc or desc")),
             },
             limit: query.limit(ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER)?,
-            format: Format::asked(query)?,
+            format: Format::from_query(query)?,
         })
     }
 
@@ -132,7 +132,7 @@ impl Search {
         let is_among = |names: &[Box<str>], name: &str| {
             names.is_empty() || names.iter().any(|one| &**one == name)
         };
-        let mut answer = FleetItems { server_time_ms, ..FleetItems::default() };
+        let mut response = FleetItems { server_time_ms, ..FleetItems::default() };
         let mut kinds = BTreeMap::new();
         let mut found = Vec::new();
         for (host, held) in lists.iter().filter(|(host, _)| is_among(&self.hosts, host.as_str())) {
@@ -140,32 +140,32 @@ impl Search {
             let counts = kinds.entry(&**kind).or_insert_with(KindCounts::default);
             count_list(counts, held);
             let is_wanted = is_among(&self.kinds, kind);
-            if is_wanted && answer.unknown_lists.len() < self.limit {
-                answer.unknown_lists.extend(unknown_list(host, held));
+            if is_wanted && response.unknown_lists.len() < self.limit {
+                response.unknown_lists.extend(unknown_list(host, held));
             }
             for item in held.list.items.iter().filter(|item| self.has_words(host, held, item)) {
                 let state = held.state_of(item);
                 *count_of(counts, state) += 1;
                 if is_wanted && (self.states.is_empty() || self.states.contains(&state)) {
                     found.push((host, held, item));
-                    if answer.hosts.last() != Some(host) {
-                        answer.hosts.push(host.clone());
+                    if response.hosts.last() != Some(host) {
+                        response.hosts.push(host.clone());
                     }
                 }
             }
         }
-        answer.total = found.len();
+        response.total = found.len();
         match &self.group {
-            None => answer.items = self.first(found, self.limit).collect(),
-            Some(fact) => self.add_groups(found, fact, &mut answer),
+            None => response.items = self.first(found, self.limit).collect(),
+            Some(fact) => self.add_groups(found, fact, &mut response),
         }
         let named = |(kind, counts): (&str, _)| KindCounts { kind: kind.into(), ..counts };
-        answer.kinds = kinds.into_iter().map(named).collect();
-        answer
+        response.kinds = kinds.into_iter().map(named).collect();
+        response
     }
 
     /// Adds the items that were `found`, which are sorted by host, group after group.
-    fn add_groups(&self, found: Vec<Found<'_>>, fact: &str, answer: &mut FleetItems) {
+    fn add_groups(&self, found: Vec<Found<'_>>, fact: &str, response: &mut FleetItems) {
         let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for one @ (.., item) in found {
             groups.entry(item.facts.get(fact)).or_default().push(one);
@@ -176,10 +176,10 @@ impl Search {
             (Reverse(worst), name.is_none())
         });
         for (name, found) in groups {
-            let room @ 1.. = self.limit - answer.items.len() else { return };
+            let room @ 1.. = self.limit - response.items.len() else { return };
             let hosts = found.chunk_by(|one, other| one.0 == other.0).count();
-            answer.groups.push(ItemGroup { name: name.cloned(), total: found.len(), hosts });
-            answer.items.extend(self.first(found, room));
+            response.groups.push(ItemGroup { name: name.cloned(), total: found.len(), hosts });
+            response.items.extend(self.first(found, room));
         }
     }
 

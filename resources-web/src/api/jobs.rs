@@ -56,10 +56,10 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     storing.await.map_err(|_| ApiError::internal())?.map_err(|cause| {
         ApiError::unavailable(format!("the ping may not be stored: {cause}; send it again"))
     })?;
-    let answer =
+    let response =
         if is_kuma { Json(json!({"ok": true})).into_response() } else { "OK".into_response() };
     let limit = [("ping-body-limit", MAX_OUTPUT_BYTES)];
-    Ok(([(CACHE_CONTROL, "no-store")], limit, answer).into_response())
+    Ok(([(CACHE_CONTROL, "no-store")], limit, response).into_response())
 }
 
 /// A body that is too long, too slow or broken ends there: it must not cost the ping.

@@ -16,7 +16,7 @@ use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
 
 pub(crate) use self::carried::follow_moves;
-use self::hub::{ask, ask_if_served};
+use self::hub::{call_hub, try_call_hub};
 use self::way::PageAddress;
 use super::events;
 use super::request::{Body, Context};
@@ -31,7 +31,7 @@ const PARAMETERS: &[&str] = &["after"];
 
 pub(super) async fn machines(cx: Context) -> ApiResult<Json<Machines>> {
     let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
-    let found: Option<Machines> = ask_if_served(&cx.state, &MachineRequest::Look { after }).await?;
+    let found: Option<Machines> = try_call_hub(&cx.state, &MachineRequest::Look { after }).await?;
     let mut machines = found.unwrap_or_default();
     machines.has_relay = cx.state.settings.args.relay.relay.is_some();
     machines.settings_problem.clone_from(&cx.state.moves.problem.borrow());
@@ -63,14 +63,15 @@ async fn begin(
     let args = &cx.state.settings.args;
     let via = page.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
     let (by, page_host) = (cx.author()?, page.host().map(str::to_owned));
-    let offer: Offer = ask(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
+    let offer: Offer =
+        call_hub(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
     Ok((StatusCode::CREATED, Json(offer)))
 }
 
 pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<Offer>> {
     let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
     let request = MachineRequest::Cancel { by: cx.author()?, id };
-    let offer: Offer = ask(&cx.state, &request).await?;
+    let offer: Offer = call_hub(&cx.state, &request).await?;
     Ok(Json(Offer { lines: None, ..offer }))
 }
 
@@ -85,7 +86,7 @@ pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Jso
 
 async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedMachine> {
     let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
-    let had_login: Option<bool> = ask_if_served(&state, &request).await?;
+    let had_login: Option<bool> = try_call_hub(&state, &request).await?;
     let settings_problem = if had_login.is_some() {
         carried::catch_up(&state).await
     } else {
@@ -99,7 +100,7 @@ async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<
 }
 
 pub(super) async fn changes(cx: Context) -> ApiResult<Json<MachineChanges>> {
-    let found: Option<MachineChanges> = ask_if_served(&cx.state, &MachineRequest::Changes).await?;
+    let found: Option<MachineChanges> = try_call_hub(&cx.state, &MachineRequest::Changes).await?;
     Ok(Json(found.unwrap_or_default()))
 }
 
@@ -108,7 +109,7 @@ pub(super) async fn undo(
     page: PageAddress,
     Path(id): Path<String>,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
-    let log: MachineChanges = ask(&cx.state, &MachineRequest::Changes).await?;
+    let log: MachineChanges = call_hub(&cx.state, &MachineRequest::Changes).await?;
     let change = log.changes.into_iter().find(|change| change.id.to_string() == id);
     let change = change.ok_or_else(|| {
         ApiError::missing(format!("the change log of hosts has no change {id:?}"))

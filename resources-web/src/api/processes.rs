@@ -17,8 +17,8 @@ use crate::state::AppState;
 const PARAMETERS: &[&str] = &["from", "to", "when", "format"];
 
 #[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostProcesses"))]
-pub(super) struct Answer {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct HostProcesses {
     /// Its name.
     host: HostName,
     /// One for every five minutes that the range touches, oldest first.
@@ -27,7 +27,7 @@ pub(super) struct Answer {
 
 pub(super) async fn processes(cx: Context, HostPath(host): HostPath) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
-    let format = Format::asked(&query)?;
+    let format = Format::from_query(&query)?;
     let samples = match query.value("when") {
         None | Some("past") => past(&cx.state, &host, &query).await?,
         Some("now") if query.value("from").or(query.value("to")).is_none() => {
@@ -39,10 +39,10 @@ pub(super) async fn processes(cx: Context, HostPath(host): HostPath) -> ApiResul
             )));
         }
     };
-    format.respond("processes", &Answer { host, samples }, sheet)
+    format.respond("processes", &HostProcesses { host, samples }, sheet)
 }
 
-fn sheet(Answer { host, samples }: &Answer) -> Sheet {
+fn sheet(HostProcesses { host, samples }: &HostProcesses) -> Sheet {
     let mut sheet = Sheet::new("timestamp_ms,time_utc,host,pid,name,cpu_percent,memory_bytes");
     for Busiest { timestamp_ms, processes, .. } in samples {
         for process in processes {
@@ -98,7 +98,7 @@ pub(super) fn describe() -> Operation {
              long as buckets of a minute.")
         .host()
         .query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), when, Format::describe()])
-        .json::<Answer>(200, "The samples.")
+        .json::<HostProcesses>(200, "The samples.")
         .content::<String>(200, "text/csv")
         .status(404, "History does not have the host.")
         .reads_history()

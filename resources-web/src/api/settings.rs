@@ -214,7 +214,7 @@ pub(super) async fn trial(
     if !edits.is_empty() {
         cx.require_editing()?;
     }
-    match ask(&cx.state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
+    match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
         Answer::Tried(result) => {
             Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
@@ -223,7 +223,7 @@ pub(super) async fn trial(
     }
 }
 
-async fn ask(
+async fn call_service(
     state: &AppState,
     part: Part,
     request: &Request,
@@ -248,8 +248,8 @@ async fn ask(
     })
 }
 
-fn changed(answer: Answer) -> ApiResult<Change> {
-    match answer {
+fn changed(response: Answer) -> ApiResult<Change> {
+    match response {
         Answer::Changed(change) => Ok(change),
         Answer::Refused(refusal) => Err(refused(refusal)),
         Answer::Tried(_) => Err(ApiError::internal()),

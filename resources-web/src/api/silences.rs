@@ -77,7 +77,7 @@ pub(super) async fn begin_for_label(
         let label = Labels::written((name, value));
         return Err(ApiError::missing(format!("no host has the label {label}")));
     };
-    let asked = NewSilence {
+    let request = NewSilence {
         host,
         resource,
         kind,
@@ -89,7 +89,7 @@ pub(super) async fn begin_for_label(
         maintenance,
         notice,
     };
-    let first = new_silence(&cx, asked)?;
+    let first = new_silence(&cx, request)?;
     check_match(&cx.state, &first, &hosts)?;
     check_room(&cx.state, hosts.len())?;
     let silences = hosts.into_iter().map(|host| {
@@ -102,9 +102,9 @@ pub(super) async fn begin_for_label(
     Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
 }
 
-fn new_silence(cx: &Context, asked: NewSilence) -> ApiResult<SilenceMessage> {
-    let by = cx.user_name_or(asked.by.clone())?;
-    plan::message(asked, new_id(), by, now_ms()).map_err(ApiError::bad_request)
+fn new_silence(cx: &Context, request: NewSilence) -> ApiResult<SilenceMessage> {
+    let by = cx.user_name_or(request.by.clone())?;
+    plan::message(request, new_id(), by, now_ms()).map_err(ApiError::bad_request)
 }
 
 /// Checks that `silence` can cover an alert of one of `hosts`. A host need not have sent yet.

@@ -30,7 +30,7 @@ pub(super) enum Format {
 }
 
 impl Format {
-    pub(super) fn asked(query: &Query) -> ApiResult<Self> {
+    pub(super) fn from_query(query: &Query) -> ApiResult<Self> {
         match query.value("format") {
             None | Some("json") => Ok(Self::Json),
             Some("csv") => Ok(Self::Csv),

@@ -33,7 +33,7 @@ pub(super) async fn to_page(State(state): App, query: RawQuery) -> ApiResult<Red
 
 pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> ApiResult {
     let rendered = rendered(&state)?;
-    let mut response = answer(&rendered, &Document::Page(period(&query)?), &headers)?;
+    let mut response = respond(&rendered, &Document::Page(period(&query)?), &headers)?;
     if parameter(&query, "reload") != Some("off") {
         response.headers_mut().insert(REFRESH, HeaderValue::from_static("60"));
     }
@@ -41,18 +41,18 @@ pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap)
 }
 
 pub(super) async fn json(State(state): App, headers: HeaderMap) -> ApiResult {
-    answer(&*rendered(&state)?, &Document::Json, &headers)
+    respond(&*rendered(&state)?, &Document::Json, &headers)
 }
 
 pub(super) async fn feed(State(state): App, headers: HeaderMap) -> ApiResult {
     // A feed reader would keep the notes of missing incidents as announcements.
     let starting = |_| ApiError::unavailable("the status page is starting; try again");
     timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
-    answer(&*rendered(&state)?, &Document::Feed, &headers)
+    respond(&*rendered(&state)?, &Document::Feed, &headers)
 }
 
 pub(super) async fn badge(State(state): App, headers: HeaderMap) -> ApiResult {
-    answer(&*rendered(&state)?, &Document::Badge, &headers)
+    respond(&*rendered(&state)?, &Document::Badge, &headers)
 }
 
 pub(super) async fn state_badge(
@@ -60,7 +60,7 @@ pub(super) async fn state_badge(
     Path(entry): Path<String>,
     headers: HeaderMap,
 ) -> ApiResult {
-    answer(&*rendered(&state)?, &Document::StateBadge(entry.to_lowercase()), &headers)
+    respond(&*rendered(&state)?, &Document::StateBadge(entry.to_lowercase()), &headers)
 }
 
 pub(super) async fn uptime_badge(
@@ -70,7 +70,7 @@ pub(super) async fn uptime_badge(
     headers: HeaderMap,
 ) -> ApiResult {
     let rendered = rendered(&state)?;
-    answer(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
+    respond(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
 }
 
 /// Every other address of `--status-listen`.
@@ -82,8 +82,8 @@ fn rendered(state: &AppState) -> ApiResult<Arc<Rendered>> {
     state.status_page.get().ok_or_else(|| ApiError::missing("there is no status page"))
 }
 
-fn answer(rendered: &Rendered, document: &Document, request: &HeaderMap) -> ApiResult {
-    rendered.answer(document, request).ok_or_else(|| {
+fn respond(rendered: &Rendered, document: &Document, request: &HeaderMap) -> ApiResult {
+    rendered.respond(document, request).ok_or_else(|| {
         ApiError::missing("the status page has no such entry; status.json has the `slug` of each")
     })
 }

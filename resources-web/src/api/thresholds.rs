@@ -98,11 +98,11 @@ pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
 async fn resolve<T: Send + 'static>(
     state: &AppState,
     part: Part,
-    ask: impl FnOnce(&Resolver<'_>) -> Result<T, Refusal> + Send + 'static,
+    work: impl FnOnce(&Resolver<'_>) -> Result<T, Refusal> + Send + 'static,
 ) -> ApiResult<T> {
     let (tables, hosts) = (tables(state, part).await?, state.live.fleet(|fleet| fleet.labels()));
-    let answer = tokio::task::spawn_blocking(move || ask(&Resolver::new(part, tables, &hosts)?));
-    answer.await.map_err(|_| ApiError::internal())?.map_err(refused)
+    let resolved = tokio::task::spawn_blocking(move || work(&Resolver::new(part, tables, &hosts)?));
+    resolved.await.map_err(|_| ApiError::internal())?.map_err(refused)
 }
 
 #[cfg(test)]
@@ -137,7 +137,7 @@ pub(super) fn describe_scope() -> Parameter {
 
 #[cfg(test)]
 pub(super) fn describe_change() -> Operation {
-    super::settings::describe::asking("Change a threshold")
+    super::settings::describe::calls_service("Change a threshold")
         .details("For `rules` and `levels`. Keys that are not named keep their effect.")
         .body::<ThresholdChange>()
         .json::<ThresholdChanged>(200, "The change is stored and active.")

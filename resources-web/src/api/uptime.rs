@@ -42,17 +42,17 @@ pub(super) async fn of_host(cx: Context, HostPath(host): HostPath) -> ApiResult<
 }
 
 pub(super) async fn uptime(cx: Context) -> ApiResult {
-    answer::<UptimeRow>(&cx).await
+    respond_with_table::<UptimeRow>(&cx).await
 }
 
 pub(super) async fn outages(cx: Context) -> ApiResult {
-    answer::<OutageRow>(&cx).await
+    respond_with_table::<OutageRow>(&cx).await
 }
 
-async fn answer<R: Row>(cx: &Context) -> ApiResult {
+async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
-    let (format, now_ms) = (Format::asked(&query)?, now_ms());
+    let (format, now_ms) = (Format::from_query(&query)?, now_ms());
     let mut unseen: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
     for host in query.names("host")? {
         unseen.push(Subject::Host(host_name(&host)?));

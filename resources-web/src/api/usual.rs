@@ -15,8 +15,8 @@ use crate::operation::{Operation, Parameter};
 const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 
 #[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "HostUsual"))]
-pub(super) struct Answer {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct HostUsual {
     /// Its name.
     host: HostName,
     /// The name of the metric.
@@ -25,7 +25,7 @@ pub(super) struct Answer {
     hours: Vec<Band>,
 }
 
-pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Answer>> {
+pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostUsual>> {
     let reader = reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
     let range = query.short_range(24 * HOUR_MS, MAX_USUAL_DAYS)?;
@@ -36,7 +36,7 @@ pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Js
     };
     let (name, series) = (host.clone(), resource.clone());
     let hours = reader.read_values(move |view| read::usual(view, name.as_str(), &series, range));
-    Ok(Json(Answer { host, resource, hours: hours.await? }))
+    Ok(Json(HostUsual { host, resource, hours: hours.await? }))
 }
 
 #[cfg(test)]
@@ -51,6 +51,9 @@ pub(super) fn describe() -> Operation {
             PARAMETERS,
             [Parameter::from(&from), Parameter::to_now(), resource, Parameter::metric()],
         )
-        .json::<Answer>(200, "The hours before which history has at least two days of the metric.")
+        .json::<HostUsual>(
+            200,
+            "The hours before which history has at least two days of the metric.",
+        )
         .reads_history()
 }

@@ -20,7 +20,7 @@ use crate::config::Target;
 use crate::error::{ApiError, ApiResult};
 
 /// How long `host add` may take to answer: it compresses the tracker, or changes a login.
-const ANSWER_LIMIT: Duration = Duration::from_secs(100);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(100);
 
 const MAX_HEAD_BYTES: u64 = 1024;
 
@@ -30,9 +30,13 @@ static PERMITS: Semaphore = Semaphore::const_new(16);
 pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> ApiResult {
     let busy = |_| ApiError::unavailable("too many installers are being fetched; try again");
     let permit = PERMITS.try_acquire().map_err(busy)?;
-    let body = timeout(ANSWER_LIMIT, ask(target, query)).await.ok().flatten().ok_or_else(|| {
-        ApiError::missing("no `resources host add --via` waits on the hub; run it again there")
-    })?;
+    let body = timeout(RESPONSE_TIMEOUT, request_installer(target, query))
+        .await
+        .ok()
+        .flatten()
+        .ok_or_else(|| {
+            ApiError::missing("no `resources host add --via` waits on the hub; run it again there")
+        })?;
     // The server ends a connection whose answer takes too long.
     let chunks = try_unfold((body, slot, permit), async |(mut body, slot, permit)| {
         let chunk = Bytes::copy_from_slice(body.fill_buf().await?);
@@ -45,7 +49,7 @@ pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> ApiResult
 
 /// The connection at the beginning of the answer's body. `query` is of a valid URI, so it has no blank
 /// and no line end.
-async fn ask(target: &Target, query: &str) -> Option<BufReader<TcpStream>> {
+async fn request_installer(target: &Target, query: &str) -> Option<BufReader<TcpStream>> {
     let mut tcp = BufReader::new(connect(target).await.ok()?);
     tcp.write_all(format!("GET /?{query} HTTP/1.0\r\n\r\n").as_bytes()).await.ok()?;
     let (mut head, mut limited) = (String::new(), (&mut tcp).take(MAX_HEAD_BYTES));

@@ -17,7 +17,7 @@ use resources_core::test_support::{eventually, in_time};
 use resources_web::protocol::{AlertEntry, AlertList, Alerts, AlertsStatus};
 use serde_json::{Value, json};
 
-use crate::dashboard::{Answer, Dashboard, publish_raw};
+use crate::dashboard::{Dashboard, HttpResponse, publish_raw};
 
 /// Publishes a raised alert of `host`, and returns it.
 pub(crate) async fn raise(bus: &Bus, id: &str, host: &str) -> Value {
@@ -56,12 +56,12 @@ fn active(alerts: &Alerts) -> Vec<&str> {
 
 impl Dashboard {
     async fn alerts(&self, query: &str) -> AlertList {
-        let answer = self.get(&format!("/api/v1/alerts?{query}")).await;
-        assert_eq!(answer.status, 200, "{query}: {}", answer.text());
-        serde_json::from_slice(&answer.body).unwrap()
+        let response = self.get(&format!("/api/v1/alerts?{query}")).await;
+        assert_eq!(response.status, 200, "{query}: {}", response.text());
+        serde_json::from_slice(&response.body).unwrap()
     }
 
-    async fn post(&self, path: &str, body: &Value) -> Answer {
+    async fn post(&self, path: &str, body: &Value) -> HttpResponse {
         self.send("POST", &format!("/api/v1/{path}"), &[], &body.to_string()).await
     }
 }
@@ -165,9 +165,9 @@ async fn an_invalid_request_gets_its_reason() {
         ("silences", r#"{"host":"web","by":"Ada","for_ms":1,"kind":"loud"}"#, 400, "loud"),
         ("silences", r#"{"host":"web","for_ms":1}"#, 400, "by is missing"),
     ] {
-        let answer = dashboard.send("POST", &format!("/api/v1/{path}"), &[], body).await;
-        assert_eq!(answer.status, status, "{body}");
-        let error = answer.json()["error"].as_str().unwrap().to_owned();
+        let response = dashboard.send("POST", &format!("/api/v1/{path}"), &[], body).await;
+        assert_eq!(response.status, status, "{body}");
+        let error = response.json()["error"].as_str().unwrap().to_owned();
         assert!(error.contains(word), "{error}");
     }
     for (query, word) in [
@@ -179,24 +179,24 @@ async fn an_invalid_request_gets_its_reason() {
         ("host=a..b", "host name"),
         ("hosts=a", "known are"),
     ] {
-        let answer = dashboard.get(&format!("/api/v1/alerts?{query}")).await;
-        assert_eq!(answer.status, 400, "{query}");
-        assert!(answer.text().contains(word), "{}", answer.text());
+        let response = dashboard.get(&format!("/api/v1/alerts?{query}")).await;
+        assert_eq!(response.status, 400, "{query}");
+        assert!(response.text().contains(word), "{}", response.text());
     }
-    assert_eq!(dashboard.ask("DELETE", "/api/v1/silences/a", &[]).await.status, 404);
-    assert_eq!(dashboard.ask("PUT", "/api/v1/silences", &[]).await.status, 405);
+    assert_eq!(dashboard.request("DELETE", "/api/v1/silences/a", &[]).await.status, 404);
+    assert_eq!(dashboard.request("PUT", "/api/v1/silences", &[]).await.status, 405);
     // Foreign pages are refused before anything else is checked.
     let foreign = [("origin", "https://evil.example.com")];
     for (method, path) in [("POST", acknowledge), ("POST", "silences"), ("DELETE", "silences/a")] {
         let path = format!("/api/v1/{path}");
-        let answer = dashboard.send(method, &path, &foreign, r#"{"by":"Eve"}"#).await;
-        assert_eq!(answer.status, 403, "{method} {path}");
+        let response = dashboard.send(method, &path, &foreign, r#"{"by":"Eve"}"#).await;
+        assert_eq!(response.status, 403, "{method} {path}");
     }
     let own = format!("http://{}", dashboard.address);
     let path = format!("/api/v1/{acknowledge}");
-    let answer = dashboard.send("POST", &path, &[("origin", &own)], r#"{"by":"Ada"}"#).await;
-    assert_eq!(answer.status, 200);
-    assert_eq!(answer.json()["acknowledged"]["by"], "Ada");
+    let response = dashboard.send("POST", &path, &[("origin", &own)], r#"{"by":"Ada"}"#).await;
+    assert_eq!(response.status, 200);
+    assert_eq!(response.json()["acknowledged"]["by"], "Ada");
     dashboard.stop().await;
 }
 
@@ -256,8 +256,8 @@ async fn the_user_that_the_proxy_names_counts() {
     let path = "/api/v1/alerts/a/acknowledgement";
     let ada = [("x-forwarded-user", "Ada")];
     for body in ["{}", r#"{"by":"Eve"}"#] {
-        let answer = dashboard.send("POST", path, &ada, body).await;
-        assert_eq!(answer.json()["acknowledged"]["by"], "Ada", "{}", answer.text());
+        let response = dashboard.send("POST", path, &ada, body).await;
+        assert_eq!(response.json()["acknowledged"]["by"], "Ada", "{}", response.text());
     }
     let asked = json!({"host": "web", "for_ms": 600_000}).to_string();
     let silence = dashboard.send("POST", "/api/v1/silences", &ada, &asked).await.json();
@@ -265,11 +265,11 @@ async fn the_user_that_the_proxy_names_counts() {
     eventually("it holds", async || running().await[0] == silence).await;
     let end = format!("/api/v1/silences/{}", silence["id"].as_str().unwrap());
     let grace = [("x-forwarded-user", "Grace")];
-    let ended = dashboard.ask("DELETE", &format!("{end}?by=Eve"), &grace).await;
+    let ended = dashboard.request("DELETE", &format!("{end}?by=Eve"), &grace).await;
     assert_eq!(ended.json()["by"], "Grace", "{}", ended.text());
     for headers in [&[][..], &[("x-forwarded-user", "")], &[ada[0], ("x-forwarded-user", "Eve")]] {
-        let answer = dashboard.send("POST", path, headers, r#"{"by":"Eve"}"#).await;
-        assert_eq!(answer.status, 403);
+        let response = dashboard.send("POST", path, headers, r#"{"by":"Eve"}"#).await;
+        assert_eq!(response.status, 403);
     }
     dashboard.stop().await;
 }
@@ -303,8 +303,12 @@ async fn a_silence_that_can_never_match_is_refused() {
         ("not-yet-added", "memory", 201, "until_ms"),
     ] {
         let body = json!({"host": host, "resource": resource, "for_ms": 60_000, "by": "Ada"});
-        let answer = dashboard.send("POST", "/api/v1/silences", &[], &body.to_string()).await;
-        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+        let response = dashboard.send("POST", "/api/v1/silences", &[], &body.to_string()).await;
+        assert!(
+            response.status == status && response.text().contains(words),
+            "{}",
+            response.text()
+        );
     }
     dashboard.stop().await;
 }

@@ -57,13 +57,13 @@ async fn send(dashboard: &Dashboard, bytes: &[u8]) {
     tcp.write_all(upgrade.as_bytes()).await.unwrap();
     // The server may close the connection before it has read all bytes.
     let is_sent = tcp.write_all(bytes).await.is_ok();
-    let mut answer = vec![0; UPGRADED.len()];
-    in_time("an answer", tcp.read_exact(&mut answer)).await.unwrap();
-    assert_eq!(answer, UPGRADED, "the frames are read");
+    let mut response = vec![0; UPGRADED.len()];
+    in_time("an answer", tcp.read_exact(&mut response)).await.unwrap();
+    assert_eq!(response, UPGRADED, "the frames are read");
     if is_sent {
         tcp.shutdown().await.ok();
     }
-    in_time("the server ends the connection", tcp.read_to_end(&mut answer)).await.ok();
+    in_time("the server ends the connection", tcp.read_to_end(&mut response)).await.ok();
 }
 
 #[tokio::test]

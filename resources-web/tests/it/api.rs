@@ -16,9 +16,9 @@ async fn hosts_are_listed_by_name_without_points() {
     assert_eq!(names, ["web-1", "web-2"]);
     assert_eq!(body["hosts"][0]["cpu_percentage"], 10.0);
     assert_eq!(body["hosts"][0].get("points"), None);
-    let answer = dashboard.get("/api/v1/hosts").await;
-    assert_eq!(answer.header("content-type"), Some("application/json"));
-    assert_eq!(answer.header("cache-control"), Some("no-store"));
+    let response = dashboard.get("/api/v1/hosts").await;
+    assert_eq!(response.header("content-type"), Some("application/json"));
+    assert_eq!(response.header("cache-control"), Some("no-store"));
     dashboard.stop().await;
 }
 
@@ -59,12 +59,12 @@ async fn errors_are_json_of_one_sentence() {
     assert_eq!(missing.status, 404);
     assert_eq!(missing.json(), json!({"error": "there is nothing at /api/v2/nothing"}));
     for (method, path) in [("POST", "/api/v1/hosts"), ("DELETE", "/"), ("POST", "/ws")] {
-        let answer = dashboard.ask(method, path, &[]).await;
-        assert_eq!(answer.status, 405, "{method} {path}");
-        assert!(answer.json()["error"].is_string(), "{method} {path}");
-        assert!(answer.header("allow").unwrap().contains("GET"), "{method} {path}");
+        let response = dashboard.request(method, path, &[]).await;
+        assert_eq!(response.status, 405, "{method} {path}");
+        assert!(response.json()["error"].is_string(), "{method} {path}");
+        assert!(response.header("allow").unwrap().contains("GET"), "{method} {path}");
     }
-    let large = dashboard.ask("GET", "/healthz", &[("content-length", "2097153")]).await;
+    let large = dashboard.request("GET", "/healthz", &[("content-length", "2097153")]).await;
     assert_eq!((large.status, large.json()["error"].is_string()), (413, true));
     let no_socket = dashboard.get("/ws").await;
     assert!(no_socket.status == 400 && no_socket.json()["error"].is_string(), "{no_socket:?}");

@@ -32,7 +32,7 @@ async fn a_folder_is_served_with_types_and_caching() {
     assert!(style.header("content-type").unwrap().starts_with("text/css"));
 
     let modified = index.header("last-modified").unwrap();
-    let again = dashboard.ask("GET", "/", &[("if-modified-since", modified)]).await;
+    let again = dashboard.request("GET", "/", &[("if-modified-since", modified)]).await;
     assert_eq!((again.status, again.body.len()), (304, 0));
 
     for path in ["/.secret", "/assets/missing.js", "/assets/../.secret", "/%2e%2e/x"] {
@@ -48,7 +48,7 @@ async fn text_is_compressed_for_clients_that_accept_gzip() {
     let path = "/assets/app-1a2b.js";
     let plain = dashboard.get(path).await;
     assert_eq!((plain.header("content-encoding"), plain.body.len()), (None, 1100));
-    let small = dashboard.ask("GET", path, &[("accept-encoding", "gzip")]).await;
+    let small = dashboard.request("GET", path, &[("accept-encoding", "gzip")]).await;
     assert_eq!(small.header("content-encoding"), Some("gzip"));
     assert!(small.body.len() < 500, "{} bytes", small.body.len());
     dashboard.stop().await;
@@ -59,10 +59,10 @@ async fn without_a_built_page_a_plain_one_says_how_to_build_it() {
     let folder = tempfile::tempdir().unwrap();
     let dashboard = Dashboard::start(&["--page-dir", folder.path().to_str().unwrap()]).await;
     for path in ["/", "/index.html"] {
-        let answer = dashboard.get(path).await;
-        assert_eq!(answer.status, 200, "{path}");
-        assert!(answer.text().contains("make page"));
-        assert!(!answer.text().contains("<style"), "the policy would block it");
+        let response = dashboard.get(path).await;
+        assert_eq!(response.status, 200, "{path}");
+        assert!(response.text().contains("make page"));
+        assert!(!response.text().contains("<style"), "the policy would block it");
     }
     assert_eq!(dashboard.get("/assets/x.js").await.status, 404);
     dashboard.stop().await;
@@ -76,9 +76,9 @@ async fn an_unchanged_embedded_page_is_not_sent_again() {
     assert_eq!(index.header("content-type"), Some("text/html; charset=utf-8"));
     // Without a built page there is only the plain one, which has no tag.
     if let Some(tag) = index.header("etag") {
-        let again = dashboard.ask("GET", "/", &[("if-none-match", tag)]).await;
+        let again = dashboard.request("GET", "/", &[("if-none-match", tag)]).await;
         assert_eq!((again.status, again.body.len(), again.header("etag")), (304, 0, Some(tag)));
-        let other = dashboard.ask("GET", "/", &[("if-none-match", "\"other\"")]).await;
+        let other = dashboard.request("GET", "/", &[("if-none-match", "\"other\"")]).await;
         assert_eq!(other.status, 200);
     } else {
         assert!(index.text().contains("make page"));
@@ -109,8 +109,12 @@ async fn the_page_can_be_installed() {
     assert!(icons.iter().any(|icon| icon["purpose"] == "maskable"));
     for icon in icons {
         let (source, kind) = (icon["src"].as_str().unwrap(), icon["type"].as_str().unwrap());
-        let answer = dashboard.get(&format!("/monitor/{source}")).await;
-        assert_eq!((answer.status, answer.header("content-type")), (200, Some(kind)), "{source}");
+        let response = dashboard.get(&format!("/monitor/{source}")).await;
+        assert_eq!(
+            (response.status, response.header("content-type")),
+            (200, Some(kind)),
+            "{source}"
+        );
     }
     let index = include_str!("../../../static/index.html");
     // Without credentials, a proxy that asks for a password refuses it.

@@ -89,12 +89,17 @@ impl Dashboard {
         publish(&self.bus, analysis).await;
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
-        self.ask("GET", path, &[]).await
+    pub(crate) async fn get(&self, path: &str) -> HttpResponse {
+        self.request("GET", path, &[]).await
     }
 
     /// One request on a connection of its own.
-    pub(crate) async fn ask(&self, method: &str, path: &str, headers: &[(&str, &str)]) -> Answer {
+    pub(crate) async fn request(
+        &self,
+        method: &str,
+        path: &str,
+        headers: &[(&str, &str)],
+    ) -> HttpResponse {
         self.send(method, path, headers, "").await
     }
 
@@ -105,7 +110,7 @@ impl Dashboard {
         path: &str,
         headers: &[(&str, &str)],
         body: &str,
-    ) -> Answer {
+    ) -> HttpResponse {
         send_to(self.address, method, path, headers, body).await
     }
 
@@ -153,7 +158,7 @@ pub(crate) async fn send_to(
     path: &str,
     headers: &[(&str, &str)],
     body: &str,
-) -> Answer {
+) -> HttpResponse {
     let mut head = format!("{method} {path} HTTP/1.1\r\n");
     let own = [("host", address.to_string()), ("connection", "close".to_owned())];
     for (name, value) in own {
@@ -171,7 +176,7 @@ pub(crate) async fn send_to(
     stream.write_all(format!("{head}\r\n{body}").as_bytes()).await.unwrap();
     let mut bytes = Vec::new();
     in_time("an answer", stream.read_to_end(&mut bytes)).await.unwrap();
-    Answer::read(&bytes)
+    HttpResponse::read(&bytes)
 }
 
 pub(crate) async fn publish(bus: &Bus, analysis: &Analysis) {
@@ -204,13 +209,13 @@ pub(crate) fn analysis(host: &str, sequence: u64, cpu_percentage: f64) -> Analys
 
 /// An HTTP answer.
 #[derive(Debug)]
-pub(crate) struct Answer {
+pub(crate) struct HttpResponse {
     pub(crate) status: u16,
     pub(crate) head: String,
     pub(crate) body: Vec<u8>,
 }
 
-impl Answer {
+impl HttpResponse {
     pub(crate) fn read(bytes: &[u8]) -> Self {
         let end = bytes.windows(4).position(|four| four == b"\r\n\r\n").expect("a whole head");
         let head = String::from_utf8(bytes[..end].to_vec()).unwrap();

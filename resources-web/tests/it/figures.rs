@@ -62,15 +62,16 @@ async fn the_usual_range_is_known_for_hours_with_two_days_before_them() {
         let timestamp_ms = hour_ms - (48 - hour) * HOUR_MS;
         dashboard.publish(&Analysis { timestamp_ms, ..analysis("db", hour, 40.0) }).await;
     }
-    let ask = async |query: &str| dashboard.get(&format!("/api/v1/hosts/db/usual?{query}")).await;
+    let request =
+        async |query: &str| dashboard.get(&format!("/api/v1/hosts/db/usual?{query}")).await;
     let around = format!("from={}&to={}", hour_ms - HOUR_MS, hour_ms + HOUR_MS);
     let expected = json!([{"timestamp_ms": hour_ms, "low": 39.0, "high": 41.0}]);
-    eventually("one hour has a range", async || ask(&around).await.json()["hours"] == expected)
+    eventually("one hour has a range", async || request(&around).await.json()["hours"] == expected)
         .await;
-    assert_eq!(ask("resource=memory").await.json()["hours"], json!([]));
+    assert_eq!(request("resource=memory").await.json()["hours"], json!([]));
     for (query, words) in [("from=0", "at most 32 days"), ("resource=cpu,swap", "one name")] {
-        let answer = ask(query).await;
-        assert!(answer.status == 400 && answer.text().contains(words), "{}", answer.text());
+        let response = request(query).await;
+        assert!(response.status == 400 && response.text().contains(words), "{}", response.text());
     }
     assert_eq!(dashboard.get("/api/v1/hosts/web/usual").await.json()["hours"], json!([]));
     dashboard.stop().await;

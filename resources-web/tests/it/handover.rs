@@ -99,8 +99,8 @@ async fn nats_has_one_reader_also_after_skipped_offsets_and_a_new_stream() {
     let client = nats.client().await;
     let api = async |request: &str, body: &'static str| {
         let subject = format!("$JS.API.STREAM.{request}.hub_analyses");
-        let answer = client.request(subject, body.into()).await.unwrap();
-        serde_json::from_slice::<Value>(&answer.payload).unwrap()
+        let response = client.request(subject, body.into()).await.unwrap();
+        serde_json::from_slice::<Value>(&response.payload).unwrap()
     };
     let readers = async || api("INFO", "").await["state"]["consumer_count"].as_u64().unwrap_or(0);
     let mut hub = Hub::new(open_bus(&nats.url(), "hub"));

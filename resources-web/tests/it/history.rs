@@ -40,8 +40,8 @@ async fn history_of_a_host_comes_in_columns_with_gaps() {
     let (from_ms, to_ms) = (from_s * 1000, (from_s + 60) * 1000);
     let path =
         format!("/api/v1/hosts/web-1/history?from={from_ms}&to={to_ms}&points=3&resource=cpu,swap");
-    let answer = dashboard.get(&path).await;
-    assert_eq!(answer.header("cache-control"), Some("no-store"));
+    let response = dashboard.get(&path).await;
+    assert_eq!(response.header("cache-control"), Some("no-store"));
     let gaps = json!([null, null, null]);
     let expected = json!({
         "host": "web-1", "from_ms": from_ms, "to_ms": to_ms, "step_ms": 20_000, "tier": "10s",
@@ -53,7 +53,7 @@ async fn history_of_a_host_comes_in_columns_with_gaps() {
                 "samples": [0, 0, 0]},
         ],
     });
-    assert_eq!((answer.status, answer.json()), (200, expected));
+    assert_eq!((response.status, response.json()), (200, expected));
     dashboard.stop().await;
 }
 
@@ -92,18 +92,18 @@ async fn unwritten_samples_are_no_gap_and_count_once() {
     dashboard.publish(&sampled_ago("last", 0, 0)).await;
     let listed = async || dashboard.get("/api/v1/hosts").await.json();
     eventually("all are applied", async || listed().await["hosts"][1].is_object()).await;
-    let ask = async |query: &str| {
+    let request = async |query: &str| {
         dashboard.get(&format!("/api/v1/hosts/web-1/history?{query}")).await.json()
     };
 
-    let hour = ask("resource=cpu").await;
+    let hour = request("resource=cpu").await;
     assert_eq!((&hour["tier"], &hour["step_ms"]), (&json!("raw"), &json!(4_000)));
     assert_eq!(sum(&hour["series"][0]["samples"]), 3);
     let newest = hour["series"][0]["average"].as_array().unwrap().iter().rev();
     assert_eq!(newest.clone().find(|figure| !figure.is_null()), Some(&json!(12.34)));
     assert!(newest.take(2).any(|figure| !figure.is_null()), "the right edge is no gap");
 
-    let since = ask(&format!("from={}", first.timestamp_ms)).await;
+    let since = request(&format!("from={}", first.timestamp_ms)).await;
     assert_eq!((&since["tier"], &since["step_ms"]), (&json!("raw"), &json!(1_000)));
     assert_eq!(sum(&since["series"][0]["samples"]), 3);
 
@@ -113,7 +113,7 @@ async fn unwritten_samples_are_no_gap_and_count_once() {
         {"run": "run-1", "sequences": [[0, 2]], "samples": 3},
     ]});
     assert_eq!(runs().await, expected);
-    assert_eq!(sum(&ask("resource=cpu").await["series"][0]["samples"]), 3);
+    assert_eq!(sum(&request("resource=cpu").await["series"][0]["samples"]), 3);
     let status = async || dashboard.get("/api/v1/history").await.json();
     let both = async || status().await["hosts"] == 2 && status().await["behind_ms"] == 0;
     eventually("the other host is written, too", both).await;
@@ -148,9 +148,9 @@ async fn an_invalid_request_gets_one_sentence() {
         ("/api/v1/export?host=web-1,web-9", 404, "history has no host web-9"),
         (&many, 400, "at most 64"),
     ] {
-        let answer = dashboard.get(path).await;
-        let sentence = answer.json()["error"].as_str().unwrap().to_owned();
-        assert_eq!(answer.status, status, "{path}: {sentence}");
+        let response = dashboard.get(path).await;
+        let sentence = response.json()["error"].as_str().unwrap().to_owned();
+        assert_eq!(response.status, status, "{path}: {sentence}");
         assert!(sentence.contains(words), "{path}: {sentence}");
     }
     dashboard.stop().await;
@@ -166,9 +166,9 @@ async fn without_history_its_addresses_answer_503() {
         "/api/v1/hosts/web-1/runs",
         "/api/v1/export",
     ] {
-        let answer = dashboard.get(path).await;
+        let response = dashboard.get(path).await;
         let error = json!({"error": "history is off; start the server with --history"});
-        assert_eq!((answer.status, answer.json()), (503, error), "{path}");
+        assert_eq!((response.status, response.json()), (503, error), "{path}");
     }
     let off = json!({"state": "off", "position": null, "hosts": 0, "database_bytes": 0,
         "behind_ms": null});
@@ -263,7 +263,7 @@ async fn answers_are_compressed_for_clients_that_accept_gzip() {
     let dashboard = start(&archive).await;
     for path in ["/api/v1/export?tier=10s", "/api/v1/hosts/web-1/history?points=300"] {
         let plain = dashboard.get(path).await;
-        let small = dashboard.ask("GET", path, &[("accept-encoding", "gzip")]).await;
+        let small = dashboard.request("GET", path, &[("accept-encoding", "gzip")]).await;
         assert_eq!(plain.header("content-encoding"), None, "{path}");
         assert_eq!(small.header("content-encoding"), Some("gzip"), "{path}");
         let (plain, small) = (plain.whole(), small.whole());

@@ -41,9 +41,9 @@ async fn add(dashboard: &Dashboard, hosts: &[String]) {
 }
 
 async fn replay(dashboard: &Dashboard, query: &str) -> Value {
-    let answer = dashboard.get(&format!("/api/v1/limit-replay?{query}")).await;
-    assert_eq!(answer.status, 200, "{query}: {}", answer.text());
-    answer.json()
+    let response = dashboard.get(&format!("/api/v1/limit-replay?{query}")).await;
+    assert_eq!(response.status, 200, "{query}: {}", response.text());
+    response.json()
 }
 
 #[tokio::test]
@@ -90,8 +90,8 @@ async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
         ("resource=cpus", "such as cpu"),
         ("label=", "role=web"),
     ] {
-        let answer = dashboard.get(&format!("/api/v1/limit-replay?{query}")).await;
-        assert!(answer.status == 400 && answer.text().contains(remedy), "{}", answer.text());
+        let response = dashboard.get(&format!("/api/v1/limit-replay?{query}")).await;
+        assert!(response.status == 400 && response.text().contains(remedy), "{}", response.text());
     }
     dashboard.stop().await;
 }
@@ -100,7 +100,7 @@ async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
 async fn a_large_fleet_is_replayed_by_a_sample_of_its_hosts() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     add(&dashboard, &(0..60).map(|number| format!("host-{number}")).collect::<Vec<_>>()).await;
-    let answer = replay(&dashboard, "resource=load_5m&raise=1").await;
-    assert_eq!([&answer["hosts"], &answer["hosts_read"]], [60, 50]);
+    let response = replay(&dashboard, "resource=load_5m&raise=1").await;
+    assert_eq!([&response["hosts"], &response["hosts_read"]], [60, 50]);
     dashboard.stop().await;
 }

@@ -144,7 +144,7 @@ async fn a_browser_that_resumes_misses_nothing() {
     let dashboard = Dashboard::start_over(bus, &[]).await;
     let mut back = dashboard.resume(view).await;
     assert_eq!(back.next().await["type"], "snapshot", "another run of the server cannot continue");
-    let refused = dashboard.ask("GET", "/ws?resume=5", &UPGRADE).await;
+    let refused = dashboard.request("GET", "/ws?resume=5", &UPGRADE).await;
     assert_eq!(refused.status, 400);
     assert!(refused.json()["error"].as_str().unwrap().contains("resume is"));
     dashboard.stop().await;
@@ -167,8 +167,8 @@ async fn a_browser_gets_the_details_of_the_hosts_it_shows() {
     for name in ["system", "labels", "thresholds"] {
         assert_eq!(detail[name], sample[name], "{name}");
     }
-    let answer = dashboard.get("/api/v1/hosts/a").await.json();
-    assert_eq!((&answer["analysis"], &answer["system"]), (&sample, &sample["system"]));
+    let response = dashboard.get("/api/v1/hosts/a").await.json();
+    assert_eq!((&response["analysis"], &response["system"]), (&sample, &sample["system"]));
     assert_eq!(dashboard.get("/api/v1/hosts/b").await.status, 404);
     let offset_ms = detail["clock_offset_ms"].as_i64().unwrap();
     assert!(offset_ms < -1_000_000_000_000, "it was sampled long ago: {offset_ms}");
@@ -207,7 +207,7 @@ fn same_hosts(one: &View, other: &View) {
 async fn a_websocket_above_the_limit_gets_503_until_another_ends() {
     let dashboard = Dashboard::start(&["--max-connections", "1"]).await;
     let first = dashboard.connect().await;
-    let refused = dashboard.ask("GET", "/ws", &UPGRADE).await;
+    let refused = dashboard.request("GET", "/ws", &UPGRADE).await;
     assert_eq!(refused.status, 503);
     assert!(refused.json()["error"].as_str().unwrap().contains("--max-connections"));
     drop(first);

@@ -5,9 +5,9 @@ use resources_core::test_support::eventually;
 use crate::dashboard::{Dashboard, analysis};
 
 async fn scrape(dashboard: &Dashboard) -> prometheus_parse::Scrape {
-    let answer = dashboard.get("/metrics").await;
-    assert_eq!(answer.status, 200);
-    let body = String::from_utf8(answer.whole()).unwrap();
+    let response = dashboard.get("/metrics").await;
+    assert_eq!(response.status, 200);
+    let body = String::from_utf8(response.whole()).unwrap();
     prometheus_parse::Scrape::parse(body.lines().map(|line| Ok(line.to_owned()))).unwrap()
 }
 
@@ -41,9 +41,9 @@ async fn hosts_are_left_out_without_host_metrics() {
         dashboard.get("/api/v1/hosts").await.text().contains("secret")
     })
     .await;
-    let answer = dashboard.get("/metrics").await.whole();
-    let answer = String::from_utf8(answer).unwrap();
-    assert!(answer.contains("resources_web_hosts") && !answer.contains("secret"), "{answer}");
+    let response = dashboard.get("/metrics").await.whole();
+    let response = String::from_utf8(response).unwrap();
+    assert!(response.contains("resources_web_hosts") && !response.contains("secret"), "{response}");
     dashboard.stop().await;
 }
 
@@ -53,8 +53,8 @@ async fn the_rules_of_the_api_hold_for_metrics() {
     assert_eq!(dashboard.get("/monitor/metrics").await.status, 200);
     assert_eq!(dashboard.get("/metrics").await.status, 404);
     let foreign = [("host", "evil.example.com")];
-    assert_eq!(dashboard.ask("GET", "/monitor/metrics", &foreign).await.status, 421);
-    assert_eq!(dashboard.ask("POST", "/monitor/metrics", &[]).await.status, 405);
+    assert_eq!(dashboard.request("GET", "/monitor/metrics", &foreign).await.status, 421);
+    assert_eq!(dashboard.request("POST", "/monitor/metrics", &[]).await.status, 405);
     dashboard.stop().await;
 }
 

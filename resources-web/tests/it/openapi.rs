@@ -103,7 +103,7 @@ async fn every_address_answers_as_the_file_says() {
     let schemas = Schemas::load();
     for (path, item) in schemas.0["paths"].as_object().unwrap() {
         let Some(description) = item.get("get") else { continue };
-        let answers = &description["responses"];
+        let responses = &description["responses"];
         for asked in
             [example(path, description), path.replace("{host}", "web-1").replace("{check}", "shop")]
         {
@@ -119,17 +119,19 @@ async fn every_address_answers_as_the_file_says() {
                 .replace("{part}", "rules")
                 .replace("{id}", id)
                 .replace("{job}", "backup");
-            let answer = dashboard.get(&asked).await;
-            assert_eq!(answer.status, 200, "{asked}: {}", answer.text());
-            let kind = answer.header("content-type").unwrap().split(';').next().unwrap();
-            let content = &answers["200"]["content"][kind];
+            let response = dashboard.get(&asked).await;
+            assert_eq!(response.status, 200, "{asked}: {}", response.text());
+            let kind = response.header("content-type").unwrap().split(';').next().unwrap();
+            let content = &responses["200"]["content"][kind];
             assert!(content.is_object(), "{asked}: {kind} is not described");
             let schema = &content["schema"];
             match kind {
-                "application/json" => schemas.check(schema, &answer.json(), &asked),
+                "application/json" => schemas.check(schema, &response.json(), &asked),
                 "application/jsonl" => {
-                    for line in
-                        answer.whole().split(|byte| *byte == b'\n').filter(|line| !line.is_empty())
+                    for line in response
+                        .whole()
+                        .split(|byte| *byte == b'\n')
+                        .filter(|line| !line.is_empty())
                     {
                         schemas.check(schema, &serde_json::from_slice(line).unwrap(), &asked);
                     }
@@ -139,8 +141,8 @@ async fn every_address_answers_as_the_file_says() {
         }
         // Errors have the documented form.
         let asked = example(path, description);
-        let foreign = dashboard.ask("GET", &asked, &[("host", "evil.example.com")]).await;
-        assert!(answers["421"].is_object(), "{path}");
+        let foreign = dashboard.request("GET", &asked, &[("host", "evil.example.com")]).await;
+        assert!(responses["421"].is_object(), "{path}");
         schemas.check(schemas.named("Error"), &foreign.json(), &asked);
     }
     dashboard.stop().await;
@@ -159,11 +161,11 @@ async fn acknowledgements_and_silences_are_as_the_file_says() {
             schemas.check(&content["schema"], &body, path);
         }
         let method = method.to_uppercase();
-        let answer = dashboard.send(&method, asked, &[], &body.to_string()).await;
-        let described = &description["responses"][answer.status.to_string()];
+        let response = dashboard.send(&method, asked, &[], &body.to_string()).await;
+        let described = &description["responses"][response.status.to_string()];
         let schema = &described["content"]["application/json"]["schema"];
-        assert!(schema.is_object() && answer.status < 300, "{asked}: {}", answer.text());
-        schemas.check(schema, &answer.json(), asked);
+        assert!(schema.is_object() && response.status < 300, "{asked}: {}", response.text());
+        schemas.check(schema, &response.json(), asked);
         // Errors have the documented form.
         for (headers, body) in [([("origin", "https://evil.example.com")], "{}")] {
             let refused = dashboard.send(&method, asked, &headers, body).await;
@@ -171,7 +173,7 @@ async fn acknowledgements_and_silences_are_as_the_file_says() {
             assert!(described.is_object(), "{asked}: {}", refused.status);
             schemas.check(schemas.named("Error"), &refused.json(), asked);
         }
-        answer.json()
+        response.json()
     };
     let path = "/api/v1/alerts/{id}/acknowledgement";
     let body = json!({"by": "Ada", "note": "I see."});

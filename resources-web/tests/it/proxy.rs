@@ -11,7 +11,7 @@ use resources_service::test_support::installed;
 use tempfile::TempDir;
 use tokio::net::TcpStream;
 
-use crate::dashboard::{Answer, Browser, Dashboard};
+use crate::dashboard::{Browser, Dashboard, HttpResponse};
 use crate::relay;
 
 const NAME: &str = "dashboard.example.com";
@@ -154,8 +154,8 @@ async fn under_monitor(page: &TempDir) -> Dashboard {
 }
 
 /// Requests a path by the public name.
-async fn get(dashboard: &Dashboard, path: &str) -> Answer {
-    dashboard.ask("GET", path, &[("host", NAME), ANNA]).await
+async fn get(dashboard: &Dashboard, path: &str) -> HttpResponse {
+    dashboard.request("GET", path, &[("host", NAME), ANNA]).await
 }
 
 async fn connect(dashboard: &Dashboard) -> Browser {
@@ -167,9 +167,9 @@ async fn connect(dashboard: &Dashboard) -> Browser {
 /// Checks everything that a browser needs, through the proxy if `dashboard` has the address of one.
 async fn is_served(dashboard: &Dashboard) {
     for path in ["/monitor", "/monitor?a=b"] {
-        let answer = get(dashboard, path).await;
-        assert!(matches!(answer.status, 307 | 308), "{path}: {}", answer.status);
-        assert!(answer.header("location").unwrap().contains("/monitor/"), "{path}");
+        let response = get(dashboard, path).await;
+        assert!(matches!(response.status, 307 | 308), "{path}: {}", response.status);
+        assert!(response.header("location").unwrap().contains("/monitor/"), "{path}");
     }
     for (path, kind) in [
         ("/monitor/", "text/html"),
@@ -177,10 +177,10 @@ async fn is_served(dashboard: &Dashboard) {
         ("/monitor/api/v1/hosts", "application/json"),
         ("/monitor/healthz", "application/json"),
     ] {
-        let answer = get(dashboard, path).await;
-        assert_eq!(answer.status, 200, "{path}");
-        assert!(answer.header("content-type").unwrap().starts_with(kind), "{path}");
-        assert!(answer.header("content-security-policy").is_some(), "{path}");
+        let response = get(dashboard, path).await;
+        assert_eq!(response.status, 200, "{path}");
+        assert!(response.header("content-type").unwrap().starts_with(kind), "{path}");
+        assert!(response.header("content-security-policy").is_some(), "{path}");
     }
     assert_eq!(get(dashboard, "/monitor/nothing").await.status, 404);
     let mut browser = connect(dashboard).await;
@@ -193,9 +193,9 @@ async fn a_login_is_needed(dashboard: &Dashboard) {
     let wrong = ("authorization", "Basic YW5uYTpndWVzcw==");
     for path in ["/monitor/", "/monitor/assets/app.js", "/monitor/api/v1/hosts", "/monitor/ws"] {
         for headers in [&[("host", NAME)][..], &[("host", NAME), wrong]] {
-            let answer = dashboard.ask("GET", path, headers).await;
-            assert_eq!(answer.status, 401, "{path}");
-            assert!(answer.header("www-authenticate").unwrap().starts_with("Basic"), "{path}");
+            let response = dashboard.request("GET", path, headers).await;
+            assert_eq!(response.status, 401, "{path}");
+            assert!(response.header("www-authenticate").unwrap().starts_with("Basic"), "{path}");
         }
     }
 }
@@ -204,14 +204,14 @@ async fn a_login_is_needed(dashboard: &Dashboard) {
 async fn the_relay_is_open(dashboard: &Dashboard) {
     let mut socket = relay::open(dashboard, "/monitor/relay", &[("host", NAME)]).await.unwrap();
     assert!(relay::is_carried(&mut socket, b"\x16\x03").await);
-    let answer = dashboard.ask("GET", "/monitor/relay?start", &[("host", NAME)]).await;
-    assert!(answer.text().contains("host add --via"), "{}", answer.text());
+    let response = dashboard.request("GET", "/monitor/relay?start", &[("host", NAME)]).await;
+    assert!(response.text().contains("host add --via"), "{}", response.text());
     for path in ["/monitor/relay/../api/v1/hosts", "/monitor/relays"] {
-        assert_eq!(dashboard.ask("GET", path, &[("host", NAME)]).await.status, 401, "{path}");
+        assert_eq!(dashboard.request("GET", path, &[("host", NAME)]).await.status, 401, "{path}");
     }
     // The proxy takes this for the relay's path, and the server must not take it for another.
     let path = "/monitor/api/v1/hosts/..%2f..%2f..%2frelay";
-    assert_ne!(dashboard.ask("GET", path, &[("host", NAME)]).await.status, 200);
+    assert_ne!(dashboard.request("GET", path, &[("host", NAME)]).await.status, 200);
 }
 
 /// The name in a silence is that of the login, whatever the request claims.
@@ -220,10 +220,10 @@ async fn the_login_is_the_name(dashboard: &Dashboard) {
     let headers = [("host", NAME), ("origin", &*origin), ANNA, ("x-forwarded-user", "Eve")];
     for headers in [&headers[..], &headers[..3]] {
         let body = r#"{"host":"web","for_ms":60000,"by":"Eve"}"#;
-        let answer = dashboard.send("POST", "/monitor/api/v1/silences", headers, body).await;
+        let response = dashboard.send("POST", "/monitor/api/v1/silences", headers, body).await;
         // A proxy may send it in chunks: as text, then.
-        let text = answer.text();
-        assert_eq!(answer.status, 201, "{text}");
+        let text = response.text();
+        assert_eq!(response.status, 201, "{text}");
         assert!(text.contains(r#""by":"anna""#), "{text}");
     }
 }
@@ -275,12 +275,12 @@ async fn only_health_checks_are_served_outside_the_base_path() {
     let root = dashboard.get("/?a=b").await;
     assert_eq!((root.status, root.header("location")), (307, Some("/monitor/?a=b")));
     for path in ["/assets/app.js", "/api/v1/hosts", "/ws", "/monitors", "/index.html"] {
-        let answer = dashboard.get(path).await;
-        assert_eq!(answer.status, 404, "{path}");
-        assert!(answer.json()["error"].is_string(), "{path}");
+        let response = dashboard.get(path).await;
+        assert_eq!(response.status, 404, "{path}");
+        assert!(response.json()["error"].is_string(), "{path}");
     }
     assert_eq!(
-        dashboard.ask("GET", "/monitor/", &[("host", "evil.example.com")]).await.status,
+        dashboard.request("GET", "/monitor/", &[("host", "evil.example.com")]).await.status,
         421
     );
     dashboard.stop().await;

@@ -120,7 +120,7 @@ pub(crate) async fn open(
     let tcp = TcpStream::connect(dashboard.address).await.unwrap();
     match in_time("an answer", client_async(request, tcp)).await {
         Ok((socket, _)) => Ok(socket),
-        Err(tungstenite::Error::Http(answer)) => Err(answer.status().as_u16()),
+        Err(tungstenite::Error::Http(response)) => Err(response.status().as_u16()),
         Err(error) => panic!("{error}"),
     }
 }
@@ -128,7 +128,7 @@ pub(crate) async fn open(
 /// Whether `bytes` come back from [`echo`].
 pub(crate) async fn is_carried(socket: &mut WebSocketStream<TcpStream>, bytes: &[u8]) -> bool {
     socket.send(Frame::binary(bytes.to_vec())).await.unwrap();
-    let answer = async {
+    let response = async {
         loop {
             match socket.next().await {
                 Some(Ok(Frame::Ping(_))) => {}
@@ -136,7 +136,7 @@ pub(crate) async fn is_carried(socket: &mut WebSocketStream<TcpStream>, bytes: &
             }
         }
     };
-    in_time("an answer or the end", answer).await
+    in_time("an answer or the end", response).await
 }
 
 /// Sends a measure through a relay to `broker`, and receives it. The host of `url` has no address, so
@@ -242,21 +242,25 @@ async fn an_installer_is_passed_on_as_bytes_and_gets_only_the_query() {
         while !request.ends_with("\r\n\r\n") {
             assert!(tcp.read_line(&mut request).await.unwrap() > 0);
         }
-        let answer = format!("HTTP/1.0 200 OK\r\ncontent-type: text/html\r\n\r\n{request}");
-        tcp.write_all(answer.as_bytes()).await.unwrap();
+        let response = format!("HTTP/1.0 200 OK\r\ncontent-type: text/html\r\n\r\n{request}");
+        tcp.write_all(response.as_bytes()).await.unwrap();
     });
     let port = host_add.await.port().to_string();
     let start = async |port| {
         Dashboard::start(&["--relay", "127.0.0.1:1", "--relay-installer-port", port]).await
     };
     let dashboard = start(&port).await;
-    let answer = dashboard.ask("GET", "/relay?start", &[("cookie", "a=b")]).await;
-    assert_eq!(answer.header("content-type"), Some("application/octet-stream"));
-    assert_eq!(answer.whole(), b"GET /?start HTTP/1.0\r\n\r\n");
+    let response = dashboard.request("GET", "/relay?start", &[("cookie", "a=b")]).await;
+    assert_eq!(response.header("content-type"), Some("application/octet-stream"));
+    assert_eq!(response.whole(), b"GET /?start HTTP/1.0\r\n\r\n");
     dashboard.stop().await;
 
     let dashboard = start("1").await;
-    let answer = dashboard.get("/relay?start").await;
-    assert!(answer.status == 404 && answer.text().contains("host add --via"), "{}", answer.text());
+    let response = dashboard.get("/relay?start").await;
+    assert!(
+        response.status == 404 && response.text().contains("host add --via"),
+        "{}",
+        response.text()
+    );
     dashboard.stop().await;
 }

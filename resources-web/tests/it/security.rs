@@ -36,10 +36,10 @@ async fn every_kind_of_answer_has_the_security_headers() {
         ("GET", "/", &[("host", "evil.example.com")], 421),
         ("GET", "/healthz", &[("content-length", "2097153")], 413),
     ] {
-        let answer = dashboard.ask(method, path, headers).await;
-        assert_eq!(answer.status, status, "{method} {path}");
+        let response = dashboard.request(method, path, headers).await;
+        assert_eq!(response.status, status, "{method} {path}");
         for name in HEADERS {
-            assert!(answer.header(name).is_some(), "{method} {path} lacks {name}");
+            assert!(response.header(name).is_some(), "{method} {path} lacks {name}");
         }
     }
     let policy = dashboard.get("/").await;
@@ -53,7 +53,7 @@ async fn only_its_own_page_and_allowed_ones_may_connect() {
     let dashboard = Dashboard::start(&["--allowed-origin", "https://other.example.com"]).await;
     let foreign = dashboard.connect_with(&[("origin", "http://evil.example.com")]).await;
     match foreign {
-        Err(tungstenite::Error::Http(answer)) => assert_eq!(answer.status(), 403),
+        Err(tungstenite::Error::Http(response)) => assert_eq!(response.status(), 403),
         other => panic!("{other:?}"),
     }
     let own = format!("http://{}", dashboard.address);
@@ -77,12 +77,16 @@ async fn an_unknown_host_name_gets_421_on_every_path() {
         "/api/v1/export",
         "/api/v1/history",
     ] {
-        let answer = dashboard.ask("GET", path, &[("host", "evil.example.com")]).await;
-        assert_eq!(answer.status, 421, "{path}");
-        assert!(answer.json()["error"].as_str().unwrap().contains("--allowed-host"));
+        let response = dashboard.request("GET", path, &[("host", "evil.example.com")]).await;
+        assert_eq!(response.status, 421, "{path}");
+        assert!(response.json()["error"].as_str().unwrap().contains("--allowed-host"));
     }
     for host in ["localhost:1", "[::1]", "dash.example.com"] {
-        assert_eq!(dashboard.ask("GET", "/healthz", &[("host", host)]).await.status, 200, "{host}");
+        assert_eq!(
+            dashboard.request("GET", "/healthz", &[("host", host)]).await.status,
+            200,
+            "{host}"
+        );
     }
     dashboard.stop().await;
 }
@@ -90,10 +94,11 @@ async fn an_unknown_host_name_gets_421_on_every_path() {
 #[tokio::test]
 async fn a_browser_under_an_unknown_name_gets_a_page_with_the_name_as_text() {
     let dashboard = Dashboard::start(&[]).await;
-    let answer = dashboard.ask("GET", "/", &[("host", "a&lt"), ("accept", "text/html,*/*")]).await;
-    assert_eq!(answer.status, 421);
-    assert_eq!(answer.header("content-type"), Some("text/html; charset=utf-8"));
-    let page = String::from_utf8_lossy(&answer.body);
+    let response =
+        dashboard.request("GET", "/", &[("host", "a&lt"), ("accept", "text/html,*/*")]).await;
+    assert_eq!(response.status, 421);
+    assert_eq!(response.header("content-type"), Some("text/html; charset=utf-8"));
+    let page = String::from_utf8_lossy(&response.body);
     assert!(page.contains("from 127.0.0.1 asks for a&amp;lt,"), "{page}");
     dashboard.stop().await;
 }
@@ -102,9 +107,9 @@ async fn a_browser_under_an_unknown_name_gets_a_page_with_the_name_as_text() {
 async fn a_head_that_is_too_large_gets_431() {
     let dashboard = Dashboard::start(&[]).await;
     let long = "x".repeat(20_000);
-    assert_eq!(dashboard.ask("GET", "/", &[("a", &long)]).await.status, 431);
+    assert_eq!(dashboard.request("GET", "/", &[("a", &long)]).await.status, 431);
     let many: Vec<(&str, &str)> = std::iter::repeat_n(("a", "b"), 100).collect();
-    assert_eq!(dashboard.ask("GET", "/", &many).await.status, 431);
+    assert_eq!(dashboard.request("GET", "/", &many).await.status, 431);
     dashboard.stop().await;
 }
 
@@ -151,8 +156,12 @@ async fn a_proxy_that_drops_websockets_or_the_port_is_named() {
         (problem, &[], 200, "must pass Host on"),
         (problem, &[("host", "localhost:8080")], 200, "does not pass WebSockets on"),
     ] {
-        let answer = dashboard.ask("GET", path, headers).await;
-        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+        let response = dashboard.request("GET", path, headers).await;
+        assert!(
+            response.status == status && response.text().contains(words),
+            "{}",
+            response.text()
+        );
     }
     dashboard.stop().await;
 }

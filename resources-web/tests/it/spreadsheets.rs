@@ -35,9 +35,9 @@ async fn publish(dashboard: &Dashboard, host: &str, timestamp_ms: u64) {
 }
 
 async fn lines(dashboard: &Dashboard, path: &str) -> Vec<String> {
-    let answer = dashboard.get(&format!("/api/v1/{path}format=csv")).await;
-    assert_eq!(answer.header("content-type"), Some("text/csv; charset=utf-8; header=present"));
-    let text = String::from_utf8(answer.whole()).unwrap();
+    let response = dashboard.get(&format!("/api/v1/{path}format=csv")).await;
+    assert_eq!(response.header("content-type"), Some("text/csv; charset=utf-8; header=present"));
+    let text = String::from_utf8(response.whole()).unwrap();
     text.strip_prefix('\u{feff}').unwrap().lines().map(String::from).collect()
 }
 
@@ -79,9 +79,9 @@ async fn every_list_is_a_spreadsheet_without_formulas() {
         ("hosts?metric=cpu", "add format=csv"),
         ("hosts/db/processes?when=now&from=1", "without from and to"),
     ] {
-        let answer = dashboard.get(&format!("/api/v1/{path}")).await;
-        assert_eq!(answer.status, 400, "{path}");
-        assert!(answer.text().contains(remedy), "{path}: {}", answer.text());
+        let response = dashboard.get(&format!("/api/v1/{path}")).await;
+        assert_eq!(response.status, 400, "{path}");
+        assert!(response.text().contains(remedy), "{path}: {}", response.text());
     }
     dashboard.stop().await;
 }

@@ -238,13 +238,13 @@ async fn visitors_get_cached_bytes_and_hold_no_connection_of_the_dashboard() {
     let dashboard = file.dashboard(&[]).await;
     // A client that wants to keep its connection still reads to the end of it.
     let headers = [("accept-encoding", "gzip"), ("connection", "keep-alive")];
-    let feed = dashboard.ask("GET", "/status/feed.atom", &headers).await;
+    let feed = dashboard.request("GET", "/status/feed.atom", &headers).await;
     assert_eq!(feed.header("connection"), Some("close"));
     // Bytes that are compressed for one request have no known length.
     assert_eq!(feed.header("content-length"), Some(&*feed.body.len().to_string()));
     assert_eq!(feed.header("content-encoding"), Some("gzip"));
     let known = [("if-none-match", feed.header("etag").unwrap())];
-    assert_eq!(dashboard.ask("GET", "/status/feed.atom", &known).await.status, 304);
+    assert_eq!(dashboard.request("GET", "/status/feed.atom", &known).await.status, 304);
 
     let mut idle = Vec::new();
     for _ in 0..300 {

@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use crate::dashboard::{Answer, Dashboard, settings};
+use crate::dashboard::{Dashboard, HttpResponse, settings};
 
 const NAME: &str = "dashboard.example.com";
 
@@ -41,7 +41,7 @@ async fn get(
     dashboard: &Dashboard,
     certificate: &CertificateDer<'static>,
     path: &str,
-) -> std::io::Result<Answer> {
+) -> std::io::Result<HttpResponse> {
     let mut roots = RootCertStore::empty();
     roots.add(certificate.clone()).unwrap();
     let provider = Arc::new(rustls::crypto::ring::default_provider());
@@ -58,7 +58,7 @@ async fn get(
     let mut bytes = Vec::new();
     // A server may end the connection without an end of TLS.
     in_time("an answer", stream.read_to_end(&mut bytes)).await.ok();
-    Ok(Answer::read(&bytes))
+    Ok(HttpResponse::read(&bytes))
 }
 
 #[tokio::test]
@@ -84,11 +84,11 @@ async fn this_machine_may_use_http_and_others_are_sent_to_https() {
     let dashboard = serve(&folder, &["--base-path", "/monitor"]).await;
     assert_eq!(dashboard.get("/monitor/api/v1/hosts").await.status, 200);
     let other = [("host", NAME), ("x-forwarded-for", "192.0.2.7")];
-    let sent = dashboard.ask("GET", "/monitor/?a=b", &other).await;
+    let sent = dashboard.request("GET", "/monitor/?a=b", &other).await;
     let target = format!("https://{NAME}/monitor/?a=b");
     assert_eq!((sent.status, sent.header("location")), (307, Some(&*target)));
-    assert_eq!(dashboard.ask("POST", "/monitor/api/v1/session", &other).await.status, 403);
-    assert_eq!(dashboard.ask("GET", "/healthz", &other).await.status, 200);
+    assert_eq!(dashboard.request("POST", "/monitor/api/v1/session", &other).await.status, 403);
+    assert_eq!(dashboard.request("GET", "/healthz", &other).await.status, 200);
     dashboard.stop().await;
 }
 

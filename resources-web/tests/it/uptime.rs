@@ -33,8 +33,8 @@ fn shop(cause: Option<&str>, since_ms: u64) -> Value {
 }
 
 async fn get(dashboard: &Dashboard, path: &str) -> Value {
-    let answer = dashboard.get(&format!("/api/v1/{path}")).await;
-    serde_json::from_slice(&answer.whole()).unwrap()
+    let response = dashboard.get(&format!("/api/v1/{path}")).await;
+    serde_json::from_slice(&response.whole()).unwrap()
 }
 
 async fn until(dashboard: &Dashboard, path: &str, pointer: &str, expected: Value) {
@@ -167,8 +167,12 @@ async fn uptime_rules_and_absences_survive_a_restart() {
         ("uptime?period=1y", 400, "24h, 7d, 30d or 365d"),
         ("outages?format=xlsx", 400, "json or csv"),
     ] {
-        let answer = second.get(&format!("/api/v1/{path}")).await;
-        assert!(answer.status == status && answer.text().contains(words), "{}", answer.text());
+        let response = second.get(&format!("/api/v1/{path}")).await;
+        assert!(
+            response.status == status && response.text().contains(words),
+            "{}",
+            response.text()
+        );
     }
     second.stop().await;
 }

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::dashboard::{Answer, Browser, Dashboard, analysis, sampled_ms};
+use crate::dashboard::{Browser, Dashboard, HttpResponse, analysis, sampled_ms};
 
 const PASSWORD: &str = "correct horse";
 
@@ -77,7 +77,7 @@ async fn try_to_sign_in(
     name: &str,
     password: &str,
     headers: &[(&str, &str)],
-) -> Answer {
+) -> HttpResponse {
     let body = json!({"name": name, "password": password}).to_string();
     dashboard.send("POST", SESSION, headers, &body).await
 }
@@ -87,17 +87,17 @@ async fn sign_in(dashboard: &Dashboard, name: &str) -> String {
     session_of(&try_to_sign_in(dashboard, name, PASSWORD, &[]).await)
 }
 
-fn session_of(answer: &Answer) -> String {
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    answer.header("set-cookie").unwrap().split(';').next().unwrap().to_owned()
+fn session_of(response: &HttpResponse) -> String {
+    assert_eq!(response.status, 200, "{}", response.text());
+    response.header("set-cookie").unwrap().split(';').next().unwrap().to_owned()
 }
 
 async fn status(dashboard: &Dashboard, path: &str, headers: &[(&str, &str)]) -> u16 {
-    dashboard.ask("GET", path, headers).await.status
+    dashboard.request("GET", path, headers).await.status
 }
 
 async fn login(dashboard: &Dashboard, headers: &[(&str, &str)]) -> Value {
-    dashboard.ask("GET", SESSION, headers).await.json()
+    dashboard.request("GET", SESSION, headers).await.json()
 }
 
 async fn connect(dashboard: &Dashboard, cookie: &str) -> Browser {
@@ -156,7 +156,7 @@ async fn each_role_may_do_what_those_before_it_may() {
         assert_eq!(found, expected, "{number}");
     }
     let vera = [("cookie", &*cookies[1])];
-    let silences = async || dashboard.ask("GET", "/api/v1/silences", &vera).await.json();
+    let silences = async || dashboard.request("GET", "/api/v1/silences", &vera).await.json();
     let is_oscars = async || silences().await["silences"][0]["by"] == "oscar";
     eventually("the silence holds", is_oscars).await;
     dashboard.stop().await;
@@ -173,9 +173,9 @@ async fn an_error_about_a_password_does_not_quote_it() {
         r#""hunter2""#,
         "hunter2",
     ] {
-        let answer = dashboard.send("POST", SESSION, &[], body).await;
-        assert_eq!(answer.status, 400, "{body}");
-        assert!(!answer.text().contains("hunter2"), "{}", answer.text());
+        let response = dashboard.send("POST", SESSION, &[], body).await;
+        assert_eq!(response.status, 400, "{body}");
+        assert!(!response.text().contains("hunter2"), "{}", response.text());
     }
     dashboard.stop().await;
 }
@@ -186,8 +186,8 @@ async fn a_cookie_is_for_this_page_alone() {
     let dashboard = team.dashboard(&["--base-path", "/monitor"]).await;
     let body = json!({"name": "ada", "password": PASSWORD}).to_string();
     let cookie = async |headers: &[(&str, &str)]| {
-        let answer = dashboard.send("POST", "/monitor/api/v1/session", headers, &body).await;
-        answer.header("set-cookie").unwrap().to_owned()
+        let response = dashboard.send("POST", "/monitor/api/v1/session", headers, &body).await;
+        response.header("set-cookie").unwrap().to_owned()
     };
     let local = cookie(&[]).await;
     for word in ["; Path=/monitor/;", "; HttpOnly", "; SameSite=Strict", "; Max-Age=259"] {
@@ -198,8 +198,8 @@ async fn a_cookie_is_for_this_page_alone() {
     let insecure = format!("http://{}", dashboard.address);
     for foreign in ["https://evil.example.com", &insecure] {
         let headers = [PROXY[0], PROXY[1], ("origin", foreign)];
-        let answer = dashboard.send("POST", "/monitor/api/v1/session", &headers, &body).await;
-        assert_eq!(answer.status, 403, "{foreign}");
+        let response = dashboard.send("POST", "/monitor/api/v1/session", &headers, &body).await;
+        assert_eq!(response.status, 403, "{foreign}");
     }
     dashboard.stop().await;
 }
@@ -232,14 +232,14 @@ async fn signing_out_ends_the_session_and_its_websockets() {
     assert_eq!(login(&dashboard, &[("cookie", &first)]).await["can_sign_out_everywhere"], true);
     let state =
         async |cookie: &str| login(&dashboard, &[("cookie", cookie)]).await["state"].clone();
-    let out = dashboard.ask("DELETE", SESSION, &[("cookie", &first)]).await;
+    let out = dashboard.request("DELETE", SESSION, &[("cookie", &first)]).await;
     assert_eq!((out.status, out.header("set-cookie").unwrap().contains("Max-Age=0")), (204, true));
     assert_eq!(close_code(&mut browsers[0]).await, Some(SIGN_IN));
     assert_eq!([state(&first).await, state(&second).await], ["needed", "on"]);
-    assert_eq!(dashboard.ask("DELETE", SESSION, &[("cookie", &first)]).await.status, 401);
+    assert_eq!(dashboard.request("DELETE", SESSION, &[("cookie", &first)]).await.status, 401);
 
     let everywhere = format!("{SESSION}?everywhere=true");
-    assert_eq!(dashboard.ask("DELETE", &everywhere, &[("cookie", &second)]).await.status, 204);
+    assert_eq!(dashboard.request("DELETE", &everywhere, &[("cookie", &second)]).await.status, 204);
     for browser in &mut browsers[1..] {
         assert_eq!(close_code(browser).await, Some(SIGN_IN));
     }
@@ -260,7 +260,7 @@ async fn a_browser_with_a_link_signs_out_only_itself() {
     let mut other_browser = connect(&dashboard, &other).await;
     let sign_out = async |parameters: &str| {
         let path = format!("{SESSION}{parameters}");
-        dashboard.ask("DELETE", &path, &[("cookie", &*own)]).await.status
+        dashboard.request("DELETE", &path, &[("cookie", &*own)]).await.status
     };
     let state =
         async |cookie: &str| login(&dashboard, &[("cookie", cookie)]).await["state"].clone();
@@ -302,9 +302,9 @@ async fn a_link_sees_that_notifications_fail_and_only_an_admin_sees_why() {
             assert_eq!(shown.matches(CAUSE).count(), if sees_cause { 3 } else { 0 }, "{shown}");
         }
         for path in ["/api/v1/alerting", "/api/v1/alerts"] {
-            let answer = dashboard.ask("GET", path, &[("cookie", &*cookie)]).await;
-            assert!(answer.text().contains("failing_since_ms"), "{path}");
-            assert_eq!(answer.text().contains(CAUSE), sees_cause, "{path}");
+            let response = dashboard.request("GET", path, &[("cookie", &*cookie)]).await;
+            assert!(response.text().contains("failing_since_ms"), "{path}");
+            assert_eq!(response.text().contains(CAUSE), sees_cause, "{path}");
         }
     }
     dashboard.stop().await;
@@ -396,8 +396,8 @@ async fn a_program_sends_its_token() {
     let (operator, short) = (bearer(&operator), bearer(&short));
     let silence = r#"{"host":"web","for_ms":60000}"#;
     let headers = [("authorization", &*operator)];
-    let answer = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
-    assert_eq!((answer.status, &answer.json()["by"]), (201, &json!("script")));
+    let response = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
+    assert_eq!((response.status, &response.json()["by"]), (201, &json!("script")));
     let hosts =
         async |token: &str| status(&dashboard, "/api/v1/hosts", &[("authorization", token)]).await;
     assert_eq!(hosts("Bearer guess").await, 401);
@@ -405,7 +405,7 @@ async fn a_program_sends_its_token() {
     assert!(now_ms() >= ends_ms);
     team.users().remove("script", false).unwrap();
     assert_eq!(hosts(&operator).await, 401);
-    let refused = dashboard.ask("GET", "/api/v1/hosts", &[]).await;
+    let refused = dashboard.request("GET", "/api/v1/hosts", &[]).await;
     assert_eq!(refused.header("www-authenticate"), Some("Bearer"));
     dashboard.stop().await;
 }
@@ -432,9 +432,9 @@ async fn guesses_are_limited_but_keep_nobody_out_elsewhere() {
     assert_eq!(unknown.text(), wrong.text(), "the answer does not say whether the name exists");
     let mut count = 1;
     let refused = loop {
-        let answer = try_to_sign_in(&dashboard, "ada", "wrong horse", &[]).await;
-        if answer.status != 401 {
-            break answer;
+        let response = try_to_sign_in(&dashboard, "ada", "wrong horse", &[]).await;
+        if response.status != 401 {
+            break response;
         }
         count += 1;
     };
@@ -484,8 +484,8 @@ async fn whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
         [("vera", 403), ("VERA", 403), ("oscar", 201), ("Grace", 201), ("", 401)]
     {
         let headers = [("x-forwarded-user", name)];
-        let answer = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
-        assert_eq!(answer.status, silenced, "{name}: {}", answer.text());
+        let response = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
+        assert_eq!(response.status, silenced, "{name}: {}", response.text());
         let looks = if name.is_empty() { 401 } else { 200 };
         assert_eq!(status(&dashboard, "/api/v1/hosts", &headers).await, looks, "{name}");
     }
@@ -506,8 +506,8 @@ async fn without_the_file_nobody_is_let_in() {
         assert_eq!(try_to_sign_in(&dashboard, "ada", PASSWORD, &[]).await.status, 503);
     }
     std::fs::rename(&away, &team.path).unwrap();
-    let answer = try_to_sign_in(&dashboard, "ada", PASSWORD, &[]).await;
-    assert_eq!(answer.status, 200, "passwords that were not checked do not count");
+    let response = try_to_sign_in(&dashboard, "ada", PASSWORD, &[]).await;
+    assert_eq!(response.status, 200, "passwords that were not checked do not count");
     dashboard.stop().await;
 }
 
@@ -529,9 +529,9 @@ async fn the_local_socket_lets_its_owner_read_and_opens_nothing_else() {
         let mut stream = UnixStream::connect(&socket).await.unwrap();
         let head = format!("{request} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
         stream.write_all(head.as_bytes()).await.unwrap();
-        let mut answer = Vec::new();
-        in_time("an answer", stream.read_to_end(&mut answer)).await.unwrap();
-        assert_eq!(Answer::read(&answer).status, expected, "{request}");
+        let mut response = Vec::new();
+        in_time("an answer", stream.read_to_end(&mut response)).await.unwrap();
+        assert_eq!(HttpResponse::read(&response).status, expected, "{request}");
     }
     assert_eq!(socket.metadata().unwrap().permissions().mode() & 0o777, 0o600);
     for headers in [&[][..], &PROXY] {

@@ -124,12 +124,12 @@ impl Client {
         let mut response =
             request.header(ACCEPT, "application/json").send().await.map_err(failed)?;
         let status = response.status();
-        let answer = format!("the response for {endpoint} from {}", response.url());
+        let subject = format!("the response for {endpoint} from {}", response.url());
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await.map_err(failed)? {
             if body.len() + chunk.len() > MAX_PROVIDER_BYTES {
                 return Err(SsoError::Invalid(format!(
-                    "{answer} has over {MAX_PROVIDER_BYTES} bytes"
+                    "{subject} has over {MAX_PROVIDER_BYTES} bytes"
                 )));
             }
             body.extend_from_slice(&chunk);
@@ -137,15 +137,17 @@ impl Client {
         if status == StatusCode::OK {
             return serde_json::from_slice(&body).map_err(|_| {
                 SsoError::Invalid(format!(
-                    "{answer} is not the JSON of OpenID Connect; check --oidc-issuer, and that \
+                    "{subject} is not the JSON of OpenID Connect; check --oidc-issuer, and that \
                      the provider does not sign or encrypt this response"
                 ))
             });
         }
         Err(match serde_json::from_slice::<Refusal>(&body) {
-            _ if status.is_server_error() => SsoError::Unreachable(format!("{answer} is {status}")),
+            _ if status.is_server_error() => {
+                SsoError::Unreachable(format!("{subject} is {status}"))
+            }
             _ if endpoint == Endpoint::Userinfo => SsoError::Refused(format!(
-                "{answer} is {status}; have the provider put the groups into the ID token"
+                "{subject} is {status}; have the provider put the groups into the ID token"
             )),
             Ok(refusal) if status != StatusCode::NOT_FOUND => {
                 SsoError::of_oauth(&refusal.error, refusal.number())
@@ -153,7 +155,7 @@ impl Client {
             _ if endpoint == Endpoint::Token && status == StatusCode::UNAUTHORIZED => {
                 SsoError::of_oauth("invalid_client", "")
             }
-            _ => SsoError::Invalid(format!("{answer} is {status}; check --oidc-issuer")),
+            _ => SsoError::Invalid(format!("{subject} is {status}; check --oidc-issuer")),
         })
     }
 }

@@ -16,10 +16,10 @@ fn all_up() -> Rendered {
     )
 }
 
-fn ask(rendered: &Rendered, document: &Document, headers: &[(&'static str, &str)]) -> Response {
+fn request(rendered: &Rendered, document: &Document, headers: &[(&'static str, &str)]) -> Response {
     let headers =
         headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
-    rendered.answer(document, &headers.collect()).unwrap()
+    rendered.respond(document, &headers.collect()).unwrap()
 }
 
 async fn body(response: Response) -> Bytes {
@@ -39,7 +39,7 @@ async fn an_old_rendering_shows_nothing_as_up() {
             (Document::StateBadge("shop".into()), ">up<", "no news"),
             (Document::UptimeBadge("shop".into(), Period::Day), "99.999", "no news"),
         ] {
-            let body = body(ask(&rendered, &document, &[])).await;
+            let body = body(request(&rendered, &document, &[])).await;
             let text = String::from_utf8_lossy(&body);
             assert_eq!(
                 (text.contains(fresh), text.contains(outdated)),
@@ -53,8 +53,8 @@ async fn an_old_rendering_shows_nothing_as_up() {
 #[tokio::test(start_paused = true)]
 async fn a_known_tag_gets_no_body_until_the_content_changes() {
     let rendered = all_up();
-    let tag = ask(&rendered, &Document::Json, &[]).headers()[ETAG].to_str().unwrap().to_owned();
-    let again = || ask(&rendered, &Document::Json, &[("if-none-match", &tag)]);
+    let tag = request(&rendered, &Document::Json, &[]).headers()[ETAG].to_str().unwrap().to_owned();
+    let again = || request(&rendered, &Document::Json, &[("if-none-match", &tag)]);
     assert_eq!(again().status(), 304);
     assert!(body(again()).await.is_empty());
     tokio::time::advance(STATUS_OUTDATED_AFTER + Duration::from_secs(1)).await;
@@ -64,7 +64,8 @@ async fn a_known_tag_gets_no_body_until_the_content_changes() {
 #[tokio::test]
 async fn requests_share_the_compressed_bytes() {
     let (rendered, page) = (all_up(), Document::Page(Period::Day));
-    let get = async |codings| body(ask(&rendered, &page, &[("accept-encoding", codings)])).await;
+    let get =
+        async |codings| body(request(&rendered, &page, &[("accept-encoding", codings)])).await;
     let (plain, gzip) = (get("gzip;q=0, br").await, get("br, GZip; q=0.5").await);
     assert_eq!(gzip.as_ptr(), get("gzip").await.as_ptr());
     let mut unpacked = Vec::new();

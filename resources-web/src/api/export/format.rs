@@ -50,7 +50,7 @@ pub(super) struct Line<'a> {
 
 impl ExportFormat {
     /// The format of this name; CSV when none is given.
-    pub(super) fn asked(name: Option<&str>) -> ApiResult<Self> {
+    pub(super) fn from_name(name: Option<&str>) -> ApiResult<Self> {
         match name {
             None | Some("csv") => Ok(Self::Csv),
             Some("jsonl") => Ok(Self::JsonLines),

@@ -16,7 +16,7 @@ use resources_core::editing::{Part, SettingsOperation};
 use resources_core::service::now_ms;
 use tokio::time::{Instant, sleep_until};
 
-use super::hub::ask;
+use super::hub::call_hub;
 use crate::api::settings::{Moved, operations};
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{MachineMove, MachineRequest};
@@ -87,7 +87,8 @@ async fn move_open(
     state: &AppState,
     done: &mut BTreeMap<u64, Vec<Part>>,
 ) -> ApiResult<Option<String>> {
-    let open: Vec<MachineMove> = ask(state, &MachineRequest::Moves { done: Vec::new() }).await?;
+    let open: Vec<MachineMove> =
+        call_hub(state, &MachineRequest::Moves { done: Vec::new() }).await?;
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
@@ -97,7 +98,7 @@ async fn move_open(
     let whole = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
     let whole: Vec<u64> = whole.map(|(id, _)| *id).collect();
     if !whole.is_empty() {
-        ask::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
+        call_hub::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
     }
     Ok(problem)
 }

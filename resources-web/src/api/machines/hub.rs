@@ -20,11 +20,11 @@ static WATCHING: Semaphore = Semaphore::const_new(12);
 static ACTING: Semaphore = Semaphore::const_new(12);
 
 /// The answer of the hub, which must be there.
-pub(super) async fn ask<T: DeserializeOwned>(
+pub(super) async fn call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
 ) -> ApiResult<T> {
-    ask_if_served(state, request).await?.ok_or_else(|| {
+    try_call_hub(state, request).await?.ok_or_else(|| {
         ApiError::unavailable(
             "`resources hub serve` does not run, or shares no --settings-dir with the web server; \
              start it, or use `resources host` on the hub",
@@ -33,7 +33,7 @@ pub(super) async fn ask<T: DeserializeOwned>(
 }
 
 /// The answer of the hub; `None` if nobody took the request.
-pub(super) async fn ask_if_served<T: DeserializeOwned>(
+pub(super) async fn try_call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
 ) -> ApiResult<Option<T>> {
@@ -49,10 +49,10 @@ pub(super) async fn ask_if_served<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let asking = exchange::ask::<Result<T, MachineRefusal>>(&folder, request, limit + MARGIN);
+    let calling = exchange::ask::<Result<T, MachineRefusal>>(&folder, request, limit + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
-    match state.closing.run_until_cancelled(asking).await.ok_or_else(stopping)? {
-        Ok(answer) => answer.map(Some).map_err(refused),
+    match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
+        Ok(response) => response.map(Some).map_err(refused),
         Err(Unanswered::Nobody) => Ok(None),
         Err(Unanswered::Late) => Err(ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,

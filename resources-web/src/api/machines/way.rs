@@ -41,12 +41,12 @@ impl PageAddress {
     /// The address of the page for a machine that is to use the relay. The hub checks its form.
     pub(super) fn via(
         &self,
-        asked: &NewOffer,
+        request: &NewOffer,
         has_relay: bool,
         base_path: &BasePath,
     ) -> ApiResult<Option<String>> {
         let is_public = self.way == Way::Https && self.host().is_some();
-        if !asked.relay.unwrap_or(has_relay && is_public) {
+        if !request.relay.unwrap_or(has_relay && is_public) {
             return Ok(None);
         }
         if !has_relay {
@@ -54,7 +54,7 @@ impl PageAddress {
                 "the relay of this hub is off; turn it on with `sudo resources setup --relay`";
             return Err(ApiError::bad_request(sentence).at_field(["relay"]));
         }
-        let host = asked.address.as_deref().map(str::trim).or(self.host()).ok_or_else(|| {
+        let host = request.address.as_deref().map(str::trim).or(self.host()).ok_or_else(|| {
             let sentence =
                 "other hosts cannot reach this dashboard as localhost; enter the hub's address";
             ApiError::bad_request(sentence).at_field(["address"])
@@ -72,10 +72,10 @@ mod tests {
 
     use super::*;
 
-    fn via(page: &str, way: Way, asked: Value, has_relay: bool) -> Result<Option<String>, ()> {
+    fn via(page: &str, way: Way, request: Value, has_relay: bool) -> Result<Option<String>, ()> {
         let page = PageAddress { authority: page.parse().unwrap(), way };
         let base = BasePath::parse("/monitor").unwrap();
-        page.via(&serde_json::from_value(asked).unwrap(), has_relay, &base).map_err(drop)
+        page.via(&serde_json::from_value(request).unwrap(), has_relay, &base).map_err(drop)
     }
 
     #[test]

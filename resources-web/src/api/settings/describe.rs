@@ -13,7 +13,7 @@ fn of_part(summary: &'static str) -> Operation {
         .status(404, "There is no such part.")
 }
 
-pub(in crate::api) fn asking(summary: &'static str) -> Operation {
+pub(in crate::api) fn calls_service(summary: &'static str) -> Operation {
     of_part(summary)
         .status(400, "The service refuses a value. `field` has the path of its key.")
         .status(423, "Editing is locked.")
@@ -43,7 +43,7 @@ pub(in crate::api) fn changes() -> Operation {
 }
 
 pub(in crate::api) fn change() -> Operation {
-    asking("Change settings")
+    calls_service("Change settings")
         .details(
             "Sets a threshold, a level, labels or a note, pauses a host, adds a notification or a \
              check, or chooses what the status page shows. Notifications, checks and the entries of \
@@ -56,7 +56,7 @@ pub(in crate::api) fn change() -> Operation {
 }
 
 pub(in crate::api) fn undo() -> Operation {
-    asking("Undo a change")
+    calls_service("Undo a change")
         .path("id", "The id of the change.", "1")
         .json::<Change>(200, "The change that takes it back.")
         .status(404, "There is no such part or change.")
@@ -64,7 +64,7 @@ pub(in crate::api) fn undo() -> Operation {
 }
 
 pub(in crate::api) fn trial() -> Operation {
-    asking("Test a notification")
+    calls_service("Test a notification")
         .details("Sends a test through a notification of the part `rules`, and stores nothing.")
         .body::<NewTrial>()
         .json::<Tried>(200, "Whether it was delivered.")

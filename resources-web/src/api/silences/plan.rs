@@ -13,27 +13,27 @@ use crate::protocol::NewSilence;
 /// # Errors
 /// Says what is wrong with the request, and what to send instead.
 pub(super) fn message(
-    asked: NewSilence,
+    request: NewSilence,
     id: Box<str>,
     by: Box<str>,
     now_ms: u64,
 ) -> Result<SilenceMessage, String> {
-    check_maintenance(&asked)?;
-    let NewSilence { host, resource, kind, for_ms, reason, from_ms, .. } = asked;
+    check_maintenance(&request)?;
+    let NewSilence { host, resource, kind, for_ms, reason, from_ms, .. } = request;
     if !(1..=Silence::MAX_LENGTH_MS).contains(&for_ms) {
         return Err(format!(
             "for_ms must be from 1 to {} (30 days), not {for_ms}",
             Silence::MAX_LENGTH_MS
         ));
     }
-    let asked_ms = from_ms.unwrap_or(now_ms);
-    check_begin(asked_ms, now_ms)?;
-    let (from_ms, until_ms, timestamp_ms) = (asked_ms, asked_ms + for_ms, now_ms);
+    let requested_ms = from_ms.unwrap_or(now_ms);
+    check_begin(requested_ms, now_ms)?;
+    let (from_ms, until_ms, timestamp_ms) = (requested_ms, requested_ms + for_ms, now_ms);
     let silence = Silence { id, host, resource, kind, from_ms, until_ms, by, reason, timestamp_ms };
     let mut message = SilenceMessage::from(silence);
-    message.repeat = asked.repeat;
-    message.maintenance = asked.maintenance;
-    message.notice = asked.notice.filter(|notice| !notice.trim().is_empty());
+    message.repeat = request.repeat;
+    message.maintenance = request.maintenance;
+    message.notice = request.notice.filter(|notice| !notice.trim().is_empty());
     message.validate::<Zone>().map_err(|rejection| rejection.to_string())?;
     message.move_to_first_day::<Zone>();
     if message.from_ms < now_ms {
@@ -53,8 +53,8 @@ pub(super) fn message(
 fn begin_now(message: &mut SilenceMessage, now_ms: u64) {
     let Silence { from_ms, until_ms, .. } = message.silence;
     if let Some(repeat) = &mut message.repeat {
-        let asked = || Zone::named(&repeat.zone).map(|zone| time_of_day_ms(&zone, from_ms));
-        repeat.time_of_day_ms = repeat.time_of_day_ms.or_else(asked);
+        let requested = || Zone::named(&repeat.zone).map(|zone| time_of_day_ms(&zone, from_ms));
+        repeat.time_of_day_ms = repeat.time_of_day_ms.or_else(requested);
     }
     (message.silence.from_ms, message.silence.until_ms) = (now_ms, now_ms + until_ms - from_ms);
 }
@@ -72,21 +72,22 @@ fn check_begin(from_ms: u64, now_ms: u64) -> Result<(), String> {
     Err(format!("from_ms ({from_ms}) {problem}"))
 }
 
-fn check_maintenance(asked: &NewSilence) -> Result<(), String> {
-    if asked.notice.is_some() && !asked.maintenance {
+fn check_maintenance(request: &NewSilence) -> Result<(), String> {
+    if request.notice.is_some() && !request.maintenance {
         return Err("a notice is shown only for maintenance; set maintenance to true, or write \
                     the text as reason"
             .to_owned());
     }
-    let is_about_checks = AlertOwner::of(asked.host.as_str()) == AlertOwner::Checks;
+    let is_about_checks = AlertOwner::of(request.host.as_str()) == AlertOwner::Checks;
     let is_partial = |kind| !(is_about_checks && kind == AlertKind::Failed);
-    if asked.maintenance && asked.kind.is_some_and(is_partial) {
+    if request.maintenance && request.kind.is_some_and(is_partial) {
         return Err(
             "maintenance covers every kind of alert; leave out kind or maintenance".to_owned()
         );
     }
     let is_check = |resource: &&str| is_about_checks && resource.starts_with(AlertMessage::CHECK);
-    match asked.resource.as_deref().filter(|resource| asked.maintenance && !is_check(resource)) {
+    match request.resource.as_deref().filter(|resource| request.maintenance && !is_check(resource))
+    {
         None => Ok(()),
         Some(resource) => Err(format!(
             "only hosts and checks have uptime, so {resource:?} cannot be under maintenance; leave \

@@ -40,9 +40,9 @@ async fn acknowledgements_and_silences_reach_all_servers_and_the_bus() {
     on_two.until_alerts(|alerts| alerts.count == 1).await;
 
     let body = json!({"by": "Ada", "note": "I see."});
-    let answer = one.post("alerts/a/acknowledgement", &body).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    let entry: AlertEntry = serde_json::from_slice(&answer.body).unwrap();
+    let response = one.post("alerts/a/acknowledgement", &body).await;
+    assert_eq!(response.status, 200, "{}", response.text());
+    let entry: AlertEntry = serde_json::from_slice(&response.body).unwrap();
     let event = in_time("the event", events.next()).await.unwrap();
     let event = Acknowledgement::decode(&event.topic, &event.body).unwrap();
     assert_eq!((&*event.id, &*event.by, event.note.as_deref()), ("a", "Ada", Some("I see.")));
@@ -58,7 +58,7 @@ async fn acknowledgements_and_silences_reach_all_servers_and_the_bus() {
     on_two.until_alerts(|alerts| alerts.count == 0).await;
     assert_eq!(two.get("/api/v1/silences").await.json()["silences"], json!([silence]));
     let path = format!("/api/v1/silences/{}", silence["id"].as_str().unwrap());
-    let ended = two.ask("DELETE", &format!("{path}?by=Gr%C3%A4fin"), &[]).await;
+    let ended = two.request("DELETE", &format!("{path}?by=Gr%C3%A4fin"), &[]).await;
     assert_eq!(ended.status, 200, "{}", ended.text());
     assert_eq!(ended.json()["by"], "Gräfin");
     on_one.until_alerts(|alerts| alerts.count == 1).await;
@@ -81,9 +81,9 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
     browser.until_alerts(|alerts| alerts.count == 1).await;
     proxy.set(Mode::Cut);
     eventually("the link is down", async || dashboard.get("/readyz").await.status == 503).await;
-    let answer = dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await;
-    assert_eq!(answer.status, 503, "{}", answer.text());
-    assert!(answer.text().contains("try again"), "{}", answer.text());
+    let response = dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await;
+    assert_eq!(response.status, 503, "{}", response.text());
+    assert!(response.text().contains("try again"), "{}", response.text());
     // Known alerts are still listed.
     assert_eq!(dashboard.alerts("").await.alerts[0].acknowledged, None);
     proxy.set(Mode::Pass);
@@ -118,8 +118,8 @@ async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert(
     connect_publisher(&dashboard).await;
     let mut browser = dashboard.connect().await;
     browser.until_alerts(|alerts| alerts.count == 1).await;
-    let answer = dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
+    let response = dashboard.post("alerts/a/acknowledgement", &json!({"by": "Ada"})).await;
+    assert_eq!(response.status, 200, "{}", response.text());
     browser.until_alerts(|alerts| alerts.count == 0).await;
     let topic = Topic::new("web.alert").unwrap();
     let forged = Message::json(topic, &json!({}), 1, TraceParent::begin()).unwrap();

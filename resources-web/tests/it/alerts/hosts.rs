@@ -14,8 +14,8 @@ async fn raise_of(bus: &Bus, host: &str, kind: &str, resource: Option<&str>) {
 }
 
 async fn hosts(dashboard: &Dashboard, field: &str) -> Vec<Value> {
-    let answer = dashboard.get("/api/v1/hosts").await.json();
-    answer["hosts"].as_array().unwrap().iter().map(|host| host[field].clone()).collect()
+    let response = dashboard.get("/api/v1/hosts").await.json();
+    response["hosts"].as_array().unwrap().iter().map(|host| host[field].clone()).collect()
 }
 
 #[tokio::test]

@@ -21,9 +21,10 @@ async fn each_host_with_the_label_gets_a_silence_of_the_same_times() {
         add_labelled(&dashboard, host, label).await;
     }
     let asked = json!({"label": "role=db", "for_ms": 3_600_000, "by": "Ada", "reason": "Upgrade"});
-    let answer = dashboard.post("label-silences", &asked).await;
-    assert_eq!(answer.status, 201, "{}", answer.text());
-    let [first, second] = answer.json()["silences"].as_array().unwrap().clone().try_into().unwrap();
+    let response = dashboard.post("label-silences", &asked).await;
+    assert_eq!(response.status, 201, "{}", response.text());
+    let [first, second] =
+        response.json()["silences"].as_array().unwrap().clone().try_into().unwrap();
     assert_eq!((&first["host"], &second["host"]), (&json!("db-1"), &json!("db-2")));
     assert_ne!(first["id"], second["id"]);
     for field in ["from_ms", "until_ms", "by", "reason"] {
@@ -50,9 +51,9 @@ async fn a_label_that_no_host_has_is_refused() {
         ("role=db", 0, 400, "30 days"),
     ] {
         let asked = json!({"label": label, "for_ms": for_ms, "by": "Ada"});
-        let answer = dashboard.post("label-silences", &asked).await;
-        assert_eq!(answer.status, status, "{label}");
-        assert!(answer.text().contains(words), "{}", answer.text());
+        let response = dashboard.post("label-silences", &asked).await;
+        assert_eq!(response.status, status, "{label}");
+        assert!(response.text().contains(words), "{}", response.text());
     }
     dashboard.stop().await;
 }

@@ -36,7 +36,7 @@ async fn a_planned_silence_is_listed_apart_and_can_be_cancelled() {
     let expected = json!({"silences": [], "planned": [planned]});
     eventually("it is planned", async || listed(&dashboard).await == expected).await;
     let path = format!("/api/v1/silences/{}", planned["id"].as_str().unwrap());
-    assert_eq!(dashboard.ask("DELETE", &path, &[]).await.json()["until_ms"], from_ms);
+    assert_eq!(dashboard.request("DELETE", &path, &[]).await.json()["until_ms"], from_ms);
     eventually("it is gone", async || listed(&dashboard).await == json!({"silences": []})).await;
     dashboard.stop().await;
 }
@@ -60,8 +60,8 @@ async fn a_silence_never_begins_in_the_past() {
         (json!({"notice": "Upgrade"}), "set maintenance"),
         (json!({"maintenance": true, "resource": "cpu"}), "only hosts and checks"),
     ] {
-        let answer = dashboard.post("silences", &asked(more)).await;
-        assert!(answer.status == 400 && answer.text().contains(words), "{}", answer.text());
+        let response = dashboard.post("silences", &asked(more)).await;
+        assert!(response.status == 400 && response.text().contains(words), "{}", response.text());
     }
     dashboard.stop().await;
 }

@@ -8,7 +8,7 @@ use resources_core::test_support::eventually;
 use serde_json::{Value, json};
 
 use super::{PageFile, check, publish, sample, until};
-use crate::dashboard::{Answer, Dashboard, send_to};
+use crate::dashboard::{Dashboard, HttpResponse, send_to};
 
 /// In every text that was not chosen for visitors.
 const MARKER: &str = "zzsecret";
@@ -59,8 +59,9 @@ async fn fill(dashboard: &Dashboard, login: &[(&str, &str)]) {
     ] {
         silence["for_ms"] = 3_600_000.into();
         (silence["by"], silence["reason"]) = ("zzsecret-author".into(), "zzsecret-reason".into());
-        let answer = dashboard.send("POST", "/api/v1/silences", login, &silence.to_string()).await;
-        assert_eq!(answer.status, 201, "{}", answer.text());
+        let response =
+            dashboard.send("POST", "/api/v1/silences", login, &silence.to_string()).await;
+        assert_eq!(response.status, 201, "{}", response.text());
     }
     let is_whole = |page: &Value| {
         page["state"] == "down"
@@ -74,26 +75,28 @@ async fn fill(dashboard: &Dashboard, login: &[(&str, &str)]) {
     // The markers have arrived, so their absence elsewhere means something.
     let mut known = String::new();
     for path in ["hosts/zzsecret-host", "checks", "silences"] {
-        known += dashboard.ask("GET", &format!("/api/v1/{path}"), login).await.text();
+        known += dashboard.request("GET", &format!("/api/v1/{path}"), login).await.text();
     }
     for kind in ["host", "check", "cause", "target", "label", "reason", "notice"] {
         assert!(known.contains(&format!("{MARKER}-{kind}")), "{kind}: {known}");
     }
 }
 
-fn assert_is_harmless(answer: &Answer, is_status_page: bool, route: &str) {
-    let all = format!("{}{}", answer.head, String::from_utf8_lossy(&answer.body)).to_lowercase();
+fn assert_is_harmless(response: &HttpResponse, is_status_page: bool, route: &str) {
+    let all =
+        format!("{}{}", response.head, String::from_utf8_lossy(&response.body)).to_lowercase();
     assert!(!all.contains(MARKER), "{route}: {all}");
-    let policy = answer.header("content-security-policy").unwrap();
-    let sharing = (answer.header("x-frame-options"), answer.header("access-control-allow-origin"));
-    if is_status_page && answer.status == 200 {
+    let policy = response.header("content-security-policy").unwrap();
+    let sharing =
+        (response.header("x-frame-options"), response.header("access-control-allow-origin"));
+    if is_status_page && response.status == 200 {
         assert!(policy.ends_with("frame-ancestors https://acme.example:443"), "{route}: {policy}");
         assert_eq!(sharing, (None, Some("*")), "{route}");
     } else {
         assert!(policy.ends_with("frame-ancestors 'none'"), "{route}: {policy}");
         assert_eq!(sharing, (Some("DENY"), None), "{route}");
     }
-    assert!(!is_status_page || answer.header("set-cookie").is_none(), "{route}");
+    assert!(!is_status_page || response.header("set-cookie").is_none(), "{route}");
 }
 
 /// Ping URLs respond with 503 until the server has read which jobs there are.
@@ -107,13 +110,13 @@ async fn visit_all(dashboard: &Dashboard) -> BTreeMap<String, u16> {
     let mut others = BTreeMap::new();
     for (method, path) in routes() {
         let route = format!("{method} {path}");
-        let answer = dashboard.ask(&method, &path, &[]).await;
+        let response = dashboard.request(&method, &path, &[]).await;
         let is_status_page = path.starts_with("/status");
-        assert_is_harmless(&answer, is_status_page, &route);
+        assert_is_harmless(&response, is_status_page, &route);
         if !is_status_page {
-            others.insert(route, answer.status);
+            others.insert(route, response.status);
         } else if dashboard.status_address.is_some() {
-            assert_eq!(answer.status, if path == "/status" { 307 } else { 200 }, "{route}");
+            assert_eq!(response.status, if path == "/status" { 307 } else { 200 }, "{route}");
         }
     }
     others
@@ -125,15 +128,15 @@ async fn visit_all_of_own_listener(dashboard: &Dashboard, headers: &[(&str, &str
     for (method, path) in routes() {
         for path in [format!("/status/..{path}"), format!("/status/%2e%2e{path}"), path] {
             let route = format!("{method} {path}");
-            let answer = send_to(address, &method, &path, headers, "").await;
+            let response = send_to(address, &method, &path, headers, "").await;
             let expected = match &*path {
                 "/status" => 307,
                 path if path.contains("..") || path.contains("%2e") => 404,
                 path if path == "/" || path.starts_with("/status/") => 200,
                 _ => 404,
             };
-            assert_eq!(answer.status, expected, "{route}");
-            assert_is_harmless(&answer, expected != 404, &route);
+            assert_eq!(response.status, expected, "{route}");
+            assert_is_harmless(&response, expected != 404, &route);
         }
     }
 }
@@ -160,7 +163,7 @@ async fn no_route_shows_a_visitor_what_was_not_chosen() {
     visit_all_of_own_listener(&dashboard, &login).await;
     // The page looks at no login, so a wrong one is no attempt to sign in.
     let wrong = [("authorization", "Bearer wrong"), ("origin", "https://other.example")];
-    assert_eq!(dashboard.ask("GET", "/status/", &wrong).await.status, 200);
+    assert_eq!(dashboard.request("GET", "/status/", &wrong).await.status, 200);
     dashboard.stop().await;
     without.stop().await;
 }
@@ -172,10 +175,10 @@ async fn a_server_without_users_shows_no_more_on_the_listener_of_the_page() {
     fill(&dashboard, &[]).await;
     visit_all_of_own_listener(&dashboard, &[]).await;
     for (method, path) in routes() {
-        let answer = dashboard.ask(&method, &path, &[("host", "status.example.com")]).await;
+        let response = dashboard.request(&method, &path, &[("host", "status.example.com")]).await;
         // A ping URL works under any name, and needs a token.
         let is_ping = path.starts_with("/ping/") || path.starts_with("/api/push/");
-        assert_eq!(answer.status, if is_ping { 404 } else { 421 }, "{method} {path}");
+        assert_eq!(response.status, if is_ping { 404 } else { 421 }, "{method} {path}");
     }
     assert_eq!(dashboard.get("/status/../api/v1/hosts").await.status, 404);
     dashboard.stop().await;

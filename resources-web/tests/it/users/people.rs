@@ -10,8 +10,8 @@ async fn call(
     body: Value,
 ) -> (u16, Value) {
     let path = format!("/api/v1/{path}");
-    let answer = dashboard.send(method, &path, headers, &body.to_string()).await;
-    (answer.status, answer.json())
+    let response = dashboard.send(method, &path, headers, &body.to_string()).await;
+    (response.status, response.json())
 }
 
 /// Every request with which an admin changes people, in an order in which each but the last works.
@@ -32,8 +32,8 @@ fn edits() -> Vec<((&'static str, &'static str), Value)> {
 /// Checks that each of them gets `status`.
 async fn all_refused(dashboard: &Dashboard, headers: &[(&str, &str)], status: u16) {
     for (route, body) in edits() {
-        let (found, answer) = call(dashboard, headers, route, body).await;
-        assert_eq!(found, status, "{headers:?} {route:?}: {answer}");
+        let (found, response) = call(dashboard, headers, route, body).await;
+        assert_eq!(found, status, "{headers:?} {route:?}: {response}");
     }
 }
 
@@ -66,11 +66,11 @@ async fn only_an_admin_on_the_own_page_changes_people_and_each_change_is_logged(
         [200, 200, 200, 200, 200, 200, 200, 200, 409],
         "vera does not use two-factor authentication"
     );
-    let log = dashboard.ask("GET", "/api/v1/people/changes", &ada).await.json();
+    let log = dashboard.request("GET", "/api/v1/people/changes", &ada).await.json();
     let log = log["changes"].as_array().unwrap();
     assert!(log.len() == 8 && log.iter().all(|change| change["by"] == "ada"), "{log:?}");
     assert_eq!(log[4]["summary"], "Removed the token job");
-    let people = dashboard.ask("GET", "/api/v1/people", &ada).await;
+    let people = dashboard.request("GET", "/api/v1/people", &ada).await;
     assert_eq!(people.json()["accounts"][1]["made_by"], "ada", "{}", people.text());
     assert!(!people.text().contains("argon2"));
     dashboard.stop().await;
@@ -84,12 +84,12 @@ async fn no_password_or_new_secret_travels_over_plain_http() {
     let plain = [("authorization", token.as_str()), ("x-forwarded-for", "192.0.2.7")];
     for (route, body) in edits() {
         let has_secret = body.get("password").or(body.get("name")).is_some();
-        let (found, answer) = call(&dashboard, &plain, route, body).await;
-        assert_eq!(found == 403, has_secret, "{route:?}: {answer}");
+        let (found, response) = call(&dashboard, &plain, route, body).await;
+        assert_eq!(found == 403, has_secret, "{route:?}: {response}");
     }
     let body = json!({"name": "zoe", "role": "king", "password": PASSWORD});
-    let (found, answer) = call(&dashboard, &plain[..1], ("POST", "people/users"), body).await;
-    assert!(found == 400 && !answer.to_string().contains("horse"), "{answer}");
+    let (found, response) = call(&dashboard, &plain[..1], ("POST", "people/users"), body).await;
+    assert!(found == 400 && !response.to_string().contains("horse"), "{response}");
     dashboard.stop().await;
 }
 
@@ -104,8 +104,8 @@ async fn a_locked_page_changes_only_the_own_password_and_limits_guesses_at_it() 
         let body = json!({"old_password": old, "password": "another horse"});
         call(&dashboard, &here, ("PUT", "account/password"), body).await
     };
-    let (found, answer) = change("a guess").await;
-    assert_eq!((found, &answer["field"]), (403, &json!(["old_password"])));
+    let (found, response) = change("a guess").await;
+    assert_eq!((found, &response["field"]), (403, &json!(["old_password"])));
     assert_eq!(status(&dashboard, "/api/v1/hosts", &elsewhere).await, 200);
     assert_eq!(change(PASSWORD).await.0, 200);
     assert_eq!(status(&dashboard, "/api/v1/hosts", &here).await, 200);

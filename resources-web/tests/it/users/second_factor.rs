@@ -18,7 +18,7 @@ fn code(ahead: u64) -> String {
     format!("{:06}", (u32::from_be_bytes(bytes) & 0x7fff_ffff) % 1_000_000)
 }
 
-async fn post(dashboard: &Dashboard, below: &str, cookie: &str, body: Value) -> Answer {
+async fn post(dashboard: &Dashboard, below: &str, cookie: &str, body: Value) -> HttpResponse {
     let path = format!("{ROUTE}{below}");
     dashboard.send("POST", &path, &[("cookie", cookie)], &body.to_string()).await
 }
@@ -26,9 +26,9 @@ async fn post(dashboard: &Dashboard, below: &str, cookie: &str, body: Value) -> 
 /// Turns vera's second factor on, and returns her recovery codes.
 async fn turn_on(dashboard: &Dashboard, cookie: &str, code: &str) -> Vec<String> {
     let body = json!({"password": PASSWORD, "key": KEY, "code": code});
-    let answer = post(dashboard, "", cookie, body).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    serde_json::from_value(answer.json()["recovery_codes"].clone()).unwrap()
+    let response = post(dashboard, "", cookie, body).await;
+    assert_eq!(response.status, 200, "{}", response.text());
+    serde_json::from_value(response.json()["recovery_codes"].clone()).unwrap()
 }
 
 /// The status of vera's sign-in from the address that ends with `client`.
@@ -36,9 +36,9 @@ async fn with_code(dashboard: &Dashboard, password: &str, code: &str, client: u8
     let body = json!({"name": "vera", "password": password, "code": code}).to_string();
     let client = format!("192.0.2.{client}");
     let headers = [PROXY[0], ("x-forwarded-for", client.as_str())];
-    let answer = dashboard.send("POST", SESSION, &headers, &body).await;
-    assert_eq!(answer.header("set-cookie").is_some(), answer.status == 200);
-    answer.status
+    let response = dashboard.send("POST", SESSION, &headers, &body).await;
+    assert_eq!(response.header("set-cookie").is_some(), response.status == 200);
+    response.status
 }
 
 #[tokio::test]
@@ -80,7 +80,7 @@ async fn each_code_signs_in_once_and_a_reset_removes_them() {
         assert_eq!(with_code(&dashboard, PASSWORD, code, 1).await, 200);
         assert_eq!(with_code(&dashboard, PASSWORD, code, 1).await, 401);
     }
-    let shown = dashboard.ask("GET", ROUTE, &[("cookie", &cookie)]).await.json();
+    let shown = dashboard.request("GET", ROUTE, &[("cookie", &cookie)]).await.json();
     assert_eq!(shown, json!({"is_available": true, "is_on": true, "recovery_codes_left": 9}));
     let file = String::from_utf8_lossy(&std::fs::read(&team.path).unwrap()).to_lowercase();
     assert!(!file.contains(&recovery[1]) && !file.contains(&recovery[1].replace('-', "")));
@@ -113,10 +113,10 @@ async fn links_tokens_and_users_of_a_proxy_cannot_have_one() {
     let body = json!({"link": link}).to_string();
     let link = session_of(&dashboard.send("POST", SESSION, &[], &body).await);
     for header in [("authorization", &*token), ("cookie", &*link), ("x-user", "ada")] {
-        assert_eq!(dashboard.ask("GET", ROUTE, &[header]).await.json()["is_available"], false);
+        assert_eq!(dashboard.request("GET", ROUTE, &[header]).await.json()["is_available"], false);
         for below in ["", "/key", "/removal"] {
-            let answer = dashboard.ask("POST", &format!("{ROUTE}{below}"), &[header]).await;
-            assert_eq!(answer.status, 403, "{} {below}", header.0);
+            let response = dashboard.request("POST", &format!("{ROUTE}{below}"), &[header]).await;
+            assert_eq!(response.status, 403, "{} {below}", header.0);
         }
     }
     dashboard.stop().await;

@@ -20,7 +20,7 @@ struct Company {
 impl Company {
     async fn start(team: Team) -> Self {
         let provider = Provider::start().await;
-        let issuer = provider.answers().issuer.clone();
+        let issuer = provider.responses().issuer.clone();
         let args = format!(
             "--oidc-issuer {issuer} --oidc-client-id page --oidc-client-secret {SECRET} \
              --oidc-page-url {PAGE} --oidc-viewer-groups guests,staff --oidc-admin-groups it"
@@ -31,29 +31,30 @@ impl Company {
 
     /// Goes to the provider. Returns the browser's cookie, and the `state`.
     async fn begin(&self) -> (String, String) {
-        let answer = self.dashboard.send("POST", BEGIN, &PROXY, r#"{"view": "/alerts?a=b"}"#).await;
-        let cookie = session_of(&answer);
-        assert!(answer.header("set-cookie").unwrap().ends_with("HttpOnly; SameSite=Lax; Secure"));
-        let address = Url::parse(answer.json()["address"].as_str().unwrap()).unwrap();
-        let mut answers = self.provider.answers();
-        answers.asked = address.query_pairs().into_owned().collect();
-        assert_eq!(answers.asked["code_challenge_method"], "S256");
-        assert_eq!(answers.asked["redirect_uri"], format!("{PAGE}api/v1/session/sso/callback"));
-        (cookie, answers.asked["state"].clone())
+        let response =
+            self.dashboard.send("POST", BEGIN, &PROXY, r#"{"view": "/alerts?a=b"}"#).await;
+        let cookie = session_of(&response);
+        assert!(response.header("set-cookie").unwrap().ends_with("HttpOnly; SameSite=Lax; Secure"));
+        let address = Url::parse(response.json()["address"].as_str().unwrap()).unwrap();
+        let mut responses = self.provider.responses();
+        responses.asked = address.query_pairs().into_owned().collect();
+        assert_eq!(responses.asked["code_challenge_method"], "S256");
+        assert_eq!(responses.asked["redirect_uri"], format!("{PAGE}api/v1/session/sso/callback"));
+        (cookie, responses.asked["state"].clone())
     }
 
     /// Comes back. Returns the cookie of the session, or the word for the failure.
     async fn finish(&self, cookie: &str, query: &str) -> Result<String, String> {
         let path = format!("{BEGIN}/callback?{query}");
-        let answer = self.dashboard.ask("GET", &path, &[PROXY[0], ("cookie", cookie)]).await;
-        assert_eq!(answer.status, 303, "{}", answer.text());
-        let page = Url::parse(answer.header("location").unwrap()).unwrap();
+        let response = self.dashboard.request("GET", &path, &[PROXY[0], ("cookie", cookie)]).await;
+        assert_eq!(response.status, 303, "{}", response.text());
+        let page = Url::parse(response.header("location").unwrap()).unwrap();
         if let Some(query) = page.query() {
-            assert_eq!(answer.header("set-cookie"), None);
+            assert_eq!(response.header("set-cookie"), None);
             return Err(query.strip_prefix("sso=").unwrap().to_owned());
         }
         assert_eq!(page.as_str(), format!("{PAGE}#/alerts?a=b"));
-        let session = answer.header("set-cookie").unwrap();
+        let session = response.header("set-cookie").unwrap();
         assert!(session.ends_with("HttpOnly; SameSite=Strict; Secure"), "{session}");
         Ok(session.split(';').next().unwrap().to_owned())
     }
@@ -76,23 +77,24 @@ async fn groups_decide_the_role_at_each_sign_in() {
     assert_eq!((&shown["name"], &shown["role"]), (&json!("ada (SSO)"), &json!("viewer")));
     assert!(shown["ends_ms"].as_u64().unwrap() <= now_ms() + 24 * 3_600_000);
     let key =
-        company.dashboard.ask("POST", "/api/v1/second-factor/key", &[("cookie", &first)]).await;
+        company.dashboard.request("POST", "/api/v1/second-factor/key", &[("cookie", &first)]).await;
     assert_eq!(key.status, 403);
 
     // Some providers have the groups only in the token, and no name or e-mail at all.
-    company.provider.answers().userinfo = json!({"sub": "7"});
-    company.provider.answers().claims = json!({"groups": ["staff", "it"]});
+    company.provider.responses().userinfo = json!({"sub": "7"});
+    company.provider.responses().claims = json!({"groups": ["staff", "it"]});
     let second = company.sign_in().await.unwrap();
     assert_eq!(company.login(&first).await["role"], "admin");
 
     let mut browser = connect(&company.dashboard, &second).await;
-    company.provider.answers().claims = json!({"groups": ["IT", "sales"]});
+    company.provider.responses().claims = json!({"groups": ["IT", "sales"]});
     assert_eq!(company.sign_in().await.unwrap_err(), "no_role");
     assert_eq!(close_code(&mut browser).await, Some(SIGN_IN));
     assert_eq!(company.login(&first).await["state"], "needed");
     assert_eq!(company.team.users().accounts(now_ms()).unwrap().len(), 3);
     let local = sign_in(&company.dashboard, "ada").await;
-    let log = company.dashboard.ask("GET", "/api/v1/people/changes", &[("cookie", &local)]).await;
+    let log =
+        company.dashboard.request("GET", "/api/v1/people/changes", &[("cookie", &local)]).await;
     for summary in ["Added ada (SSO) as viewer", "ada (SSO) to admin", "Removed ada (SSO)"] {
         assert!(log.text().contains(summary), "{}", log.text());
     }
@@ -102,7 +104,7 @@ async fn groups_decide_the_role_at_each_sign_in() {
 #[tokio::test]
 async fn an_absent_claim_of_groups_signs_out_and_demotes_but_removes_nothing() {
     let company = Company::start(Team::new()).await;
-    company.provider.answers().userinfo = json!({"sub": "7", "name": "eve", "groups": ["it"]});
+    company.provider.responses().userinfo = json!({"sub": "7", "name": "eve", "groups": ["it"]});
     let session = company.sign_in().await.unwrap();
     let name = company.login(&session).await["name"].as_str().unwrap().to_owned();
     let (path, token) = ("/api/v1/people/tokens", r#"{"name": "of eve", "role": "admin"}"#);
@@ -111,12 +113,12 @@ async fn an_absent_claim_of_groups_signs_out_and_demotes_but_removes_nothing() {
     let roles =
         || [&*name, "of eve"].map(|name| company.team.users().account(name, 0).unwrap().role);
 
-    company.provider.answers().userinfo = json!({"sub": "7"});
+    company.provider.responses().userinfo = json!({"sub": "7"});
     assert_eq!(company.sign_in().await.unwrap_err(), "no_role");
     assert_eq!(company.login(&session).await["state"], "needed");
     assert_eq!(roles(), [Role::Viewer; 2]);
 
-    company.provider.answers().userinfo = json!({"sub": "7", "groups": ["it"]});
+    company.provider.responses().userinfo = json!({"sub": "7", "groups": ["it"]});
     company.sign_in().await.unwrap();
     assert_eq!(roles(), [Role::Admin; 2]);
     company.dashboard.stop().await;
@@ -126,8 +128,8 @@ async fn an_absent_claim_of_groups_signs_out_and_demotes_but_removes_nothing() {
 async fn an_address_is_not_required_to_be_verified_and_joins_no_accounts() {
     let company = Company::start(Team::new()).await;
     for (subject, name) in [("1", "a@example.com (SSO)"), ("2", "a@example.com 2 (SSO)")] {
-        company.provider.answers().claims = json!({"sub": subject});
-        company.provider.answers().userinfo = json!({
+        company.provider.responses().claims = json!({"sub": subject});
+        company.provider.responses().userinfo = json!({
             "sub": subject, "email": "a@example.com", "email_verified": false, "groups": "staff",
         });
         assert_eq!(company.login(&company.sign_in().await.unwrap()).await["name"], name);
@@ -153,10 +155,10 @@ async fn a_code_is_of_use_only_to_the_browser_that_began() {
     }
     company.finish(&own, &format!("code=1&state={state}")).await.unwrap();
     let elsewhere = [("host", "localhost"), ("origin", "http://localhost")];
-    let answer = company.dashboard.send("POST", BEGIN, &elsewhere, "{}").await;
-    assert!(answer.status == 409 && answer.text().contains(PAGE), "{}", answer.text());
+    let response = company.dashboard.send("POST", BEGIN, &elsewhere, "{}").await;
+    assert!(response.status == 409 && response.text().contains(PAGE), "{}", response.text());
     for (method, path) in [("POST", BEGIN.to_owned()), ("GET", format!("{BEGIN}/callback"))] {
-        let over_http = company.dashboard.ask(method, &path, &[PROXY[1]]).await;
+        let over_http = company.dashboard.request(method, &path, &[PROXY[1]]).await;
         assert_eq!(over_http.status, 403, "{path}");
     }
     company.dashboard.stop().await;
@@ -175,7 +177,7 @@ async fn wrong_answers_sign_nobody_in_and_nobody_out() {
         json!({"sub": "8"}),
         json!({"filler": "x".repeat(1 << 20)}),
     ] {
-        company.provider.answers().claims = claims;
+        company.provider.responses().claims = claims;
         assert_eq!(company.sign_in().await.unwrap_err(), "failed");
     }
     assert_eq!(company.login(&session).await["state"], "on");
@@ -185,11 +187,11 @@ async fn wrong_answers_sign_nobody_in_and_nobody_out() {
 #[tokio::test]
 async fn keys_are_requested_again_for_an_unknown_one() {
     let company = Company::start(Team::new()).await;
-    company.provider.answers().auth_method = "client_secret_post";
+    company.provider.responses().auth_method = "client_secret_post";
     for requests in [1, 2] {
         company.sign_in().await.unwrap();
         company.sign_in().await.unwrap();
-        assert_eq!(company.provider.answers().key_requests, requests);
+        assert_eq!(company.provider.responses().key_requests, requests);
         company.provider.change_key();
     }
     company.dashboard.stop().await;
@@ -198,9 +200,9 @@ async fn keys_are_requested_again_for_an_unknown_one() {
 #[tokio::test]
 async fn local_users_sign_in_while_the_provider_is_down() {
     let company = Company::start(Team::new()).await;
-    company.provider.answers().is_down = true;
+    company.provider.responses().is_down = true;
     assert_eq!(company.dashboard.send("POST", BEGIN, &[], "{}").await.status, 503);
-    company.provider.answers().is_down = false;
+    company.provider.responses().is_down = false;
     let again = company.dashboard.send("POST", BEGIN, &[], "{}").await;
     assert_eq!(again.status, 503, "the provider is not called again at once");
     sign_in(&company.dashboard, "ada").await;
@@ -211,7 +213,7 @@ async fn local_users_sign_in_while_the_provider_is_down() {
 async fn a_provider_that_fails_during_a_sign_in_is_called_unreachable() {
     let company = Company::start(Team::new()).await;
     let (cookie, state) = company.begin().await;
-    company.provider.answers().is_down = true;
+    company.provider.responses().is_down = true;
     let outcome = company.finish(&cookie, &format!("code=1&state={state}")).await;
     assert_eq!(outcome.unwrap_err(), "unreachable");
     company.dashboard.stop().await;

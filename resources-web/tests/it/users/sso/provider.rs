@@ -19,9 +19,9 @@ use url::form_urlencoded;
 /// It has characters that must be encoded.
 pub(super) const SECRET: &str = "a+b:c";
 
-pub(super) struct Provider(Arc<Mutex<Answers>>);
+pub(super) struct Provider(Arc<Mutex<Responses>>);
 
-pub(super) struct Answers {
+pub(super) struct Responses {
     pub(super) issuer: String,
     /// The parameters with which the last browser came.
     pub(super) asked: HashMap<String, String>,
@@ -39,7 +39,7 @@ pub(super) struct Answers {
 impl Provider {
     pub(super) async fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let answers = Arc::new(Mutex::new(Answers {
+        let responses = Arc::new(Mutex::new(Responses {
             issuer: format!("http://{}", listener.local_addr().unwrap()),
             asked: HashMap::new(),
             claims: json!({}),
@@ -49,17 +49,17 @@ impl Provider {
             key_requests: 0,
             key: new_key(),
         }));
-        let router = Router::new().fallback(answer).with_state(Arc::clone(&answers));
+        let router = Router::new().fallback(respond).with_state(Arc::clone(&responses));
         tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-        Self(answers)
+        Self(responses)
     }
 
-    pub(super) fn answers(&self) -> MutexGuard<'_, Answers> {
+    pub(super) fn responses(&self) -> MutexGuard<'_, Responses> {
         self.0.lock().unwrap()
     }
 
     pub(super) fn change_key(&self) {
-        self.answers().key = new_key();
+        self.responses().key = new_key();
     }
 }
 
@@ -73,25 +73,25 @@ fn encode(bytes: impl AsRef<[u8]>) -> String {
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-async fn answer(
-    State(answers): State<Arc<Mutex<Answers>>>,
+async fn respond(
+    State(responses): State<Arc<Mutex<Responses>>>,
     uri: Uri,
     headers: HeaderMap,
     body: String,
 ) -> (StatusCode, Json<Value>) {
-    let mut answers = answers.lock().unwrap();
-    if answers.is_down {
+    let mut responses = responses.lock().unwrap();
+    if responses.is_down {
         return (StatusCode::BAD_GATEWAY, Json(Value::Null));
     }
     let authorization = headers.get("authorization").map_or("", |value| value.to_str().unwrap());
-    match answers.answer(uri.path(), authorization, &body) {
+    match responses.respond(uri.path(), authorization, &body) {
         Ok(value) => (StatusCode::OK, Json(value)),
         Err(error) => (StatusCode::BAD_REQUEST, Json(json!({"error": error}))),
     }
 }
 
-impl Answers {
-    fn answer(
+impl Responses {
+    fn respond(
         &mut self,
         path: &str,
         authorization: &str,
