@@ -20,16 +20,16 @@ fn main() -> Result<(), Box<dyn Error>> {
         println!("cargo:rerun-if-changed={}", page.display());
         if !page.join("index.html").exists() {
             // Not in `static`, which may be read-only.
-            let folder = Path::new(&env::var("OUT_DIR")?).join("page");
-            page = folder.join("dist");
-            remove(&folder)?;
-            if let Err(reason) = build(&sources, &folder) {
+            let dir = Path::new(&env::var("OUT_DIR")?).join("page");
+            page = dir.join("dist");
+            remove(&dir)?;
+            if let Err(reason) = build(&sources, &dir) {
                 println!(
                     "cargo:warning=built without the dashboard, which needs Node.js: {reason}"
                 );
                 remove(&page)?;
             }
-            remove(&folder.join("node_modules"))?;
+            remove(&dir.join("node_modules"))?;
             fs::create_dir_all(&page)?;
         }
     }
@@ -38,19 +38,19 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 /// Copies the sources of the page to `folder` and builds it there, into `dist`.
-fn build(sources: &Path, folder: &Path) -> Result<(), String> {
+fn build(sources: &Path, dir: &Path) -> Result<(), String> {
     let cannot_copy = |error| format!("cannot copy {}: {error}", sources.display());
-    fs::create_dir_all(folder).map_err(cannot_copy)?;
+    fs::create_dir_all(dir).map_err(cannot_copy)?;
     for entry in fs::read_dir(sources).map_err(cannot_copy)? {
         let entry = entry.map_err(cannot_copy)?;
         if !NOT_SOURCES.iter().any(|name| entry.file_name() == *name) {
             println!("cargo:rerun-if-changed={}", entry.path().display());
-            copy(&entry.path(), &folder.join(entry.file_name())).map_err(cannot_copy)?;
+            copy(&entry.path(), &dir.join(entry.file_name())).map_err(cannot_copy)?;
         }
     }
     // Few retries, so that a build without a network does not wait for one.
-    npm(folder, &["ci", "--include=dev", "--fetch-retries=1", "--fetch-retry-mintimeout=1000"])?;
-    npm(folder, &["run", "build"])
+    npm(dir, &["ci", "--include=dev", "--fetch-retries=1", "--fetch-retry-mintimeout=1000"])?;
+    npm(dir, &["run", "build"])
 }
 
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
@@ -65,16 +65,16 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn remove(folder: &Path) -> io::Result<()> {
-    if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) }
+fn remove(dir: &Path) -> io::Result<()> {
+    if dir.exists() { fs::remove_dir_all(dir) } else { Ok(()) }
 }
 
 /// Runs npm in `folder`. The reason of a failure is one line, as a warning of cargo must be.
-fn npm(folder: &Path, arguments: &[&str]) -> Result<(), String> {
+fn npm(dir: &Path, arguments: &[&str]) -> Result<(), String> {
     let program = if cfg!(windows) { "npm.cmd" } else { "npm" };
     let output = Command::new(program)
         .args(arguments)
-        .current_dir(folder)
+        .current_dir(dir)
         .output()
         .map_err(|error| format!("cannot run npm: {error}"))?;
     if output.status.success() {

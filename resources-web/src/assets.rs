@@ -31,9 +31,9 @@ pub(crate) enum Page {
     /// Built into this program.
     Embedded,
     /// From a folder.
-    Folder {
+    Directory {
         /// The folder.
-        folder: PathBuf,
+        dir: PathBuf,
         /// Serves its files.
         files: Box<ServeDir>,
     },
@@ -41,8 +41,8 @@ pub(crate) enum Page {
 
 impl Page {
     /// The page in `folder`, or the one built in.
-    pub(crate) fn new(folder: Option<&Path>) -> Self {
-        match folder {
+    pub(crate) fn new(dir: Option<&Path>) -> Self {
+        match dir {
             None => {
                 if !is_embedded() {
                     tracing::warn!(
@@ -51,8 +51,8 @@ impl Page {
                 }
                 Self::Embedded
             }
-            Some(folder) => {
-                Self::Folder { folder: folder.to_owned(), files: Box::new(ServeDir::new(folder)) }
+            Some(dir) => {
+                Self::Directory { dir: dir.to_owned(), files: Box::new(ServeDir::new(dir)) }
             }
         }
     }
@@ -62,7 +62,7 @@ impl Page {
         match self {
             Self::Embedded if is_embedded() => "built in".to_owned(),
             Self::Embedded => "none: build it with `make page`".to_owned(),
-            Self::Folder { folder, .. } => folder.display().to_string(),
+            Self::Directory { dir, .. } => dir.display().to_string(),
         }
     }
 
@@ -81,7 +81,7 @@ impl Page {
         }
         let mut response = match self {
             Self::Embedded => serve_embedded(&path, request.headers()),
-            Self::Folder { files, .. } => from_folder(files.as_ref().clone(), request).await,
+            Self::Directory { files, .. } => serve_from_dir(files.as_ref().clone(), request).await,
         };
         if response.status() == StatusCode::NOT_FOUND {
             return match &*path {
@@ -97,7 +97,7 @@ impl Page {
     }
 }
 
-async fn from_folder(mut files: ServeDir, request: Request) -> Response {
+async fn serve_from_dir(mut files: ServeDir, request: Request) -> Response {
     match files.try_call(request).await {
         Ok(response) => response.map(Body::new),
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {

@@ -281,12 +281,12 @@ impl WebArgs {
                 self.forget_after
             )));
         }
-        if let Some(folder) = &self.page_dir
-            && !folder.is_dir()
+        if let Some(dir) = &self.page_dir
+            && !dir.is_dir()
         {
             return Err(Failure::settings(format!(
                 "--page-dir {}: there is no such directory",
-                folder.display()
+                dir.display()
             )));
         }
         let history = self.history.location()?;

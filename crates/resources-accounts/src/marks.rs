@@ -24,8 +24,8 @@ impl Mark {
     }
 
     /// Whether any file in `folder` has the mark `Required`.
-    pub fn is_required_in(folder: &Path) -> bool {
-        let mut files = fs::read_dir(folder).into_iter().flatten().flatten();
+    pub fn is_required_in(dir: &Path) -> bool {
+        let mut files = fs::read_dir(dir).into_iter().flatten().flatten();
         files.any(|file| file.path().extension() == Some(Self::Required.extension().as_ref()))
     }
 

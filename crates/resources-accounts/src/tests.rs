@@ -2,8 +2,8 @@ use super::*;
 
 const NOW_MS: u64 = 1_000_000;
 
-fn open(folder: &tempfile::TempDir) -> Users {
-    Users::open(&folder.path().join(FILE_NAME)).unwrap()
+fn open(dir: &tempfile::TempDir) -> Users {
+    Users::open(&dir.path().join(FILE_NAME)).unwrap()
 }
 
 fn hash(text: &str) -> HashedPassword {
@@ -58,8 +58,8 @@ fn roles_grow() {
 
 #[test]
 fn a_name_belongs_to_one_account() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    let mut users = open(&dir);
     assert!(!users.has_user().unwrap());
     let token = (AccountKind::Token, Role::Viewer);
     let secret = Secret::random().unwrap();
@@ -79,8 +79,8 @@ fn a_name_belongs_to_one_account() {
 
 #[test]
 fn a_session_ends_by_its_date_or_when_it_is_ended() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    let mut users = open(&dir);
     users.add_user("ada", Role::Operator, &hash("a"), NOW_MS).unwrap();
     let proof = Proof::Password("ada".into(), hash("a"));
     let (first, holder) = sign_in(&mut users, &proof).unwrap();
@@ -95,8 +95,8 @@ fn a_session_ends_by_its_date_or_when_it_is_ended() {
 
 #[test]
 fn a_new_password_signs_out_everywhere() {
-    let folder = tempfile::tempdir().unwrap();
-    let (mut users, mut command_line) = (open(&folder), open(&folder));
+    let dir = tempfile::tempdir().unwrap();
+    let (mut users, mut command_line) = (open(&dir), open(&dir));
     users.add_user("ada", Role::Viewer, &hash("a"), NOW_MS).unwrap();
     let proof = Proof::Password("ada".into(), hash("a"));
     let (session, _) = sign_in(&mut users, &proof).unwrap();
@@ -112,8 +112,8 @@ fn a_new_password_signs_out_everywhere() {
 
 #[test]
 fn a_link_signs_in_until_its_end() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    let mut users = open(&dir);
     let secret = Secret::random().unwrap();
     let link = (AccountKind::Link, Role::Viewer);
     users.add_secret("lobby", link, &secret, NOW_MS, Some(NOW_MS + 500)).unwrap();
@@ -130,8 +130,8 @@ fn a_link_signs_in_until_its_end() {
 
 #[test]
 fn a_token_may_have_an_end() {
-    let folder = tempfile::tempdir().unwrap();
-    let users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    let users = open(&dir);
     let secret = Secret::random().unwrap();
     let token = (AccountKind::Token, Role::Operator);
     users.add_secret("script", token, &secret, NOW_MS, Some(NOW_MS + 5)).unwrap();
@@ -142,8 +142,8 @@ fn a_token_may_have_an_end() {
 
 #[test]
 fn the_last_user_is_removed_only_on_purpose() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    let mut users = open(&dir);
     assert_eq!(users.remove("ada", true).unwrap(), Removal::Missing);
     users.add_user("ada", Role::Admin, &hash("a"), NOW_MS).unwrap();
     users.add_user("bob", Role::Viewer, &hash("b"), NOW_MS).unwrap();
@@ -168,9 +168,9 @@ fn write_format_1(path: &std::path::Path) {
 
 #[test]
 fn a_file_of_format_1_keeps_its_users_and_sessions() {
-    let folder = tempfile::tempdir().unwrap();
-    write_format_1(&folder.path().join(FILE_NAME));
-    let mut users = open(&folder);
+    let dir = tempfile::tempdir().unwrap();
+    write_format_1(&dir.path().join(FILE_NAME));
+    let mut users = open(&dir);
     assert_eq!(users.sessions().find(&[1; 32], NOW_MS).unwrap().unwrap().role, Role::Admin);
     assert!(!users.accounts(NOW_MS).unwrap()[0].has_second_factor);
     assert!(sign_in(&mut users, &Proof::Password("ada".into(), hash("a"))).is_some());
@@ -178,13 +178,13 @@ fn a_file_of_format_1_keeps_its_users_and_sessions() {
 
 #[test]
 fn a_repair_reads_format_1_and_keeps_second_factors() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join(FILE_NAME);
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join(FILE_NAME);
     write_format_1(&path);
     assert_eq!(REPAIR.examine(&path).unwrap(), None);
     let report = REPAIR.repair(&path, "first").unwrap().report;
     assert!(!report.concat().contains("lost all others"), "{report:?}");
-    open(&folder).connection.execute("UPDATE account SET totp_key = x'01'", []).unwrap();
+    open(&dir).connection.execute("UPDATE account SET totp_key = x'01'", []).unwrap();
     REPAIR.repair(&path, "second").unwrap();
-    assert!(open(&folder).accounts(NOW_MS).unwrap()[0].has_second_factor);
+    assert!(open(&dir).accounts(NOW_MS).unwrap()[0].has_second_factor);
 }

@@ -244,7 +244,7 @@ impl Gate {
     fn record(&self) {
         let Some(users) = &self.users else { return };
         Mark::Required.set(users);
-        if self.records.lacks_folder && self.mode != LoginMode::Required {
+        if self.records.lacks_dir && self.mode != LoginMode::Required {
             tracing::warn!(
                 "there is no directory to record that this server has users; set HOME or \
                  STATE_DIRECTORY, or {REQUIRE_LOGIN}"

@@ -46,8 +46,8 @@ fn a_request_presents_a_name_a_token_or_a_session() {
 
 #[tokio::test]
 async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("users.sqlite");
     let access = access(&path).await;
     let user = HeaderName::from_static("x-forwarded-user");
     let token = Secret::random().unwrap();
@@ -69,8 +69,8 @@ async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
 
 #[tokio::test]
 async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
-    let folder = tempfile::tempdir().unwrap();
-    let [path, away] = ["users.sqlite", "away"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    let [path, away] = ["users.sqlite", "away"].map(|name| dir.path().join(name));
     let access = access(&path).await;
     let mut users = Users::open(&path).unwrap();
     let password = HashedPassword::new("correct horse").unwrap();
@@ -97,8 +97,8 @@ async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
 
 #[test]
 fn once_there_are_users_only_a_trusted_proxy_names_one() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("users.sqlite");
     let users = Users::open(&path).unwrap();
     let role_of_ada = |way, is_trusted| {
         let (ada, arrival) = (Credential::Proxy("ada".into()), arrival(way, is_trusted));

@@ -250,8 +250,8 @@ mod tests {
 
     #[tokio::test]
     async fn changes_of_another_process_are_reported_and_read() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join(FILE_NAME);
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join(FILE_NAME);
         let file = Arc::new(UsersFile::open(&path).unwrap());
         assert!(!file.with(|users| users.has_user()).await.unwrap());
         let mut changes = file.changes();
@@ -263,8 +263,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_read_only_file_of_format_1_signs_people_in_and_is_migrated_later() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join(FILE_NAME);
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join(FILE_NAME);
         let old = "INSERT INTO account VALUES ('ada', 'user', 'admin', 'a', NULL, 1, NULL);
                    PRAGMA application_id = 0x52557365; PRAGMA user_version = 1";
         let old =
@@ -296,10 +296,10 @@ mod tests {
 
     #[tokio::test]
     async fn a_copy_in_its_place_is_read_and_without_any_file_nothing_is() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join(FILE_NAME);
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join(FILE_NAME);
         let file = Arc::new(UsersFile::open(&path).unwrap());
-        let copy = folder.path().join("copy");
+        let copy = dir.path().join("copy");
         add(&Users::open(&copy).unwrap(), "ada");
         std::fs::rename(&copy, &path).unwrap();
         assert!(file.with(|users| users.has_user()).await.unwrap());

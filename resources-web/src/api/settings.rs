@@ -45,12 +45,12 @@ fn editing(state: &AppState) -> Editing {
     }
 }
 
-fn folder(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
+fn part_dir(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
     state.settings.args.edit.folder.of(part.name())
 }
 
 fn is_present(state: &AppState, part: Part) -> bool {
-    folder(state, part).is_some_and(|folder| exchange::is_attended(&folder))
+    part_dir(state, part).is_some_and(|dir| exchange::is_attended(&dir))
 }
 
 fn part_called(name: &str) -> ApiResult<Part> {
@@ -62,8 +62,8 @@ fn part_called(name: &str) -> ApiResult<Part> {
 
 /// What the service of `part` last published; empty if it never did.
 pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing::State> {
-    let Some(folder) = folder(state, part) else { return Ok(editing::State::default()) };
-    let read = tokio::task::spawn_blocking(move || exchange::state(&folder)).await;
+    let Some(dir) = part_dir(state, part) else { return Ok(editing::State::default()) };
+    let read = tokio::task::spawn_blocking(move || exchange::state(&dir)).await;
     read.map_err(|_| ApiError::internal())?.map(Option::unwrap_or_default).map_err(|error| {
         ApiError::unavailable(format!(
             "the directory of the {} cannot be read: {error}",
@@ -229,10 +229,10 @@ async fn call_service(
     request: &Request,
     limit: Duration,
 ) -> ApiResult<Answer> {
-    let folder = folder(state, part).ok_or_else(|| elsewhere(part))?;
+    let dir = part_dir(state, part).ok_or_else(|| elsewhere(part))?;
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
-    exchange::ask(&folder, request, limit).await.map_err(|error| match error {
+    exchange::ask(&dir, request, limit).await.map_err(|error| match error {
         Unanswered::Nobody => elsewhere(part),
         Unanswered::Late => ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
@@ -243,7 +243,7 @@ async fn call_service(
         ),
         Unanswered::Folder(error) => ApiError::unavailable(format!(
             "nothing was changed, as the web server cannot use {}: {error}",
-            folder.display()
+            dir.display()
         )),
     })
 }

@@ -106,7 +106,7 @@ impl HistoryArgs {
             Some(HistoryStorage::File(path)) if !path.as_os_str().is_empty() => {
                 Some(Location::File(path.clone()))
             }
-            _ => Some(Location::File(in_state_folder(FILE_NAME)?)),
+            _ => Some(Location::File(in_state_dir(FILE_NAME)?)),
         })
     }
 
@@ -154,9 +154,9 @@ fn parse_max_size(text: &str) -> Result<u64, String> {
 ///
 /// # Errors
 /// When there is no folder for it.
-pub(super) fn in_state_folder(file: &str) -> Result<PathBuf, Failure> {
-    let folder = state_folder(|name| std::env::var_os(name));
-    folder.map(|folder| folder.join(file)).ok_or_else(|| {
+pub(super) fn in_state_dir(file: &str) -> Result<PathBuf, Failure> {
+    let dir = state_dir(|name| std::env::var_os(name));
+    dir.map(|dir| dir.join(file)).ok_or_else(|| {
         Failure::settings(
             "there is no directory to store history in: name a file with --history \
              (RESOURCES_HISTORY), or give --history off",
@@ -165,29 +165,29 @@ pub(super) fn in_state_folder(file: &str) -> Result<PathBuf, Failure> {
 }
 
 /// Where a service or a user keeps state, by the `variable`s of the environment.
-pub(super) fn state_folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
-    let folder = |name| variable(name).map(PathBuf::from).filter(|path| path.is_absolute());
+pub(super) fn state_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
+    let dir = |name| variable(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let of_user = || {
-        folder("XDG_STATE_HOME")
-            .or_else(|| folder("HOME").map(|home| home.join(".local/state")))
+        dir("XDG_STATE_HOME")
+            .or_else(|| dir("HOME").map(|home| home.join(".local/state")))
             .map(|state| state.join("resources"))
     };
-    service_folder(&variable).or_else(of_user)
+    service_dir(&variable).or_else(of_user)
 }
 
 /// The folder that systemd gives a service for its state.
-pub(super) fn service_folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
+pub(super) fn service_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     // Several are separated with colons.
-    let folders = variable("STATE_DIRECTORY")?;
-    std::env::split_paths(&folders).find(|path| path.is_absolute())
+    let dirs = variable("STATE_DIRECTORY")?;
+    std::env::split_paths(&dirs).find(|path| path.is_absolute())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn folder_with(variables: &[(&str, &str)]) -> Option<PathBuf> {
-        state_folder(|name| {
+    fn dir_with(variables: &[(&str, &str)]) -> Option<PathBuf> {
+        state_dir(|name| {
             let found = variables.iter().find(|(given, _)| *given == name);
             found.map(|(_, value)| (*value).into())
         })
@@ -198,15 +198,15 @@ mod tests {
         let systemd = ("STATE_DIRECTORY", "/var/lib/resources:/var/lib/other");
         let state = ("XDG_STATE_HOME", "/state");
         let home = ("HOME", "/home/me");
-        for (variables, folder) in [
+        for (variables, dir) in [
             (&[systemd, state, home][..], "/var/lib/resources"),
             (&[state, home], "/state/resources"),
             (&[home], "/home/me/.local/state/resources"),
             (&[("XDG_STATE_HOME", "not/absolute"), home], "/home/me/.local/state/resources"),
         ] {
-            assert_eq!(folder_with(variables), Some(PathBuf::from(folder)), "{variables:?}");
+            assert_eq!(dir_with(variables), Some(PathBuf::from(dir)), "{variables:?}");
         }
-        assert_eq!(folder_with(&[]), None);
+        assert_eq!(dir_with(&[]), None);
     }
 
     #[test]

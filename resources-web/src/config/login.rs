@@ -7,10 +7,10 @@ use resources_accounts::{FILE_NAME, Mark, Users};
 use resources_core::service::{Failure, file_parser};
 use resources_history::Location;
 
-use super::history::{in_state_folder, service_folder, state_folder};
+use super::history::{in_state_dir, service_dir, state_dir};
 
 /// Where `deploy/resources-web.service` keeps its state.
-const FOLDER_OF_SERVICE: &str = "/var/lib/resources-web";
+const SERVICE_STATE_DIR: &str = "/var/lib/resources-web";
 
 /// The name of the file in which a server records that it had users. The package keeps it on a purge.
 const RECORD: &str = "login-required";
@@ -74,7 +74,7 @@ pub(crate) struct Records {
     /// The files in which it records where its users were. They outlast a wrong `--users`.
     pub(crate) files: Vec<PathBuf>,
     /// Whether there is no folder for the record of its port.
-    pub(crate) lacks_folder: bool,
+    pub(crate) lacks_dir: bool,
     /// Where its users would be if a shell had replaced the `~` of `--history`.
     pub(crate) meant_users: Option<PathBuf>,
 }
@@ -109,12 +109,12 @@ impl Places {
         };
         let variable = |name: &str| std::env::var_os(name);
         let home = variable("HOME").map(PathBuf::from);
-        Self { service: service_folder(variable), history, state: state_folder(variable), home }
+        Self { service: service_dir(variable), history, state: state_dir(variable), home }
     }
 
     /// The file of a service stays where it is when its history moves or is turned off.
     pub(super) fn default_users(&self) -> Option<PathBuf> {
-        let of_service = self.service.as_ref().map(|folder| folder.join(FILE_NAME));
+        let of_service = self.service.as_ref().map(|dir| dir.join(FILE_NAME));
         of_service.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
     }
 
@@ -125,14 +125,14 @@ impl Places {
         let Some(users) = missing else { return UsersPath::Expected };
         let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
         let users = absolute(users);
-        let folder = users.parent().unwrap_or(&users);
+        let dir = users.parent().unwrap_or(&users);
         // A first start creates the folders of its other state, too.
         let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
-        let lacks_folder = !folder.exists() && !state.any(|own| absolute(own).starts_with(folder));
-        let has_users_nearby = Mark::is_required_in(folder)
-            || has_or_had_users(&folder.join(FILE_NAME))
+        let lacks_dir = !dir.exists() && !state.any(|own| absolute(own).starts_with(dir));
+        let has_users_nearby = Mark::is_required_in(dir)
+            || has_or_had_users(&dir.join(FILE_NAME))
             || default.is_some_and(|default| has_or_had_users(&default));
-        if (lacks_folder || has_users_nearby) && Mark::of(&users) != Some(Mark::Off) {
+        if (lacks_dir || has_users_nearby) && Mark::of(&users) != Some(Mark::Off) {
             UsersPath::Mistyped
         } else {
             UsersPath::New
@@ -141,19 +141,19 @@ impl Places {
 
     /// Where the server records that it had users. `port` is that of a server for other machines.
     pub(super) fn records(&self, port: Option<u16>) -> Records {
-        if let Some(folder) = &self.service {
-            return Records { files: vec![folder.join(RECORD)], ..Records::default() };
+        if let Some(dir) = &self.service {
+            return Records { files: vec![dir.join(RECORD)], ..Records::default() };
         }
         let of_history = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
         // With a typo in --history, or without any file, only its port identifies the server.
         let port = port.filter(|port| *port != 0);
         let of_port = self.state.as_ref().zip(port);
-        let of_port = of_port.map(|(folder, port)| folder.join(format!("port-{port}.{RECORD}")));
+        let of_port = of_port.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
         let in_home = self.history.as_ref().and_then(|path| path.strip_prefix("~").ok());
         let meant = self.home.as_ref().zip(in_home).map(|(home, path)| home.join(path));
         Records {
             files: of_history.into_iter().chain(of_port).collect(),
-            lacks_folder: port.is_some() && self.state.is_none(),
+            lacks_dir: port.is_some() && self.state.is_none(),
             meant_users: meant.map(|history| history.with_file_name(FILE_NAME)),
         }
     }
@@ -205,13 +205,13 @@ pub fn check_users_path(path: &Path) -> Result<(), Failure> {
 /// # Errors
 /// When there is no folder for it.
 pub fn default_users() -> Result<PathBuf, Failure> {
-    let folder = Path::new(FOLDER_OF_SERVICE);
+    let dir = Path::new(SERVICE_STATE_DIR);
     // With systemd it is a link that only root can follow. Others must not get a file of their own
     // instead, which the service would not read.
-    if folder.symlink_metadata().is_ok() {
-        return Ok(folder.join(FILE_NAME));
+    if dir.symlink_metadata().is_ok() {
+        return Ok(dir.join(FILE_NAME));
     }
-    in_state_folder(FILE_NAME)
+    in_state_dir(FILE_NAME)
         .map_err(|_| Failure::settings("name the users file with --users (RESOURCES_USERS)"))
 }
 
@@ -244,8 +244,8 @@ mod tests {
 
     #[test]
     fn a_missing_folder_and_users_nearby_are_signs_of_a_typo() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = |name: &str| folder.path().join(name);
+        let dir = tempfile::tempdir().unwrap();
+        let path = |name: &str| dir.path().join(name);
         let places = Places { history: Some(path("data/history.sqlite")), ..Places::default() };
         let judge = |name: &str| places.judge(Some(&path(name)));
         assert_eq!(judge("data/users.sqlite"), UsersPath::Expected);
@@ -271,15 +271,15 @@ mod tests {
         let history = Some("~/data/history.sqlite".into());
         let places = Places { history, home: Some("/home/me".into()), ..Places::default() };
         assert_eq!(places.records(None).meant_users, Some("/home/me/data/users.sqlite".into()));
-        assert!(places.records(Some(8888)).lacks_folder && !places.records(None).lacks_folder);
+        assert!(places.records(Some(8888)).lacks_dir && !places.records(None).lacks_dir);
         let records = Places { state: Some("/s".into()), ..Places::default() }.records(Some(8888));
         assert_eq!(records.files, [Path::new("/s/port-8888.login-required")]);
-        assert!(!records.lacks_folder);
+        assert!(!records.lacks_dir);
     }
 
     #[test]
     fn a_service_has_its_record_where_the_package_keeps_it() {
-        let places = Places { service: Some(FOLDER_OF_SERVICE.into()), ..Places::default() };
+        let places = Places { service: Some(SERVICE_STATE_DIR.into()), ..Places::default() };
         let records = places.records(Some(8888)).files;
         assert_eq!(records, [Path::new("/var/lib/resources-web/login-required")]);
         assert!(include_str!("../../../deploy/packages/resources.postrm").contains(RECORD));

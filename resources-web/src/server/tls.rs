@@ -45,8 +45,8 @@ impl Tls {
         let unusable = |reason: String| Failure::settings(format!("--tls-certificate: {reason}"));
         let (sender, changes) = watch::channel(());
         // The folders, as files are replaced by others of the same name.
-        let folders = [folder(&paths.certificate), folder(&paths.key)];
-        let watch = FileWatch::new(&folders, move || {
+        let dirs = [parent_dir(&paths.certificate), parent_dir(&paths.key)];
+        let watch = FileWatch::new(&dirs, move || {
             sender.send_replace(());
         });
         let watch = watch.inspect_err(|error| {
@@ -135,9 +135,9 @@ impl Acceptors {
     }
 }
 
-fn folder(file: &Path) -> &Path {
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
-    folder.unwrap_or(Path::new("."))
+fn parent_dir(file: &Path) -> &Path {
+    let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty());
+    dir.unwrap_or(Path::new("."))
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -204,11 +204,11 @@ mod tests {
     async fn a_key_in_a_folder_that_cannot_be_listed_is_used_and_renewed() {
         use std::os::unix::fs::PermissionsExt as _;
 
-        let folder = tempfile::tempdir().unwrap();
-        let [certificate, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let [certificate, key] = ["cert.pem", "key.pem"].map(|name| dir.path().join(name));
         let paths = TlsPaths { certificate, key };
         write_certificate(&paths);
-        let set_mode = |mode| fs::set_permissions(folder.path(), fs::Permissions::from_mode(mode));
+        let set_mode = |mode| fs::set_permissions(dir.path(), fs::Permissions::from_mode(mode));
         set_mode(0o100).unwrap();
         let tls = Tls::open(&paths);
         set_mode(0o700).unwrap();

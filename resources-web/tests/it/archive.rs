@@ -12,14 +12,14 @@ const DAY_S: u64 = 86_400;
 
 /// A database in a folder of its own.
 pub(crate) struct Archive {
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Archive {
     /// One with hosts `web-1` (id 1) and `web-2` (id 2), resources `cpu` (id 1) and
     /// `disk:/a,b` (id 2), and nothing about them.
     pub(crate) fn new() -> Self {
-        let archive = Self { folder: tempfile::tempdir().unwrap() };
+        let archive = Self { dir: tempfile::tempdir().unwrap() };
         let limits = Limits { max_hosts: 100, ..Limits::default() };
         drop(Recorder::open(&Location::File(archive.file()), limits).unwrap());
         archive.execute(
@@ -36,7 +36,7 @@ impl Archive {
     }
 
     fn file(&self) -> PathBuf {
-        self.folder.path().join("history.sqlite")
+        self.dir.path().join("history.sqlite")
     }
 
     /// Its path, for `--history`.

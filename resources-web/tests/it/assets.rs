@@ -2,8 +2,8 @@ use crate::dashboard::Dashboard;
 
 /// A folder with a page in it.
 fn page() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::create_dir(folder.path().join("assets")).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::create_dir(dir.path().join("assets")).unwrap();
     let files = [
         ("index.html", "<!doctype html><title>mine</title>".to_owned()),
         ("assets/app-1a2b.js", "export {};\n".repeat(100)),
@@ -11,15 +11,15 @@ fn page() -> tempfile::TempDir {
         (".secret", "hidden".to_owned()),
     ];
     for (name, text) in files {
-        std::fs::write(folder.path().join(name), text).unwrap();
+        std::fs::write(dir.path().join(name), text).unwrap();
     }
-    folder
+    dir
 }
 
 #[tokio::test]
 async fn a_folder_is_served_with_types_and_caching() {
-    let folder = page();
-    let dashboard = Dashboard::start(&["--page-dir", folder.path().to_str().unwrap()]).await;
+    let dir = page();
+    let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     let index = dashboard.get("/").await;
     assert_eq!((index.status, index.header("cache-control")), (200, Some("no-cache")));
     assert!(index.header("content-type").unwrap().starts_with("text/html"));
@@ -43,8 +43,8 @@ async fn a_folder_is_served_with_types_and_caching() {
 
 #[tokio::test]
 async fn text_is_compressed_for_clients_that_accept_gzip() {
-    let folder = page();
-    let dashboard = Dashboard::start(&["--page-dir", folder.path().to_str().unwrap()]).await;
+    let dir = page();
+    let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     let path = "/assets/app-1a2b.js";
     let plain = dashboard.get(path).await;
     assert_eq!((plain.header("content-encoding"), plain.body.len()), (None, 1100));
@@ -56,8 +56,8 @@ async fn text_is_compressed_for_clients_that_accept_gzip() {
 
 #[tokio::test]
 async fn without_a_built_page_a_plain_one_says_how_to_build_it() {
-    let folder = tempfile::tempdir().unwrap();
-    let dashboard = Dashboard::start(&["--page-dir", folder.path().to_str().unwrap()]).await;
+    let dir = tempfile::tempdir().unwrap();
+    let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     for path in ["/", "/index.html"] {
         let response = dashboard.get(path).await;
         assert_eq!(response.status, 200, "{path}");
@@ -88,14 +88,14 @@ async fn an_unchanged_embedded_page_is_not_sent_again() {
 
 #[tokio::test]
 async fn the_page_can_be_installed() {
-    let folder = page();
+    let dir = page();
     let public = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/public");
     for file in std::fs::read_dir(public).unwrap() {
         let file = file.unwrap();
-        std::fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
+        std::fs::copy(file.path(), dir.path().join(file.file_name())).unwrap();
     }
-    let folder = folder.path().to_str().unwrap();
-    let dashboard = Dashboard::start(&["--page-dir", folder, "--base-path", "/monitor"]).await;
+    let dir = dir.path().to_str().unwrap();
+    let dashboard = Dashboard::start(&["--page-dir", dir, "--base-path", "/monitor"]).await;
     let manifest = dashboard.get("/monitor/manifest.webmanifest").await;
     assert_eq!(manifest.status, 200);
     assert_eq!(manifest.header("content-type"), Some("application/manifest+json"));

@@ -25,8 +25,8 @@ async fn detail(dashboard: &Dashboard, host: &str) -> Value {
 
 #[tokio::test]
 async fn a_figure_stands_beside_the_trackers_sample_also_after_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let shows_both = async |dashboard: &Dashboard| {
         let detail = detail(dashboard, "db").await;

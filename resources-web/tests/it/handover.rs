@@ -21,7 +21,7 @@ use crate::recording::counted;
 /// A history, and a host whose samples have no numbers: each would count as often as it is read.
 struct Hub {
     file: PathBuf,
-    _folder: TempDir,
+    _dir: TempDir,
     tracker: Bus,
     first_ms: u64,
     sent: u32,
@@ -29,9 +29,9 @@ struct Hub {
 
 impl Hub {
     fn new(tracker: Bus) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("history.sqlite");
-        Self { file, _folder: folder, tracker, first_ms: now_ms() - 600_000, sent: 0 }
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("history.sqlite");
+        Self { file, _dir: dir, tracker, first_ms: now_ms() - 600_000, sent: 0 }
     }
 
     async fn serve(&self, bus: Bus) -> Dashboard {
@@ -139,8 +139,8 @@ async fn history_has_what_the_live_view_skipped_after_a_break_of_the_link() {
 
 #[tokio::test]
 async fn a_wrong_earlier_sample_is_rejected_and_costs_no_other() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let dashboard = Dashboard::start(&["--history", file.to_str().unwrap()]).await;
     // Then the live view has begun. It rejects nothing from before its start.
     dashboard.publish(&analysis("first", 0, 1.0)).await;

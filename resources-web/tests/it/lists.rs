@@ -27,8 +27,8 @@ fn backups(every_ms: u64) -> Value {
 
 #[tokio::test]
 async fn an_hourly_list_is_everywhere_also_after_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let sampled_ms = now_ms() - 1_800_000;

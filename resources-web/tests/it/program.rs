@@ -92,8 +92,8 @@ fn a_port_in_use_is_exit_code_1() {
 
 #[test]
 fn a_foreign_history_file_is_exit_code_2_and_one_in_use_is_1() {
-    let folder = tempfile::tempdir().unwrap();
-    let notes = folder.path().join("notes.txt");
+    let dir = tempfile::tempdir().unwrap();
+    let notes = dir.path().join("notes.txt");
     std::fs::write(&notes, "notes to myself").unwrap();
     let listen = ["--log", "error", "--listen", "127.0.0.1:0", "--history"];
     let with_history = |file: &Path| run(&[&listen[..], &[file.to_str().unwrap()]].concat());
@@ -102,7 +102,7 @@ fn a_foreign_history_file_is_exit_code_2_and_one_in_use_is_1() {
 
     ends(&with_history(Path::new("/dev/null/history.sqlite")), 2, "--history /dev/null");
 
-    let file = folder.path().join("history.sqlite");
+    let file = dir.path().join("history.sqlite");
     let limits = Limits { max_hosts: 1, ..Limits::default() };
     let _other = Recorder::open(&Location::File(file.clone()), limits).unwrap();
     ends(&with_history(&file), 1, "another server");
@@ -121,8 +121,8 @@ async fn the_health_check_asks_a_running_dashboard() {
 
 #[test]
 fn the_log_names_the_file_of_users() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("users.sqlite");
     let mut child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
         .args(["--broker-url", "memory:", "--history", "off", "--listen", "127.0.0.1:0"])
         .args(["--log", "info", "--users"])

@@ -36,7 +36,7 @@ const ATTEMPTS: usize = 3;
 struct Proxy {
     address: SocketAddr,
     child: Child,
-    _folder: TempDir,
+    _dir: TempDir,
 }
 
 impl Drop for Proxy {
@@ -55,19 +55,19 @@ impl Proxy {
         arguments: &[&str],
     ) -> Self {
         for _ in 0..ATTEMPTS {
-            let folder = tempfile::tempdir().unwrap();
+            let dir = tempfile::tempdir().unwrap();
             // Another program may take it before the proxy does.
             let address = SocketAddr::from((Ipv4Addr::LOCALHOST, free_port()));
-            let file = folder.path().join("configuration");
-            std::fs::write(&file, configuration(address.port(), folder.path())).unwrap();
+            let file = dir.path().join("configuration");
+            std::fs::write(&file, configuration(address.port(), dir.path())).unwrap();
             let child = Command::new(program)
                 .args(arguments)
                 .arg(&file)
-                .env("HOME", folder.path())
+                .env("HOME", dir.path())
                 .stdin(Stdio::null())
                 .spawn()
                 .unwrap();
-            let mut proxy = Self { address, child, _folder: folder };
+            let mut proxy = Self { address, child, _dir: dir };
             eventually("the proxy listens, or ends", || {
                 let ended = proxy.has_ended();
                 async move { ended || TcpStream::connect(address).await.is_ok() }
@@ -85,30 +85,30 @@ impl Proxy {
     }
 
     async fn nginx(program: &Path, to: SocketAddr) -> Self {
-        let configuration = |port: u16, folder: &Path| {
+        let configuration = |port: u16, dir: &Path| {
             let site = replaced(NGINX, "listen 443 ssl;", &format!("listen 127.0.0.1:{port};"));
             let site = without_lines(&site, "ssl_certificate");
-            let users = folder.join("users");
+            let users = dir.join("users");
             std::fs::write(&users, "anna:{PLAIN}secret\n").unwrap();
             let site = replaced(&site, "/etc/nginx/resources-users", users.to_str().unwrap());
             let site = replaced(&site, "127.0.0.1:8888", &to.to_string());
             let timeout = format!("proxy_read_timeout {}s;", SHORT_TIMEOUT.as_secs());
             let site = replaced(&site, "proxy_read_timeout 1m;", &timeout);
-            let folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
-                .map(|name| format!("{name}_temp_path {}/{name};\n", folder.display()))
+            let dirs = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+                .map(|name| format!("{name}_temp_path {}/{name};\n", dir.display()))
                 .concat();
             format!(
                 "daemon off;\nmaster_process off;\npid {}/pid;\nerror_log stderr;\nevents {{}}\n\
-                 http {{\naccess_log off;\n{folders}{site}}}\n",
-                folder.display()
+                 http {{\naccess_log off;\n{dirs}{site}}}\n",
+                dir.display()
             )
         };
         Self::start(program, configuration, &["-e", "stderr", "-c"]).await
     }
 
     async fn caddy(program: &Path, to: SocketAddr) -> Self {
-        let configuration = |port: u16, folder: &Path| {
-            let users = folder.join("users");
+        let configuration = |port: u16, dir: &Path| {
+            let users = dir.join("users");
             std::fs::write(&users, format!("anna {ANNAS_HASH}\n")).unwrap();
             let address = format!("http://{NAME}:{port} {{\n\tbind 127.0.0.1");
             let site = replaced(CADDY, &format!("{NAME} {{"), &address);
@@ -137,16 +137,16 @@ fn without_lines(text: &str, word: &str) -> String {
 
 /// A page to serve.
 fn page() -> TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::create_dir(folder.path().join("assets")).unwrap();
-    std::fs::write(folder.path().join("index.html"), "<title>mine</title>").unwrap();
-    std::fs::write(folder.path().join("assets/app.js"), "export {};\n").unwrap();
-    folder
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::create_dir(dir.path().join("assets")).unwrap();
+    std::fs::write(dir.path().join("index.html"), "<title>mine</title>").unwrap();
+    std::fs::write(dir.path().join("assets/app.js"), "export {};\n").unwrap();
+    dir
 }
 
 async fn under_monitor(page: &TempDir) -> Dashboard {
-    let folder = page.path().to_str().unwrap();
-    let args = ["--base-path", "/monitor", "--allowed-host", NAME, "--page-dir", folder];
+    let dir = page.path().to_str().unwrap();
+    let args = ["--base-path", "/monitor", "--allowed-host", NAME, "--page-dir", dir];
     let user = ["--user-header", "X-Forwarded-User"];
     let broker = relay::echo().await;
     let relay = ["--relay", &broker, "--relay-installer-port", "1"];

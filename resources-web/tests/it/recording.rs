@@ -24,8 +24,8 @@ pub(crate) fn counted(file: &Path, host: &str) -> i64 {
 
 #[tokio::test]
 async fn a_restarted_dashboard_continues_its_history() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let mut last_ms = 0;
@@ -48,8 +48,8 @@ async fn a_restarted_dashboard_continues_its_history() {
 
 #[tokio::test]
 async fn a_restarted_dashboard_shows_hosts_that_were_silent_before() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let hour_ms = 3_600_000;
@@ -77,8 +77,8 @@ async fn a_restarted_dashboard_shows_hosts_that_were_silent_before() {
 
 #[tokio::test]
 async fn the_live_view_continues_while_history_cannot_be_written() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let dashboard = Dashboard::start(&["--history", file.to_str().unwrap()]).await;
     let other = Connection::open(&file).unwrap();
     other.execute_batch("BEGIN IMMEDIATE").unwrap();
@@ -104,8 +104,8 @@ async fn the_live_view_continues_while_history_cannot_be_written() {
 async fn a_program_killed_repeatedly_counts_every_sample_once() {
     const SAMPLES: u64 = 3_000;
     const KILLS: u64 = 4;
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let url = tokio::task::spawn_blocking(shared_broker).await.unwrap();
     let exchange = unique_exchange();
     let bus = open_bus(url, &exchange);

@@ -28,7 +28,7 @@ use crate::dashboard::Dashboard;
 /// An authority, and its certificate for `127.0.0.1` and `broker.invalid`.
 struct Certificates {
     authority: String,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Certificates {
@@ -39,8 +39,8 @@ impl Certificates {
         let names = ["127.0.0.1", "broker.invalid"].map(String::from);
         let mut params = CertificateParams::new(names).unwrap();
         params.distinguished_name.push(DnType::CommonName, "hub");
-        let (key, folder) = (KeyPair::generate().unwrap(), tempfile::tempdir().unwrap());
-        let this = Self { authority: authority.pem(), folder };
+        let (key, dir) = (KeyPair::generate().unwrap(), tempfile::tempdir().unwrap());
+        let this = Self { authority: authority.pem(), dir };
         std::fs::write(this.path("chain"), params.signed_by(&key, &authority).unwrap().pem())
             .unwrap();
         std::fs::write(this.path("key"), key.serialize_pem()).unwrap();
@@ -48,7 +48,7 @@ impl Certificates {
     }
 
     fn path(&self, name: &str) -> String {
-        self.folder.path().join(name).to_str().unwrap().to_owned()
+        self.dir.path().join(name).to_str().unwrap().to_owned()
     }
 
     async fn dashboard(&self, args: &[&str]) -> Dashboard {
@@ -196,8 +196,8 @@ async fn a_tracker_learns_that_the_relay_is_off_or_its_broker_is_down() {
 
 #[tokio::test]
 async fn the_relay_needs_no_sign_in_but_refuses_plain_text_long_messages_and_pages() {
-    let folder = tempfile::tempdir().unwrap();
-    let users = folder.path().join("users.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let users = dir.path().join("users.sqlite");
     let login = ["--login", "required", "--users", users.to_str().unwrap()];
     let dashboard = Dashboard::start(&[&["--relay", &echo().await][..], &login].concat()).await;
     assert_eq!(dashboard.get("/api/v1/hosts").await.status, 401);

@@ -22,13 +22,13 @@ pub(crate) const SHOP: &str = "title = 'Acme'\n[[show]]\ncheck = 'shop'\nname = 
 /// The file of a status page, which need not exist.
 pub(crate) struct PageFile {
     path: PathBuf,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl PageFile {
     fn absent() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        Self { path: folder.path().join("status.toml"), folder }
+        let dir = tempfile::tempdir().unwrap();
+        Self { path: dir.path().join("status.toml"), dir }
     }
 
     pub(crate) fn new(text: &str) -> Self {
@@ -129,7 +129,7 @@ async fn an_outage_is_public_as_soon_as_it_has_enough_failures() {
 #[tokio::test]
 async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
     let file = PageFile::new(SHOP);
-    let history = file.folder.path().join("history.sqlite");
+    let history = file.dir.path().join("history.sqlite");
     let args = ["--status-page", file.path(), "--history", history.to_str().unwrap()];
     let failed_ms = now_ms() - 60_000;
     for (place, from_ms) in [("early", failed_ms), ("late", failed_ms - 600_000)] {
@@ -180,7 +180,7 @@ async fn the_page_is_off_while_its_file_shows_nothing() {
 #[tokio::test]
 async fn a_mistake_changes_nothing_and_an_unknown_name_is_logged() {
     let file = PageFile::new(SHOP);
-    let log = file.folder.path().join("log");
+    let log = file.dir.path().join("log");
     let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
     let args = ["--listen", &address.to_string(), "--status-page", file.path()];
     let _program = Program::alone(&args, Stdio::from(std::fs::File::create(&log).unwrap()));

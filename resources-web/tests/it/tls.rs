@@ -17,20 +17,20 @@ use crate::dashboard::{Dashboard, HttpResponse, settings};
 const NAME: &str = "dashboard.example.com";
 
 /// Writes a new certificate and its key.
-fn write_certificate(folder: &Path) -> CertificateDer<'static> {
+fn write_certificate(dir: &Path) -> CertificateDer<'static> {
     let CertifiedKey { cert, signing_key } =
         generate_simple_self_signed([NAME.to_owned()]).unwrap();
     // As tools do it: each file replaces the one before.
     for (name, text) in [("cert.pem", cert.pem()), ("key.pem", signing_key.serialize_pem())] {
-        let written = folder.join("new");
+        let written = dir.join("new");
         std::fs::write(&written, text).unwrap();
-        std::fs::rename(written, folder.join(name)).unwrap();
+        std::fs::rename(written, dir.join(name)).unwrap();
     }
     cert.der().clone()
 }
 
-async fn serve(folder: &TempDir, args: &[&str]) -> Dashboard {
-    let [certificate, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
+async fn serve(dir: &TempDir, args: &[&str]) -> Dashboard {
+    let [certificate, key] = ["cert.pem", "key.pem"].map(|name| dir.path().join(name));
     let (certificate, key) = (certificate.to_str().unwrap(), key.to_str().unwrap());
     let tls = ["--tls-certificate", certificate, "--tls-key", key, "--allowed-host", NAME];
     Dashboard::start(&[&tls[..], args].concat()).await
@@ -63,25 +63,25 @@ async fn get(
 
 #[tokio::test]
 async fn a_new_certificate_is_used_without_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let first = write_certificate(folder.path());
-    let dashboard = serve(&folder, &[]).await;
+    let dir = tempfile::tempdir().unwrap();
+    let first = write_certificate(dir.path());
+    let dashboard = serve(&dir, &[]).await;
     assert_eq!(get(&dashboard, &first, "/healthz").await.unwrap().status, 200);
-    let second = write_certificate(folder.path());
+    let second = write_certificate(dir.path());
     let is_new = async || get(&dashboard, &second, "/healthz").await.is_ok();
     eventually("the new certificate is used", is_new).await;
     assert!(get(&dashboard, &first, "/healthz").await.is_err());
 
-    std::fs::write(folder.path().join("key.pem"), "damaged").unwrap();
+    std::fs::write(dir.path().join("key.pem"), "damaged").unwrap();
     assert_eq!(get(&dashboard, &second, "/api/v1/hosts").await.unwrap().status, 200);
     dashboard.stop().await;
 }
 
 #[tokio::test]
 async fn this_machine_may_use_http_and_others_are_sent_to_https() {
-    let folder = tempfile::tempdir().unwrap();
-    write_certificate(folder.path());
-    let dashboard = serve(&folder, &["--base-path", "/monitor"]).await;
+    let dir = tempfile::tempdir().unwrap();
+    write_certificate(dir.path());
+    let dashboard = serve(&dir, &["--base-path", "/monitor"]).await;
     assert_eq!(dashboard.get("/monitor/api/v1/hosts").await.status, 200);
     let other = [("host", NAME), ("x-forwarded-for", "192.0.2.7")];
     let sent = dashboard.request("GET", "/monitor/?a=b", &other).await;
@@ -94,9 +94,9 @@ async fn this_machine_may_use_http_and_others_are_sent_to_https() {
 
 #[tokio::test]
 async fn a_damaged_key_ends_the_start_without_being_quoted() {
-    let folder = tempfile::tempdir().unwrap();
-    write_certificate(folder.path());
-    let [certificate, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
+    let dir = tempfile::tempdir().unwrap();
+    write_certificate(dir.path());
+    let [certificate, key] = ["cert.pem", "key.pem"].map(|name| dir.path().join(name));
     std::fs::write(&key, "-----BEGIN PRIVATE KEY-----\nhunter2\n").unwrap();
     let args = [
         ["--listen", "127.0.0.1:0"],

@@ -107,8 +107,8 @@ async fn one_failing_place_is_no_outage_while_the_others_are_only_late() {
 
 #[tokio::test]
 async fn uptime_rules_and_absences_survive_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let now = now_ms();
@@ -203,8 +203,8 @@ async fn only_maintenance_is_left_out_of_uptime() {
 
 #[tokio::test]
 async fn a_check_has_its_names_and_keeps_its_latest_results_over_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let (mut browser, now) = (first.connect().await, now_ms());
@@ -230,8 +230,8 @@ async fn a_check_has_its_names_and_keeps_its_latest_results_over_a_restart() {
 
 #[tokio::test]
 async fn a_display_name_reaches_browsers_without_a_sample_and_survives_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];
     let report = |rules: Value| {
         json!({

@@ -35,7 +35,7 @@ const PROXY: [(&str, &str); 2] = [("x-forwarded-proto", "https"), ("x-forwarded-
 /// A file of users, which tests change as `resources user` does.
 struct Team {
     path: PathBuf,
-    _folder: TempDir,
+    _dir: TempDir,
 }
 
 impl Team {
@@ -51,8 +51,8 @@ impl Team {
     }
 
     fn empty() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        Self { path: folder.path().join("users.sqlite"), _folder: folder }
+        let dir = tempfile::tempdir().unwrap();
+        Self { path: dir.path().join("users.sqlite"), _dir: dir }
     }
 
     fn users(&self) -> Users {

@@ -154,8 +154,8 @@ mod tests {
 
     #[test]
     fn a_code_that_was_used_on_a_full_disk_stays_used() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("users.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("users.sqlite");
         let mut users = Users::open(&path).unwrap();
         users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
         let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();

@@ -246,8 +246,8 @@ mod tests {
 
     #[test]
     fn sessions_without_room_count_from_memory_and_are_written_later() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("users.sqlite");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("users.sqlite");
         let mut users = Users::open(&path).unwrap();
         let password = HashedPassword::new("correct horse").unwrap();
         users.add_user("ada", Role::Admin, &password, 1).unwrap();

@@ -128,8 +128,8 @@ mod tests {
 
     #[test]
     fn issuer_and_subject_identify_a_person_and_no_name_is_shared() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut users = Users::open(&folder.path().join("users.sqlite")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let mut users = Users::open(&dir.path().join("users.sqlite")).unwrap();
         users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
         let mut admit = |issuer: &str, subject: &str, name: &str| {
             let [issuer, subject, name] = [issuer, subject, name].map(str::to_owned);

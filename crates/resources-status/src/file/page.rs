@@ -76,15 +76,15 @@ fn slugs(file: &Table) -> Vec<String> {
 ///
 /// An operator's file that is missing or wrong at the start does not stop the dashboard. It then counts as
 /// empty, unless the last good file is stored in the folder that systemd names in `STATE_DIRECTORY`.
-pub fn follow(path: Option<&Path>, folder: &SettingsDir) -> Result<Followed, Failure> {
-    editing::follow(StatusFormat, path.map(source), folder)
+pub fn follow(path: Option<&Path>, dir: &SettingsDir) -> Result<Followed, Failure> {
+    editing::follow(StatusFormat, path.map(source), dir)
 }
 
 fn source(path: &Path) -> Source {
-    let folders = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-    let folder = folders.and_then(|list| std::env::split_paths(&list).next());
+    let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+    let dir = dirs.and_then(|list| std::env::split_paths(&list).next());
     let mut source = Source::new(path);
-    source.copy = folder.map(|folder| folder.join("last-good-status.toml"));
+    source.copy = dir.map(|dir| dir.join("last-good-status.toml"));
     source.is_optional = true;
     if source.is_absent() {
         tracing::warn!("--status-page {} does not exist; it is read when it does", path.display());

@@ -34,8 +34,8 @@ fn a_file_without_entries_is_off() {
 fn a_file_is_read_alike_as_people_save_it() {
     let plain =
         format!("{SHOP}[[note]]\nat = 2026-01-31 17:00:00\nabout = [\"Shop\"]\ntext = '''a\nb'''");
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("s.toml");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("s.toml");
     for saved in [
         format!("\u{feff}{}", plain.replace('\n', "\r\n")),
         plain.replace('"', "'"),

@@ -7,8 +7,8 @@ fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
 
 #[test]
 fn a_tilde_in_history_hides_no_users() {
-    let folder = tempfile::tempdir().unwrap();
-    let (users, meant) = (folder.path().join("users"), folder.path().join("meant"));
+    let dir = tempfile::tempdir().unwrap();
+    let (users, meant) = (dir.path().join("users"), dir.path().join("meant"));
     let records = Records { meant_users: Some(meant.clone()), ..Records::default() };
     let gate = Gate { users: Some(users.clone()), records, ..Gate::default() };
     assert_eq!(gate.served(false), Served::Everybody);
@@ -30,8 +30,8 @@ fn the_log_warns_when_the_page_does() {
 }
 
 fn stays_closed(mode: LoginMode) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = |name: &str| folder.path().join(name);
+    let dir = tempfile::tempdir().unwrap();
+    let path = |name: &str| dir.path().join(name);
     let gate = |users: Option<&str>| Gate {
         users: users.map(path),
         mode,
@@ -52,8 +52,8 @@ fn stays_closed(mode: LoginMode) {
 #[test]
 fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
     for mode in [LoginMode::Auto, LoginMode::Required] {
-        let folder = tempfile::tempdir().unwrap();
-        let (users, record) = (folder.path().join("users"), folder.path().join("login-required"));
+        let dir = tempfile::tempdir().unwrap();
+        let (users, record) = (dir.path().join("users"), dir.path().join("login-required"));
         let records = Records { files: vec![record], ..Records::default() };
         let start = || Gate {
             users: Some(users.clone()),
@@ -78,8 +78,8 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
 
 #[test]
 fn a_provider_without_a_local_admin_is_warned_of() {
-    let folder = tempfile::tempdir().unwrap();
-    let users = Users::open(&folder.path().join("users")).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let users = Users::open(&dir.path().join("users")).unwrap();
     users
         .add_user("ada", Role::Operator, &resources_accounts::HashedPassword::of_nobody(), 1)
         .unwrap();

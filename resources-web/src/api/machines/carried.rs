@@ -34,22 +34,22 @@ const GONE_AFTER_MS: u64 = 600_000;
 
 /// Carries out the moves that the hub publishes, until the server stops.
 pub(crate) async fn follow_moves(state: Arc<AppState>) {
-    if let Some(folder) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
-        state.closing.run_until_cancelled(follow(&state, &folder)).await;
+    if let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
+        state.closing.run_until_cancelled(follow(&state, &dir)).await;
     }
     state.closing.cancelled().await;
 }
 
-async fn follow(state: &AppState, folder: &Path) {
+async fn follow(state: &AppState, dir: &Path) {
     // The hub may create the folder later.
-    let nearest = || folder.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
+    let nearest = || dir.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
     let mut seen: Vec<MachineMove> = Vec::new();
     let (mut retry_at, mut wait) = (None, FIRST_RETRY);
     loop {
         let watched = nearest();
         let changes = Changes::new(watched).ok();
         while nearest() == watched {
-            let open: Vec<MachineMove> = exchange::state(folder).ok().flatten().unwrap_or_default();
+            let open: Vec<MachineMove> = exchange::state(dir).ok().flatten().unwrap_or_default();
             if open != seen || retry_at.is_some_and(|at| at <= Instant::now()) {
                 if open.is_empty() || catch_up(state).await.is_none() {
                     state.moves.problem.send_replace(None);

@@ -37,7 +37,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
 ) -> ApiResult<Option<T>> {
-    let Some(folder) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
+    let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
         return Ok(None);
     };
     let (permits, limit) = match request {
@@ -49,7 +49,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let calling = exchange::ask::<Result<T, MachineRefusal>>(&folder, request, limit + MARGIN);
+    let calling = exchange::ask::<Result<T, MachineRefusal>>(&dir, request, limit + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(refused),
@@ -60,7 +60,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
         )),
         Err(Unanswered::Folder(error)) => Err(ApiError::unavailable(format!(
             "the web server cannot use {}: {error}",
-            folder.display()
+            dir.display()
         ))),
     }
 }

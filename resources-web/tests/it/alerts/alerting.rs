@@ -60,8 +60,8 @@ async fn pages_the_api_and_metrics_say_whether_alerting_is_on_and_the_server_sta
 
 #[tokio::test]
 async fn the_note_and_the_reason_of_an_end_are_stored() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let arguments = ["--history", file.to_str().unwrap()];
     let dashboard = Dashboard::start(&arguments).await;
     let mut browser = dashboard.connect().await;

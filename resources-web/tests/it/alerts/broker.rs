@@ -139,8 +139,8 @@ async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert(
 #[tokio::test(flavor = "multi_thread")]
 async fn a_program_killed_repeatedly_stores_every_alert_once() {
     const KILLS: usize = 3;
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let url = tokio::task::spawn_blocking(shared_broker).await.unwrap();
     let exchange = unique_exchange();
     let bus = open_bus(url, &exchange);

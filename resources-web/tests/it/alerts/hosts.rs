@@ -20,8 +20,8 @@ async fn hosts(dashboard: &Dashboard, field: &str) -> Vec<Value> {
 
 #[tokio::test]
 async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_silent() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
     let arguments = ["--history", file.to_str().unwrap(), "--forget-after", "1h"];
     let dashboard = Dashboard::start(&arguments).await;
     raise_of(&dashboard.bus, "dead", "silent", None).await;

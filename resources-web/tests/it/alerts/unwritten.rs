@@ -15,8 +15,8 @@ fn is_halted(alerts: &Alerts) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pages_see_that_alerts_cannot_be_written_and_which_are_missing() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.db");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.db");
     let dashboard = Dashboard::start(&["--history", file.to_str().unwrap()]).await;
     let state = async || dashboard.get("/readyz").await.json()["alerts"].clone();
     let mut browser = dashboard.connect().await;

@@ -144,7 +144,7 @@ async fn visit_all_of_own_listener(dashboard: &Dashboard, headers: &[(&str, &str
 #[tokio::test]
 async fn no_route_shows_a_visitor_what_was_not_chosen() {
     let file = PageFile::new(FILE);
-    let path = file.folder.path().join("users.sqlite");
+    let path = file.dir.path().join("users.sqlite");
     let (users, token) = (Users::open(&path).unwrap(), Secret::random().unwrap());
     let password = HashedPassword::new("correct horse").unwrap();
     users.add_user("zzsecret-user", Role::Admin, &password, now_ms()).unwrap();

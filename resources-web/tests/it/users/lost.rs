@@ -38,9 +38,9 @@ async fn a_mistyped_path_opens_no_page_for_others() {
 async fn a_mistyped_path_opens_no_page_at_the_first_start_after_an_upgrade() {
     let team = Team::new();
     // Earlier versions wrote no marks.
-    let folder = tempfile::tempdir().unwrap();
-    fs::copy(&team.path, folder.path().join("users.sqlite")).unwrap();
-    let typo = folder.path().join("user.sqlite");
+    let dir = tempfile::tempdir().unwrap();
+    fs::copy(&team.path, dir.path().join("users.sqlite")).unwrap();
+    let typo = dir.path().join("user.sqlite");
     let dashboard = Dashboard::start(&["--users", typo.to_str().unwrap()]).await;
     assert!(is_closed(&dashboard).await);
     assert_eq!(dashboard.get("/api/v1/first-admin").await.json()["state"], "users_lost");

@@ -21,13 +21,13 @@ fn root() -> Editor {
 
 /// The admins `ada` and `bob`, and the viewer `vera`.
 fn team() -> (Users, tempfile::TempDir) {
-    let folder = tempfile::tempdir().unwrap();
-    let mut users = Users::open(&folder.path().join(FILE_NAME)).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let mut users = Users::open(&dir.path().join(FILE_NAME)).unwrap();
     users.connection.execute_batch("PRAGMA synchronous = OFF").unwrap();
     for (name, role) in [("ada", Role::Admin), ("bob", Role::Admin), ("vera", Role::Viewer)] {
         users.edit(&root(), name, Edit::AddUser(role, &hash(name)), None).unwrap();
     }
-    (users, folder)
+    (users, dir)
 }
 
 fn admin_token(users: &mut Users, maker: &str, name: &str, ends_ms: Option<u64>) -> Digest {
@@ -42,7 +42,7 @@ fn role_of(users: &Users, token: &Digest) -> Option<Role> {
 
 #[test]
 fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     admin_token(&mut users, "ada", "script", None);
     let of_provider =
         "INSERT INTO account (name, kind, role, created_ms) VALUES ('eve', 'sso', 'admin', 1)";
@@ -65,7 +65,7 @@ fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
 
 #[test]
 fn a_change_to_an_account_that_was_changed_meanwhile_is_refused() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let seen = Some(users.change_log().revision("vera").unwrap());
     users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Viewer, &hash("z")), None).unwrap();
     let first = users.edit(&by("ada"), "vera", Edit::SetRole(Role::Operator), seen).unwrap();
@@ -76,7 +76,7 @@ fn a_change_to_an_account_that_was_changed_meanwhile_is_refused() {
 
 #[test]
 fn a_token_has_at_most_the_role_of_its_maker_and_ends_with_it() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let first = admin_token(&mut users, "bob", "first", None);
     let second = admin_token(&mut users, "first", "second", None);
     let lowered = users.edit(&by("ada"), "bob", Edit::SetRole(Role::Viewer), None).unwrap();
@@ -94,7 +94,7 @@ fn a_token_has_at_most_the_role_of_its_maker_and_ends_with_it() {
 
 #[test]
 fn a_token_that_is_kept_gains_no_role() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let token = admin_token(&mut users, "bob", "script", None);
     users.edit(&by("ada"), "bob", Edit::SetRole(Role::Operator), None).unwrap();
     users
@@ -106,7 +106,7 @@ fn a_token_that_is_kept_gains_no_role() {
 
 #[test]
 fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     admin_token(&mut users, "bob", "first", None);
     admin_token(&mut users, "first", "second", None);
     let keep = Edit::Remove { even_last: false, keep_made: true };
@@ -124,7 +124,7 @@ fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
 
 #[test]
 fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let added =
         users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Admin, &hash("z")), None).unwrap();
     let token = admin_token(&mut users, "zoe", "script", None);
@@ -140,7 +140,7 @@ fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
 
 #[test]
 fn a_token_with_an_end_makes_nothing_that_ends_later() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     admin_token(&mut users, "ada", "brief", Some(NOW_MS + 10));
     let secret = Secret::random().unwrap();
     for edit in [Edit::AddToken(Role::Viewer, &secret, None), Edit::AddLink(&secret, NOW_MS + 11)] {
@@ -152,7 +152,7 @@ fn a_token_with_an_end_makes_nothing_that_ends_later() {
 
 #[test]
 fn only_the_last_change_to_an_account_is_undone_and_only_for_a_while() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let first = users.edit(&by("ada"), "vera", Edit::SetRole(Role::Operator), None).unwrap();
     let second = users.edit(&by("bob"), "vera", Edit::SetRole(Role::Admin), None).unwrap();
     assert_eq!(users.undo(&by("ada"), first.id), Err(EditError::CannotUndo));
@@ -169,7 +169,7 @@ fn only_the_last_change_to_an_account_is_undone_and_only_for_a_while() {
 
 #[test]
 fn a_removed_user_does_not_return_beside_one_of_the_same_name() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let removed = users.edit(&by("ada"), "vera", REMOVE, None).unwrap();
     let added =
         users.edit(&by("ada"), "Vera", Edit::AddUser(Role::Viewer, &hash("v")), None).unwrap();
@@ -180,7 +180,7 @@ fn a_removed_user_does_not_return_beside_one_of_the_same_name() {
 
 #[test]
 fn a_removal_keeps_every_column_of_a_user() {
-    let (users, _folder) = team();
+    let (users, _dir) = team();
     let mut columns =
         users.connection.prepare("SELECT name FROM pragma_table_info('account')").unwrap();
     for column in columns.query_map([], |row| row.get::<_, String>(0)).unwrap() {
@@ -192,7 +192,7 @@ fn a_removal_keeps_every_column_of_a_user() {
 
 #[test]
 fn the_log_is_bounded_and_forgets_removed_users() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     users.edit(&by("ada"), "vera", REMOVE, None).unwrap();
     let kept = |users: &Users| -> u32 {
         users.connection.query_row("SELECT count(*) FROM removed", [], |row| row.get(0)).unwrap()
@@ -210,7 +210,7 @@ fn the_log_is_bounded_and_forgets_removed_users() {
 
 #[test]
 fn an_own_password_keeps_only_the_own_session() {
-    let (mut users, _folder) = team();
+    let (mut users, _dir) = team();
     let proof = Proof::Password("vera".into(), hash("vera"));
     for session in [[1; 32], [2; 32]] {
         users.sessions().start(&proof, &session, NOW_MS, NOW_MS + 9).unwrap().unwrap();
@@ -225,10 +225,10 @@ fn an_own_password_keeps_only_the_own_session() {
 
 #[test]
 fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
-    let (mut users, folder) = team();
+    let (mut users, dir) = team();
     admin_token(&mut users, "ada", "script", None);
     drop(users);
-    let path = folder.path().join(FILE_NAME);
+    let path = dir.path().join(FILE_NAME);
     REPAIR.repair(&path, "test").unwrap();
     let users = Users::open(&path).unwrap();
     let changes = users.change_log().list(NOW_MS).unwrap();
@@ -238,13 +238,13 @@ fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
 
 #[test]
 fn a_repair_makes_a_viewer_of_a_token_whose_maker_is_lost() {
-    let (mut users, folder) = team();
+    let (mut users, dir) = team();
     let tokens =
         ["ada", "bob"].map(|maker| admin_token(&mut users, maker, &format!("of {maker}"), None));
     let lose = "PRAGMA foreign_keys = OFF; DELETE FROM account WHERE name = 'bob'";
     users.connection.execute_batch(lose).unwrap();
     drop(users);
-    let path = folder.path().join(FILE_NAME);
+    let path = dir.path().join(FILE_NAME);
     let report = REPAIR.repair(&path, "test").unwrap().report.concat();
     assert!(report.contains("viewers now: of bob"), "{report}");
     let users = Users::open(&path).unwrap();
@@ -256,8 +256,8 @@ fn a_repair_makes_a_viewer_of_a_token_whose_maker_is_lost() {
 
 #[test]
 fn no_first_admin_is_added_without_a_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join(FILE_NAME);
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join(FILE_NAME);
     let added = Users::empty(&path).unwrap().add_first_admin("ada", &hash("a"), NOW_MS);
     assert!(matches!(added, Err(EditError::File(_))), "{added:?}");
     assert_eq!(Mark::of(&path), None);
