@@ -7,11 +7,11 @@ mod diagnosis;
 mod events;
 mod export;
 mod history;
+mod host_management;
 mod hosts;
 mod items;
 mod jobs;
 mod limit_replay;
-mod machines;
 mod metric_names;
 mod metrics;
 mod people;
@@ -39,7 +39,7 @@ use resources_core::contract::HostName;
 
 use crate::error::{ApiError, ApiResult};
 
-pub(crate) use machines::follow_moves;
+pub(crate) use host_management::follow_moves;
 pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
 

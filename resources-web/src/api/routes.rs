@@ -17,9 +17,9 @@ use resources_core::bus::RELAY_PATH;
 use super::people::{self, accounts, first_admin, own_password};
 use super::request::MAX_SMALL_BODY_BYTES;
 use super::{
-    alerts, check_import, checks, diagnosis, export, history, hosts, items, jobs, limit_replay,
-    machines, metric_names, metrics, processes, readiness, relay, second_factor, session, settings,
-    silences, socket, sso, status_page, thresholds, uptime, usual,
+    alerts, check_import, checks, diagnosis, export, history, host_management, hosts, items, jobs,
+    limit_replay, metric_names, metrics, processes, readiness, relay, second_factor, session,
+    settings, silences, socket, sso, status_page, thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -101,12 +101,12 @@ pub(super) fn all() -> Vec<Route> {
         POST check_import::PATH, ADMIN, check_import::convert, check_import::describe;
         GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
         GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
-        GET "/api/v1/machines", ADMIN, machines::machines, machines::describe::machines;
-        POST "/api/v1/machines/offers", ADMIN, machines::offer, machines::describe::offer;
-        DELETE "/api/v1/machines/offers/{id}", ADMIN, machines::cancel, machines::describe::cancel;
-        POST "/api/v1/machines/removals", ADMIN, machines::remove, machines::describe::remove;
-        GET "/api/v1/machines/changes", ADMIN, machines::changes, machines::describe::changes;
-        POST "/api/v1/machines/changes/{id}/undo", ADMIN, machines::undo, machines::describe::undo;
+        GET "/api/v1/machines", ADMIN, host_management::list, host_management::describe::list;
+        POST "/api/v1/machines/offers", ADMIN, host_management::offer, host_management::describe::offer;
+        DELETE "/api/v1/machines/offers/{id}", ADMIN, host_management::cancel, host_management::describe::cancel;
+        POST "/api/v1/machines/removals", ADMIN, host_management::remove, host_management::describe::remove;
+        GET "/api/v1/machines/changes", ADMIN, host_management::changes, host_management::describe::changes;
+        POST "/api/v1/machines/changes/{id}/undo", ADMIN, host_management::undo, host_management::describe::undo;
         GET "/api/v1/items", VIEWER, items::items, items::describe;
         GET "/api/v1/metrics", VIEWER, metric_names::metric_names, metric_names::describe;
         GET "/api/v1/export", VIEWER, export::export, export::describe;

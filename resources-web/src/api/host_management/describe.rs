@@ -20,7 +20,7 @@ fn begins(operation: Operation) -> Operation {
         .status(504, LATE)
 }
 
-pub(in crate::api) fn machines() -> Operation {
+pub(in crate::api) fn list() -> Operation {
     let after = "Waits up to 10 s while `revision` is this one. Follow an offer with it.";
     Operation::new("The hosts that have credentials, and the newest offer.")
         .details("The install commands of the offer are left out where others could read the connection.")

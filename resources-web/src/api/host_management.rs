@@ -1,11 +1,11 @@
 //! `/api/v1/machines`: adds, renames and removes machines. `resources hub serve` has the rights for that;
 //! this server decides who may ask, and how the request reached the hub.
 
-mod carried;
+mod address;
 #[cfg(test)]
 pub(super) mod describe;
 mod hub;
-mod way;
+mod moves;
 
 use std::sync::Arc;
 
@@ -15,9 +15,9 @@ use axum::http::StatusCode;
 use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
 
-pub(crate) use self::carried::follow_moves;
+use self::address::PageAddress;
 use self::hub::{call_hub, try_call_hub};
-use self::way::PageAddress;
+pub(crate) use self::moves::follow_moves;
 use super::events;
 use super::request::{Body, Context};
 use crate::access::Way;
@@ -29,16 +29,16 @@ use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["after"];
 
-pub(super) async fn machines(cx: Context) -> ApiResult<Json<Machines>> {
+pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
     let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
     let found: Option<Machines> = try_call_hub(&cx.state, &MachineRequest::Look { after }).await?;
-    let mut machines = found.unwrap_or_default();
-    machines.has_relay = cx.state.settings.args.relay.relay.is_some();
-    machines.settings_problem.clone_from(&cx.state.moves.problem.borrow());
-    if let Some(offer) = machines.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
+    let mut hosts = found.unwrap_or_default();
+    hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
+    hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
+    if let Some(offer) = hosts.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
         offer.lines = None;
     }
-    Ok(Json(machines))
+    Ok(Json(hosts))
 }
 
 pub(super) async fn offer(
@@ -88,13 +88,13 @@ async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<
     let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = try_call_hub(&state, &request).await?;
     let settings_problem = if had_login.is_some() {
-        carried::catch_up(&state).await
+        moves::catch_up(&state).await
     } else {
         let removal = Removal { host: host.clone(), successor: None, timestamp_ms: now_ms() };
         events::publish(&state, host.clone(), Kind::Removal, &removal, removal.timestamp_ms)
             .await?;
         tracing::info!("{by} removed the history and the alerts of {host}");
-        carried::drop_settings(&state, &by, &host).await
+        moves::drop_settings(&state, &by, &host).await
     };
     Ok(RemovedMachine { has_lost_login: had_login == Some(true), settings_problem })
 }
