@@ -160,8 +160,8 @@ impl Gate {
             seen.had_users = false;
             self.open();
         }
-        let is_offered = !has_user && self.may_add_first_admin(seen.had_users);
-        seen.code = if is_offered { self.print_code() } else { None };
+        let needs_code = !has_user && self.may_add_first_admin(seen.had_users);
+        seen.code = if needs_code { self.print_code() } else { None };
         served
     }
 

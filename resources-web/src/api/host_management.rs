@@ -35,21 +35,21 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
     let mut hosts = found.unwrap_or_default();
     hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
     hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
-    if let Some(offer) = hosts.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
-        offer.lines = None;
+    if let Some(command) = hosts.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
+        command.lines = None;
     }
     Ok(Json(hosts))
 }
 
-pub(super) async fn offer(
+pub(super) async fn create_command(
     cx: Context,
     page: PageAddress,
     body: Body<NewOffer>,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
-    begin(&cx, &page, body.parse()?).await
+    request_command(&cx, &page, body.parse()?).await
 }
 
-async fn begin(
+async fn request_command(
     cx: &Context,
     page: &PageAddress,
     asked: NewOffer,
@@ -63,16 +63,16 @@ async fn begin(
     let args = &cx.state.settings.args;
     let via = page.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
     let (by, page_host) = (cx.author()?, page.host().map(str::to_owned));
-    let offer: Offer =
+    let command: Offer =
         call_hub(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
-    Ok((StatusCode::CREATED, Json(offer)))
+    Ok((StatusCode::CREATED, Json(command)))
 }
 
 pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Json<Offer>> {
     let id = id.parse().map_err(|_| ApiError::missing(format!("there is no offer {id:?}")))?;
     let request = MachineRequest::Cancel { by: cx.author()?, id };
-    let offer: Offer = call_hub(&cx.state, &request).await?;
-    Ok(Json(Offer { lines: None, ..offer }))
+    let command: Offer = call_hub(&cx.state, &request).await?;
+    Ok(Json(Offer { lines: None, ..command }))
 }
 
 pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedMachine>> {
@@ -120,5 +120,5 @@ pub(super) async fn undo(
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
-    begin(&cx, &page, NewOffer { host, former_host, ..NewOffer::default() }).await
+    request_command(&cx, &page, NewOffer { host, former_host, ..NewOffer::default() }).await
 }

@@ -102,7 +102,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/uptime", VIEWER, uptime::uptime, uptime::describe_uptime;
         GET "/api/v1/outages", VIEWER, uptime::outages, uptime::describe_outages;
         GET "/api/v1/machines", ADMIN, host_management::list, host_management::describe::list;
-        POST "/api/v1/machines/offers", ADMIN, host_management::offer, host_management::describe::offer;
+        POST "/api/v1/machines/offers", ADMIN, host_management::create_command, host_management::describe::create_command;
         DELETE "/api/v1/machines/offers/{id}", ADMIN, host_management::cancel, host_management::describe::cancel;
         POST "/api/v1/machines/removals", ADMIN, host_management::remove, host_management::describe::remove;
         GET "/api/v1/machines/changes", ADMIN, host_management::changes, host_management::describe::changes;

@@ -60,13 +60,13 @@ impl Discovery {
             })
         };
         let methods = document.token_endpoint_auth_methods_supported.unwrap_or_default();
-        let offers = |method: &str| methods.iter().any(|offered| offered == method);
+        let supports = |method: &str| methods.iter().any(|supported| supported == method);
         Ok(Self {
             authorization: endpoint(&document.authorization_endpoint)?,
             token: endpoint(&document.token_endpoint)?,
             keys: endpoint(&document.jwks_uri)?,
             userinfo: document.userinfo_endpoint.as_deref().map(endpoint).transpose()?,
-            takes_basic_auth: offers("client_secret_basic") || !offers("client_secret_post"),
+            takes_basic_auth: supports("client_secret_basic") || !supports("client_secret_post"),
             issuer: document.issuer,
             scopes: document.scopes_supported,
         })
@@ -79,7 +79,7 @@ impl Discovery {
             // Several providers refuse a scope that they do not know, and `groups` is no standard.
             scopes.extend(["profile", "email", "groups"].into_iter().filter(|&scope| {
                 match &self.scopes {
-                    Some(offered) => offered.iter().any(|offered| offered == scope),
+                    Some(supported) => supported.iter().any(|supported| supported == scope),
                     None => scope != "groups",
                 }
             }));
@@ -122,10 +122,10 @@ mod tests {
 
     #[test]
     fn groups_are_requested_only_where_they_are_offered_or_chosen() {
-        let offering = |scopes| check("scopes_supported", scopes).unwrap();
-        assert_eq!(offering(Value::Null).scope(&[]), "openid profile email");
-        assert_eq!(offering(json!(["groups", "email"])).scope(&[]), "openid email groups");
+        let supporting = |scopes| check("scopes_supported", scopes).unwrap();
+        assert_eq!(supporting(Value::Null).scope(&[]), "openid profile email");
+        assert_eq!(supporting(json!(["groups", "email"])).scope(&[]), "openid email groups");
         let chosen = ["openid roles".to_owned(), "email".to_owned()];
-        assert_eq!(offering(json!([])).scope(&chosen), "openid roles email");
+        assert_eq!(supporting(json!([])).scope(&chosen), "openid roles email");
     }
 }

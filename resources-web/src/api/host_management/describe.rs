@@ -8,7 +8,7 @@ const LOCKED: &str = "Editing is locked with `--editing off`.";
 const NOT_SERVED: &str = "`resources hub serve` does not take this server's requests.";
 const LATE: &str = "`resources hub serve` took the request, and did not respond in time.";
 
-fn begins(operation: Operation) -> Operation {
+fn creates_command(operation: Operation) -> Operation {
     operation
         .json::<Offer>(
             201,
@@ -30,16 +30,18 @@ pub(in crate::api) fn list() -> Operation {
         .status(504, LATE)
 }
 
-pub(in crate::api) fn offer() -> Operation {
+pub(in crate::api) fn create_command() -> Operation {
     let details = "Run one of the install commands on the host within an hour. They are secrets, so this needs \
                    HTTPS or `localhost`. Only one offer is valid at a time; the same request of the same \
                    sender gets the open one again. After a rename, the dashboard's thresholds, levels, labels, \
                    note, routes and status entries follow the new name.";
-    begins(Operation::new("Creates the command that adds or renames a host, or upgrades trackers."))
-        .details(details)
-        .body::<NewOffer>()
-        .status(400, "A field is wrong; `field` names it.")
-        .status(409, "Another offer is open.")
+    creates_command(Operation::new(
+        "Creates the command that adds or renames a host, or upgrades trackers.",
+    ))
+    .details(details)
+    .body::<NewOffer>()
+    .status(400, "A field is wrong; `field` names it.")
+    .status(409, "Another offer is open.")
 }
 
 pub(in crate::api) fn cancel() -> Operation {
@@ -71,8 +73,10 @@ pub(in crate::api) fn changes() -> Operation {
 }
 
 pub(in crate::api) fn undo() -> Operation {
-    begins(Operation::new("Creates the install command that gives a renamed host its former name."))
-        .path("id", "The id of the change.", "1")
-        .status(404, "The log has no such change.")
-        .status(409, "The change cannot be undone, or another offer is open.")
+    creates_command(Operation::new(
+        "Creates the install command that gives a renamed host its former name.",
+    ))
+    .path("id", "The id of the change.", "1")
+    .status(404, "The log has no such change.")
+    .status(409, "The change cannot be undone, or another offer is open.")
 }
