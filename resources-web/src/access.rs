@@ -39,7 +39,7 @@ const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long open pages stay so while the file of users cannot be read, as another process may write
 /// to it.
-const UNREADABLE_LIMIT: Duration = Duration::from_secs(30);
+const UNREADABLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How soon such a file is read again.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -278,7 +278,7 @@ impl Access {
         loop {
             match self.visitor(visitor.credential.clone(), arrival).await {
                 Ok(now) if now == *visitor => {}
-                Err(NoVisitor::Unknown(_)) if known.elapsed() < UNREADABLE_LIMIT => {
+                Err(NoVisitor::Unknown(_)) if known.elapsed() < UNREADABLE_TIMEOUT => {
                     sleep(READ_AGAIN_AFTER).await;
                     continue;
                 }

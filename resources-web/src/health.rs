@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use crate::config::Settings;
 
 /// Bound on the whole check.
-const LIMIT: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Most bytes of an answer that are read.
 const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
@@ -27,9 +27,9 @@ pub async fn check(settings: &Settings) -> Result<(), Failure> {
             "--health-check needs the port the dashboard listens on, not port 0",
         ));
     }
-    let response = match timeout(LIMIT, request_readiness(address)).await {
+    let response = match timeout(TIMEOUT, request_readiness(address)).await {
         Ok(response) => response.map_err(|error| format!("http://{address}/readyz: {error}")),
-        Err(_) => Err(format!("http://{address}/readyz: no response within {LIMIT:?}")),
+        Err(_) => Err(format!("http://{address}/readyz: no response within {TIMEOUT:?}")),
     };
     response.and_then(|response| judge(&response)).map_err(Failure::failed)
 }

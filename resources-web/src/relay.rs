@@ -24,7 +24,7 @@ use crate::error::{ApiError, ApiResult};
 use crate::seldom_log::SeldomLog;
 
 /// Time limit for a connection to the broker or the installer, with looking the name up.
-const CONNECT_LIMIT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Longest message of a client. Those of a tracker have 4 KiB at most.
 const MAX_MESSAGE_BYTES: usize = 16 * 1024;
@@ -147,7 +147,7 @@ impl Relay {
 }
 
 async fn connect(target: &Target) -> Result<TcpStream, String> {
-    let tcp = timeout(CONNECT_LIMIT, TcpStream::connect(target.to_string())).await;
-    let tcp = tcp.map_err(|_| format!("no response in {CONNECT_LIMIT:?}"))?;
+    let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(target.to_string())).await;
+    let tcp = tcp.map_err(|_| format!("no response in {CONNECT_TIMEOUT:?}"))?;
     tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| error.to_string())
 }

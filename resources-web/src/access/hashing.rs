@@ -12,7 +12,7 @@ use crate::error::{ApiError, ApiResult};
 static PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// How long a password waits for its turn.
-const PERMIT_LIMIT: Duration = Duration::from_secs(5);
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Runs `work`, which hashes a password.
 ///
@@ -21,7 +21,7 @@ const PERMIT_LIMIT: Duration = Duration::from_secs(5);
 pub(crate) async fn hash<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> ApiResult<T> {
-    let Ok(Ok(permit)) = timeout(PERMIT_LIMIT, PERMITS.acquire()).await else {
+    let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("others are signing in; try again in a moment"));
     };
     // The work holds the permit, as it goes on when the client is gone.

@@ -20,7 +20,7 @@ use crate::protocol::{CheckImport, ImportedEntry};
 pub(crate) const PATH: &str = "/api/v1/check-import";
 
 /// How long an upload may stand still.
-const PAUSE_LIMIT: Duration = Duration::from_secs(30);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// An upload takes room in the temporary directory, so a second one is refused.
 static UPLOADS: Semaphore = Semaphore::const_new(1);
@@ -65,7 +65,7 @@ async fn receive(body: Body) -> ApiResult<Upload> {
     };
     let mut upload = off_the_live_path(Upload::new).await?.map_err(unwritable)?;
     let mut pieces = body.into_data_stream();
-    while let Some(piece) = timeout(PAUSE_LIMIT, pieces.next()).await.map_err(stalled)? {
+    while let Some(piece) = timeout(IDLE_TIMEOUT, pieces.next()).await.map_err(stalled)? {
         let piece = piece.map_err(incomplete)?;
         upload = off_the_live_path(move || upload.append(&piece)).await?.map_err(unwritable)?;
     }

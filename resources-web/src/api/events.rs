@@ -19,7 +19,7 @@ pub(super) const TAKES_EFFECT: &str = "The request becomes an event on the bus. 
     that comes back through the stream: a moment after the response, and on all web servers.";
 
 /// How long the broker may take to confirm.
-const CONFIRM_LIMIT: Duration = Duration::from_secs(5);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Publishes `event` about `host`, and waits until the broker has it.
 pub(super) async fn publish<T: Serialize>(
@@ -35,7 +35,7 @@ pub(super) async fn publish<T: Serialize>(
     // Retried until confirmed: an event that arrives twice counts once.
     let publisher = state.bus.publisher();
     let publishing = publisher.publish_until_confirmed(&message);
-    let reason = match timeout(CONFIRM_LIMIT, publishing).await {
+    let reason = match timeout(CONFIRM_TIMEOUT, publishing).await {
         Ok(Ok(())) => return Ok(()),
         Ok(Err(PublishError::Unroutable(_))) => {
             "the broker has no stream of alerts; restart the server, which declares it"

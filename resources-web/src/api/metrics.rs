@@ -29,10 +29,10 @@ pub use names::{HostMetric, host_metrics};
 static PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// How long a scrape waits for its turn.
-const PERMIT_LIMIT: Duration = Duration::from_secs(5);
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long sending a scrape may take.
-const SEND_LIMIT: Duration = Duration::from_secs(10);
+const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 
 const CHECK_VERDICT: &str = "resources_check_verdict";
 
@@ -71,7 +71,7 @@ static BEHIND: LazyLock<metrics::Seconds> = LazyLock::new(|| {
 });
 
 pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
-    let Ok(Ok(permit)) = timeout(PERMIT_LIMIT, PERMITS.acquire()).await else {
+    let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("other scrapes are running; try again in a moment"));
     };
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
@@ -130,7 +130,7 @@ fn stream(
                 }
             }
         };
-        if timeout(SEND_LIMIT, send).await.is_err() {
+        if timeout(SEND_TIMEOUT, send).await.is_err() {
             tracing::debug!("a client did not read its scrape in time");
         }
         drop(permit);
@@ -169,10 +169,10 @@ mod tests {
         let slow = scrape(&PERMITS).await;
         // It waits for the slow one.
         let next = scrape(&PERMITS).await;
-        assert_eq!(begun.elapsed().as_secs(), SEND_LIMIT.as_secs());
+        assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
         assert_eq!(to_bytes(next, 100).await.unwrap(), "a\nb\nc\nd\n");
         assert!(to_bytes(slow, 100).await.is_err(), "it is not whole");
         assert_eq!(PERMITS.acquire().await.map(drop).ok(), Some(()));
-        assert_eq!(begun.elapsed().as_secs(), SEND_LIMIT.as_secs());
+        assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
     }
 }

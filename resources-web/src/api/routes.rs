@@ -18,8 +18,8 @@ use super::people::{self, accounts, first_admin, own_password};
 use super::request::MAX_SMALL_BODY_BYTES;
 use super::{
     alerts, check_import, checks, diagnosis, export, history, host_management, hosts, items, jobs,
-    limit_replay, metric_names, metrics, processes, readiness, relay, second_factor, session,
-    settings, silences, socket, sso, status_page, thresholds, uptime, usual,
+    metric_names, metrics, processes, readiness, relay, second_factor, session, settings, silences,
+    socket, sso, status_page, threshold_replay, thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Needed};
 use crate::base_path::BasePath;
@@ -112,7 +112,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/export", VIEWER, export::export, export::describe;
         GET "/api/v1/history", VIEWER, history::status, history::describe_status;
         GET "/api/v1/alerting", VIEWER, alerts::alerting, alerts::describe_alerting;
-        GET "/api/v1/limit-replay", VIEWER, limit_replay::replay, limit_replay::describe;
+        GET "/api/v1/limit-replay", VIEWER, threshold_replay::replay, threshold_replay::describe;
         GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
         GET "/api/v1/alerts/{id}", VIEWER, diagnosis::alert, diagnosis::describe_alert;
         POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR,

@@ -29,8 +29,8 @@ use crate::protocol::{
 use crate::state::AppState;
 
 /// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
-const CHANGE_LIMIT: Duration = Duration::from_secs(10);
-const TRIAL_LIMIT: Duration = Duration::from_secs(14);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
+const TRIAL_TIMEOUT: Duration = Duration::from_secs(14);
 
 /// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
 /// those for each user and not for each server.
@@ -214,7 +214,7 @@ pub(super) async fn trial(
     if !edits.is_empty() {
         cx.require_editing()?;
     }
-    match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_LIMIT).await? {
+    match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_TIMEOUT).await? {
         Answer::Tried(result) => {
             Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
@@ -227,12 +227,12 @@ async fn call_service(
     state: &AppState,
     part: Part,
     request: &Request,
-    limit: Duration,
+    timeout: Duration,
 ) -> ApiResult<Answer> {
     let dir = part_dir(state, part).ok_or_else(|| elsewhere(part))?;
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
-    exchange::ask(&dir, request, limit).await.map_err(|error| match error {
+    exchange::ask(&dir, request, timeout).await.map_err(|error| match error {
         Unanswered::Nobody => elsewhere(part),
         Unanswered::Late => ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,

@@ -13,13 +13,13 @@ use super::METRICS;
 use crate::security::TLS_HANDSHAKE;
 
 /// How long a client may take to begin TLS. From then on the broker limits handshake and login.
-const FIRST_BYTE_LIMIT: Duration = Duration::from_secs(10);
+const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Keeps proxies from closing a quiet connection, and has a living client answer.
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 /// A client that sends nothing for so long, or reads nothing, is gone.
-const SILENCE_LIMIT: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Bytes that are read from the broker at once.
 const CHUNK_BYTES: usize = 4096;
@@ -53,9 +53,9 @@ async fn inward<E>(
     mut client: impl Stream<Item = Result<Message, E>> + Unpin,
     mut broker: impl AsyncWrite + Unpin,
 ) -> End {
-    let mut tls_due = Some(Instant::now() + FIRST_BYTE_LIMIT);
+    let mut tls_due = Some(Instant::now() + FIRST_BYTE_TIMEOUT);
     loop {
-        let due = tls_due.unwrap_or_else(|| Instant::now() + SILENCE_LIMIT);
+        let due = tls_due.unwrap_or_else(|| Instant::now() + IDLE_TIMEOUT);
         let bytes = match timeout_at(due, client.next()).await {
             Ok(Some(Ok(Message::Binary(bytes)))) if !bytes.is_empty() => bytes,
             Ok(Some(Ok(Message::Binary(_) | Message::Ping(_) | Message::Pong(_)))) => continue,
@@ -94,7 +94,7 @@ async fn outward(
             _ = pings.tick() => Message::Ping(Bytes::new()),
         };
         let is_last = matches!(message, Message::Close(_));
-        match timeout(SILENCE_LIMIT, client.send(message)).await {
+        match timeout(IDLE_TIMEOUT, client.send(message)).await {
             _ if is_last => return End::BrokerLeft,
             Ok(Ok(())) => {}
             Ok(Err(_)) => return End::ClientLeft,
@@ -132,9 +132,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_silent_client_is_left() {
         let pong = Message::Pong(Bytes::new());
-        for (first, limit) in [(pong, FIRST_BYTE_LIMIT), (binary(b"\x16"), SILENCE_LIMIT)] {
+        for (first, expected) in [(pong, FIRST_BYTE_TIMEOUT), (binary(b"\x16"), IDLE_TIMEOUT)] {
             let (end, after, _) = end_after(vec![first]).await;
-            assert_eq!((end, after), (End::ClientSilent, limit));
+            assert_eq!((end, after), (End::ClientSilent, expected));
         }
     }
 
@@ -147,6 +147,6 @@ mod tests {
         });
         let begun = Instant::now();
         assert_eq!(outward(broker, Box::pin(client)).await, End::ClientSilent);
-        assert_eq!(begun.elapsed(), PING_INTERVAL + SILENCE_LIMIT);
+        assert_eq!(begun.elapsed(), PING_INTERVAL + IDLE_TIMEOUT);
     }
 }

@@ -30,7 +30,7 @@ const MAX_HEAD_BYTES: usize = 16 * 1024;
 const MAX_HEADERS: usize = 64;
 
 /// How long an unfinished answer may take once the connection is to end.
-const DRAIN_LIMIT: Duration = Duration::from_secs(5);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Pause after the system could not accept a connection, most likely for want of open files.
 pub(super) const FAILURE_PAUSE: Duration = Duration::from_millis(100);
@@ -127,7 +127,7 @@ pub(super) async fn serve(
         served = &mut connection => Ok(served),
         _ = stop.run_until_cancelled(sleep(CONNECTION_LIFETIME)) => {
             connection.as_mut().graceful_shutdown();
-            timeout(DRAIN_LIMIT, connection).await
+            timeout(DRAIN_TIMEOUT, connection).await
         }
     };
     if let Ok(Err(error)) = served {

@@ -13,7 +13,7 @@ use crate::pipeline::{Pipeline, PipelineState};
 use crate::state::AppState;
 
 /// How long the first sample may take. `open-hub.sh` waits a little longer for these lines.
-const START_LIMIT: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The services log the last lines of their start within this time after the first sample. Their
 /// containers have no event for that.
@@ -23,7 +23,7 @@ const LAST_LOG_LINES: Duration = Duration::from_secs(3);
 pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeline>) {
     let Some(url) = published_url(&state.settings) else { return };
     let flowing = pipeline.wait_for(|pipeline| pipeline.state == PipelineState::Flowing);
-    let mut text = if timeout(START_LIMIT, flowing).await.is_ok() {
+    let mut text = if timeout(START_TIMEOUT, flowing).await.is_ok() {
         sleep(LAST_LOG_LINES).await;
         format!("\nThe hub is ready.\nOpen {url}\n")
     } else {

@@ -40,7 +40,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) else {
         return Ok(None);
     };
-    let (permits, limit) = match request {
+    let (permits, timeout) = match request {
         MachineRequest::Look { after: Some(_) } => (&WATCHING, MachineRequest::HOLD_LIMIT),
         MachineRequest::Remove { .. } => {
             (&ACTING, MachineRequest::HOLD_LIMIT + MachineRequest::REMOVAL_LIMIT)
@@ -49,7 +49,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     };
     let busy = |_| ApiError::unavailable("too many requests wait for the hub; try again");
     let _waiting = permits.try_acquire().map_err(busy)?;
-    let calling = exchange::ask::<Result<T, MachineRefusal>>(&dir, request, limit + MARGIN);
+    let calling = exchange::ask::<Result<T, MachineRefusal>>(&dir, request, timeout + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
         Ok(response) => response.map(Some).map_err(refused),

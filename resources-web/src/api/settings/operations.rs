@@ -10,7 +10,7 @@ use resources_model::jobs::PREFIX;
 use serde_json::Map;
 
 use super::references::Moved;
-use super::{CHANGE_LIMIT, call_service, changed, published};
+use super::{CHANGE_TIMEOUT, call_service, changed, published};
 use crate::api::silences;
 use crate::checks::Places;
 use crate::error::{ApiError, ApiResult};
@@ -70,12 +70,12 @@ async fn change_all_parts(
     also: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
     let locations_before = state.live.places(now_ms());
-    let mut change = changed(call_service(state, part, request, CHANGE_LIMIT).await?)?;
+    let mut change = changed(call_service(state, part, request, CHANGE_TIMEOUT).await?)?;
     let operation = operation_of(part, &change);
     let mut failures = Vec::new();
     for (other, Change { id, .. }) in also {
         let undo = Request::Undo { by: change.by.clone(), id, part_of: Some(operation.clone()) };
-        let undone = call_service(state, other, &undo, CHANGE_LIMIT).await.and_then(changed);
+        let undone = call_service(state, other, &undo, CHANGE_TIMEOUT).await.and_then(changed);
         failures.extend(undone.err().map(|error| (other, error)));
     }
     let gone = match part {
@@ -153,5 +153,5 @@ pub(in crate::api) async fn follow(
         edits,
         part_of: Some(operation.clone()),
     };
-    changed(call_service(state, part, &request, CHANGE_LIMIT).await?).map(drop)
+    changed(call_service(state, part, &request, CHANGE_TIMEOUT).await?).map(drop)
 }
