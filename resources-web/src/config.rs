@@ -296,7 +296,7 @@ impl WebArgs {
             args: self.clone(),
             guard: Guard::new(loopback, self.allowed_host.clone(), self.allowed_origin.clone()),
             retention: self.history.retention()?,
-            users_path: places.judge(users.as_deref()),
+            users_path: places.classify_users_path(users.as_deref()),
             login_records: places.records(self.serves_others().then(|| listen.port())),
             oidc: self.oidc.settings(&self.base_path.to_string(), users.is_some())?,
             users,

@@ -31,7 +31,7 @@ pub async fn check(settings: &Settings) -> Result<(), Failure> {
         Ok(response) => response.map_err(|error| format!("http://{address}/readyz: {error}")),
         Err(_) => Err(format!("http://{address}/readyz: no response within {TIMEOUT:?}")),
     };
-    response.and_then(|response| judge(&response)).map_err(Failure::failed)
+    response.and_then(|response| evaluate(&response)).map_err(Failure::failed)
 }
 
 /// The address by which this machine reaches a server that listens on `listen`.
@@ -55,7 +55,7 @@ async fn request_readiness(address: SocketAddr) -> std::io::Result<Vec<u8>> {
 }
 
 /// Whether the answer is that of a ready dashboard.
-fn judge(response: &[u8]) -> Result<(), String> {
+fn evaluate(response: &[u8]) -> Result<(), String> {
     let response = String::from_utf8_lossy(response);
     let foreign = || "another program responds there, not a dashboard".to_owned();
     let (head, body) = response.split_once("\r\n\r\n").ok_or_else(foreign)?;
@@ -88,13 +88,13 @@ mod tests {
     fn only_ready_is_healthy() {
         let response =
             |status: &str, body: &str| format!("HTTP/1.1 {status}\r\na: b\r\n\r\n{body}");
-        assert_eq!(judge(response("200 OK", r#"{"status":"ready"}"#).as_bytes()), Ok(()));
+        assert_eq!(evaluate(response("200 OK", r#"{"status":"ready"}"#).as_bytes()), Ok(()));
         let not_ready = response("503 x", r#"{"status":"not ready","reason":"it is down"}"#);
-        assert!(judge(not_ready.as_bytes()).unwrap_err().contains("it is down"));
+        assert!(evaluate(not_ready.as_bytes()).unwrap_err().contains("it is down"));
         for foreign in
             ["", "HTTP/1.1 200 OK", &response("200 OK", "hello"), &response("200 OK", "{}")]
         {
-            assert!(judge(foreign.as_bytes()).unwrap_err().contains("not a dashboard"));
+            assert!(evaluate(foreign.as_bytes()).unwrap_err().contains("not a dashboard"));
         }
     }
 }

@@ -24,7 +24,7 @@ pub(crate) async fn healthz() -> impl IntoResponse {
 /// of users and files.
 pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoResponse {
     let (alerts, alerting) = state.live.alerts(|board| (board.status(), board.alerting().state));
-    let (status, readiness) = judge(&state.bus.link().borrow(), &alerts, alerting);
+    let (status, readiness) = evaluate(&state.bus.link().borrow(), &alerts, alerting);
     (status, Json(readiness))
 }
 
@@ -62,7 +62,11 @@ struct AlertingReadiness {
     state: AlertingState,
 }
 
-fn judge(link: &Link, alerts: &AlertsStatus, alerting: AlertingState) -> (StatusCode, Readiness) {
+fn evaluate(
+    link: &Link,
+    alerts: &AlertsStatus,
+    alerting: AlertingState,
+) -> (StatusCode, Readiness) {
     let reason = match link.state {
         LinkState::Up => None,
         LinkState::Connecting => Some("connecting to the broker"),
@@ -122,15 +126,16 @@ pub(super) fn describe_readiness() -> Operation {
 mod tests {
     use super::*;
 
-    fn judged(state: LinkState) -> (u16, Value) {
+    fn evaluated(state: LinkState) -> (u16, Value) {
         let alerts = AlertsStatus::Lagging { reason: "disk full".into() };
-        let (status, readiness) = judge(&Link { state, since_ms: 7 }, &alerts, AlertingState::Off);
+        let (status, readiness) =
+            evaluate(&Link { state, since_ms: 7 }, &alerts, AlertingState::Off);
         (status.as_u16(), json!(readiness))
     }
 
     #[test]
     fn a_link_that_is_up_is_ready() {
-        let (status, body) = judged(LinkState::Up);
+        let (status, body) = evaluated(LinkState::Up);
         assert_eq!(status, 200);
         let expected = json!({
             "status": "ready",
@@ -151,7 +156,7 @@ mod tests {
             (LinkState::Refused { reason: reason() }, "refused the link"),
             (LinkState::Closed, "closed"),
         ] {
-            let (status, body) = judged(state);
+            let (status, body) = evaluated(state);
             assert_eq!((status, &body["status"]), (503, &"not ready".into()));
             assert!(body["reason"].as_str().unwrap().contains(words), "{body}");
             assert!(!body.to_string().contains("page"), "{body}");

@@ -119,7 +119,7 @@ impl Places {
     }
 
     /// Judges the path of the file of users. Call this before any part creates its folders.
-    pub(super) fn judge(&self, users: Option<&Path>) -> UsersPath {
+    pub(super) fn classify_users_path(&self, users: Option<&Path>) -> UsersPath {
         let default = self.default_users();
         let missing = users.filter(|path| Some(*path) != default.as_deref() && !path.exists());
         let Some(users) = missing else { return UsersPath::Expected };
@@ -247,23 +247,23 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = |name: &str| dir.path().join(name);
         let places = Places { history: Some(path("data/history.sqlite")), ..Places::default() };
-        let judge = |name: &str| places.judge(Some(&path(name)));
-        assert_eq!(judge("data/users.sqlite"), UsersPath::Expected);
-        assert_eq!(judge("data/team.sqlite"), UsersPath::New);
-        assert_eq!(judge("team.sqlite"), UsersPath::New);
-        assert_eq!(judge("dta/users.sqlite"), UsersPath::Mistyped);
+        let classify = |name: &str| places.classify_users_path(Some(&path(name)));
+        assert_eq!(classify("data/users.sqlite"), UsersPath::Expected);
+        assert_eq!(classify("data/team.sqlite"), UsersPath::New);
+        assert_eq!(classify("team.sqlite"), UsersPath::New);
+        assert_eq!(classify("dta/users.sqlite"), UsersPath::Mistyped);
         for name in ["data", "other"] {
             std::fs::create_dir(path(name)).unwrap();
         }
         Mark::Required.set(&path("other/team.sqlite"));
-        assert_eq!(judge("other/taem.sqlite"), UsersPath::Mistyped);
-        assert_eq!(judge("team.sqlite"), UsersPath::New);
+        assert_eq!(classify("other/taem.sqlite"), UsersPath::Mistyped);
+        assert_eq!(classify("team.sqlite"), UsersPath::New);
         Mark::Required.set(&path("data/users.sqlite"));
-        assert_eq!(judge("team.sqlite"), UsersPath::Mistyped);
+        assert_eq!(classify("team.sqlite"), UsersPath::Mistyped);
         Mark::Off.set(&path("team.sqlite"));
-        assert_eq!(judge("team.sqlite"), UsersPath::New);
+        assert_eq!(classify("team.sqlite"), UsersPath::New);
         std::fs::write(path("other/second.sqlite"), "").unwrap();
-        assert_eq!(judge("other/second.sqlite"), UsersPath::Expected);
+        assert_eq!(classify("other/second.sqlite"), UsersPath::Expected);
     }
 
     #[test]
