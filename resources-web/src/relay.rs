@@ -93,7 +93,7 @@ impl Relay {
         }
     }
 
-    pub(crate) fn refuse(&self, full: Full, arrival: Arrival) -> Response {
+    pub(crate) fn reject(&self, full: Full, arrival: Arrival) -> Response {
         let (counter, status, sentence) = match full {
             Full::All => (
                 &METRICS.full,

@@ -16,14 +16,14 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ances
 
 /// A request that was refused.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Refused<'a> {
+pub(crate) struct RejectedRequest<'a> {
     pub(crate) place: Option<Place>,
     /// The name by which it addresses the server.
     pub(crate) host: &'a str,
     pub(crate) arrival: Arrival,
 }
 
-impl Refused<'_> {
+impl RejectedRequest<'_> {
     /// For a name that is not allowed.
     pub(crate) fn unknown_name(self) -> Remedy {
         let (host, peer) = (self.host, self.arrival.peer);
@@ -133,13 +133,18 @@ mod tests {
     use super::*;
     use crate::access::Peer;
 
-    fn refused<'a>(place: Option<Place>, host: &'a str, peer: &str, is_proxy: bool) -> Refused<'a> {
+    fn rejected<'a>(
+        place: Option<Place>,
+        host: &'a str,
+        peer: &str,
+        is_proxy: bool,
+    ) -> RejectedRequest<'a> {
         let mut headers = HeaderMap::new();
         if is_proxy {
             headers.insert("x-forwarded-for", "198.51.100.1".parse().unwrap());
         }
         let peer = Peer { address: peer.parse().unwrap(), is_tls: false };
-        Refused { place, host, arrival: Arrival::new(peer, host, &headers, &[]) }
+        RejectedRequest { place, host, arrival: Arrival::new(peer, host, &headers, &[]) }
     }
 
     #[test]
@@ -154,8 +159,8 @@ mod tests {
             (Some(Place::Container), "RESOURCES_ALLOWED_HOST.", "RESOURCES_TRUSTED_PROXY."),
             (None, "--allowed-host.", "224.0.0.7 to the server's --trusted-proxy."),
         ] {
-            let name = refused(place, "nas", "224.0.0.7", false).unknown_name();
-            let proxy = refused(place, "nas", "224.0.0.7", true).plain_http();
+            let name = rejected(place, "nas", "224.0.0.7", false).unknown_name();
+            let proxy = rejected(place, "nas", "224.0.0.7", true).plain_http();
             for (Remedy { text, command }, expected) in [(name, for_name), (proxy, for_proxy)] {
                 assert!(text.contains("224.0.0.7"), "{text}");
                 let remedy = command.unwrap_or(text);
@@ -170,21 +175,21 @@ mod tests {
             ("224.0.0.7", "nas --trusted-proxy 224.0.0.7"),
             ("127.0.0.1", "nas --certificate proxy"),
         ] {
-            let remedy = refused(Some(Place::Package), "nas", peer, true).unknown_name();
+            let remedy = rejected(Some(Place::Package), "nas", peer, true).unknown_name();
             assert!(remedy.command.unwrap().ends_with(flags), "{peer}");
         }
     }
 
     #[test]
     fn a_trusted_proxy_lacks_only_a_header() {
-        let remedy = refused(Some(Place::Package), "nas", "127.0.0.1", true).plain_http();
+        let remedy = rejected(Some(Place::Package), "nas", "127.0.0.1", true).plain_http();
         assert!(remedy.text.contains("X-Forwarded-Proto") && remedy.command.is_none());
     }
 
     #[test]
     fn a_name_that_a_shell_would_run_or_no_host_could_use_is_in_no_command() {
         for host in ["$(id)", "a;b", "a'b", "--relay", "127.0.0.1", "[::1]", "resources-web"] {
-            let remedy = refused(Some(Place::Compose), host, "192.0.2.7", false).unknown_name();
+            let remedy = rejected(Some(Place::Compose), host, "192.0.2.7", false).unknown_name();
             assert_eq!(remedy.command.unwrap(), "./open-hub.sh ADDRESS");
         }
     }

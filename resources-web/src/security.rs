@@ -28,13 +28,13 @@ pub(crate) struct Guard {
     loopback: bool,
     hosts: Vec<HostRule>,
     origins: Vec<OriginRule>,
-    pub(crate) refusals: Arc<RefusalLog>,
+    pub(crate) proxy_warnings: Arc<ProxyWarnings>,
 }
 
 impl Guard {
     /// `hosts` and `origins` are allowed besides the server's own.
     pub(crate) fn new(loopback: bool, hosts: Vec<HostRule>, origins: Vec<OriginRule>) -> Self {
-        Self { loopback, hosts, origins, refusals: Arc::default() }
+        Self { loopback, hosts, origins, proxy_warnings: Arc::default() }
     }
 
     /// Checks the name by which a request addresses the server. A foreign page can resolve its own
@@ -80,7 +80,7 @@ impl Guard {
             "the dashboard has the origin {origin}, but its request arrives with the Host {host}; \
              {cause}, or allow this origin with --allowed-origin if the dashboard is yours"
         );
-        self.refusals.foreign_origin(&sentence);
+        self.proxy_warnings.foreign_origin(&sentence);
         Err(sentence)
     }
 }
@@ -91,12 +91,12 @@ const NO_UPGRADE: &str = "a reverse proxy between browser and server does not pa
 
 /// Logs why pages cannot connect.
 #[derive(Debug, Default)]
-pub(crate) struct RefusalLog {
+pub(crate) struct ProxyWarnings {
     origin: SeldomLog,
     upgrade: SeldomLog,
 }
 
-impl RefusalLog {
+impl ProxyWarnings {
     fn foreign_origin(&self, sentence: &str) {
         log(&self.origin, sentence);
     }

@@ -9,10 +9,10 @@
 mod account;
 pub mod defaults;
 mod end;
+mod error;
 mod marks;
 pub mod oidc;
 mod password;
-mod refusal;
 mod repair;
 mod secret;
 mod totp;
@@ -20,9 +20,9 @@ mod users;
 
 pub use account::{Account, AccountKind, Role, check_name, folded_name};
 pub use end::parse_end;
+pub use error::EditError;
 pub use marks::Mark;
 pub use password::{HashedPassword, PasswordError};
-pub use refusal::EditError;
 pub use repair::REPAIR;
 pub use secret::{Digest, Secret, digest};
 pub use totp::{Code, SecondFactor, TotpKey};

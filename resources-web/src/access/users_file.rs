@@ -284,8 +284,8 @@ mod tests {
         );
         let holder = file.with(move |users| users.sessions().start(&proof, &[1; 32], 2, 9)).await;
         assert!(holder.unwrap().is_some());
-        let refused = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
-        assert!(refused.sentence().contains("nothing was saved"), "{}", refused.sentence());
+        let failed = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
+        assert!(failed.sentence().contains("nothing was saved"), "{}", failed.sentence());
 
         set_write_version(1);
         file.opened.lock().await.as_mut().unwrap().since -= MIGRATE_AGAIN_AFTER;

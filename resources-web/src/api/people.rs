@@ -77,7 +77,7 @@ async fn as_admin(
     let (Some(file), Some(name), false) =
         (&cx.state.access.users, cx.visitor.name, cx.visitor.is_open)
     else {
-        return Err(refusal(&EditError::NoUserYet));
+        return Err(to_api_error(&EditError::NoUserYet));
     };
     write(file, move |users| work(users, &Editor::account(name, now_ms()))).await
 }
@@ -91,12 +91,12 @@ async fn write(
         Err(EditError::File(error)) => Err(error),
         done => Ok(done),
     });
-    let change = done.await?.map_err(|error| refusal(&error))?;
+    let change = done.await?.map_err(|error| to_api_error(&error))?;
     tracing::info!(by = change.by, "{}", change.summary);
     Ok(Json(AccountEdited { change, secret: None }))
 }
 
-fn refusal(error: &EditError) -> ApiError {
+fn to_api_error(error: &EditError) -> ApiError {
     match error {
         EditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
         EditError::OutlivesMaker(..) => ApiError::bad_request(error).at_field(["until"]),

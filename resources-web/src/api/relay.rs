@@ -31,7 +31,7 @@ pub(super) async fn relay(
     }
     let slot = match cx.state.relay.slots.take(cx.arrival.client) {
         Ok(slot) => slot,
-        Err(full) => return Ok(cx.state.relay.refuse(full, cx.arrival)),
+        Err(full) => return Ok(cx.state.relay.reject(full, cx.arrival)),
     };
     match (upgrade, &cx.raw_query) {
         (Ok(upgrade), _) => {

@@ -19,7 +19,7 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Lack, Login, LoginState};
-use crate::remedies::Refused;
+use crate::remedies::RejectedRequest;
 use crate::security::single;
 use crate::state::AppState;
 use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};
@@ -79,7 +79,7 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
         let host =
             single(&cx.headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = host.as_ref().map_or("ADDRESS", Authority::host);
-        Refused { place: cx.state.settings.place, host, arrival: cx.arrival }.plain_http()
+        RejectedRequest { place: cx.state.settings.place, host, arrival: cx.arrival }.plain_http()
     });
     Ok(Json(Login { https_remedy, ..login }))
 }
@@ -143,7 +143,7 @@ pub(super) async fn start(
         Ok(holder)
     });
     let holder =
-        holder.await?.ok_or_else(|| refused("this session has expired, or was revoked"))?;
+        holder.await?.ok_or_else(|| unauthorized("this session has expired, or was revoked"))?;
     tracing::info!(client = %cx.arrival.client, "{} signed in", holder.name);
     let length_ms = holder.ends_ms.unwrap_or_default().saturating_sub(now_ms());
     Ok((cookie(cx, secret.reveal(), length_ms / 1_000), holder))
@@ -209,7 +209,7 @@ pub(super) async fn check_password(
     if !is_right {
         // Without the name: somebody may have typed the password there.
         tracing::warn!(client = %arrival.client, "somebody could not sign in");
-        return Err(refused("name or password is wrong"));
+        return Err(unauthorized("name or password is wrong"));
     }
     Ok(Proof::Password(name, hashed))
 }
@@ -231,7 +231,7 @@ async fn check_code(
         ApiError::new(StatusCode::PRECONDITION_REQUIRED, sentence)
     })?;
     let code = Code::parse(code).ok_or_else(|| {
-        refused("type the 6 digits from the app, or the 16 characters of a recovery code")
+        unauthorized("type the 6 digits from the app, or the 16 characters of a recovery code")
     })?;
     // Nobody can guess a recovery code, so it works even after too many wrong codes.
     let counted = matches!(code, Code::Totp(_))
@@ -242,7 +242,7 @@ async fn check_code(
         users.with(move |users| users.second_factors().spend_code(&user, &code, now_ms())).await;
     if matches!(spent, Ok(false)) {
         tracing::warn!(client = %arrival.client, "somebody has the password of {name}, but sent a wrong code");
-        return Err(refused("this code is wrong or was used; try the next one"));
+        return Err(unauthorized("this code is wrong or was used; try the next one"));
     }
     if let Some(counted) = counted {
         state.access.attempts().take_back(counted);
@@ -261,7 +261,7 @@ async fn compare(
     hash(move || (hashed.matches(&password), hashed)).await
 }
 
-fn refused(sentence: &str) -> ApiError {
+fn unauthorized(sentence: &str) -> ApiError {
     ApiError::new(StatusCode::UNAUTHORIZED, sentence)
 }
 

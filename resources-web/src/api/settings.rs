@@ -80,7 +80,7 @@ pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {
 pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Json<PartSettings>> {
     let part = part_called(&part)?;
     let found = published(&cx.state, part).await?;
-    let mistake = found.mistake.clone().map(|cause| {
+    let error = found.mistake.clone().map(|cause| {
         let without_cause = || {
             "The dashboard's settings file has an error; admins can see the details here".to_owned()
         };
@@ -95,7 +95,7 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
         own_file: found.own_file,
         page: rights::visible(cx.visitor.role, part, found.page),
         page_file: Some(found.page_file).filter(|path| !path.is_empty()),
-        mistake,
+        mistake: error,
         warnings: if cx.visitor.role >= Role::Operator { found.warnings } else { Vec::new() },
     }))
 }
@@ -110,7 +110,7 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),
     ];
-    Ok((headers, editing::text_of(&page).map_err(refused)?).into_response())
+    Ok((headers, editing::text_of(&page).map_err(edit_error)?).into_response())
 }
 
 pub(super) async fn changes(
@@ -164,7 +164,7 @@ fn service_absent_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
         Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
     });
     match applied.and_then(|()| editing::text_of(&table)) {
-        Err(error) => refused(error),
+        Err(error) => edit_error(error),
         // Only the service knows a stored secret, so the text would be incomplete.
         Ok(_) if has_hidden_secret(&table) => elsewhere(part),
         Ok(text) => elsewhere(part).with_text(text),
@@ -218,7 +218,7 @@ pub(super) async fn trial(
         Answer::Tried(result) => {
             Ok(Json(Tried { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
         }
-        Answer::Refused(refusal) => Err(refused(refusal)),
+        Answer::Refused(error) => Err(edit_error(error)),
         Answer::Changed(_) => Err(ApiError::internal()),
     }
 }
@@ -251,7 +251,7 @@ async fn call_service(
 fn changed(response: Answer) -> ApiResult<Change> {
     match response {
         Answer::Changed(change) => Ok(change),
-        Answer::Refused(refusal) => Err(refused(refusal)),
+        Answer::Refused(error) => Err(edit_error(error)),
         Answer::Tried(_) => Err(ApiError::internal()),
     }
 }
@@ -263,7 +263,7 @@ fn elsewhere(part: Part) -> ApiError {
     ))
 }
 
-pub(super) fn refused(Refusal { kind, field, reason }: Refusal) -> ApiError {
+pub(super) fn edit_error(Refusal { kind, field, reason }: Refusal) -> ApiError {
     let status = match kind {
         RefusalKind::Wrong => StatusCode::BAD_REQUEST,
         RefusalKind::Conflict => StatusCode::CONFLICT,

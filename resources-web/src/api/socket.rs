@@ -39,14 +39,14 @@ const READ_BUFFER_BYTES: usize = 512;
 
 /// WebSockets that are closed because somebody has to sign in. Each takes at most 2 s; requests for
 /// further ones are refused.
-static REFUSALS: Semaphore = Semaphore::const_new(100);
+static UNAUTHENTICATED_SOCKETS: Semaphore = Semaphore::const_new(100);
 
 pub(super) async fn socket(
     cx: PublicContext,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> ApiResult {
     let upgrade = upgrade.map_err(|rejection| {
-        let cause = cx.state.settings.guard.refusals.no_upgrade(&cx.headers);
+        let cause = cx.state.settings.guard.proxy_warnings.no_upgrade(&cx.headers);
         let cause = cause.map_or_else(|| rejection.to_string(), str::to_owned);
         ApiError::new(rejection.status(), format!("a WebSocket is expected: {cause}"))
     })?;
@@ -59,7 +59,7 @@ pub(super) async fn socket(
     let resume = resume(&cx.query(PARAMETERS)?)?;
     let PublicContext { state, visitor, arrival, .. } = cx;
     let Some(visitor) = visitor else {
-        let permit = REFUSALS.try_acquire().map_err(|_| NoVisitor::SignIn)?;
+        let permit = UNAUTHENTICATED_SOCKETS.try_acquire().map_err(|_| NoVisitor::SignIn)?;
         return Ok(upgrade.on_upgrade(async move |mut socket| {
             session::close(&mut socket, &End::SignedOut).await;
             drop(permit);
@@ -112,7 +112,7 @@ pub(super) async fn socket_problem(mut cx: PublicContext) -> ApiResult<Json<Sock
         Ok(()) if cx.state.socket_permits.available_permits() == 0 => {
             "all WebSockets are taken; close other pages, or raise --max-connections".to_owned()
         }
-        Ok(()) => guard.refusals.dropped_upgrade().to_owned(),
+        Ok(()) => guard.proxy_warnings.dropped_upgrade().to_owned(),
     };
     Ok(Json(SocketProblem { problem }))
 }

@@ -12,7 +12,7 @@ use resources_rules::thresholds::Values;
 use super::host_name;
 use super::query::Query;
 use super::request::Context;
-use super::settings::refused;
+use super::settings::edit_error;
 use super::thresholds::tables;
 use crate::defaults::MAX_REPLAYED_HOSTS;
 use crate::error::{ApiError, ApiResult, reader};
@@ -48,7 +48,7 @@ pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
     let (rules, levels) =
         (tables(&cx.state, Part::Rules).await?, tables(&cx.state, Part::Levels).await?);
     let read = super::off_the_live_path(move || Ok((rules.rules()?, levels.levels()?)));
-    let (rules, levels) = read.await?.map_err(refused)?;
+    let (rules, levels) = read.await?.map_err(edit_error)?;
     let subjects: Vec<Subject> = cx.state.live.fleet(|fleet| {
         let subject = |host: HostName| Subject {
             current: fleet.current(host.as_str()),

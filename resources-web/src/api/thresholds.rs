@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::request::{Body, Context};
-use super::settings::{apply, published, refused};
+use super::settings::{apply, edit_error, published};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -102,7 +102,7 @@ async fn resolve<T: Send + 'static>(
 ) -> ApiResult<T> {
     let (tables, hosts) = (tables(state, part).await?, state.live.fleet(|fleet| fleet.labels()));
     let resolved = tokio::task::spawn_blocking(move || work(&Resolver::new(part, tables, &hosts)?));
-    resolved.await.map_err(|_| ApiError::internal())?.map_err(refused)
+    resolved.await.map_err(|_| ApiError::internal())?.map_err(edit_error)
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ use crate::access::{
     AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, forwarded, is_read,
 };
 use crate::error::{ApiError, ApiResult};
-use crate::remedies::{self, Refused};
+use crate::remedies::{self, RejectedRequest};
 use crate::security::authority;
 use crate::state::AppState;
 
@@ -26,7 +26,7 @@ pub(super) async fn host(
 ) -> Response {
     let authority = match authority(&request) {
         Ok(authority) => authority,
-        Err(refusal) => return refusal.into_response(),
+        Err(error) => return error.into_response(),
     };
     let host = authority.host();
     if state.settings.guard.allows_host(host) {
@@ -34,7 +34,7 @@ pub(super) async fn host(
     }
     let (status, arrival) = (StatusCode::MISDIRECTED_REQUEST, arrival(&state, &request));
     if wants_html(&request) {
-        let remedy = Refused { place: state.settings.place, host, arrival }.unknown_name();
+        let remedy = RejectedRequest { place: state.settings.place, host, arrival }.unknown_name();
         return remedies::page(status, "The hub does not know this name", &remedy);
     }
     let sentence = format_args!(
@@ -61,7 +61,7 @@ pub(super) async fn access(
     let needed = rules.needed(request.method(), request.uri().path());
     let mut response = match admit(&state, needed, &mut request).await {
         Ok(()) => next.run(request).await,
-        Err(refusal) => refusal.into_response(),
+        Err(error) => error.into_response(),
     };
     if response.status() == StatusCode::UNAUTHORIZED {
         // Browsers show no dialog of their own for this scheme.
@@ -136,9 +136,10 @@ pub(super) async fn to_https(
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {
         Ok(host) if would_loop && wants_html(&request) => {
-            let refused = Refused { place: state.settings.place, host: host.host(), arrival };
+            let rejected =
+                RejectedRequest { place: state.settings.place, host: host.host(), arrival };
             let heading = "The hub does not trust this reverse proxy";
-            remedies::page(StatusCode::FORBIDDEN, heading, &refused.plain_http())
+            remedies::page(StatusCode::FORBIDDEN, heading, &rejected.plain_http())
         }
         Ok(host) if !would_loop && is_read(request.method()) => {
             let target = format!("https://{host}{target}");

@@ -104,7 +104,7 @@ async fn after_a_break_the_newest_analyses_come_first_and_the_missed_ones_follow
     proxy.set(Mode::Stall);
     // Then the missed messages are older than the start of the live view.
     tokio::time::sleep(Duration::from_secs(4)).await;
-    let mended = Instant::now();
+    let restored = Instant::now();
     proxy.set(Mode::Pass);
 
     // Published until the link is back, as only new analyses are current then.
@@ -121,7 +121,7 @@ async fn after_a_break_the_newest_analyses_come_first_and_the_missed_ones_follow
     })
     .await;
     // On a stalled machine no new analysis arrives in time, and the missed ones rightly go ahead.
-    let has_waited = mended.elapsed() >= LIVE_FIRST;
+    let has_waited = restored.elapsed() >= LIVE_FIRST;
     assert!(first > MISSED || has_waited, "{first}: the newest one waits for the missed ones");
     eventually("the missed ones follow", async || shown("dies").await.is_object()).await;
     let received_ms = shown("dies").await["received_ms"].clone();

@@ -185,19 +185,19 @@ async fn a_mistake_changes_nothing_and_an_unknown_name_is_logged() {
     let args = ["--listen", &address.to_string(), "--status-page", file.path()];
     let _program = Program::alone(&args, Stdio::from(std::fs::File::create(&log).unwrap()));
     eventually("it listens", async || TcpStream::connect(address).await.is_ok()).await;
-    let mistakes = async || {
+    let errors = async || {
         send_to(address, "GET", "/api/v1/alerting", &[], "").await.json()["mistakes"].take()
     };
 
     file.write(&format!("{SHOP}[[show]]\nhost = 'db-7'\n"));
-    eventually("the mistake is reported", async || mistakes().await.is_array()).await;
-    let cause = mistakes().await[0]["cause"].take();
+    eventually("the mistake is reported", async || errors().await.is_array()).await;
+    let cause = errors().await[0]["cause"].take();
     assert!(cause.as_str().unwrap().contains("status.toml, line 5"), "{cause}");
     until(address, "the old page stays", |page| page["entries"][0]["name"] == "Shop").await;
 
     file.write(&format!("{SHOP}[[show]]\nhost = 'db-7'\nname = 'Data'\n"));
     until(address, "it is unknown", |page| page["entries"][1]["state"] == "unknown").await;
-    assert!(mistakes().await.is_null());
+    assert!(errors().await.is_null());
     let log = std::fs::read_to_string(log).unwrap();
     for named in ["line 5", "the host db-7 as unknown", "the check shop as unknown"] {
         assert_eq!(log.matches(named).count(), 1, "{named}: {log}");

@@ -48,13 +48,13 @@ impl fmt::Display for Endpoint {
 
 /// The body of an error of OAuth.
 #[derive(Deserialize)]
-struct Refusal {
+struct OauthError {
     error: String,
     #[serde(default)]
     error_description: Option<String>,
 }
 
-impl Refusal {
+impl OauthError {
     /// The provider's number for the error, such as `AADSTS7000222`. The rest of its description may quote
     /// the request, with the client's secret.
     fn number(&self) -> &str {
@@ -142,15 +142,15 @@ impl Client {
                 ))
             });
         }
-        Err(match serde_json::from_slice::<Refusal>(&body) {
+        Err(match serde_json::from_slice::<OauthError>(&body) {
             _ if status.is_server_error() => {
                 SsoError::Unreachable(format!("{subject} is {status}"))
             }
             _ if endpoint == Endpoint::Userinfo => SsoError::Refused(format!(
                 "{subject} is {status}; have the provider put the groups into the ID token"
             )),
-            Ok(refusal) if status != StatusCode::NOT_FOUND => {
-                SsoError::of_oauth(&refusal.error, refusal.number())
+            Ok(error) if status != StatusCode::NOT_FOUND => {
+                SsoError::of_oauth(&error.error, error.number())
             }
             _ if endpoint == Endpoint::Token && status == StatusCode::UNAUTHORIZED => {
                 SsoError::of_oauth("invalid_client", "")
@@ -196,7 +196,7 @@ mod tests {
             ("The code is invalid", ""),
         ] {
             let response =
-                Refusal { error: String::new(), error_description: Some(description.into()) };
+                OauthError { error: String::new(), error_description: Some(description.into()) };
             assert_eq!(response.number(), number);
         }
     }

@@ -97,16 +97,16 @@ pub(super) fn address(written: &Text) -> Result<String, Mistake> {
 
 /// A site that may show the page in a frame.
 pub(super) fn site(written: &Text) -> Result<String, Mistake> {
-    let refuse = |remedy: &str| {
+    let invalid = |remedy: &str| {
         Mistake::of(written, format!("{:?} is no site for frames; {remedy}", written.get_ref()))
     };
     let origin =
-        OriginRule::parse(written.get_ref()).map_err(|remedy| refuse(&remedy))?.to_string();
+        OriginRule::parse(written.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
     // The host of a URL may hold `;`, `,` and `*`, which mean something in a policy.
     if origin.chars().all(|c| c.is_ascii_alphanumeric() || "-.:/".contains(c)) {
         return Ok(origin);
     }
-    Err(refuse("write each site by its whole name, such as https://www.example.com"))
+    Err(invalid("write each site by its whole name, such as https://www.example.com"))
 }
 
 /// A time of TOML, also in quotes. Without an offset it is in `zone`.

@@ -52,7 +52,7 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     let calling = exchange::ask::<Result<T, MachineRefusal>>(&dir, request, timeout + MARGIN);
     let stopping = || ApiError::unavailable("the server is stopping; try again in a moment");
     match state.closing.run_until_cancelled(calling).await.ok_or_else(stopping)? {
-        Ok(response) => response.map(Some).map_err(refused),
+        Ok(response) => response.map(Some).map_err(to_api_error),
         Err(Unanswered::Nobody) => Ok(None),
         Err(Unanswered::Late) => Err(ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
@@ -65,8 +65,8 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
     }
 }
 
-fn refused(refusal: MachineRefusal) -> ApiError {
-    match refusal {
+fn to_api_error(error: MachineRefusal) -> ApiError {
+    match error {
         MachineRefusal::Invalid { field, sentence } => {
             ApiError::bad_request(sentence).at_field([field])
         }

@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
-use super::{new_password, refusal, write};
+use super::{new_password, to_api_error, write};
 use crate::access::Way;
 use crate::api::request::{Body, PublicContext};
 use crate::error::{ApiError, ApiResult};
@@ -61,7 +61,7 @@ pub(in crate::api) async fn add(
     let file = cx.state.access.users.as_ref().ok_or_else(no_file)?;
     let Some(printed) = cx.state.access.first_admin_code().await? else {
         return Err(match file.with(|users| users.has_user()).await? {
-            true => refusal(&EditError::HasUser),
+            true => to_api_error(&EditError::HasUser),
             false => {
                 conflict("this server had users, so it prints no code; its log says what to do")
             }

@@ -30,7 +30,7 @@ fn edits() -> Vec<((&'static str, &'static str), Value)> {
 }
 
 /// Checks that each of them gets `status`.
-async fn all_refused(dashboard: &Dashboard, headers: &[(&str, &str)], status: u16) {
+async fn assert_all_rejected(dashboard: &Dashboard, headers: &[(&str, &str)], status: u16) {
     for (route, body) in edits() {
         let (found, response) = call(dashboard, headers, route, body).await;
         assert_eq!(found, status, "{headers:?} {route:?}: {response}");
@@ -47,15 +47,15 @@ async fn only_an_admin_on_the_own_page_changes_people_and_each_change_is_logged(
         [session_of(&link), sign_in(&dashboard, "vera").await, sign_in(&dashboard, "oscar").await]
     {
         let headers = [("cookie", cookie.as_str())];
-        all_refused(&dashboard, &headers, 403).await;
+        assert_all_rejected(&dashboard, &headers, 403).await;
         for path in ["/api/v1/people", "/api/v1/people/changes"] {
             assert_eq!(status(&dashboard, path, &headers).await, 403);
         }
     }
-    all_refused(&dashboard, &[], 401).await;
+    assert_all_rejected(&dashboard, &[], 401).await;
     let cookie = sign_in(&dashboard, "ada").await;
     let ada = [("cookie", cookie.as_str())];
-    all_refused(&dashboard, &[ada[0], ("origin", "http://other.example.com")], 403).await;
+    assert_all_rejected(&dashboard, &[ada[0], ("origin", "http://other.example.com")], 403).await;
 
     let mut statuses = Vec::new();
     for (route, body) in edits() {
@@ -99,7 +99,7 @@ async fn a_locked_page_changes_only_the_own_password_and_limits_guesses_at_it() 
     let dashboard = team.dashboard(&["--editing", "off"]).await;
     let cookies = [sign_in(&dashboard, "ada").await, sign_in(&dashboard, "ada").await];
     let [here, elsewhere] = cookies.each_ref().map(|cookie| [("cookie", cookie.as_str())]);
-    all_refused(&dashboard, &here, 423).await;
+    assert_all_rejected(&dashboard, &here, 423).await;
     let change = async |old: &str| {
         let body = json!({"old_password": old, "password": "another horse"});
         call(&dashboard, &here, ("PUT", "account/password"), body).await
@@ -123,7 +123,7 @@ async fn a_locked_page_changes_only_the_own_password_and_limits_guesses_at_it() 
 async fn without_users_a_stranger_is_no_admin_and_cannot_guess_the_code() {
     let team = Team::empty();
     let dashboard = team.dashboard(&[]).await;
-    all_refused(&dashboard, &[], 403).await;
+    assert_all_rejected(&dashboard, &[], 403).await;
     assert_eq!(dashboard.get("/api/v1/first-admin").await.json()["state"], "possible");
     let guess = async || {
         let body = json!({"code": "0000-0000-0000-0000-0000", "name": "eve", "password": PASSWORD});
@@ -146,9 +146,9 @@ async fn a_personal_server_has_an_admin_only_on_its_own_machine() {
     let dashboard = Dashboard::start_personal(&users).await;
     assert_eq!(login(&dashboard, &[]).await["role"], "admin");
     assert_eq!(login(&dashboard, &PROXY).await["role"], "operator");
-    all_refused(&dashboard, &PROXY, 403).await;
+    assert_all_rejected(&dashboard, &PROXY, 403).await;
     // The first admin needs the code even here.
-    all_refused(&dashboard, &[], 409).await;
+    assert_all_rejected(&dashboard, &[], 409).await;
     dashboard.stop().await;
     let dashboard = Dashboard::start_personal(&["--allowed-host", "dashboard.example.com"]).await;
     assert_eq!(login(&dashboard, &[]).await["role"], "operator", "a proxy may be in front");

@@ -113,8 +113,8 @@ fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
     for (editor, leaver) in
         [("bob", "bob"), ("first", "first"), ("first", "bob"), ("second", "bob")]
     {
-        let refused = users.edit(&by(editor), leaver, keep, None);
-        assert_eq!(refused, Err(EditError::CannotKeep(leaver.into())), "{editor}");
+        let failed = users.edit(&by(editor), leaver, keep, None);
+        assert_eq!(failed, Err(EditError::CannotKeep(leaver.into())), "{editor}");
     }
     let seen = users.change_log().revision("ada").unwrap();
     users.edit(&by("ada"), "bob", keep, None).unwrap();
@@ -144,8 +144,8 @@ fn a_token_with_an_end_makes_nothing_that_ends_later() {
     admin_token(&mut users, "ada", "brief", Some(NOW_MS + 10));
     let secret = Secret::random().unwrap();
     for edit in [Edit::AddToken(Role::Viewer, &secret, None), Edit::AddLink(&secret, NOW_MS + 11)] {
-        let refused = users.edit(&by("brief"), "later", edit, None);
-        assert!(matches!(refused, Err(EditError::OutlivesMaker(..))), "{refused:?}");
+        let failed = users.edit(&by("brief"), "later", edit, None);
+        assert!(matches!(failed, Err(EditError::OutlivesMaker(..))), "{failed:?}");
     }
     admin_token(&mut users, "brief", "as long", Some(NOW_MS + 10));
 }
