@@ -98,7 +98,7 @@ impl Attempts {
             return Err(wait);
         }
         for &key in &keys {
-            self.make_room(now);
+            self.evict_if_full(now);
             let until = self.counted_until.entry(key).or_insert(now);
             *until = now.max(*until) + key.limit().1;
         }
@@ -122,7 +122,7 @@ impl Attempts {
         until.saturating_duration_since(now).saturating_sub(every * (at_once - 1))
     }
 
-    fn make_room(&mut self, now: Instant) {
+    fn evict_if_full(&mut self, now: Instant) {
         let counts = &mut self.counted_until;
         if counts.len() < MAX_COUNTS {
             return;

@@ -176,10 +176,10 @@ impl Search {
             (Reverse(worst), name.is_none())
         });
         for (name, found) in groups {
-            let room @ 1.. = self.limit - response.items.len() else { return };
+            let remaining @ 1.. = self.limit - response.items.len() else { return };
             let hosts = found.chunk_by(|one, other| one.0 == other.0).count();
             response.groups.push(ItemGroup { name: name.cloned(), total: found.len(), hosts });
-            response.items.extend(self.first(found, room));
+            response.items.extend(self.first(found, remaining));
         }
     }
 

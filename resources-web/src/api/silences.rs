@@ -46,7 +46,7 @@ pub(super) async fn begin(
 ) -> ApiResult<(StatusCode, Json<protocol::Silence>)> {
     let silence = new_silence(&cx, body.parse()?)?;
     check_match(&cx.state, &silence, slice::from_ref(&silence.host))?;
-    check_room(&cx.state, 1)?;
+    check_capacity(&cx.state, 1)?;
     Ok((StatusCode::CREATED, publish(&cx.state, silence).await?))
 }
 
@@ -91,7 +91,7 @@ pub(super) async fn begin_for_label(
     };
     let first = new_silence(&cx, request)?;
     check_match(&cx.state, &first, &hosts)?;
-    check_room(&cx.state, hosts.len())?;
+    check_capacity(&cx.state, hosts.len())?;
     let silences = hosts.into_iter().map(|host| {
         let mut one = first.clone();
         (one.silence.id, one.silence.host) = (new_id(), host);
@@ -135,11 +135,11 @@ fn new_id() -> Box<str> {
     format!("{:016x}", fastrand::u64(..)).into()
 }
 
-fn check_room(state: &AppState, needed: usize) -> ApiResult<()> {
+fn check_capacity(state: &AppState, needed: usize) -> ApiResult<()> {
     match state.live.alerts(|board| board.room_for_silences()) {
         0 => Err(ApiError::unavailable("there are too many silences; end one first")),
-        room if room < needed => Err(ApiError::unavailable(format!(
-            "{needed} hosts have this label, and there is room for {room} more silences; end some \
+        capacity if capacity < needed => Err(ApiError::unavailable(format!(
+            "{needed} hosts have this label, and there is room for {capacity} more silences; end some \
              first"
         ))),
         _ => Ok(()),

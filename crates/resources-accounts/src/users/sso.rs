@@ -109,8 +109,8 @@ fn free_name(connection: &Connection, wanted: &str) -> rusqlite::Result<Box<str>
     let mut end = format!(" {SSO_SUFFIX}");
     let mut number = 1;
     loop {
-        let room = Acknowledgement::MAX_BY_CHARACTERS - end.len();
-        let start: String = wanted.trim().chars().take(room).collect();
+        let max_characters = Acknowledgement::MAX_BY_CHARACTERS - end.len();
+        let start: String = wanted.trim().chars().take(max_characters).collect();
         let name = format!("{}{end}", start.trim_end());
         let name = name.trim_start();
         if !taken.iter().any(|other| is_same_name(other, name)) {
