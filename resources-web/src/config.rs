@@ -24,7 +24,7 @@ use crate::defaults::{
 use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
 
 pub use history::{HistoryArgs, HistoryStorage};
-use login::Places;
+use login::StatePaths;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
 pub(crate) use login::{Records, TlsPaths, UsersPath};
 pub(crate) use relay::Target;
@@ -290,19 +290,19 @@ impl WebArgs {
             )));
         }
         let history = self.history.location()?;
-        let places = Places::of_this_process(history.as_ref());
-        let users = self.login.users(&places)?;
+        let paths = StatePaths::of_this_process(history.as_ref());
+        let users = self.login.users(&paths)?;
         Ok(Settings {
             args: self.clone(),
             guard: Guard::new(loopback, self.allowed_host.clone(), self.allowed_origin.clone()),
             retention: self.history.retention()?,
-            users_path: places.classify_users_path(users.as_deref()),
-            login_records: places.records(self.serves_others().then(|| listen.port())),
+            users_path: paths.classify_users_path(users.as_deref()),
+            login_records: paths.records(self.serves_others().then(|| listen.port())),
             oidc: self.oidc.settings(&self.base_path.to_string(), users.is_some())?,
             users,
             tls: self.login.tls(),
             is_personal: false,
-            place: Place::find(),
+            hub_layout: Place::find(),
             has_temporary_settings: false,
             history,
         })
@@ -373,7 +373,7 @@ pub struct Settings {
     /// See [`personal`](Self::personal).
     pub(crate) is_personal: bool,
     /// The kind of hub that this server belongs to, which decides the remedies that it names.
-    pub(crate) place: Option<Place>,
+    pub(crate) hub_layout: Option<Place>,
     /// See [`with_temporary_settings`](Self::with_temporary_settings).
     pub(crate) has_temporary_settings: bool,
 }
@@ -383,7 +383,7 @@ impl Settings {
     /// this machine, a request that comes directly from this machine is that of an admin.
     #[must_use]
     pub fn personal(self) -> Self {
-        Self { is_personal: true, place: None, ..self }
+        Self { is_personal: true, hub_layout: None, ..self }
     }
 
     /// Says whether the settings directory is deleted when the program ends, which the dashboard warns of.

@@ -17,7 +17,7 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ances
 /// A request that was refused.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RejectedRequest<'a> {
-    pub(crate) place: Option<Place>,
+    pub(crate) hub_layout: Option<Place>,
     /// The name by which it addresses the server.
     pub(crate) host: &'a str,
     pub(crate) arrival: Arrival,
@@ -75,7 +75,7 @@ impl RejectedRequest<'_> {
     /// How to name the peer as a trusted proxy. Its address changes with a Docker network.
     fn proxy(self) -> String {
         let peer = self.arrival.peer;
-        let is_in_docker = matches!(self.place, Some(Place::Compose | Place::Container))
+        let is_in_docker = matches!(self.hub_layout, Some(Place::Compose | Place::Container))
             && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
         if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() }
     }
@@ -89,8 +89,10 @@ impl RejectedRequest<'_> {
         let is_internal = is_loopback(self.host) || name == NAME_IN_COMPOSE;
         let name = Some(name)
             .filter(|name| name.bytes().all(is_plain) && !name.starts_with('-') && !is_internal);
-        let command = self.place.and_then(|place| place.setup_command(name.unwrap_or("ADDRESS")));
-        let text = match (self.place, &command) {
+        let command = self
+            .hub_layout
+            .and_then(|hub_layout| hub_layout.setup_command(name.unwrap_or("ADDRESS")));
+        let text = match (self.hub_layout, &command) {
             (_, None) => format!("{cause}, {by_hand}."),
             (Some(Place::Compose), _) => {
                 format!("{cause}, run this on the hub, in the directory of docker-compose.yml:")
@@ -102,7 +104,7 @@ impl RejectedRequest<'_> {
 
     /// The setting of this `flag`, as the operator of a hub without a setup command gives it.
     fn setting(self, flag: &str) -> String {
-        if self.place == Some(Place::Container) {
+        if self.hub_layout == Some(Place::Container) {
             let name = flag.to_ascii_uppercase().replace('-', "_");
             format!("the container's environment variable RESOURCES_{name}")
         } else {
@@ -134,7 +136,7 @@ mod tests {
     use crate::access::Peer;
 
     fn rejected<'a>(
-        place: Option<Place>,
+        hub_layout: Option<Place>,
         host: &'a str,
         peer: &str,
         is_proxy: bool,
@@ -144,12 +146,12 @@ mod tests {
             headers.insert("x-forwarded-for", "198.51.100.1".parse().unwrap());
         }
         let peer = Peer { address: peer.parse().unwrap(), is_tls: false };
-        RejectedRequest { place, host, arrival: Arrival::new(peer, host, &headers, &[]) }
+        RejectedRequest { hub_layout, host, arrival: Arrival::new(peer, host, &headers, &[]) }
     }
 
     #[test]
     fn each_kind_of_hub_has_its_own_remedy_which_names_the_peer() {
-        for (place, for_name, for_proxy) in [
+        for (hub_layout, for_name, for_proxy) in [
             (Some(Place::Compose), "./open-hub.sh nas", "nas --trusted-proxy 224.0.0.7"),
             (
                 Some(Place::Package),
@@ -159,8 +161,8 @@ mod tests {
             (Some(Place::Container), "RESOURCES_ALLOWED_HOST.", "RESOURCES_TRUSTED_PROXY."),
             (None, "--allowed-host.", "224.0.0.7 to the server's --trusted-proxy."),
         ] {
-            let name = rejected(place, "nas", "224.0.0.7", false).unknown_name();
-            let proxy = rejected(place, "nas", "224.0.0.7", true).plain_http();
+            let name = rejected(hub_layout, "nas", "224.0.0.7", false).unknown_name();
+            let proxy = rejected(hub_layout, "nas", "224.0.0.7", true).plain_http();
             for (Remedy { text, command }, expected) in [(name, for_name), (proxy, for_proxy)] {
                 assert!(text.contains("224.0.0.7"), "{text}");
                 let remedy = command.unwrap_or(text);

@@ -126,7 +126,9 @@ impl SecondFactor {
 fn to_base32(bytes: &[u8]) -> String {
     let groups = bytes.chunks(5).flat_map(|group| {
         let bits = group.iter().fold(0_u64, |bits, &byte| (bits << 8) | u64::from(byte));
-        (0..8).rev().map(move |place| char::from(ALPHABET[((bits >> (5 * place)) & 31) as usize]))
+        (0..8)
+            .rev()
+            .map(move |position| char::from(ALPHABET[((bits >> (5 * position)) & 31) as usize]))
     });
     groups.collect()
 }

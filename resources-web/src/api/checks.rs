@@ -28,8 +28,8 @@ const OF_ONE: &[&str] = OF_ALL.split_at(3).0;
 pub(super) async fn checks(cx: Context) -> ApiResult {
     let query = cx.query(OF_ALL)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
-    let (now_ms, places) = (now_ms(), cx.state.live.places(now_ms()));
-    let mut checks = off_the_live_path(move || places.checks()).await?;
+    let (now_ms, locations) = (now_ms(), cx.state.live.places(now_ms()));
+    let mut checks = off_the_live_path(move || locations.checks()).await?;
     let only = query.names("only")?;
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
     add_results(&cx.state, &mut checks, &query).await?;
@@ -66,7 +66,11 @@ async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> A
 
 /// By the default rule where the rules cannot be read: the list must not fail for that.
 async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
-    if checks.iter().flat_map(|check| &check.places).all(|place| place.certificate_left.is_none()) {
+    if checks
+        .iter()
+        .flat_map(|check| &check.places)
+        .all(|location| location.certificate_left.is_none())
+    {
         return;
     }
     let rules = tables(state, Part::Rules).await.ok();
@@ -74,8 +78,8 @@ async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
         off_the_live_path(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();
     for check in checks {
         let rule = rules.for_check(&check.name);
-        for place in &mut check.places {
-            place.needs_renewal = place.expiry.map(|left| rule.needs_renewal(&left));
+        for location in &mut check.places {
+            location.needs_renewal = location.expiry.map(|left| rule.needs_renewal(&left));
         }
     }
 }
@@ -87,20 +91,20 @@ fn sheet(checks: &[Check]) -> Sheet {
          loss_percent,certificate_days,display_name,group",
     );
     for check in checks {
-        for place in check.places.iter().map(Some).chain(check.job.as_ref().map(|_| None)) {
+        for location in check.places.iter().map(Some).chain(check.job.as_ref().map(|_| None)) {
             sheet.add([
                 text(&check.name),
                 word(check.verdict),
                 check.since_ms.map(utc).unwrap_or_default(),
                 optional(check.cause.as_deref()),
                 number(check.uptime.as_ref().and_then(|uptime| uptime.total.percent)),
-                optional(place.map(|place| place.host.as_str())),
-                place.map(|place| word(place.vote)).unwrap_or_default(),
-                optional(place.and_then(|place| place.target.as_deref())),
-                optional(place.and_then(|place| place.text.as_deref())),
-                number(place.and_then(|place| place.duration_ms)),
-                number(place.and_then(|place| place.loss)),
-                number(place.and_then(|place| place.certificate_days)),
+                optional(location.map(|location| location.host.as_str())),
+                location.map(|location| word(location.vote)).unwrap_or_default(),
+                optional(location.and_then(|location| location.target.as_deref())),
+                optional(location.and_then(|location| location.text.as_deref())),
+                number(location.and_then(|location| location.duration_ms)),
+                number(location.and_then(|location| location.loss)),
+                number(location.and_then(|location| location.certificate_days)),
                 optional(check.display_name.as_deref()),
                 optional(check.group.as_deref()),
             ]);

@@ -98,8 +98,8 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
 }
 
 /// A line for each check; nothing without checks.
-fn check_verdicts(places: &Places) -> Option<String> {
-    let lines = places.checks().into_iter().map(|check| {
+fn check_verdicts(locations: &Places) -> Option<String> {
+    let lines = locations.checks().into_iter().map(|check| {
         let verdict = match check.verdict {
             Verdict::Up => "up",
             Verdict::Down => "down",

@@ -79,7 +79,8 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
         let host =
             single(&cx.headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = host.as_ref().map_or("ADDRESS", Authority::host);
-        RejectedRequest { place: cx.state.settings.place, host, arrival: cx.arrival }.plain_http()
+        RejectedRequest { hub_layout: cx.state.settings.hub_layout, host, arrival: cx.arrival }
+            .plain_http()
     });
     Ok(Json(Login { https_remedy, ..login }))
 }

@@ -92,7 +92,7 @@ pub(crate) enum UsersPath {
 
 /// Where a server keeps its state.
 #[derive(Default)]
-pub(super) struct Places {
+pub(super) struct StatePaths {
     /// The folder that systemd or the container gives it.
     service: Option<PathBuf>,
     history: Option<PathBuf>,
@@ -101,7 +101,7 @@ pub(super) struct Places {
     home: Option<PathBuf>,
 }
 
-impl Places {
+impl StatePaths {
     pub(super) fn of_this_process(history: Option<&Location>) -> Self {
         let history = match history {
             Some(Location::File(path)) => Some(path.clone()),
@@ -167,9 +167,9 @@ fn has_or_had_users(path: &Path) -> bool {
 
 impl LoginArgs {
     /// The file of users.
-    pub(super) fn users(&self, places: &Places) -> Result<Option<PathBuf>, Failure> {
+    pub(super) fn users(&self, paths: &StatePaths) -> Result<Option<PathBuf>, Failure> {
         self.users.as_deref().map(check_users_path).transpose()?;
-        let users = self.users.clone().or_else(|| places.default_users());
+        let users = self.users.clone().or_else(|| paths.default_users());
         if users.is_none() && self.login == LoginMode::Required {
             return Err(Failure::settings(
                 "--login required needs a users file; name one with --users (RESOURCES_USERS)",
@@ -236,7 +236,7 @@ mod tests {
             let args =
                 LoginArgs { users, login: LoginMode::Auto, tls_certificate: None, tls_key: None };
             assert_eq!(
-                args.users(&Places { service, history, ..Places::default() }).unwrap(),
+                args.users(&StatePaths { service, history, ..StatePaths::default() }).unwrap(),
                 expected
             );
         }
@@ -246,8 +246,9 @@ mod tests {
     fn a_missing_folder_and_users_nearby_are_signs_of_a_typo() {
         let dir = tempfile::tempdir().unwrap();
         let path = |name: &str| dir.path().join(name);
-        let places = Places { history: Some(path("data/history.sqlite")), ..Places::default() };
-        let classify = |name: &str| places.classify_users_path(Some(&path(name)));
+        let paths =
+            StatePaths { history: Some(path("data/history.sqlite")), ..StatePaths::default() };
+        let classify = |name: &str| paths.classify_users_path(Some(&path(name)));
         assert_eq!(classify("data/users.sqlite"), UsersPath::Expected);
         assert_eq!(classify("data/team.sqlite"), UsersPath::New);
         assert_eq!(classify("team.sqlite"), UsersPath::New);
@@ -269,18 +270,19 @@ mod tests {
     #[test]
     fn a_tilde_in_history_and_a_missing_home_are_noticed() {
         let history = Some("~/data/history.sqlite".into());
-        let places = Places { history, home: Some("/home/me".into()), ..Places::default() };
-        assert_eq!(places.records(None).meant_users, Some("/home/me/data/users.sqlite".into()));
-        assert!(places.records(Some(8888)).lacks_dir && !places.records(None).lacks_dir);
-        let records = Places { state: Some("/s".into()), ..Places::default() }.records(Some(8888));
+        let paths = StatePaths { history, home: Some("/home/me".into()), ..StatePaths::default() };
+        assert_eq!(paths.records(None).meant_users, Some("/home/me/data/users.sqlite".into()));
+        assert!(paths.records(Some(8888)).lacks_dir && !paths.records(None).lacks_dir);
+        let records =
+            StatePaths { state: Some("/s".into()), ..StatePaths::default() }.records(Some(8888));
         assert_eq!(records.files, [Path::new("/s/port-8888.login-required")]);
         assert!(!records.lacks_dir);
     }
 
     #[test]
     fn a_service_has_its_record_where_the_package_keeps_it() {
-        let places = Places { service: Some(SERVICE_STATE_DIR.into()), ..Places::default() };
-        let records = places.records(Some(8888)).files;
+        let paths = StatePaths { service: Some(SERVICE_STATE_DIR.into()), ..StatePaths::default() };
+        let records = paths.records(Some(8888)).files;
         assert_eq!(records, [Path::new("/var/lib/resources-web/login-required")]);
         assert!(include_str!("../../../deploy/packages/resources.postrm").contains(RECORD));
     }

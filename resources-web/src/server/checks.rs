@@ -34,7 +34,8 @@ pub(super) async fn host(
     }
     let (status, arrival) = (StatusCode::MISDIRECTED_REQUEST, arrival(&state, &request));
     if wants_html(&request) {
-        let remedy = RejectedRequest { place: state.settings.place, host, arrival }.unknown_name();
+        let remedy =
+            RejectedRequest { hub_layout: state.settings.hub_layout, host, arrival }.unknown_name();
         return remedies::page(status, "The hub does not know this name", &remedy);
     }
     let sentence = format_args!(
@@ -136,8 +137,11 @@ pub(super) async fn to_https(
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {
         Ok(host) if would_loop && wants_html(&request) => {
-            let rejected =
-                RejectedRequest { place: state.settings.place, host: host.host(), arrival };
+            let rejected = RejectedRequest {
+                hub_layout: state.settings.hub_layout,
+                host: host.host(),
+                arrival,
+            };
             let heading = "The hub does not trust this reverse proxy";
             remedies::page(StatusCode::FORBIDDEN, heading, &rejected.plain_http())
         }

@@ -34,7 +34,8 @@ pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeli
         let form = if is_open { " in Settings > Users," } else { "" };
         text += &format!("Create the first admin{form} with the code {code}\n");
     }
-    let setup = state.settings.place.and_then(|place| place.setup_command("ADDRESS"));
+    let setup =
+        state.settings.hub_layout.and_then(|hub_layout| hub_layout.setup_command("ADDRESS"));
     if let Some(command) = setup.filter(|_| state.settings.args.public_name().is_none()) {
         text += &format!("To reach it from other devices, and to add hosts, run {command}\n");
     }

@@ -132,9 +132,9 @@ async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
     let history = file.dir.path().join("history.sqlite");
     let args = ["--status-page", file.path(), "--history", history.to_str().unwrap()];
     let failed_ms = now_ms() - 60_000;
-    for (place, from_ms) in [("early", failed_ms), ("late", failed_ms - 600_000)] {
+    for (location, from_ms) in [("early", failed_ms), ("late", failed_ms - 600_000)] {
         let dashboard = Dashboard::start(&args).await;
-        publish(&dashboard, &sample(place, 1, &check("shop", "failed", from_ms))).await;
+        publish(&dashboard, &sample(location, 1, &check("shop", "failed", from_ms))).await;
         let has_start = |page: &Value| page["incidents"][0]["from_ms"] == from_ms;
         let page = until(dashboard.address, "it has this start", has_start).await;
         assert_eq!(page["incidents"][0]["id"], format!("incident-{failed_ms}"));

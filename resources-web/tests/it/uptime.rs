@@ -17,7 +17,7 @@ async fn publish(dashboard: &Dashboard, topic: &str, body: Value) {
 }
 
 /// Publishes a sample of a host that is late after three minutes. `list` has fields of its checks.
-async fn place(dashboard: &Dashboard, host: &str, timestamp_ms: u64, mut list: Value) {
+async fn publish_checks(dashboard: &Dashboard, host: &str, timestamp_ms: u64, mut list: Value) {
     (list["kind"], list["every_ms"]) = ("check".into(), MINUTE_MS.into());
     let body = json!({
         "host": host, "timestamp_ms": timestamp_ms, "cpu_percentage": 1, "cpu_result": "LOW",
@@ -46,9 +46,9 @@ async fn until(dashboard: &Dashboard, path: &str, pointer: &str, expected: Value
 async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
     let dashboard = Dashboard::start(&["--history", "off"]).await;
     let (mut browser, now) = (dashboard.connect().await, now_ms());
-    place(&dashboard, "p", now, shop(Some("refused"), now - 9_000)).await;
-    place(&dashboard, "q", now, shop(Some("timed out"), now - 5_000)).await;
-    place(&dashboard, "r", now, shop(None, now - 99_000)).await;
+    publish_checks(&dashboard, "p", now, shop(Some("refused"), now - 9_000)).await;
+    publish_checks(&dashboard, "q", now, shop(Some("timed out"), now - 5_000)).await;
+    publish_checks(&dashboard, "r", now, shop(None, now - 99_000)).await;
     until(&dashboard, "checks/shop", "/places/2/vote", json!("up")).await;
     let check = get(&dashboard, "checks?period=24h").await["checks"][0].take();
     let found = json!([check["verdict"], check["cause"], check["since_ms"], check["uptime"]]);
@@ -59,7 +59,7 @@ async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
     let metrics = String::from_utf8(dashboard.get("/metrics").await.whole()).unwrap();
     assert!(metrics.contains("\nresources_check_verdict{check=\"shop\",verdict=\"down\"} 1\n"));
 
-    place(&dashboard, "p", now + 1, json!({"error": "the checker does not run"})).await;
+    publish_checks(&dashboard, "p", now + 1, json!({"error": "the checker does not run"})).await;
     until(&dashboard, "checks/shop", "/places/0/text", json!("the checker does not run")).await;
     while browser.next_of("checks").await["up"] != 1 {}
     assert_eq!(browser.view.host("p").unwrap().1.info.items.unwrap().unknown_lists, 1);
@@ -79,7 +79,7 @@ async fn a_check_becomes_unknown_when_its_place_is_late() {
     let mut browser = dashboard.connect().await;
     // Its lateness allowance ends in a moment, long before its list is stale.
     let sampled_ms = now_ms() - 3 * MINUTE_MS + 1_500;
-    place(&dashboard, "p", sampled_ms, shop(None, sampled_ms)).await;
+    publish_checks(&dashboard, "p", sampled_ms, shop(None, sampled_ms)).await;
     while browser.next_of("checks").await["unknown"] != 1 {}
     assert_eq!(get(&dashboard, "checks/shop").await["cause"], "the location's results are late");
     dashboard.stop().await;
@@ -89,8 +89,8 @@ async fn a_check_becomes_unknown_when_its_place_is_late() {
 async fn one_failing_place_is_no_outage_while_the_others_are_only_late() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let (now, late_ms) = (now_ms(), now_ms() - 3 * MINUTE_MS + 1_500);
-    place(&dashboard, "q", late_ms, shop(None, late_ms - 9_000)).await;
-    place(&dashboard, "p", now, shop(Some("refused"), late_ms - 5_000)).await;
+    publish_checks(&dashboard, "q", late_ms, shop(None, late_ms - 9_000)).await;
+    publish_checks(&dashboard, "p", now, shop(Some("refused"), late_ms - 5_000)).await;
     until(&dashboard, "checks/shop", "/places/1/text", json!("the location's results are late"))
         .await;
     until(
@@ -114,10 +114,10 @@ async fn uptime_rules_and_absences_survive_a_restart() {
     let now = now_ms();
     let ago = |minutes: u64| now - minutes * MINUTE_MS;
     // The live sample comes before the backlog.
-    place(&first, "p", now, shop(None, ago(10))).await;
-    place(&first, "p", ago(11), shop(Some("=1+1"), ago(12))).await;
-    place(&first, "p", ago(13), shop(None, ago(30))).await;
-    place(&first, "q", now, shop(None, ago(30))).await;
+    publish_checks(&first, "p", now, shop(None, ago(10))).await;
+    publish_checks(&first, "p", ago(11), shop(Some("=1+1"), ago(12))).await;
+    publish_checks(&first, "p", ago(13), shop(None, ago(30))).await;
+    publish_checks(&first, "q", now, shop(None, ago(30))).await;
     let mut alert = json!({
         "id": "a", "host": "p", "state": "raised", "kind": "silent", "since_ms": ago(11),
         "timestamp_ms": ago(9),
@@ -153,7 +153,7 @@ async fn uptime_rules_and_absences_survive_a_restart() {
     );
 
     for host in ["p", "q"] {
-        place(&second, host, now + 1, json!({"ended": true})).await;
+        publish_checks(&second, host, now + 1, json!({"ended": true})).await;
     }
     until(&second, "checks", "/checks", json!([])).await;
     let rows = get(&second, "uptime?period=7d").await["rows"].take();
@@ -181,7 +181,7 @@ async fn uptime_rules_and_absences_survive_a_restart() {
 async fn only_maintenance_is_left_out_of_uptime() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let now = now_ms();
-    place(&dashboard, "p", now, shop(Some("refused"), now - 60 * MINUTE_MS)).await;
+    publish_checks(&dashboard, "p", now, shop(Some("refused"), now - 60 * MINUTE_MS)).await;
     for (id, host, resource, maintenance, minutes) in [
         ("muted", "resources.checks", None, false, 50),
         ("other", "resources.checks", Some("check:blog"), true, 40),
@@ -208,11 +208,11 @@ async fn a_check_has_its_names_and_keeps_its_latest_results_over_a_restart() {
     let history = ["--history", file.to_str().unwrap()];
     let first = Dashboard::start(&history).await;
     let (mut browser, now) = (first.connect().await, now_ms());
-    place(&first, "p", now - 1_000, shop(Some("refused"), now - 9_000)).await;
+    publish_checks(&first, "p", now - 1_000, shop(Some("refused"), now - 9_000)).await;
     assert_eq!(browser.next_of("checks").await["names"], Value::Null);
     let mut named = shop(None, now);
     named["items"][0]["facts"] = json!({"display_name": "My Shop", "group": "Büro"});
-    place(&first, "p", now, named).await;
+    publish_checks(&first, "p", now, named).await;
     assert!(browser.next_of("checks").await["names"].is_u64());
     let csv = String::from_utf8(first.get("/api/v1/checks?format=csv").await.whole()).unwrap();
     assert!(csv.ends_with(",My Shop,Büro\r\n"), "{csv}");
@@ -241,7 +241,7 @@ async fn a_display_name_reaches_browsers_without_a_sample_and_survives_a_restart
     };
     let first = Dashboard::start(&history).await;
     let mut browser = first.connect().await;
-    place(&first, "nas", now_ms(), json!({})).await;
+    publish_checks(&first, "nas", now_ms(), json!({})).await;
     browser.next_of("changes").await;
     publish(&first, Report::KEY, report(json!([{"name": "display_name", "text": "Büro NAS"}])))
         .await;

@@ -107,7 +107,7 @@ fn the_periods_end_with_the_time_that_has_data() {
 #[test]
 fn a_bar_is_full_and_has_exactly_the_parts_that_are_not_zero() {
     for case in 1..81 {
-        let ms = [1, 3, 9, 27].map(|place| [0, 1, 1_000_000][case / place % 3]);
+        let ms = [1, 3, 9, 27].map(|position| [0, 1, 1_000_000][case / position % 3]);
         let [unknown_ms, maintenance_ms, up_ms, down_ms] = ms;
         let times = Times { up_ms, down_ms, unknown_ms, maintenance_ms, percent: None };
         let heights = bars::heights(&times).map(|(_, height)| height);

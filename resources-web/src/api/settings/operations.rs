@@ -112,7 +112,11 @@ fn gone_jobs(change: &Change) -> Vec<String> {
 }
 
 /// The checks that `change` removed, unless the operator's file or another of the `places` before it has them.
-async fn gone_checks(state: &AppState, change: &Change, places: &Places) -> ApiResult<Vec<String>> {
+async fn gone_checks(
+    state: &AppState,
+    change: &Change,
+    locations: &Places,
+) -> ApiResult<Vec<String>> {
     let now = published(state, Part::Checks).await?;
     let before =
         change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
@@ -123,7 +127,7 @@ async fn gone_checks(state: &AppState, change: &Change, places: &Places) -> ApiR
     let gone = before.filter(|(name, table)| {
         let on_hub = usize::from(table["enabled"] != false);
         [&now.page, &now.own].iter().all(|file| file["check"][name].is_null())
-            && places.check(name).is_none_or(|check| check.places.len() <= on_hub)
+            && locations.check(name).is_none_or(|check| check.places.len() <= on_hub)
     });
     Ok(gone.map(|(name, _)| name.clone()).collect())
 }
