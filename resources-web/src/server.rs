@@ -158,7 +158,7 @@ impl Server {
         }
         let status_page = Cache::default();
         status_page
-            .set(status_file.borrow().as_ref().map(|file| Rendered::without_news(file, now_ms())));
+            .set(status_file.borrow().as_ref().map(|file| Rendered::provisional(file, now_ms())));
         let state = AppState {
             live: Arc::new(live),
             history,

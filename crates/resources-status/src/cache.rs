@@ -108,10 +108,10 @@ impl Rendered {
         published: &mut Published,
         file: &StatusFile,
         observed: &[Observed],
-        news: News,
+        flow: News,
         now_ms: u64,
     ) -> Self {
-        let page = StatusPage::following(published, file, observed, news, now_ms);
+        let page = StatusPage::following(published, file, observed, flow, now_ms);
         let feed = feed::atom(&page, published);
         let sites = file.frame_sites.join(" ");
         let policy = format!(
@@ -130,7 +130,7 @@ impl Rendered {
     }
 
     /// The page of a hub that knows nothing yet.
-    pub fn without_news(file: &StatusFile, now_ms: u64) -> Self {
+    pub fn provisional(file: &StatusFile, now_ms: u64) -> Self {
         let observed = vec![Observed::UNKNOWN; file.entries.len()];
         let rendered = Self::new(&mut Published::default(), file, &observed, News::Away, now_ms);
         Self { is_provisional: true, ..rendered }

@@ -80,7 +80,8 @@ pub struct StatusPage {
     /// When it was made.
     pub(super) made_ms: u64,
     /// Whether the hub has current results. Without them every state is `unknown`.
-    pub(super) has_news: bool,
+    #[serde(rename = "has_news")]
+    pub(super) has_results: bool,
     /// The worst state of an entry: `down`, then `unknown`, then `maintenance`.
     pub(super) state: StatusState,
     /// In the order of the file.
@@ -147,8 +148,8 @@ pub(super) struct StatusUptime {
 
 impl StatusPage {
     #[cfg(test)]
-    pub(super) fn new(file: &StatusFile, observed: &[Observed], news: News, now_ms: u64) -> Self {
-        Self::following(&mut Published::default(), file, observed, news, now_ms)
+    pub(super) fn new(file: &StatusFile, observed: &[Observed], flow: News, now_ms: u64) -> Self {
+        Self::following(&mut Published::default(), file, observed, flow, now_ms)
     }
 
     /// The page that follows what was `published`. `observed` has one element for each entry of `file`.
@@ -156,25 +157,25 @@ impl StatusPage {
         published: &mut Published,
         file: &StatusFile,
         observed: &[Observed],
-        news: News,
+        flow: News,
         now_ms: u64,
     ) -> Self {
         let both = || file.entries.iter().zip(observed);
-        let has_news = observed
+        let has_results = observed
             .iter()
-            .any(|one| state_of(one.verdict, news) != StatusState::Unknown)
-            || (news == News::Arriving && observed.iter().all(|one| is_maintained(one, now_ms)));
+            .any(|one| state_of(one.verdict, flow) != StatusState::Unknown)
+            || (flow == News::Arriving && observed.iter().all(|one| is_maintained(one, now_ms)));
         let entry = |(entry, observed): (&Entry, &Observed)| StatusEntry {
             name: entry.name.clone(),
             slug: entry.slug.clone(),
             group: entry.group.clone(),
-            state: if has_news && is_maintained(observed, now_ms) {
+            state: if has_results && is_maintained(observed, now_ms) {
                 StatusState::Maintenance
             } else if observed.is_held && observed.outages.iter().all(|(_, end)| end.is_some()) {
                 // No outage yet, and not healthy either.
                 StatusState::Unknown
             } else {
-                state_of(observed.verdict, news)
+                state_of(observed.verdict, flow)
             },
             uptime: observed.periods.iter().map(StatusUptime::new).collect(),
             since_first: observed.since_first.as_ref().map(StatusUptime::new),
@@ -190,7 +191,7 @@ impl StatusPage {
             url: file.url.clone(),
             zone: file.zone.clone(),
             made_ms: now_ms,
-            has_news,
+            has_results,
             state: entries.iter().map(|entry| entry.state).max().unwrap_or(StatusState::Unknown),
             entries,
             incidents,
@@ -204,7 +205,7 @@ impl StatusPage {
         for entry in &mut self.entries {
             (entry.state, entry.uptime) = (StatusState::Unknown, Vec::new());
         }
-        Self { has_news: false, state: StatusState::Unknown, ..self }
+        Self { has_results: false, state: StatusState::Unknown, ..self }
     }
 }
 
@@ -233,8 +234,8 @@ impl StatusUptime {
     }
 }
 
-const fn state_of(verdict: Verdict, news: News) -> StatusState {
-    match (verdict, news) {
+const fn state_of(verdict: Verdict, flow: News) -> StatusState {
+    match (verdict, flow) {
         (Verdict::Up, News::Arriving) => StatusState::Up,
         (Verdict::Down, News::Arriving) => StatusState::Down,
         _ => StatusState::Unknown,

@@ -80,17 +80,17 @@ pub struct FailureLog(Mutex<Vec<(Instant, String)>>);
 impl FailureLog {
     pub fn warn(&self, client: IpAddr, error: &SsoError) {
         // The provider has signed such a person in, and the admin needs the groups of each.
-        if matches!(error, SsoError::NoRole(_)) || self.is_news(error.to_string()) {
+        if matches!(error, SsoError::NoRole(_)) || self.is_new(error.to_string()) {
             tracing::warn!("a sign-in at the provider failed for {client}: {error}");
         }
     }
 
-    fn is_news(&self, cause: String) -> bool {
+    fn is_new(&self, cause: String) -> bool {
         let mut logged = lock(&self.0);
         logged.retain(|(at, _)| at.elapsed() < QUIET);
-        let is_news = logged.len() < MAX_CAUSES && logged.iter().all(|(_, known)| *known != cause);
-        logged.extend(is_news.then(|| (Instant::now(), cause)));
-        is_news
+        let is_new = logged.len() < MAX_CAUSES && logged.iter().all(|(_, known)| *known != cause);
+        logged.extend(is_new.then(|| (Instant::now(), cause)));
+        is_new
     }
 }
 
@@ -101,7 +101,7 @@ mod tests {
     #[test]
     fn one_cause_does_not_hide_another() {
         let log = FailureLog::default();
-        assert_eq!(["a", "b", "a"].map(|cause| log.is_news(cause.to_owned())), [true, true, false]);
-        assert_eq!((0..100).filter(|cause| log.is_news(cause.to_string())).count(), MAX_CAUSES - 2);
+        assert_eq!(["a", "b", "a"].map(|cause| log.is_new(cause.to_owned())), [true, true, false]);
+        assert_eq!((0..100).filter(|cause| log.is_new(cause.to_string())).count(), MAX_CAUSES - 2);
     }
 }

@@ -47,7 +47,7 @@ fn nothing_is_operational_without_news() {
     let [up, down, unknown] = [Verdict::Up, Verdict::Down, Verdict::Unknown].map(observed);
     let paused = maintained(Verdict::Down, &[NOW]);
     let switched_off = maintained(Verdict::Unknown, &[NOW]);
-    for (one, other, news, expected) in [
+    for (one, other, flow, expected) in [
         (&up, &up, News::Arriving, (true, Up, [Up, Up])),
         (&up, &unknown, News::Arriving, (true, Unknown, [Up, Unknown])),
         (&down, &unknown, News::Arriving, (true, Down, [Down, Unknown])),
@@ -56,9 +56,9 @@ fn nothing_is_operational_without_news() {
         (&unknown, &unknown, News::Arriving, (false, Unknown, [Unknown; 2])),
         (&up, &paused, News::Away, (false, Unknown, [Unknown; 2])),
     ] {
-        let page = StatusPage::new(&file(""), &[one.clone(), other.clone()], news, NOW);
+        let page = StatusPage::new(&file(""), &[one.clone(), other.clone()], flow, NOW);
         let states = [page.entries[0].state, page.entries[1].state];
-        assert_eq!((page.has_news, page.state, states), expected, "{news:?} {one:?} {other:?}");
+        assert_eq!((page.has_results, page.state, states), expected, "{flow:?} {one:?} {other:?}");
     }
 }
 
@@ -67,7 +67,7 @@ fn a_failure_within_its_hold_is_neither_up_nor_down() {
     for (outages, expected) in [(&[(9, Some(8))], Unknown), (&[(9, None)], Down)] {
         let held = Observed { verdict: Verdict::Down, is_held: true, ..down(outages) };
         let page = page("", &[held, Observed::UNKNOWN]);
-        assert_eq!((page.has_news, page.entries[0].state), (true, expected));
+        assert_eq!((page.has_results, page.entries[0].state), (true, expected));
     }
 }
 

@@ -5,7 +5,7 @@ use resources_model::uptime::Period;
 use super::{Escaped, words};
 use crate::model::{StatusEntry, StatusPage, StatusState};
 
-const NO_NEWS: &str = "no news";
+const NO_RESULTS: &str = "no news";
 
 /// Space on each side of a text.
 const PADDING: usize = 7;
@@ -25,14 +25,14 @@ pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
 }
 
 fn of_state(page: &StatusPage, label: &str, state: StatusState) -> String {
-    let text = if page.has_news { words::state(state) } else { NO_NEWS };
+    let text = if page.has_results { words::state(state) } else { NO_RESULTS };
     draw(label, &text.to_lowercase(), state)
 }
 
 pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
     let label = format!("{}, {}", entry.name, words::length(period.length_ms()));
     match entry.uptime_in(period).and_then(|uptime| words::percent(&uptime.total)) {
-        _ if !page.has_news => draw(&label, NO_NEWS, StatusState::Unknown),
+        _ if !page.has_results => draw(&label, NO_RESULTS, StatusState::Unknown),
         None => draw(&label, "unknown", StatusState::Unknown),
         // The colour is that of the state now, so that a good month does not hide an outage.
         Some(percent) => draw(&label, &percent, entry.state),

@@ -15,7 +15,8 @@ use crate::model::{
 /// The content security policy allows this style by its hash.
 pub(crate) const STYLE: &str = include_str!("page.css");
 
-const NO_NEWS: &str = "Monitoring has no current results, so the state of all services is unknown.";
+const NO_RESULTS: &str =
+    "Monitoring has no current results, so the state of all services is unknown.";
 
 /// The page with the bars of `period`.
 pub(crate) fn page(page: &StatusPage, period: Period) -> String {
@@ -24,7 +25,7 @@ pub(crate) fn page(page: &StatusPage, period: Period) -> String {
     let description = page.description.as_deref().map(paragraph).unwrap_or_default();
     let logo = page.logo.as_ref().map(|url| format!(r#"<img src="{url}" alt="">"#));
     let logo = logo.unwrap_or_default();
-    let no_news = if page.has_news { String::new() } else { format!("<p>{NO_NEWS}</p>") };
+    let no_results = if page.has_results { String::new() } else { format!("<p>{NO_RESULTS}</p>") };
     let made = words::formatted(page.made_ms, &page.zone, "%-d %b %Y, %H:%M:%S %Z");
     let in_address = period.name();
     format!(
@@ -41,7 +42,7 @@ pub(crate) fn page(page: &StatusPage, period: Period) -> String {
 <body>
 <header>{logo}<h1>{title}</h1>{description}</header>
 <main>
-<section class="overall {class}">{icon}<div><h2>{headline}</h2>{no_news}<p class="time">As of <time datetime="{timestamp}">{made}</time></p></div></section>
+<section class="overall {class}">{icon}<div><h2>{headline}</h2>{no_results}<p class="time">As of <time datetime="{timestamp}">{made}</time></p></div></section>
 {current}{entries}{planned}{past}</main>
 <footer><p><a href="feed.atom">Atom feed</a> <a href="status.json">JSON</a></p><p>This page reloads every minute, unless you <a href="?period={in_address}&amp;reload=off">turn that off</a>.</p></footer>
 </body>

@@ -35,7 +35,7 @@ pub(super) fn headline(page: &StatusPage) -> String {
     let worst: Vec<&str> = worst.map(|entry| entry.name.as_str()).collect();
     let is = if worst.len() == 1 { "is" } else { "are" };
     match page.state {
-        _ if !page.has_news => "No current information".to_owned(),
+        _ if !page.has_results => "No current information".to_owned(),
         StatusState::Up => "All services are up".to_owned(),
         StatusState::Maintenance => format!("{} {is} in maintenance", names(&worst)),
         StatusState::Unknown => format!("The state of {} is unknown", names(&worst)),
