@@ -14,26 +14,26 @@ const NOT_SOURCES: [&str; 3] = ["dist", "e2e", "node_modules"];
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo:rerun-if-changed=build.rs");
     let sources = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("../static");
-    let mut page = sources.join("dist");
+    let mut dist = sources.join("dist");
     // Debug builds read the page when they run, so a change of it needs no new build.
     if env::var("PROFILE")? == "release" {
-        println!("cargo:rerun-if-changed={}", page.display());
-        if !page.join("index.html").exists() {
+        println!("cargo:rerun-if-changed={}", dist.display());
+        if !dist.join("index.html").exists() {
             // Not in `static`, which may be read-only.
             let dir = Path::new(&env::var("OUT_DIR")?).join("page");
-            page = dir.join("dist");
+            dist = dir.join("dist");
             remove(&dir)?;
             if let Err(reason) = build(&sources, &dir) {
                 println!(
                     "cargo:warning=built without the dashboard, which needs Node.js: {reason}"
                 );
-                remove(&page)?;
+                remove(&dist)?;
             }
             remove(&dir.join("node_modules"))?;
-            fs::create_dir_all(&page)?;
+            fs::create_dir_all(&dist)?;
         }
     }
-    println!("cargo:rustc-env=RESOURCES_PAGE={}", page.display());
+    println!("cargo:rustc-env=RESOURCES_PAGE={}", dist.display());
     Ok(())
 }
 

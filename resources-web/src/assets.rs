@@ -23,11 +23,11 @@ const FOR_A_YEAR: &str = "public, max-age=31536000, immutable";
 const REVALIDATE: &str = "no-cache";
 
 /// Served when no page was built.
-const NO_PAGE: &str = include_str!("assets/no_page.html");
+const NO_DASHBOARD: &str = include_str!("assets/no_dashboard.html");
 
 /// Where the page comes from.
 #[derive(Debug)]
-pub(crate) enum Page {
+pub(crate) enum DashboardFiles {
     /// Built into this program.
     Embedded,
     /// From a folder.
@@ -39,7 +39,7 @@ pub(crate) enum Page {
     },
 }
 
-impl Page {
+impl DashboardFiles {
     /// The page in `folder`, or the one built in.
     pub(crate) fn new(dir: Option<&Path>) -> Self {
         match dir {
@@ -85,7 +85,7 @@ impl Page {
         };
         if response.status() == StatusCode::NOT_FOUND {
             return match &*path {
-                "/" | "/index.html" => Html(NO_PAGE).into_response(),
+                "/" | "/index.html" => Html(NO_DASHBOARD).into_response(),
                 _ => ApiError::not_found(&path).into_response(),
             };
         }

@@ -75,13 +75,13 @@ mod tests {
 
     #[test]
     fn a_path_may_end_with_a_slash_and_a_slash_alone_is_none() {
-        for (text, page) in [
+        for (text, shown) in [
             ("/", "/"),
             ("/monitor", "/monitor/"),
             ("/monitor/", "/monitor/"),
             ("/a.b/c-d/~e_f", "/a.b/c-d/~e_f/"),
         ] {
-            assert_eq!(BasePath::parse(text).unwrap().to_string(), page);
+            assert_eq!(BasePath::parse(text).unwrap().to_string(), shown);
         }
         assert_eq!(BasePath::parse("/").unwrap(), BasePath::default());
     }

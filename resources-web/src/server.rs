@@ -36,7 +36,7 @@ use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
 use crate::access::{Access, Gate, Served, UsersFile};
 use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_signs};
-use crate::assets::Page;
+use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
@@ -142,12 +142,12 @@ impl Server {
         let states =
             States { link: bus.link(), history: history.state(), pipeline: pipeline.pipeline() };
         let live = Live::new(max_hosts, args.push_interval, &args.add_host_command, board, states);
-        let page = Page::new(args.page_dir.as_deref());
+        let dashboard_files = DashboardFiles::new(args.page_dir.as_deref());
         let url = welcome::published_url(&settings);
         let url = url.unwrap_or_else(|| format!("http://{address}{}", args.base_path));
         tracing::info!(
             listen = %address,
-            page = page.describe(),
+            page = dashboard_files.describe(),
             push_interval_ms = u64::try_from(args.push_interval.as_millis()).unwrap_or(u64::MAX),
             max_connections = args.max_connections,
             max_hosts,
@@ -164,7 +164,7 @@ impl Server {
             history,
             alerts,
             bus,
-            page,
+            dashboard_files,
             access,
             provider,
             relay: Relay::new(&args.relay),

@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::access::Access;
-use crate::assets::Page;
+use crate::assets::DashboardFiles;
 use crate::config::Settings;
 use crate::live::Live;
 use crate::pings::Pings;
@@ -28,7 +28,7 @@ pub(crate) struct AppState {
     /// Reads stored alerts.
     pub(crate) alerts: Reader,
     pub(crate) bus: Bus,
-    pub(crate) page: Page,
+    pub(crate) dashboard_files: DashboardFiles,
     /// Knows who sends requests.
     pub(crate) access: Access,
     /// `None` without OpenID Connect.

@@ -1,7 +1,7 @@
 //! The file of the status page: what is shown, under which names, and the operator's notes.
 
+mod format;
 mod logo;
-mod page;
 mod values;
 
 use std::path::Path;
@@ -15,8 +15,8 @@ use tokio::sync::watch;
 use toml::{Spanned, Value};
 
 use crate::defaults::{MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
+pub use format::follow;
 pub use logo::logo_file;
-pub use page::follow;
 pub use values::slug;
 
 /// Most characters of a title, a name or a group.

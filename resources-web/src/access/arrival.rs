@@ -61,8 +61,8 @@ impl Arrival {
         let is_forwarded = [FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP]
             .iter()
             .any(|name| headers.contains_key(name));
-        let is_page_local = headers.get(ORIGIN).is_none_or(is_local);
-        let is_for_localhost = is_loopback(host) && is_page_local && !is_forwarded;
+        let is_origin_local = headers.get(ORIGIN).is_none_or(is_local);
+        let is_for_localhost = is_loopback(host) && is_origin_local && !is_forwarded;
         let names_proxy =
             headers.keys().any(|name| *name == VIA || name.as_str().starts_with("x-forwarded-"));
         let is_direct = is_for_localhost && address.is_loopback() && !names_proxy;
@@ -86,9 +86,9 @@ impl Arrival {
 }
 
 /// Whether a page was loaded from `localhost`.
-fn is_local(page: &HeaderValue) -> bool {
-    let page = page.to_str().ok().and_then(|page| Url::parse(page).ok());
-    page.is_some_and(|page| page.host_str().is_some_and(is_loopback))
+fn is_local(origin: &HeaderValue) -> bool {
+    let origin = origin.to_str().ok().and_then(|origin| Url::parse(origin).ok());
+    origin.is_some_and(|origin| origin.host_str().is_some_and(is_loopback))
 }
 
 /// What one customer of a provider has: an IPv4 address, or up to a /48 of IPv6.
@@ -121,8 +121,8 @@ mod tests {
         let wss = [(FORWARDED_PROTO, "wss")];
         let http = [(FORWARDED_PROTO, "http")];
         let for_other = [(FORWARDED_FOR, REMOTE)];
-        let own_page = [(ORIGIN, "http://localhost:8888")];
-        let other_page = [(ORIGIN, "http://dashboard.example.com")];
+        let own_origin = [(ORIGIN, "http://localhost:8888")];
+        let other_origin = [(ORIGIN, "http://dashboard.example.com")];
         for (peer, is_tls, host, headers, way) in [
             (LOOPBACK, false, "localhost", &[][..], Way::Local),
             ("::1", false, "[::1]", &[], Way::Local),
@@ -138,8 +138,8 @@ mod tests {
             (LOOPBACK, false, "dashboard.example.com", &[], Way::Plain),
             (LOOPBACK, false, "localhost", &for_other, Way::Plain),
             // One that says nothing of its clients.
-            (LOOPBACK, false, "127.0.0.1", &own_page, Way::Local),
-            (LOOPBACK, false, "127.0.0.1", &other_page, Way::Plain),
+            (LOOPBACK, false, "127.0.0.1", &own_origin, Way::Local),
+            (LOOPBACK, false, "127.0.0.1", &other_origin, Way::Plain),
             // The machine around a container, and a proxy that is trusted.
             (REMOTE, false, "localhost", &[], Way::Local),
             ("172.18.0.1", false, "dashboard.example.com", &https, Way::Https),

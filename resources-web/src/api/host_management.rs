@@ -15,7 +15,7 @@ use axum::http::StatusCode;
 use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
 
-use self::address::PageAddress;
+use self::address::DashboardAddress;
 use self::hub::{call_hub, try_call_hub};
 pub(crate) use self::moves::follow_moves;
 use super::events;
@@ -43,26 +43,26 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
 
 pub(super) async fn create_command(
     cx: Context,
-    page: PageAddress,
+    address: DashboardAddress,
     body: Body<NewOffer>,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
-    request_command(&cx, &page, body.parse()?).await
+    request_command(&cx, &address, body.parse()?).await
 }
 
 async fn request_command(
     cx: &Context,
-    page: &PageAddress,
+    address: &DashboardAddress,
     asked: NewOffer,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
     cx.require_editing()?;
-    if page.way == Way::Plain {
+    if address.way == Way::Plain {
         let sentence = "the command contains a secret, and others could read this connection; \
                         use HTTPS, or localhost on the hub";
         return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
     }
     let args = &cx.state.settings.args;
-    let via = page.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
-    let (by, page_host) = (cx.author()?, page.host().map(str::to_owned));
+    let via = address.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
+    let (by, page_host) = (cx.author()?, address.host().map(str::to_owned));
     let command: Offer =
         call_hub(&cx.state, &MachineRequest::Offer { by, asked, page_host, via }).await?;
     Ok((StatusCode::CREATED, Json(command)))
@@ -106,7 +106,7 @@ pub(super) async fn changes(cx: Context) -> ApiResult<Json<MachineChanges>> {
 
 pub(super) async fn undo(
     cx: Context,
-    page: PageAddress,
+    address: DashboardAddress,
     Path(id): Path<String>,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
     let log: MachineChanges = call_hub(&cx.state, &MachineRequest::Changes).await?;
@@ -120,5 +120,5 @@ pub(super) async fn undo(
         return Err(ApiError::new(StatusCode::CONFLICT, sentence));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
-    request_command(&cx, &page, NewOffer { host, former_host, ..NewOffer::default() }).await
+    request_command(&cx, &address, NewOffer { host, former_host, ..NewOffer::default() }).await
 }

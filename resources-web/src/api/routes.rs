@@ -248,7 +248,7 @@ pub(crate) fn access_rules() -> AccessRules {
 
 /// Serves the dashboard's files, at `/` and at every path that no route has.
 async fn dashboard(State(state): State<Arc<AppState>>, request: Request) -> Response {
-    state.page.serve(request).await
+    state.dashboard_files.serve(request).await
 }
 
 #[cfg(test)]

@@ -102,15 +102,15 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
 
 pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = part_called(&part)?;
-    let mut page = rights::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
+    let mut table = rights::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
     if part == Part::Checks {
-        editing::fill_in_hints(&mut page);
+        editing::fill_in_hints(&mut table);
     }
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),
     ];
-    Ok((headers, editing::text_of(&page).map_err(edit_error)?).into_response())
+    Ok((headers, editing::text_of(&table).map_err(edit_error)?).into_response())
 }
 
 pub(super) async fn changes(

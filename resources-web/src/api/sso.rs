@@ -78,10 +78,10 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     let pending =
         cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::of_cookie);
     let pending = pending.filter(|pending| parameter(&cx, "state") == Some(pending.state()));
-    let (mut page, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
+    let (mut dashboard, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
     let outcome = match &pending {
         Some(pending) => {
-            page.set_fragment(pending.view());
+            dashboard.set_fragment(pending.view());
             let outcome = sign_in(&cx, provider, pending).await;
             outcome.map(|session| {
                 cookies = vec![session, pending_cookie(&cx, "", 0)];
@@ -91,10 +91,10 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     };
     if let Err(error) = outcome {
         provider.failures.warn(cx.arrival.client, &error);
-        page.set_query(Some(&format!("sso={}", error.word())));
+        dashboard.set_query(Some(&format!("sso={}", error.word())));
     }
     let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
-    Ok((StatusCode::SEE_OTHER, [(LOCATION, String::from(page))], cookies).into_response())
+    Ok((StatusCode::SEE_OTHER, [(LOCATION, String::from(dashboard))], cookies).into_response())
 }
 
 /// Returns the cookie of the new session.

@@ -1,7 +1,7 @@
 use crate::dashboard::Dashboard;
 
 /// A folder with a page in it.
-fn page() -> tempfile::TempDir {
+fn dashboard_dir() -> tempfile::TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("assets")).unwrap();
     let files = [
@@ -18,7 +18,7 @@ fn page() -> tempfile::TempDir {
 
 #[tokio::test]
 async fn a_folder_is_served_with_types_and_caching() {
-    let dir = page();
+    let dir = dashboard_dir();
     let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     let index = dashboard.get("/").await;
     assert_eq!((index.status, index.header("cache-control")), (200, Some("no-cache")));
@@ -43,7 +43,7 @@ async fn a_folder_is_served_with_types_and_caching() {
 
 #[tokio::test]
 async fn text_is_compressed_for_clients_that_accept_gzip() {
-    let dir = page();
+    let dir = dashboard_dir();
     let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     let path = "/assets/app-1a2b.js";
     let plain = dashboard.get(path).await;
@@ -88,7 +88,7 @@ async fn an_unchanged_embedded_page_is_not_sent_again() {
 
 #[tokio::test]
 async fn the_page_can_be_installed() {
-    let dir = page();
+    let dir = dashboard_dir();
     let public = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/public");
     for file in std::fs::read_dir(public).unwrap() {
         let file = file.unwrap();

@@ -12,9 +12,9 @@ mod check_import;
 // itself, and Cargo would build it a second time for the unit tests.
 #[path = "../../src/client.rs"]
 pub mod client;
+mod custom_metrics;
 mod dashboard;
 mod feed;
-mod figures;
 mod handover;
 mod history;
 mod lists;

@@ -14,7 +14,7 @@ use crate::alerts::raise;
 use crate::alerts::reports::report;
 use crate::archive::{Archive, past_hour_s};
 use crate::dashboard::{Dashboard, analysis};
-use crate::status_page::{PageFile, SHOP};
+use crate::status_page::{SHOP, StatusPageFile};
 use schemas::Schemas;
 
 /// The address with the examples of its parameters in it.
@@ -41,7 +41,7 @@ fn example(path: &str, description: &Value) -> String {
 async fn every_address_answers_as_the_file_says() {
     let archive = Archive::new();
     archive.fill(1, past_hour_s(), 100);
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let dashboard =
         Dashboard::start_personal(&["--history", &archive.path(), "--status-page", file.path()])
             .await;

@@ -136,7 +136,7 @@ fn without_lines(text: &str, word: &str) -> String {
 }
 
 /// A page to serve.
-fn page() -> TempDir {
+fn dashboard_dir() -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("assets")).unwrap();
     std::fs::write(dir.path().join("index.html"), "<title>mine</title>").unwrap();
@@ -144,8 +144,8 @@ fn page() -> TempDir {
     dir
 }
 
-async fn under_monitor(page: &TempDir) -> Dashboard {
-    let dir = page.path().to_str().unwrap();
+async fn under_monitor(dashboard_dir: &TempDir) -> Dashboard {
+    let dir = dashboard_dir.path().to_str().unwrap();
     let args = ["--base-path", "/monitor", "--allowed-host", NAME, "--page-dir", dir];
     let user = ["--user-header", "X-Forwarded-User"];
     let broker = relay::echo().await;
@@ -240,8 +240,8 @@ async fn a_quiet_socket_stays(dashboard: &Dashboard) {
 
 /// Everything works through the proxy that `start` starts.
 async fn passes_everything_on(start: impl AsyncFnOnce(SocketAddr) -> Proxy) {
-    let page = page();
-    let mut dashboard = under_monitor(&page).await;
+    let dashboard_dir = dashboard_dir();
+    let mut dashboard = under_monitor(&dashboard_dir).await;
     let proxy = start(dashboard.address).await;
     dashboard.address = proxy.address;
     is_served(&dashboard).await;
@@ -266,8 +266,8 @@ async fn everything_works_behind_caddy() {
 
 #[tokio::test]
 async fn only_health_checks_are_served_outside_the_base_path() {
-    let page = page();
-    let dashboard = under_monitor(&page).await;
+    let dashboard_dir = dashboard_dir();
+    let dashboard = under_monitor(&dashboard_dir).await;
     is_served(&dashboard).await;
     for path in ["/healthz", "/readyz", "/monitor/readyz"] {
         assert_eq!(dashboard.get(path).await.status, 200, "{path}");
@@ -288,12 +288,12 @@ async fn only_health_checks_are_served_outside_the_base_path() {
 
 #[test]
 fn the_manual_links_these_configurations_and_names_their_files_of_users() {
-    let page = include_str!("../../../docs/reverse-proxy.md");
+    let dashboard_dir = include_str!("../../../docs/reverse-proxy.md");
     for (file, configuration, users) in [
         ("(../deploy/nginx.conf)", NGINX, "/etc/nginx/resources-users"),
         ("(../deploy/Caddyfile)", CADDY, "/etc/caddy/resources-users"),
     ] {
-        assert!(page.contains(file), "docs/reverse-proxy.md lacks {file}");
-        assert!(configuration.contains(users) && page.contains(users), "{users}");
+        assert!(dashboard_dir.contains(file), "docs/reverse-proxy.md lacks {file}");
+        assert!(configuration.contains(users) && dashboard_dir.contains(users), "{users}");
     }
 }

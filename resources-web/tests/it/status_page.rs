@@ -20,12 +20,12 @@ use crate::program::Program;
 pub(crate) const SHOP: &str = "title = 'Acme'\n[[show]]\ncheck = 'shop'\nname = 'Shop'\n";
 
 /// The file of a status page, which need not exist.
-pub(crate) struct PageFile {
+pub(crate) struct StatusPageFile {
     path: PathBuf,
     dir: TempDir,
 }
 
-impl PageFile {
+impl StatusPageFile {
     fn absent() -> Self {
         let dir = tempfile::tempdir().unwrap();
         Self { path: dir.path().join("status.toml"), dir }
@@ -82,7 +82,7 @@ async fn until(address: SocketAddr, what: &str, is_expected: impl Fn(&Value) -> 
 
 #[tokio::test]
 async fn an_outage_is_an_incident_from_its_start_to_its_end() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let dashboard = file.dashboard(&[]).await;
     let page = dashboard.get("/status/status.json").await.json();
     assert_eq!((&page["has_news"], &page["state"]), (&json!(false), &json!("unknown")));
@@ -111,7 +111,7 @@ async fn an_outage_is_an_incident_from_its_start_to_its_end() {
 
 #[tokio::test]
 async fn an_outage_is_public_as_soon_as_it_has_enough_failures() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let dashboard = file.dashboard(&[]).await;
     let mut shop = check("shop", "failed", now_ms() - 60_000);
     shop["facts"] = json!({"hold_ms": "90000000", "failures": "1 of 2"});
@@ -128,7 +128,7 @@ async fn an_outage_is_public_as_soon_as_it_has_enough_failures() {
 
 #[tokio::test]
 async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let history = file.dir.path().join("history.sqlite");
     let args = ["--status-page", file.path(), "--history", history.to_str().unwrap()];
     let failed_ms = now_ms() - 60_000;
@@ -145,7 +145,7 @@ async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
 #[tokio::test(flavor = "multi_thread")]
 async fn without_its_broker_the_page_has_no_news() {
     let mut broker = tokio::task::spawn_blocking(Nats::start).await.unwrap();
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let bus = open_bus(&broker.url(), "resources");
     let dashboard = Dashboard::start_over(bus, &["--status-page", file.path()]).await;
     eventually("it is ready", async || dashboard.get("/readyz").await.status == 200).await;
@@ -163,7 +163,7 @@ async fn without_its_broker_the_page_has_no_news() {
 #[tokio::test]
 async fn the_page_is_off_while_its_file_shows_nothing() {
     let without = Dashboard::start(&[]).await;
-    let file = PageFile::absent();
+    let file = StatusPageFile::absent();
     let dashboard = file.dashboard(&[]).await;
     for path in ["/status", "/status/", "/status/feed.atom", "/status/badges/shop/state.svg"] {
         assert_eq!((without.get(path).await.status, dashboard.get(path).await.status), (404, 404));
@@ -179,7 +179,7 @@ async fn the_page_is_off_while_its_file_shows_nothing() {
 /// In a process of its own, as the mistakes of a process are seen by all its dashboards.
 #[tokio::test]
 async fn a_mistake_changes_nothing_and_an_unknown_name_is_logged() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let log = file.dir.path().join("log");
     let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
     let args = ["--listen", &address.to_string(), "--status-page", file.path()];
@@ -206,7 +206,7 @@ async fn a_mistake_changes_nothing_and_an_unknown_name_is_logged() {
 
 #[tokio::test]
 async fn the_page_is_served_below_the_base_path_and_at_the_root_of_its_own_listener() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let dashboard = file.dashboard(&["--base-path", "/monitor"]).await;
     let (main, own) = (dashboard.address, dashboard.status_address.unwrap());
     let foreign = [("host", "status.example.com")];
@@ -234,7 +234,7 @@ async fn the_page_is_served_below_the_base_path_and_at_the_root_of_its_own_liste
 
 #[tokio::test]
 async fn visitors_get_cached_bytes_and_hold_no_connection_of_the_dashboard() {
-    let file = PageFile::new(SHOP);
+    let file = StatusPageFile::new(SHOP);
     let dashboard = file.dashboard(&[]).await;
     // A client that wants to keep its connection still reads to the end of it.
     let headers = [("accept-encoding", "gzip"), ("connection", "keep-alive")];

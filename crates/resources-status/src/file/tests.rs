@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use resources_service::reload::Source;
 
-use super::page::StatusFormat;
+use super::format::StatusFormat;
 use super::*;
 
 const SHOP: &str = "[[show]]\ncheck = \"shop\"\nname = \"Shop\"\n";

@@ -14,12 +14,12 @@ use crate::protocol::NewOffer;
 use crate::security::{is_loopback, single};
 
 #[derive(Debug)]
-pub(in crate::api) struct PageAddress {
+pub(in crate::api) struct DashboardAddress {
     authority: Authority,
     pub(super) way: Way,
 }
 
-impl<S: Send + Sync> FromRequestParts<S> for PageAddress {
+impl<S: Send + Sync> FromRequestParts<S> for DashboardAddress {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> ApiResult<Self> {
@@ -32,7 +32,7 @@ impl<S: Send + Sync> FromRequestParts<S> for PageAddress {
     }
 }
 
-impl PageAddress {
+impl DashboardAddress {
     /// The name of this server, if it can mean something to another machine.
     pub(super) fn host(&self) -> Option<&str> {
         Some(self.authority.host()).filter(|host| !is_loopback(host))
@@ -72,10 +72,10 @@ mod tests {
 
     use super::*;
 
-    fn via(page: &str, way: Way, request: Value, has_relay: bool) -> Result<Option<String>, ()> {
-        let page = PageAddress { authority: page.parse().unwrap(), way };
+    fn via(address: &str, way: Way, request: Value, has_relay: bool) -> Result<Option<String>, ()> {
+        let address = DashboardAddress { authority: address.parse().unwrap(), way };
         let base = BasePath::parse("/monitor").unwrap();
-        page.via(&serde_json::from_value(request).unwrap(), has_relay, &base).map_err(drop)
+        address.via(&serde_json::from_value(request).unwrap(), has_relay, &base).map_err(drop)
     }
 
     #[test]

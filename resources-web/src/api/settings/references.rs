@@ -19,20 +19,20 @@ pub(in crate::api) struct Moved<'a> {
 
 impl Moved<'_> {
     /// The edits of the table of one part.
-    pub(super) fn edits(self, page: &Value) -> Vec<Edit> {
-        let mut after = page.clone();
-        self.in_own_table(&mut after);
+    pub(super) fn edits(self, settings: &Value) -> Vec<Edit> {
+        let mut after = settings.clone();
+        self.in_named_table(&mut after);
         self.in_status_page(&mut after);
         if self.kind == "host" {
             self.in_groups_and_routes(&mut after);
         }
         self.in_rules(&mut after);
-        differences(page, &after, Vec::new())
+        differences(settings, &after, Vec::new())
     }
 
     /// Keys that only the new name has stay.
-    fn in_own_table(self, page: &mut Value) {
-        let Some(Value::Object(tables)) = page.get_mut(self.kind) else { return };
+    fn in_named_table(self, settings: &mut Value) {
+        let Some(Value::Object(tables)) = settings.get_mut(self.kind) else { return };
         if let (Some(Value::Object(moved)), Some(to)) = (tables.remove(self.from), self.to)
             && let Value::Object(own) = tables.entry(to).or_insert(Map::new().into())
         {
@@ -40,25 +40,25 @@ impl Moved<'_> {
         }
     }
 
-    fn in_status_page(self, page: &mut Value) {
-        let Some(Value::Array(shown)) = page.get_mut("show") else { return };
+    fn in_status_page(self, settings: &mut Value) {
+        let Some(Value::Array(shown)) = settings.get_mut("show") else { return };
         let gone = shown.extract_if(.., |entry| !self.keeps(entry.get_mut(self.kind)));
         let gone: Vec<Value> = gone.map(|entry| entry["name"].clone()).collect();
-        if let Some(Value::Array(notes)) = page.get_mut("note") {
+        if let Some(Value::Array(notes)) = settings.get_mut("note") {
             notes.retain_mut(|note| is_about_more(note, &gone));
         }
     }
 
     /// The routes of a removed host stay: they also lead the ends of its alerts.
-    fn in_groups_and_routes(self, page: &mut Value) {
-        if let Some(Value::Array(groups)) = page.get_mut("group") {
+    fn in_groups_and_routes(self, settings: &mut Value) {
+        if let Some(Value::Array(groups)) = settings.get_mut("group") {
             groups.retain_mut(|group| {
                 group
                     .get_mut("hosts")
                     .is_none_or(|hosts| retain(hosts, |host| self.keeps(Some(host))))
             });
         }
-        for route in page.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten() {
+        for route in settings.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten() {
             if let (Some(Value::String(filter)), Some(to)) = (route.get_mut("where"), self.to) {
                 *filter = renamed_in_filter(filter, self.from, to);
             }
@@ -179,28 +179,29 @@ mod tests {
 
     use super::*;
 
-    fn edited(page: &Value, from: &str, to: Option<&str>) -> Value {
-        json!(Moved { kind: "host", from, to }.edits(page))
+    fn edited(settings: &Value, from: &str, to: Option<&str>) -> Value {
+        json!(Moved { kind: "host", from, to }.edits(settings))
     }
 
     #[test]
     fn settings_move_over_those_of_the_new_name_or_end() {
-        let page = json!({"host": {"a": {"note": "new"}, "b": {"note": "old", "paused": true}}});
+        let settings =
+            json!({"host": {"a": {"note": "new"}, "b": {"note": "old", "paused": true}}});
         let ended = json!({"path": ["host", "a"], "value": null});
         let moved = json!({"path": ["host", "b", "note"], "value": "new"});
-        assert_eq!(edited(&page, "a", Some("b")), json!([ended, moved]));
-        assert_eq!(edited(&page, "a", None), json!([ended]));
-        assert_eq!(edited(&page, "c", Some("b")), json!([]));
+        assert_eq!(edited(&settings, "a", Some("b")), json!([ended, moved]));
+        assert_eq!(edited(&settings, "a", None), json!([ended]));
+        assert_eq!(edited(&settings, "c", Some("b")), json!([]));
         assert_eq!(edited(&Value::Null, "a", None), json!([]));
     }
 
     #[test]
     fn a_display_name_follows_a_rename_and_ends_at_a_removal() {
-        let page = json!({"host": {"a": {"display_name": "Büro"}}});
+        let settings = json!({"host": {"a": {"display_name": "Büro"}}});
         let ended = json!({"path": ["host", "a"], "value": null});
         let moved = json!({"path": ["host", "b"], "value": {"display_name": "Büro"}});
-        assert_eq!(edited(&page, "a", Some("b")), json!([ended, moved]));
-        assert_eq!(edited(&page, "a", None), json!([ended]));
+        assert_eq!(edited(&settings, "a", Some("b")), json!([ended, moved]));
+        assert_eq!(edited(&settings, "a", None), json!([ended]));
     }
 
     #[test]
@@ -212,10 +213,10 @@ mod tests {
             ("level=HIGH  host!=db|\"web\" kind=web", "level=HIGH  host!=db|shop kind=web"),
             (r#"note="\" host=web|web " host=web"#, r#"note="\" host=web|web " host=shop"#),
         ] {
-            let page = json!({"route": routes(before)});
+            let settings = json!({"route": routes(before)});
             let expected = json!([{"path": ["route"], "value": routes(after)}]);
-            assert_eq!(edited(&page, "web", Some("shop")), expected);
-            assert_eq!(edited(&page, "web", None), json!([]));
+            assert_eq!(edited(&settings, "web", Some("shop")), expected);
+            assert_eq!(edited(&settings, "web", None), json!([]));
         }
         let others = json!({"route": routes("host=web-1|web* labels.host=web kind=a|web")});
         assert_eq!(edited(&others, "web", Some("shop")), json!([]));
@@ -237,27 +238,30 @@ mod tests {
     #[test]
     fn entries_of_the_status_page_get_the_new_name_or_end_with_their_notes() {
         let check = json!({"check": "web", "name": "Site"});
-        let page = json!({
+        let settings = json!({
             "show": [{"host": "web", "name": "Shop"}, check],
             "note": [{"about": "Shop"}, {"about": ["Shop", "Site"]}, {"text": "all"}],
         });
         let shown = json!([{"host": "new", "name": "Shop"}, check]);
-        assert_eq!(edited(&page, "web", Some("new")), json!([{"path": ["show"], "value": shown}]));
+        assert_eq!(
+            edited(&settings, "web", Some("new")),
+            json!([{"path": ["show"], "value": shown}])
+        );
         let notes = json!({"path": ["note"], "value": [{"about": ["Site"]}, {"text": "all"}]});
         let expected = json!([notes, {"path": ["show"], "value": [check]}]);
-        assert_eq!(edited(&page, "web", None), expected);
+        assert_eq!(edited(&settings, "web", None), expected);
     }
 
     #[test]
     fn a_check_leaves_rules_and_status_page_and_a_host_of_its_name_stays() {
-        let mut page = json!({
+        let mut settings = json!({
             "check": {"a": {"hold": "1m"}, "b": {"depends_on": [{"check": "a"}, {"host": "a"}]}},
             "default": {"metrics": {"check:a:duration": {"raise": 1}}},
             "show": [{"check": "a", "name": "A"}],
         });
-        for edit in (Moved { kind: "check", from: "a", to: None }).edits(&page) {
-            edit.apply(&mut page).unwrap();
+        for edit in (Moved { kind: "check", from: "a", to: None }).edits(&settings) {
+            edit.apply(&mut settings).unwrap();
         }
-        assert_eq!(page, json!({"check": {"b": {"depends_on": [{"host": "a"}]}}}));
+        assert_eq!(settings, json!({"check": {"b": {"depends_on": [{"host": "a"}]}}}));
     }
 }

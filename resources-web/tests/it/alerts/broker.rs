@@ -111,9 +111,9 @@ async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert(
     let broker = tokio::task::spawn_blocking(VirtualHost::new).await.unwrap();
     let others = open_bus(&broker.url(), "resources");
     raise(&others, "a", "web").await;
-    let page = broker.add_user(words(rights).try_into().unwrap());
-    broker.ctl(&[&["set_topic_permissions", &page, "resources"][..], &words(topics)].concat());
-    let bus = open_bus(&broker.url_of(&page, "secret"), "resources");
+    let web_user = broker.add_user(words(rights).try_into().unwrap());
+    broker.ctl(&[&["set_topic_permissions", &web_user, "resources"][..], &words(topics)].concat());
+    let bus = open_bus(&broker.url_of(&web_user, "secret"), "resources");
     let dashboard = Dashboard::start_over(bus, &[]).await;
     connect_publisher(&dashboard).await;
     let mut browser = dashboard.connect().await;

@@ -7,7 +7,7 @@ use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
 use serde_json::{Value, json};
 
-use super::{PageFile, check, publish, sample, until};
+use super::{StatusPageFile, check, publish, sample, until};
 use crate::dashboard::{Dashboard, HttpResponse, send_to};
 
 /// In every text that was not chosen for visitors.
@@ -143,7 +143,7 @@ async fn visit_all_of_own_listener(dashboard: &Dashboard, headers: &[(&str, &str
 
 #[tokio::test]
 async fn no_route_shows_a_visitor_what_was_not_chosen() {
-    let file = PageFile::new(FILE);
+    let file = StatusPageFile::new(FILE);
     let path = file.dir.path().join("users.sqlite");
     let (users, token) = (Users::open(&path).unwrap(), Secret::random().unwrap());
     let password = HashedPassword::new("correct horse").unwrap();
@@ -170,7 +170,7 @@ async fn no_route_shows_a_visitor_what_was_not_chosen() {
 
 #[tokio::test]
 async fn a_server_without_users_shows_no_more_on_the_listener_of_the_page() {
-    let file = PageFile::new(FILE);
+    let file = StatusPageFile::new(FILE);
     let dashboard = file.dashboard(&[]).await;
     fill(&dashboard, &[]).await;
     visit_all_of_own_listener(&dashboard, &[]).await;

@@ -8,7 +8,7 @@ use self::provider::{Provider, SECRET};
 use super::*;
 use crate::dashboard::settings;
 
-const PAGE: &str = "https://hub.example.com/";
+const DASHBOARD_URL: &str = "https://hub.example.com/";
 const BEGIN: &str = "/api/v1/session/sso";
 
 struct Company {
@@ -23,7 +23,7 @@ impl Company {
         let issuer = provider.responses().issuer.clone();
         let args = format!(
             "--oidc-issuer {issuer} --oidc-client-id page --oidc-client-secret {SECRET} \
-             --oidc-page-url {PAGE} --oidc-viewer-groups guests,staff --oidc-admin-groups it"
+             --oidc-page-url {DASHBOARD_URL} --oidc-viewer-groups guests,staff --oidc-admin-groups it"
         );
         let dashboard = team.dashboard(&args.split(' ').collect::<Vec<_>>()).await;
         Self { team, provider, dashboard }
@@ -39,7 +39,10 @@ impl Company {
         let mut responses = self.provider.responses();
         responses.asked = address.query_pairs().into_owned().collect();
         assert_eq!(responses.asked["code_challenge_method"], "S256");
-        assert_eq!(responses.asked["redirect_uri"], format!("{PAGE}api/v1/session/sso/callback"));
+        assert_eq!(
+            responses.asked["redirect_uri"],
+            format!("{DASHBOARD_URL}api/v1/session/sso/callback")
+        );
         (cookie, responses.asked["state"].clone())
     }
 
@@ -53,7 +56,7 @@ impl Company {
             assert_eq!(response.header("set-cookie"), None);
             return Err(query.strip_prefix("sso=").unwrap().to_owned());
         }
-        assert_eq!(page.as_str(), format!("{PAGE}#/alerts?a=b"));
+        assert_eq!(page.as_str(), format!("{DASHBOARD_URL}#/alerts?a=b"));
         let session = response.header("set-cookie").unwrap();
         assert!(session.ends_with("HttpOnly; SameSite=Strict; Secure"), "{session}");
         Ok(session.split(';').next().unwrap().to_owned())
@@ -156,7 +159,11 @@ async fn a_code_is_of_use_only_to_the_browser_that_began() {
     company.finish(&own, &format!("code=1&state={state}")).await.unwrap();
     let elsewhere = [("host", "localhost"), ("origin", "http://localhost")];
     let response = company.dashboard.send("POST", BEGIN, &elsewhere, "{}").await;
-    assert!(response.status == 409 && response.text().contains(PAGE), "{}", response.text());
+    assert!(
+        response.status == 409 && response.text().contains(DASHBOARD_URL),
+        "{}",
+        response.text()
+    );
     for (method, path) in [("POST", BEGIN.to_owned()), ("GET", format!("{BEGIN}/callback"))] {
         let over_http = company.dashboard.request(method, &path, &[PROXY[1]]).await;
         assert_eq!(over_http.status, 403, "{path}");

@@ -36,26 +36,26 @@ impl Format for StatusFormat {
 impl Editable for StatusFormat {
     const PART: Part = Part::Status;
 
-    fn join(&self, mut own: Table, mut page: Table) -> Result<Table, Refusal> {
+    fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, Refusal> {
         // An empty list would replace the operator's entries or notes.
-        page.retain(|key, value| {
+        dashboard.retain(|key, value| {
             !(matches!(key, "show" | "note" | "withdrawn")
                 && value.as_array().is_some_and(Vec::is_empty))
         });
-        overlay(&mut own, page);
-        Ok(own)
+        overlay(&mut operator, dashboard);
+        Ok(operator)
     }
 
     /// Leaves out the entries whose names the operator has taken, and the notes about entries that the
     /// operator has removed.
-    fn give_way(own: &Table, page: &mut Table) {
-        let mut shown = slugs(own);
-        if let Some(Value::Array(entries)) = page.get_mut("show") {
+    fn give_way(operator: &Table, dashboard: &mut Table) {
+        let mut shown = slugs(operator);
+        if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
             entries.retain(|entry| slug_of(entry).is_none_or(|slug| !shown.contains(&slug)));
         }
-        shown.extend(slugs(page));
+        shown.extend(slugs(dashboard));
         let is_shown = |name: &Value| name.as_str().is_some_and(|name| shown.contains(&slug(name)));
-        if let Some(Value::Array(notes)) = page.get_mut("note") {
+        if let Some(Value::Array(notes)) = dashboard.get_mut("note") {
             notes.retain(|note| match note.get("about") {
                 Some(Value::Array(names)) => names.iter().all(is_shown),
                 name => name.is_none_or(is_shown),
@@ -96,31 +96,32 @@ fn source(path: &Path) -> Source {
 mod tests {
     use super::*;
 
-    const OWN: &str = "title = 'Acme'\nshow = [{ check = 'shop', name = 'Shop' }]\n\
+    const OPERATOR_FILE: &str = "title = 'Acme'\nshow = [{ check = 'shop', name = 'Shop' }]\n\
                        note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
 
-    fn joined(page: Table) -> Arc<StatusFile> {
-        let both = StatusFormat.join(OWN.parse().unwrap(), page).unwrap();
+    fn joined(dashboard: Table) -> Arc<StatusFile> {
+        let both = StatusFormat.join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
         StatusFormat.parse("s.toml", &both.to_string()).unwrap().unwrap()
     }
 
     #[test]
     fn the_page_adds_entries_and_removes_none_of_the_operator() {
-        let page = "title = 'Ours'\nnote = []\nshow = [{ host = 'db', name = 'Data' }]";
-        let file = joined(page.parse().unwrap());
+        let dashboard = "title = 'Ours'\nnote = []\nshow = [{ host = 'db', name = 'Data' }]";
+        let file = joined(dashboard.parse().unwrap());
         let names: Vec<_> = file.entries.iter().map(|entry| &*entry.name).collect();
         assert_eq!((&*file.title, names, file.notes.len()), ("Ours", vec!["Shop", "Data"], 1));
     }
 
     #[test]
     fn only_what_clashes_with_the_operator_gives_way() {
-        let mut page = "show = [{ check = 'a', name = 'shop' }, { host = 'db', name = 'Data' }]\n\
+        let mut dashboard =
+            "show = [{ check = 'a', name = 'shop' }, { host = 'db', name = 'Data' }]\n\
                         note = [{ at = '2026-02-01T10:00:00Z', text = 'gone', about = ['Mail'] },\
                                 { at = '2026-02-01T11:00:00Z', text = 'stays', about = 'data' }]"
-            .parse()
-            .unwrap();
-        StatusFormat::give_way(&OWN.parse().unwrap(), &mut page);
-        let file = joined(page);
+                .parse()
+                .unwrap();
+        StatusFormat::give_way(&OPERATOR_FILE.parse().unwrap(), &mut dashboard);
+        let file = joined(dashboard);
         let texts: Vec<_> = file.notes.iter().map(|note| &*note.text).collect();
         assert_eq!((file.entries.len(), texts), (2, vec!["of the file", "stays"]));
     }
