@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::dashboard::{Dashboard, analysis};
 
 /// What an analyzer makes of a measure with one figure and nothing else.
-fn figure(host: &str, timestamp_ms: u64, value: f64) -> Analysis {
+fn custom_metric(host: &str, timestamp_ms: u64, value: f64) -> Analysis {
     let body = json!({
         "host": host, "timestamp_ms": timestamp_ms, "cpu_result": "LOW", "level": "LOW",
         "figures": [{"name": "queue", "value": value, "unit": "jobs"}],
@@ -35,8 +35,8 @@ async fn a_figure_stands_beside_the_trackers_sample_also_after_a_restart() {
     let first = Dashboard::start(&history).await;
     let sampled_ms = now_ms() - HOUR_MS / 2;
     first.publish(&Analysis { timestamp_ms: sampled_ms, ..analysis("db", 0, 41.5) }).await;
-    first.publish(&figure("no-tracker", sampled_ms, 7.0)).await;
-    first.publish(&figure("db", sampled_ms + 1, -2.5)).await;
+    first.publish(&custom_metric("no-tracker", sampled_ms, 7.0)).await;
+    first.publish(&custom_metric("db", sampled_ms + 1, -2.5)).await;
     eventually("both are shown", async || shows_both(&first).await).await;
     let stored = async || {
         let path = "/api/v1/hosts/db/history?points=1&resource=figure:queue,cpu";

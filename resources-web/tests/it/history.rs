@@ -100,8 +100,11 @@ async fn unwritten_samples_are_no_gap_and_count_once() {
     assert_eq!((&hour["tier"], &hour["step_ms"]), (&json!("raw"), &json!(4_000)));
     assert_eq!(sum(&hour["series"][0]["samples"]), 3);
     let newest = hour["series"][0]["average"].as_array().unwrap().iter().rev();
-    assert_eq!(newest.clone().find(|figure| !figure.is_null()), Some(&json!(12.34)));
-    assert!(newest.take(2).any(|figure| !figure.is_null()), "the right edge is no gap");
+    assert_eq!(newest.clone().find(|custom_metric| !custom_metric.is_null()), Some(&json!(12.34)));
+    assert!(
+        newest.take(2).any(|custom_metric| !custom_metric.is_null()),
+        "the right edge is no gap"
+    );
 
     let since = request(&format!("from={}", first.timestamp_ms)).await;
     assert_eq!((&since["tier"], &since["step_ms"]), (&json!("raw"), &json!(1_000)));

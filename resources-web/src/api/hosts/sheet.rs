@@ -57,9 +57,11 @@ pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
 pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
     let mut sheet = Sheet::new("metric,value,unit,time_utc");
     for (name, found) in detail.metrics.iter().flatten() {
-        let own_name = name.strip_prefix("figure:");
-        let figure = detail.figures.iter().flatten().find(|one| Some(&*one.name) == own_name);
-        let time_ms = figure.map(|figure| figure.timestamp_ms).or(detail.received_ms);
+        let custom_name = name.strip_prefix("figure:");
+        let custom_metric =
+            detail.figures.iter().flatten().find(|one| Some(&*one.name) == custom_name);
+        let time_ms =
+            custom_metric.map(|custom_metric| custom_metric.timestamp_ms).or(detail.received_ms);
         sheet.add([
             text(name),
             found.value.to_string(),
@@ -78,10 +80,10 @@ fn cells(host: &Current, now_ms: u64) -> Vec<String> {
         (false, false) => ("fresh", host.level),
     };
     let fields = host.fields();
-    let figures = fields.as_ref().map(|fields| fields.figures(host.received_ms));
+    let metrics = fields.as_ref().map(|fields| fields.figures(host.received_ms));
     let mut cells = vec![text(host.host.as_str()), state.to_owned(), word(level)];
     cells.extend(FIELDS.map(|(field, units)| {
-        number(figures.as_ref().and_then(|all| all.get(field)).map(|value| value as f64 / units))
+        number(metrics.as_ref().and_then(|all| all.get(field)).map(|value| value as f64 / units))
     }));
     cells.push(number(fields.and_then(|fields| fields.uptime_seconds())));
     cells.push(utc(host.received_ms));
