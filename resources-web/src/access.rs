@@ -166,7 +166,7 @@ impl Visitor {
 
     /// The refusal of a request that needs `role`, which this visitor does not have.
     pub(crate) fn lacks(&self, role: Role) -> ApiError {
-        let sentence = if self.is_open {
+        let message = if self.is_open {
             "this needs an admin, and this server has no user yet; add the first admin in \
              Settings, or with `resources user add NAME --role admin`"
                 .to_owned()
@@ -174,7 +174,7 @@ impl Visitor {
             let name = self.name.as_deref().unwrap_or_default();
             format!("{name} is {}; this needs the role {}", self.role.name(), role.name())
         };
-        ApiError::new(StatusCode::FORBIDDEN, sentence)
+        ApiError::new(StatusCode::FORBIDDEN, message)
     }
 
     /// Finds out who presents `credential`.

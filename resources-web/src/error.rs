@@ -16,7 +16,7 @@ pub(crate) type ApiResult<T = Response> = Result<T, ApiError>;
 #[derive(Debug)]
 pub(crate) struct ApiError {
     status: StatusCode,
-    sentence: String,
+    message: String,
     /// When it may be worth trying again.
     retry_after_s: Option<u64>,
     field: Vec<String>,
@@ -38,9 +38,9 @@ pub(crate) struct ErrorBody<'a> {
 }
 
 impl ApiError {
-    pub(crate) fn new(status: StatusCode, sentence: impl ToString) -> Self {
-        let sentence = sentence.to_string();
-        Self { status, sentence, retry_after_s: None, field: Vec::new(), text: None }
+    pub(crate) fn new(status: StatusCode, message: impl ToString) -> Self {
+        let message = message.to_string();
+        Self { status, message, retry_after_s: None, field: Vec::new(), text: None }
     }
 
     /// Names the value that is refused, so that a form shows the sentence beside it.
@@ -58,30 +58,30 @@ impl ApiError {
     }
 
     pub(crate) fn sentence(&self) -> &str {
-        &self.sentence
+        &self.message
     }
 
     /// The request is not valid.
-    pub(crate) fn bad_request(sentence: impl ToString) -> Self {
-        Self::new(StatusCode::BAD_REQUEST, sentence)
+    pub(crate) fn bad_request(message: impl ToString) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, message)
     }
 
     /// The host, alert or silence does not exist.
-    pub(crate) fn missing(sentence: impl ToString) -> Self {
-        Self::new(StatusCode::NOT_FOUND, sentence)
+    pub(crate) fn missing(message: impl ToString) -> Self {
+        Self::new(StatusCode::NOT_FOUND, message)
     }
 
     /// The request cannot be answered now.
-    pub(crate) fn unavailable(sentence: impl ToString) -> Self {
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, sentence)
+    pub(crate) fn unavailable(message: impl ToString) -> Self {
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
     }
 
     /// Too many passwords were tried.
     pub(crate) fn too_many_attempts(wait: Duration) -> Self {
         let seconds = wait.as_millis().div_ceil(1_000);
         let seconds = u64::try_from(seconds).unwrap_or(u64::MAX);
-        let sentence = format!("too many attempts to sign in; try again in {seconds} s");
-        let error = Self::new(StatusCode::TOO_MANY_REQUESTS, sentence);
+        let message = format!("too many attempts to sign in; try again in {seconds} s");
+        let error = Self::new(StatusCode::TOO_MANY_REQUESTS, message);
         Self { retry_after_s: Some(seconds), ..error }
     }
 
@@ -127,7 +127,7 @@ impl From<ReadError> for ApiError {
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let field = Some(&*self.field).filter(|field| !field.is_empty());
-        let body = ErrorBody { error: &self.sentence, field, text: self.text.as_deref() };
+        let body = ErrorBody { error: &self.message, field, text: self.text.as_deref() };
         let mut response = (self.status, Json(body)).into_response();
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());
@@ -151,12 +151,12 @@ pub(crate) fn unify_error(response: Response) -> Response {
     if !(status.is_client_error() || status.is_server_error()) || is_json || is_readable {
         return response;
     }
-    let sentence = match status {
+    let message = match status {
         StatusCode::METHOD_NOT_ALLOWED => "this address does not serve that method",
         StatusCode::PAYLOAD_TOO_LARGE => "the body of the request is too large",
         _ => status.canonical_reason().unwrap_or("the request was not accepted"),
     };
-    let mut unified = ApiError::new(status, sentence).into_response();
+    let mut unified = ApiError::new(status, message).into_response();
     // The one header of such answers that matters: which methods are allowed.
     if let Some(allow) = response.headers().get(axum::http::header::ALLOW) {
         unified.headers_mut().insert(axum::http::header::ALLOW, allow.clone());

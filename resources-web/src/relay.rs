@@ -94,7 +94,7 @@ impl Relay {
     }
 
     pub(crate) fn reject(&self, full: Full, arrival: Arrival) -> Response {
-        let (counter, status, sentence) = match full {
+        let (counter, status, message) = match full {
             Full::All => (
                 &METRICS.full,
                 StatusCode::SERVICE_UNAVAILABLE,
@@ -111,8 +111,8 @@ impl Relay {
             ),
         };
         counter.inc();
-        self.full_log.warn("a tracker cannot connect", &sentence);
-        ([(RETRY_AFTER, "10")], ApiError::new(status, sentence)).into_response()
+        self.full_log.warn("a tracker cannot connect", &message);
+        ([(RETRY_AFTER, "10")], ApiError::new(status, message)).into_response()
     }
 
     pub(crate) async fn open(
@@ -125,8 +125,8 @@ impl Relay {
         // Before the upgrade, so that the status tells the client.
         let broker = connect(target).await.map_err(|reason| {
             METRICS.no_broker.inc();
-            let sentence = format!("{target}: {reason}; start the broker, or correct --relay");
-            self.broker_log.warn("the relay cannot reach the broker", &sentence);
+            let message = format!("{target}: {reason}; start the broker, or correct --relay");
+            self.broker_log.warn("the relay cannot reach the broker", &message);
             ApiError::new(StatusCode::BAD_GATEWAY, "the relay cannot reach the broker")
         })?;
         let upgrade = upgrade

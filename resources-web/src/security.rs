@@ -76,12 +76,12 @@ impl Guard {
             "a reverse proxy must pass Host on as the browser sent it (nginx: proxy_set_header Host \
              $http_host)"
         };
-        let sentence = format!(
+        let message = format!(
             "the dashboard has the origin {origin}, but its request arrives with the Host {host}; \
              {cause}, or allow this origin with --allowed-origin if the dashboard is yours"
         );
-        self.proxy_warnings.foreign_origin(&sentence);
-        Err(sentence)
+        self.proxy_warnings.foreign_origin(&message);
+        Err(message)
     }
 }
 
@@ -97,8 +97,8 @@ pub(crate) struct ProxyWarnings {
 }
 
 impl ProxyWarnings {
-    fn foreign_origin(&self, sentence: &str) {
-        log(&self.origin, sentence);
+    fn foreign_origin(&self, message: &str) {
+        log(&self.origin, message);
     }
 
     /// For a request to `/ws` that asks for no WebSocket. A proxy drops `Upgrade`, but not the key.
@@ -114,8 +114,8 @@ impl ProxyWarnings {
     }
 }
 
-fn log(log: &SeldomLog, sentence: &str) {
-    log.warn("a page cannot connect", sentence);
+fn log(log: &SeldomLog, message: &str) {
+    log.warn("a page cannot connect", message);
 }
 
 /// The name and port by which a request addresses this server.

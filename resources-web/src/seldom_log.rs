@@ -12,11 +12,11 @@ pub(crate) struct SeldomLog(Mutex<Option<Instant>>);
 
 impl SeldomLog {
     /// Logs `problem` with its cause.
-    pub(crate) fn warn(&self, problem: &str, sentence: &str) {
+    pub(crate) fn warn(&self, problem: &str, message: &str) {
         let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if last.is_none_or(|last| last.elapsed() >= LOG_EVERY) {
             *last = Some(Instant::now());
-            tracing::warn!("{problem}: {sentence}");
+            tracing::warn!("{problem}: {message}");
         }
     }
 }

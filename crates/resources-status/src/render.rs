@@ -3,9 +3,9 @@
 
 pub(super) mod badge;
 mod bars;
+mod describe;
 pub(super) mod feed;
 pub(super) mod html;
-mod words;
 
 use std::fmt::{self, Write as _};
 

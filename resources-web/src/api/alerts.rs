@@ -12,7 +12,7 @@ use super::events::publish;
 use super::host_name;
 use super::query::Query;
 use super::request::{Body, Context};
-use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
+use super::spreadsheet::{Format, Sheet, number, optional, text, utc, variant_name};
 use crate::defaults::{ALERTS_IN_ANSWER, MAX_ALERTS_IN_ANSWER};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -78,15 +78,15 @@ fn sheet(alerts: &[AlertEntry]) -> Sheet {
             text(&alert.id),
             text(alert.host.as_str()),
             optional(alert.resource.as_deref()),
-            word(alert.kind),
-            word(alert.level),
+            variant_name(alert.kind),
+            variant_name(alert.level),
             number(alert.percentage),
             number(details.and_then(|details| details.value)),
             if unit == Some("%") { "%".to_owned() } else { optional(unit) },
             optional(alert.note.as_deref()),
             utc(alert.since_ms),
             time(alert.cleared_ms),
-            word(alert.reason),
+            variant_name(alert.reason),
             optional(alert.acknowledged.as_ref().map(|acknowledged| &*acknowledged.by)),
             time(alert.silenced_until_ms),
         ]);

@@ -59,9 +59,9 @@ async fn receive(body: Body) -> ApiResult<Upload> {
     let stalled =
         |_| ApiError::new(StatusCode::REQUEST_TIMEOUT, "the upload has stalled; try again");
     let incomplete = |_| {
-        let sentence =
+        let message =
             format!("the upload is incomplete, or has over {} MiB", Upload::MAX_BYTES >> 20);
-        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, sentence)
+        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, message)
     };
     let mut upload = off_the_live_path(Upload::new).await?.map_err(unwritable)?;
     let mut pieces = body.into_data_stream();

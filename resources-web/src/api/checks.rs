@@ -10,7 +10,7 @@ use resources_model::jobs::PREFIX;
 
 use super::query::Query;
 use super::request::{Context, NamePath};
-use super::spreadsheet::{Format, Sheet, number, optional, text, utc, word};
+use super::spreadsheet::{Format, Sheet, number, optional, text, utc, variant_name};
 use super::thresholds::tables;
 use super::{off_the_live_path, uptime};
 use crate::checks::result_of_run;
@@ -94,12 +94,12 @@ fn sheet(checks: &[Check]) -> Sheet {
         for location in check.places.iter().map(Some).chain(check.job.as_ref().map(|_| None)) {
             sheet.add([
                 text(&check.name),
-                word(check.verdict),
+                variant_name(check.verdict),
                 check.since_ms.map(utc).unwrap_or_default(),
                 optional(check.cause.as_deref()),
                 number(check.uptime.as_ref().and_then(|uptime| uptime.total.percent)),
                 optional(location.map(|location| location.host.as_str())),
-                location.map(|location| word(location.vote)).unwrap_or_default(),
+                location.map(|location| variant_name(location.vote)).unwrap_or_default(),
                 optional(location.and_then(|location| location.target.as_deref())),
                 optional(location.and_then(|location| location.text.as_deref())),
                 number(location.and_then(|location| location.duration_ms)),

@@ -56,9 +56,9 @@ async fn request_command(
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
     cx.require_editing()?;
     if address.way == Way::Plain {
-        let sentence = "the command contains a secret, and others could read this connection; \
+        let message = "the command contains a secret, and others could read this connection; \
                         use HTTPS, or localhost on the hub";
-        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
+        return Err(ApiError::new(StatusCode::FORBIDDEN, message));
     }
     let args = &cx.state.settings.args;
     let via = address.via(&asked, args.relay.relay.is_some(), &args.base_path)?;
@@ -115,9 +115,9 @@ pub(super) async fn undo(
         ApiError::missing(format!("the change log of hosts has no change {id:?}"))
     })?;
     if !change.can_undo {
-        let sentence = "only a rename can be undone, until one of its names is changed again; add, \
+        let message = "only a rename can be undone, until one of its names is changed again; add, \
                         rename or remove the host instead";
-        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+        return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let (host, former_host) = (change.former_host, Some(change.host));
     request_command(&cx, &address, NewOffer { host, former_host, ..NewOffer::default() }).await

@@ -7,9 +7,9 @@ use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 
 use super::off_the_live_path;
-use super::query::{Query, Words};
+use super::query::{Query, SearchTerms};
 use super::request::Context;
-use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, word};
+use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, variant_name};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
 use crate::error::{ApiError, ApiResult};
 use crate::fleet::{Fleet, Held};
@@ -39,10 +39,10 @@ fn sheet(found: &FleetItems) -> Sheet {
             text(item.host.as_str()),
             text(&item.kind),
             text(&item.name),
-            word(item.state),
+            variant_name(item.state),
             optional(item.text.as_deref()),
             item.since_ms.map(utc).unwrap_or_default(),
-            word(item.unknown),
+            variant_name(item.unknown),
         ];
         sheet.add_with(cells, values.chain(facts).collect());
     }
@@ -70,8 +70,8 @@ struct Search {
     kinds: Vec<Box<str>>,
     states: Vec<Option<ItemState>>,
     hosts: Vec<Box<str>>,
-    name: Words,
-    text: Words,
+    name: SearchTerms,
+    text: SearchTerms,
     /// Those of hosts, which `text` searches too.
     display_names: BTreeMap<HostName, DisplayName>,
     /// The fact by which the items are grouped.
@@ -112,8 +112,8 @@ impl Search {
             kinds: query.names("kind")?,
             states: query.names("state")?.into_iter().map(state).collect::<Result<_, _>>()?,
             hosts: query.names("host")?,
-            name: query.words("name")?,
-            text: query.words("text")?.with_exclusions(),
+            name: query.terms("name")?,
+            text: query.terms("text")?.with_exclusions(),
             display_names: BTreeMap::new(),
             group: query.value("group").filter(|fact| !fact.is_empty()).map(Into::into),
             sort: Sort::read(query.value("sort").unwrap_or("state"))?,
@@ -143,7 +143,7 @@ impl Search {
             if is_wanted && response.unknown_lists.len() < self.limit {
                 response.unknown_lists.extend(unknown_list(host, held));
             }
-            for item in held.list.items.iter().filter(|item| self.has_words(host, held, item)) {
+            for item in held.list.items.iter().filter(|item| self.matches_terms(host, held, item)) {
                 let state = held.state_of(item);
                 *count_of(counts, state) += 1;
                 if is_wanted && (self.states.is_empty() || self.states.contains(&state)) {
@@ -219,7 +219,7 @@ impl Search {
         }
     }
 
-    fn has_words(&self, host: &HostName, held: &Held, item: &Item) -> bool {
+    fn matches_terms(&self, host: &HostName, held: &Held, item: &Item) -> bool {
         let state = item.text.as_deref().filter(|_| held.unknown().is_none());
         let texts = [host.as_str(), &held.list.kind, &item.name].into_iter().chain(state);
         let texts = texts.chain(self.display_names.get(host).map(DisplayName::as_str));

@@ -42,9 +42,8 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
         return Err(ApiError::new(StatusCode::METHOD_NOT_ALLOWED, "this job accepts only POST"));
     }
     if !state.pings.admit(&request.job.name, request.signal()) {
-        let sentence =
-            format!("too many pings; a job may send {PING_BURST}, and then one a second");
-        return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, sentence));
+        let message = format!("too many pings; a job may send {PING_BURST}, and then one a second");
+        return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, message));
     }
     let is_kuma = request.is_kuma;
     let mut ping = request.with_body(end_of(body).await);

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use axum::Json;
 use resources_history::defaults::MAX_METRIC_NAMES_IN_ANSWER;
 
-use super::query::Words;
+use super::query::SearchTerms;
 use super::request::Context;
 use crate::defaults::METRIC_NAMES_IN_ANSWER;
 use crate::error::ApiResult;
@@ -25,10 +25,10 @@ const MAX_COUNTED: usize = 50_000;
 pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
     let query = cx.query(PARAMETERS)?;
     let limit = query.limit(METRIC_NAMES_IN_ANSWER, MAX_METRIC_NAMES_IN_ANSWER)?;
-    Ok(Json(search(&cx.state.live, &query.words("text")?.with_exclusions(), limit).await))
+    Ok(Json(search(&cx.state.live, &query.terms("text")?.with_exclusions(), limit).await))
 }
 
-async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
+async fn search(live: &Live, terms: &SearchTerms, limit: usize) -> FleetMetrics {
     let _permit = live.search_permit().await;
     // By name and unit, with the number of the last host that has it: a host may have it twice.
     let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
@@ -44,7 +44,7 @@ async fn search(live: &Live, words: &Words, limit: usize) -> FleetMetrics {
             }
             if let Some((known, last_host)) = found.get_mut(&key) {
                 known.hosts += u32::from(std::mem::replace(last_host, host) != host);
-            } else if words.are_in([&*key.0]) {
+            } else if terms.are_in([&*key.0]) {
                 if found.len() == MAX_COUNTED {
                     truncated = true;
                     return;
@@ -92,7 +92,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_search_waits_while_others_run() {
         let live = live(Duration::ZERO);
-        live.assert_waits_for_permit(search(&live, &Words::new(""), 1)).await;
+        live.assert_waits_for_permit(search(&live, &SearchTerms::new(""), 1)).await;
     }
 
     #[tokio::test]
@@ -101,7 +101,7 @@ mod tests {
         live.receive_now("a", 1, json!({"lists": [containers(&[("db", "ok", 5)])]}));
         live.receive_now("b", 1, json!({"uptime_seconds": 9}));
         let lines = async |text: &str, limit| {
-            let found = search(&live, &Words::new(text), limit).await;
+            let found = search(&live, &SearchTerms::new(text), limit).await;
             let line = |one: &FleetMetric| {
                 format!("{} {} {} {}", one.name, one.unit, one.hosts, one.has_history)
             };

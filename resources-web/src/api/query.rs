@@ -184,13 +184,13 @@ impl Query {
     }
 
     /// The words of a search.
-    pub(super) fn words(&self, name: &str) -> ApiResult<Words> {
-        let words = Words::new(self.value(name).unwrap_or_default());
-        if words.wanted.len() > MAX_SEARCH_WORDS {
+    pub(super) fn terms(&self, name: &str) -> ApiResult<SearchTerms> {
+        let terms = SearchTerms::new(self.value(name).unwrap_or_default());
+        if terms.wanted.len() > MAX_SEARCH_WORDS {
             let problem = format!("{name} may have at most {MAX_SEARCH_WORDS} words");
             return Err(ApiError::bad_request(problem));
         }
-        Ok(words)
+        Ok(terms)
     }
 
     /// A tier.
@@ -205,12 +205,12 @@ impl Query {
 
 /// The words of a search, in lower case.
 #[derive(Debug)]
-pub(super) struct Words {
+pub(super) struct SearchTerms {
     wanted: Vec<String>,
     excluded: Vec<String>,
 }
 
-impl Words {
+impl SearchTerms {
     pub(super) fn new(text: &str) -> Self {
         let wanted = text.split_whitespace().map(str::to_lowercase).collect();
         Self { wanted, excluded: Vec::new() }
@@ -219,9 +219,9 @@ impl Words {
     /// Reads `-word` and `!word` as words that must not occur. The sign alone is ignored.
     pub(super) fn with_exclusions(self) -> Self {
         let (negated, wanted): (Vec<String>, _) =
-            self.wanted.into_iter().partition(|word| word.starts_with(['-', '!']));
-        let excluded = negated.iter().map(|word| word[1..].to_owned());
-        Self { wanted, excluded: excluded.filter(|word| !word.is_empty()).collect() }
+            self.wanted.into_iter().partition(|term| term.starts_with(['-', '!']));
+        let excluded = negated.iter().map(|term| term[1..].to_owned());
+        Self { wanted, excluded: excluded.filter(|term| !term.is_empty()).collect() }
     }
 
     /// Whether each word occurs in one of `texts`, in any case, and no excluded word does.
@@ -231,8 +231,8 @@ impl Words {
         }
         let joined: String = texts.into_iter().flat_map(|text| [text, " "]).collect();
         let joined = joined.to_lowercase();
-        self.wanted.iter().all(|word| joined.contains(word))
-            && !self.excluded.iter().any(|word| joined.contains(word))
+        self.wanted.iter().all(|term| joined.contains(term))
+            && !self.excluded.iter().any(|term| joined.contains(term))
     }
 }
 

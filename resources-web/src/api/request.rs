@@ -91,9 +91,9 @@ impl<V> Context<V> {
         if self.state.settings.args.edit.editing {
             return Ok(());
         }
-        let sentence =
+        let message =
             "editing in the dashboard is locked (--editing off); change the files on the hub";
-        Err(ApiError::new(StatusCode::LOCKED, sentence))
+        Err(ApiError::new(StatusCode::LOCKED, message))
     }
 }
 
@@ -107,8 +107,8 @@ impl Context {
             (Some(name), _) => Ok(Some(name.clone())),
             (None, None) => Ok(None),
             (None, Some(header)) => {
-                let sentence = format!("the header {header} does not name a user (--user-header)");
-                Err(ApiError::new(StatusCode::FORBIDDEN, sentence))
+                let message = format!("the header {header} does not name a user (--user-header)");
+                Err(ApiError::new(StatusCode::FORBIDDEN, message))
             }
         }
     }
@@ -156,11 +156,11 @@ impl<T: DeserializeOwned> Body<T> {
 
     fn into_bytes(self) -> ApiResult<Bytes> {
         self.bytes.map_err(|rejection| {
-            let sentence = format!(
+            let message = format!(
                 "the body of the request cannot be read, or has over {MAX_SMALL_BODY_BYTES} bytes \
                  ({MAX_BODY_BYTES} for settings)"
             );
-            ApiError::new(rejection.status(), sentence)
+            ApiError::new(rejection.status(), message)
         })
     }
 }

@@ -97,8 +97,8 @@ pub(super) async fn add(
         .with(move |users| users.second_factors().add(&name, &factor, &session, now_ms()))
         .await?
     {
-        let sentence = "you already have two-factor authentication; turn it off first";
-        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+        let message = "you already have two-factor authentication; turn it off first";
+        return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     Ok(Json(RecoveryCodes { recovery_codes }))
 }
@@ -128,17 +128,17 @@ async fn local_user(cx: &Context) -> ApiResult<Option<(Box<str>, Digest)>> {
 async fn confirm_password(cx: &Context, name: Box<str>, password: Box<str>) -> ApiResult<()> {
     match check_password(&cx.state, users_of(&cx.state)?, cx.arrival, name, password).await {
         Err(error) if error.status() == StatusCode::UNAUTHORIZED => {
-            let sentence = "this is not your password; type the one that you sign in with";
-            Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["password"]))
+            let message = "this is not your password; type the one that you sign in with";
+            Err(ApiError::new(StatusCode::FORBIDDEN, message).at_field(["password"]))
         }
         checked => checked.map(drop),
     }
 }
 
 fn no_local_user() -> ApiError {
-    let sentence =
+    let message =
         "only a user who signed in with a password can use two-factor authentication here";
-    ApiError::new(StatusCode::FORBIDDEN, sentence)
+    ApiError::new(StatusCode::FORBIDDEN, message)
 }
 
 #[cfg(test)]

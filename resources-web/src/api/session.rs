@@ -167,8 +167,8 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
         None | Some("false") => false,
         Some("true") => true,
         Some(other) => {
-            let sentence = format!("everywhere must be true or false, not {other:?}");
-            return Err(ApiError::bad_request(sentence));
+            let message = format!("everywhere must be true or false, not {other:?}");
+            return Err(ApiError::bad_request(message));
         }
     };
     let visitor = cx.state.access.visitor(Credential::of(&cx.headers, None), cx.arrival).await?;
@@ -178,9 +178,9 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
         return Err(ApiError::bad_request("only a browser that signed in can sign out"));
     };
     if everywhere && visitor.is_link {
-        let sentence = "others may use the same link, so only this browser can sign out; leave out \
+        let message = "others may use the same link, so only this browser can sign out; leave out \
                         `everywhere`";
-        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence));
+        return Err(ApiError::new(StatusCode::FORBIDDEN, message));
     }
     if everywhere {
         users.with(move |users| users.sessions().end_all(&name)).await?;
@@ -228,8 +228,8 @@ async fn check_code(
         return Ok(());
     }
     let code = code.ok_or_else(|| {
-        let sentence = "this user uses two-factor authentication; also send `code`, from the app";
-        ApiError::new(StatusCode::PRECONDITION_REQUIRED, sentence)
+        let message = "this user uses two-factor authentication; also send `code`, from the app";
+        ApiError::new(StatusCode::PRECONDITION_REQUIRED, message)
     })?;
     let code = Code::parse(code).ok_or_else(|| {
         unauthorized("type the 6 digits from the app, or the 16 characters of a recovery code")
@@ -262,8 +262,8 @@ async fn compare(
     hash(move || (hashed.matches(&password), hashed)).await
 }
 
-fn unauthorized(sentence: &str) -> ApiError {
-    ApiError::new(StatusCode::UNAUTHORIZED, sentence)
+fn unauthorized(message: &str) -> ApiError {
+    ApiError::new(StatusCode::UNAUTHORIZED, message)
 }
 
 /// Scripts cannot read it, and browsers send it only with requests of pages of this server.

@@ -192,8 +192,8 @@ pub(super) async fn undo(
     rights::check(cx.visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
     cx.require_editing()?;
     if change.part_of.as_ref().is_some_and(|operation| operation.is_rename) {
-        let sentence = "this is a part of a rename; undo that under /api/v1/machines/changes";
-        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+        let message = "this is a part of a rename; undo that under /api/v1/machines/changes";
+        return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let also = operations::siblings(&cx.state, part, change).await?;
     for (other, change) in &also {

@@ -111,7 +111,7 @@ fn new_silence(cx: &Context, request: NewSilence) -> ApiResult<SilenceMessage> {
 fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiResult<()> {
     let Silence { host, resource, kind, .. } = silence;
     let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
-    let Err(sentence) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
+    let Err(message) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
     // Other programs publish alerts with resources of their own.
     let has_alert = |host: &HostName| {
         let filter = Filter { host: Some(host.clone()), ..Filter::default() };
@@ -120,7 +120,7 @@ fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiRe
             .iter()
             .any(|alert| silence.covers(&silence.host, alert.resource.as_deref(), alert.kind))
     };
-    if hosts.iter().any(has_alert) { Ok(()) } else { Err(ApiError::bad_request(sentence)) }
+    if hosts.iter().any(has_alert) { Ok(()) } else { Err(ApiError::bad_request(message)) }
 }
 
 fn check_spelling(state: &AppState, host: &HostName) -> Result<(), String> {

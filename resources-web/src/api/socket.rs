@@ -66,8 +66,8 @@ pub(super) async fn socket(
         }));
     };
     let Ok(permit) = Arc::clone(&state.socket_permits).try_acquire_owned() else {
-        let sentence = "all WebSockets are taken (--max-connections); try again later";
-        return Ok(([("retry-after", "10")], ApiError::unavailable(sentence)).into_response());
+        let message = "all WebSockets are taken (--max-connections); try again later";
+        return Ok(([("retry-after", "10")], ApiError::unavailable(message)).into_response());
     };
     // Held until the session ends, so that a stop waits for it.
     let tracked = state.sockets.token();
@@ -108,7 +108,7 @@ pub(super) async fn socket_problem(mut cx: PublicContext) -> ApiResult<Json<Sock
     }
     let guard = &cx.state.settings.guard;
     let problem = match guard.check_origin(&cx.headers, cx.arrival.way == Way::Https) {
-        Err(sentence) => sentence,
+        Err(message) => message,
         Ok(()) if cx.state.socket_permits.available_permits() == 0 => {
             "all WebSockets are taken; close other pages, or raise --max-connections".to_owned()
         }

@@ -135,7 +135,7 @@ pub(super) fn number(value: Option<impl ToString>) -> String {
 }
 
 /// The word that JSON has for a variant of an enum.
-pub(super) fn word(variant: impl Serialize) -> String {
+pub(super) fn variant_name(variant: impl Serialize) -> String {
     let json = serde_json::to_value(variant).unwrap_or_default();
     optional(json.as_str())
 }

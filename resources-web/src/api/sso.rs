@@ -48,9 +48,9 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     // The browser would come back to another host, without its cookie.
     let own = page_url.origin().ascii_serialization();
     if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != own.as_bytes()) {
-        let sentence =
+        let message =
             format!("this way to sign in works only at {page_url}; open the dashboard there");
-        return Err(ApiError::new(StatusCode::CONFLICT, sentence));
+        return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
     let address = provider.begin(&pending).await.map_err(|error| {
@@ -91,7 +91,7 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     };
     if let Err(error) = outcome {
         provider.failures.warn(cx.arrival.client, &error);
-        dashboard.set_query(Some(&format!("sso={}", error.word())));
+        dashboard.set_query(Some(&format!("sso={}", error.code())));
     }
     let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
     Ok((StatusCode::SEE_OTHER, [(LOCATION, String::from(dashboard))], cookies).into_response())

@@ -13,9 +13,9 @@ fn query(sent: &str) -> ApiResult<Query> {
 /// The sentence of an error with status 400.
 fn bad_request<T: std::fmt::Debug>(outcome: ApiResult<T>) -> String {
     let error = outcome.unwrap_err();
-    let sentence = format!("{error:?}");
-    assert_eq!(error.into_response().status(), 400, "{sentence}");
-    sentence
+    let message = format!("{error:?}");
+    assert_eq!(error.into_response().status(), 400, "{message}");
+    message
 }
 
 #[test]

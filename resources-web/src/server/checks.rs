@@ -38,12 +38,12 @@ pub(super) async fn host(
             RejectedRequest { hub_layout: state.settings.hub_layout, host, arrival }.unknown_name();
         return remedies::page(status, "The hub does not know this name", &remedy);
     }
-    let sentence = format_args!(
+    let message = format_args!(
         "this server is not known as {host}, which {} asks for; its operator can allow the name with \
          --allowed-host",
         arrival.peer
     );
-    ApiError::new(status, sentence).into_response()
+    ApiError::new(status, message).into_response()
 }
 
 /// Whether a browser is about to show the response to a person.
@@ -76,7 +76,7 @@ async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> ApiRe
     if needed == Needed::Socket || !is_read(request.method()) {
         let is_https = arrival.way == Way::Https;
         let checked = state.settings.guard.check_origin(request.headers(), is_https);
-        checked.map_err(|sentence| ApiError::new(StatusCode::FORBIDDEN, sentence))?;
+        checked.map_err(|message| ApiError::new(StatusCode::FORBIDDEN, message))?;
     }
     request.extensions_mut().insert(arrival);
     if needed == Needed::Nothing {

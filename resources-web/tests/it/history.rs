@@ -152,9 +152,9 @@ async fn an_invalid_request_gets_one_sentence() {
         (&many, 400, "at most 64"),
     ] {
         let response = dashboard.get(path).await;
-        let sentence = response.json()["error"].as_str().unwrap().to_owned();
-        assert_eq!(response.status, status, "{path}: {sentence}");
-        assert!(sentence.contains(words), "{path}: {sentence}");
+        let message = response.json()["error"].as_str().unwrap().to_owned();
+        assert_eq!(response.status, status, "{path}: {message}");
+        assert!(message.contains(words), "{path}: {message}");
     }
     dashboard.stop().await;
 }

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 /// Most characters of a text of the provider that are logged.
 const MAX_QUOTED: usize = 200;
 
-/// The text of each is for the log. The page gets only its [`word`](Self::word).
+/// The text of each is for the log. The page gets only its [`code`](Self::code).
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SsoError {
     /// The provider does not answer.
@@ -53,7 +53,7 @@ impl SsoError {
     }
 
     /// What the page is told. It has a sentence for each word, so no address can put text on it.
-    pub const fn word(&self) -> &'static str {
+    pub const fn code(&self) -> &'static str {
         match self {
             Self::Unreachable(_) => "unreachable",
             Self::Invalid(_) | Self::Refused(_) => "failed",

@@ -143,12 +143,12 @@ const fn oldest_undo_ms(now_ms: u64) -> u64 {
 
 impl ToSql for Undo {
     fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        let word = match self {
+        let text = match self {
             Self::Remove => "remove",
             Self::Restore => "restore",
             Self::SetRole(role) => role.name(),
         };
-        Ok(word.into())
+        Ok(text.into())
     }
 }
 

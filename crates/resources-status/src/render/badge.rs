@@ -2,7 +2,7 @@
 
 use resources_model::uptime::Period;
 
-use super::{Escaped, words};
+use super::{Escaped, describe};
 use crate::model::{StatusEntry, StatusPage, StatusState};
 
 const NO_RESULTS: &str = "no news";
@@ -25,13 +25,13 @@ pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
 }
 
 fn of_state(page: &StatusPage, label: &str, state: StatusState) -> String {
-    let text = if page.has_results { words::state(state) } else { NO_RESULTS };
+    let text = if page.has_results { describe::state(state) } else { NO_RESULTS };
     draw(label, &text.to_lowercase(), state)
 }
 
 pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
-    let label = format!("{}, {}", entry.name, words::length(period.length_ms()));
-    match entry.uptime_in(period).and_then(|uptime| words::percent(&uptime.total)) {
+    let label = format!("{}, {}", entry.name, describe::length(period.length_ms()));
+    match entry.uptime_in(period).and_then(|uptime| describe::percent(&uptime.total)) {
         _ if !page.has_results => draw(&label, NO_RESULTS, StatusState::Unknown),
         None => draw(&label, "unknown", StatusState::Unknown),
         // The colour is that of the state now, so that a good month does not hide an outage.

@@ -3,7 +3,7 @@
 use resources_model::uptime::Times;
 use resources_model::zone::Zone;
 
-use super::words;
+use super::describe;
 use crate::model::StatusUptime;
 
 const HEIGHT: u64 = 32;
@@ -14,13 +14,13 @@ const PITCH: usize = 10;
 pub(super) fn drawing(uptime: &StatusUptime, zone: &Zone) -> String {
     let mut svg = format!(
         r#"<svg class="bars" role="img" aria-label="The last {}: {}" viewBox="1 0 {} {HEIGHT}" preserveAspectRatio="none">"#,
-        words::length(uptime.length_ms),
-        words::parts(&uptime.total),
+        describe::length(uptime.length_ms),
+        describe::parts(&uptime.total),
         (uptime.bars.len() * PITCH).saturating_sub(2),
     );
     for (index, (from_ms, times)) in uptime.bars.iter().enumerate() {
-        let from = words::formatted(*from_ms, zone, "%-d %b, %H:%M");
-        svg += &format!("<g><title>From {from}: {}</title>", words::parts(times));
+        let from = describe::formatted(*from_ms, zone, "%-d %b, %H:%M");
+        svg += &format!("<g><title>From {from}: {}</title>", describe::parts(times));
         let (x, mut y) = (index * PITCH + 1, 0);
         for (class, height) in heights(times).into_iter().filter(|(_, height)| *height > 0) {
             svg += &format!(r#"<path class="{class}" d="M{x} {y}h{}v{height}H{x}"/>"#, PITCH - 2);

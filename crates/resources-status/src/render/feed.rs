@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::{Escaped, words};
+use super::{Escaped, describe};
 use crate::file::slug;
 use crate::model::{StatusIncident, StatusMaintenance, StatusNote, StatusPage};
 use crate::published::{Draft, Published};
@@ -30,7 +30,7 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let (dates, updated_ms) = published.date(&head, &drafts.collect::<Vec<_>>(), page.made_ms);
     let mut items: Vec<_> = items.into_iter().zip(dates).collect();
     items.sort_by_key(|(_, dates)| Reverse(dates.updated_ms));
-    let updated = words::timestamp(updated_ms);
+    let updated = describe::timestamp(updated_ms);
     let id =
         page.url.clone().unwrap_or_else(|| format!("urn:resources:status:{}", slug(&page.title)));
     // Without a public address, a reader resolves links against that of the feed.
@@ -62,8 +62,8 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
 </entry>
 "#,
             Escaped(&item.title),
-            words::timestamp(dates.published_ms),
-            words::timestamp(dates.updated_ms),
+            describe::timestamp(dates.published_ms),
+            describe::timestamp(dates.updated_ms),
             Escaped(&item.paragraphs.join("\n\n")),
             anchor = item.id,
         );
@@ -73,15 +73,15 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
 
 fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
     let kind = if incident.until_ms.is_some() { "Past outage" } else { "Outage" };
-    let mut paragraphs = vec![words::incident_time(incident, &page.zone)];
-    paragraphs.extend(words::all_names(&incident.about));
+    let mut paragraphs = vec![describe::incident_time(incident, &page.zone)];
+    paragraphs.extend(describe::all_names(&incident.about));
     let dated =
-        |note: &StatusNote| format!("{}: {}", words::time(note.at_ms, &page.zone), note.text);
+        |note: &StatusNote| format!("{}: {}", describe::time(note.at_ms, &page.zone), note.text);
     paragraphs.extend(incident.notes.iter().map(dated));
     let changes = incident.notes.iter().map(|note| note.at_ms).chain(incident.until_ms);
     Item {
         id: &incident.id,
-        title: format!("{kind} of {}", words::names(&incident.about)),
+        title: format!("{kind} of {}", describe::names(&incident.about)),
         times_ms: (incident.from_ms, changes.fold(incident.from_ms, u64::max)),
         paragraphs,
     }
@@ -89,14 +89,14 @@ fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
 
 fn maintenance<'a>(page: &StatusPage, maintenance: &'a StatusMaintenance) -> Item<'a> {
     let StatusMaintenance { id, from_ms, until_ms, notice, about } = maintenance;
-    let time = words::span(*from_ms, *until_ms, &page.zone);
+    let time = describe::span(*from_ms, *until_ms, &page.zone);
     Item {
         id,
-        title: format!("Maintenance of {}", words::names(about)),
+        title: format!("Maintenance of {}", describe::names(about)),
         times_ms: (*from_ms, *from_ms),
         paragraphs: [time]
             .into_iter()
-            .chain(words::all_names(about))
+            .chain(describe::all_names(about))
             .chain(notice.clone())
             .collect(),
     }
@@ -105,8 +105,11 @@ fn maintenance<'a>(page: &StatusPage, maintenance: &'a StatusMaintenance) -> Ite
 fn announcement(note: &StatusNote) -> Item<'_> {
     Item {
         id: &note.id,
-        title: words::announcement_title(&note.about),
+        title: describe::announcement_title(&note.about),
         times_ms: (note.at_ms, note.at_ms),
-        paragraphs: words::all_names(&note.about).into_iter().chain([note.text.clone()]).collect(),
+        paragraphs: describe::all_names(&note.about)
+            .into_iter()
+            .chain([note.text.clone()])
+            .collect(),
     }
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use resources_model::uptime::{Period, Times};
 
-use super::{Escaped, bars, words};
+use super::{Escaped, bars, describe};
 use crate::defaults::STATUS_PAST_MS;
 use crate::model::{
     StatusEntry, StatusIncident, StatusMaintenance, StatusNote, StatusPage, StatusState,
@@ -20,13 +20,13 @@ const NO_RESULTS: &str =
 
 /// The page with the bars of `period`.
 pub(crate) fn page(page: &StatusPage, period: Period) -> String {
-    let (title, headline) = (Escaped(&page.title), words::headline(page));
+    let (title, headline) = (Escaped(&page.title), describe::headline(page));
     let headline = Escaped(&headline);
     let description = page.description.as_deref().map(paragraph).unwrap_or_default();
     let logo = page.logo.as_ref().map(|url| format!(r#"<img src="{url}" alt="">"#));
     let logo = logo.unwrap_or_default();
     let no_results = if page.has_results { String::new() } else { format!("<p>{NO_RESULTS}</p>") };
-    let made = words::formatted(page.made_ms, &page.zone, "%-d %b %Y, %H:%M:%S %Z");
+    let made = describe::formatted(page.made_ms, &page.zone, "%-d %b %Y, %H:%M:%S %Z");
     let in_address = period.name();
     format!(
         r#"<!doctype html>
@@ -51,7 +51,7 @@ pub(crate) fn page(page: &StatusPage, period: Period) -> String {
         icon_colour = icon_colour(page.state),
         class = class(page.state),
         icon = icon(page.state),
-        timestamp = words::timestamp(page.made_ms),
+        timestamp = describe::timestamp(page.made_ms),
         current = current(page),
         entries = entries(page, period),
         planned = planned(page),
@@ -131,14 +131,14 @@ fn past(page: &StatusPage) -> String {
     // The first hours say nothing about reliability.
     if let Some(ms) = recorded_ms.filter(|ms| content.is_empty() && *ms >= Period::Day.length_ms())
     {
-        content = format!(r#"<p class="none">None in the last {}.</p>"#, words::length(ms));
+        content = format!(r#"<p class="none">None in the last {}.</p>"#, describe::length(ms));
     }
     section("Past incidents", &content)
 }
 
 /// An incident, maintenance or an announcement. `body` is HTML.
 fn event(id: &str, class: &str, title: &str, time: &str, about: &[String], body: &str) -> String {
-    let names = words::all_names(about).as_deref().map(paragraph).unwrap_or_default();
+    let names = describe::all_names(about).as_deref().map(paragraph).unwrap_or_default();
     let title = Escaped(title);
     format!(
         "<article id=\"{id}\" class=\"{class}\"><h3>{title}</h3><p class=\"time\">{time}</p>{names}{body}</article>\n"
@@ -147,30 +147,30 @@ fn event(id: &str, class: &str, title: &str, time: &str, about: &[String], body:
 
 fn incident(page: &StatusPage, incident: &StatusIncident) -> String {
     let note = |note: &StatusNote| {
-        let time = words::time(note.at_ms, &page.zone);
+        let time = describe::time(note.at_ms, &page.zone);
         format!(r#"<div class="note"><p class="time">{time}</p>{}</div>"#, paragraph(&note.text))
     };
     let notes: String = incident.notes.iter().map(note).collect();
     let class = if incident.until_ms.is_none() { "down" } else { "plain" };
-    let title = format!("Outage of {}", words::names(&incident.about));
-    let time = words::incident_time(incident, &page.zone);
+    let title = format!("Outage of {}", describe::names(&incident.about));
+    let time = describe::incident_time(incident, &page.zone);
     event(&incident.id, class, &title, &time, &incident.about, &notes)
 }
 
 fn maintenance(page: &StatusPage, maintenance: &StatusMaintenance) -> String {
     let StatusMaintenance { id, from_ms, until_ms, notice, about } = maintenance;
     let class = if *from_ms <= page.made_ms { "maintenance" } else { "plain" };
-    let title = format!("Maintenance of {}", words::names(about));
+    let title = format!("Maintenance of {}", describe::names(about));
     let notice = notice.as_deref().map(paragraph).unwrap_or_default();
-    event(id, class, &title, &words::span(*from_ms, *until_ms, &page.zone), about, &notice)
+    event(id, class, &title, &describe::span(*from_ms, *until_ms, &page.zone), about, &notice)
 }
 
 fn announcement(page: &StatusPage, note: &StatusNote) -> String {
     let time = match note.until_ms {
-        Some(until_ms) => words::span(note.at_ms, until_ms, &page.zone),
-        None => words::time(note.at_ms, &page.zone),
+        Some(until_ms) => describe::span(note.at_ms, until_ms, &page.zone),
+        None => describe::time(note.at_ms, &page.zone),
     };
-    let title = words::announcement_title(&note.about);
+    let title = describe::announcement_title(&note.about);
     event(&note.id, "plain", &title, &time, &note.about, &paragraph(&note.text))
 }
 
@@ -207,12 +207,13 @@ fn periods(page: &StatusPage, chosen: Period) -> String {
         let recorded = page.entries.iter().filter_map(|entry| entry.recorded_in(period));
         recorded.map(|uptime| uptime.length_ms).max().unwrap_or(0)
     };
-    let mut periods = Period::ALL.map(|period| (period, words::length(length_ms(period)))).to_vec();
+    let mut periods =
+        Period::ALL.map(|period| (period, describe::length(length_ms(period)))).to_vec();
     periods.dedup_by(|one, other| one.1 == other.1);
     if periods.len() < 2 {
         return String::new();
     }
-    let chosen = words::length(length_ms(chosen));
+    let chosen = describe::length(length_ms(chosen));
     let link = |(period, length): &(Period, String)| {
         let current = if *length == chosen { r#" aria-current="page""# } else { "" };
         format!(r#"<a href="?period={}"{current}>{length}</a>"#, period.name())
@@ -227,16 +228,16 @@ fn entry(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
         Escaped(&entry.name),
         class(entry.state),
         icon(entry.state),
-        if is_offline { "Offline" } else { words::state(entry.state) },
+        if is_offline { "Offline" } else { describe::state(entry.state) },
     );
     if let Some(uptime) = entry.recorded_in(period) {
         let mut all: Vec<_> = Period::ALL.iter().filter_map(|it| entry.recorded_in(*it)).collect();
-        all.dedup_by_key(|uptime| words::length(uptime.length_ms));
+        all.dedup_by_key(|uptime| describe::length(uptime.length_ms));
         html += &bars::drawing(uptime, &page.zone);
         html += &format!(
             r#"<p class="axis"><span>{} ago</span> <span>{}</span> <span>now</span></p><dl>{}</dl>"#,
-            words::length(uptime.length_ms),
-            words::parts(&Times { up_ms: 0, ..uptime.total }),
+            describe::length(uptime.length_ms),
+            describe::parts(&Times { up_ms: 0, ..uptime.total }),
             all.iter().map(|uptime| percentage(uptime, all.len() == 1)).collect::<String>(),
         );
     }
@@ -248,15 +249,15 @@ fn percentage(uptime: &StatusUptime, is_alone: bool) -> String {
     let counted_ms = up_ms + down_ms;
     // 100 % of a year means little after a day.
     let has_gaps = counted_ms > 0 && (unknown_ms + maintenance_ms) * 20 > counted_ms;
-    let basis = has_gaps.then(|| format!(" <small>of {}</small>", words::duration(counted_ms)));
+    let basis = has_gaps.then(|| format!(" <small>of {}</small>", describe::duration(counted_ms)));
     format!(
         "<div><dt>{}</dt><dd>{}{}</dd></div>",
         if is_alone {
             "Uptime".into()
         } else {
-            format!("Last {}", words::length(uptime.length_ms))
+            format!("Last {}", describe::length(uptime.length_ms))
         },
-        words::percent(&uptime.total).as_deref().unwrap_or("unknown"),
+        describe::percent(&uptime.total).as_deref().unwrap_or("unknown"),
         basis.unwrap_or_default(),
     )
 }

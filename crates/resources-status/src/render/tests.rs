@@ -136,7 +136,8 @@ fn the_feed_changes_only_when_something_happens() {
 #[test]
 fn a_span_names_both_zones_when_the_clocks_change() {
     let zone = resources_model::zone::Zone::try_from("Europe/Berlin".to_owned()).unwrap();
-    let span = |from_ms| words::span(from_ms, from_ms + 60 * MINUTE, &zone).replace('\u{a0}', " ");
+    let span =
+        |from_ms| describe::span(from_ms, from_ms + 60 * MINUTE, &zone).replace('\u{a0}', " ");
     assert_eq!(span(NOW), "31 Jan 2026, 19:00 to 20:00 CET (1 h)");
     assert_eq!(span(1_792_888_200_000), "25 Oct 2026, 02:30 CEST to 25 Oct 2026, 02:30 CET (1 h)");
 }

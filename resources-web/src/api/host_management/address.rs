@@ -50,14 +50,14 @@ impl DashboardAddress {
             return Ok(None);
         }
         if !has_relay {
-            let sentence =
+            let message =
                 "the relay of this hub is off; turn it on with `sudo resources setup --relay`";
-            return Err(ApiError::bad_request(sentence).at_field(["relay"]));
+            return Err(ApiError::bad_request(message).at_field(["relay"]));
         }
         let host = request.address.as_deref().map(str::trim).or(self.host()).ok_or_else(|| {
-            let sentence =
+            let message =
                 "other hosts cannot reach this dashboard as localhost; enter the hub's address";
-            ApiError::bad_request(sentence).at_field(["address"])
+            ApiError::bad_request(message).at_field(["address"])
         })?;
         let host =
             host.parse::<Ipv6Addr>().map_or_else(|_| host.to_owned(), |it| format!("[{it}]"));

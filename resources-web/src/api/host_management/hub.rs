@@ -67,11 +67,11 @@ pub(super) async fn try_call_hub<T: DeserializeOwned>(
 
 fn to_api_error(error: MachineRefusal) -> ApiError {
     match error {
-        MachineRefusal::Invalid { field, sentence } => {
-            ApiError::bad_request(sentence).at_field([field])
+        MachineRefusal::Invalid { field, sentence: message } => {
+            ApiError::bad_request(message).at_field([field])
         }
-        MachineRefusal::Conflict(sentence) => ApiError::new(StatusCode::CONFLICT, sentence),
-        MachineRefusal::Missing(sentence) => ApiError::missing(sentence),
-        MachineRefusal::Failed(sentence) => ApiError::unavailable(sentence),
+        MachineRefusal::Conflict(message) => ApiError::new(StatusCode::CONFLICT, message),
+        MachineRefusal::Missing(message) => ApiError::missing(message),
+        MachineRefusal::Failed(message) => ApiError::unavailable(message),
     }
 }

@@ -4,7 +4,7 @@ use resources_core::service::now_ms;
 use resources_history::lateness::lateness_allowance_ms;
 
 use crate::api::spreadsheet::{
-    NamedCells, Sheet, metric, number, optional, text, unit_as_text, utc, word,
+    NamedCells, Sheet, metric, number, optional, text, unit_as_text, utc, variant_name,
 };
 use crate::fleet::Current;
 use crate::live::{Live, column_values};
@@ -81,7 +81,7 @@ fn cells(host: &Current, now_ms: u64) -> Vec<String> {
     };
     let fields = host.fields();
     let metrics = fields.as_ref().map(|fields| fields.figures(host.received_ms));
-    let mut cells = vec![text(host.host.as_str()), state.to_owned(), word(level)];
+    let mut cells = vec![text(host.host.as_str()), state.to_owned(), variant_name(level)];
     cells.extend(FIELDS.map(|(field, units)| {
         number(metrics.as_ref().and_then(|all| all.get(field)).map(|value| value as f64 / units))
     }));

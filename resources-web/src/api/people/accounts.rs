@@ -176,7 +176,7 @@ fn seen_revision(query: &Query) -> ApiResult<Option<u64>> {
 }
 
 fn end(until: &str) -> ApiResult<u64> {
-    parse_end(until).map_err(|sentence| ApiError::bad_request(sentence).at_field(["until"]))
+    parse_end(until).map_err(|message| ApiError::bad_request(message).at_field(["until"]))
 }
 
 #[cfg(test)]

@@ -56,7 +56,7 @@ pub(in crate::api) async fn add(
 ) -> ApiResult<Json<AccountEdited>> {
     let NewAdmin { code, name, password } = body.parse_secret("`code`, `name` and `password`")?;
     cx.require_editing()?;
-    let conflict = |sentence: &str| ApiError::new(StatusCode::CONFLICT, sentence);
+    let conflict = |message: &str| ApiError::new(StatusCode::CONFLICT, message);
     let no_file = || conflict("this server has no file for users; start it with --history FILE");
     let file = cx.state.access.users.as_ref().ok_or_else(no_file)?;
     let Some(printed) = cx.state.access.first_admin_code().await? else {
@@ -72,9 +72,9 @@ pub(in crate::api) async fn add(
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     if !printed.matches(&code) {
         tracing::warn!(client = %cx.arrival.client, "somebody tried a wrong code for the first admin");
-        let sentence = "this is not the code; take the last one in the server's log, as each start \
+        let message = "this is not the code; take the last one in the server's log, as each start \
                         prints a new one";
-        return Err(ApiError::new(StatusCode::FORBIDDEN, sentence).at_field(["code"]));
+        return Err(ApiError::new(StatusCode::FORBIDDEN, message).at_field(["code"]));
     }
     cx.state.access.attempts().take_back(counted);
     let password = new_password(password).await?;

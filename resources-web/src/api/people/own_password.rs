@@ -33,8 +33,8 @@ pub(in crate::api) async fn set(
     let OwnPassword { old_password, password } =
         body.parse_secret("`old_password` and `password`")?;
     let no_password = || {
-        let sentence = "only a user who signed in with a password can change it";
-        ApiError::new(StatusCode::FORBIDDEN, sentence)
+        let message = "only a user who signed in with a password can change it";
+        ApiError::new(StatusCode::FORBIDDEN, message)
     };
     let (Some(file), Credential::Session(session), Some(name)) =
         (&cx.state.access.users, cx.visitor.credential, cx.visitor.name)

@@ -37,7 +37,7 @@ pub(super) fn check<'a>(
 ) -> ApiResult<()> {
     let mut keys = paths.into_iter().map(|path| path.first().map_or("", String::as_str));
     keys.find(|key| role < to_change(part, key)).map_or(Ok(()), |key| {
-        let sentence = format!("only an admin may change {key:?} in the {}", part.name());
-        Err(ApiError::new(StatusCode::FORBIDDEN, sentence))
+        let message = format!("only an admin may change {key:?} in the {}", part.name());
+        Err(ApiError::new(StatusCode::FORBIDDEN, message))
     })
 }

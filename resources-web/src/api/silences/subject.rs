@@ -50,10 +50,14 @@ pub(super) fn check(
     let remedy = if OF_HOST.contains(&kind) && scope.is_none() {
         "that kind is about the whole host, so leave the resource out".to_owned()
     } else {
-        let kinds: Vec<String> = kinds.iter().copied().map(word).collect();
+        let kinds: Vec<String> = kinds.iter().copied().map(kind_name).collect();
         format!("write {}, or leave the kind out", kinds.join(" or "))
     };
-    Err(format!("{} has no alerts of the kind {}; {remedy}", resource.unwrap_or(host), word(kind)))
+    Err(format!(
+        "{} has no alerts of the kind {}; {remedy}",
+        resource.unwrap_or(host),
+        kind_name(kind)
+    ))
 }
 
 /// The kinds of the alerts of `resource`, or else a list of the resources that there are. `scope` is
@@ -94,7 +98,7 @@ fn is_name(name: &str) -> bool {
     !name.is_empty() && name.trim() == name && !name.contains(['*', '|'])
 }
 
-fn word(kind: AlertKind) -> String {
+fn kind_name(kind: AlertKind) -> String {
     format!("{kind:?}").to_lowercase()
 }
 
