@@ -27,7 +27,7 @@ pub(crate) struct UsersFile {
     /// Whether the last use failed, which is logged once.
     is_failing: AtomicBool,
     /// Whether sessions or a migration wait for room on the disk.
-    has_unwritten: AtomicBool,
+    has_pending_writes: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -84,13 +84,13 @@ impl UsersFile {
             opened: Arc::new(Mutex::new(opened)),
             changed,
             is_failing: AtomicBool::new(false),
-            has_unwritten: AtomicBool::new(false),
+            has_pending_writes: AtomicBool::new(false),
         })
     }
 
     /// Writes the sessions that wait in memory, if the disk has room for them.
     pub(crate) async fn flush_pending_writes(self: &Arc<Self>) {
-        if self.has_unwritten.load(Ordering::Relaxed) {
+        if self.has_pending_writes.load(Ordering::Relaxed) {
             drop(self.with(|users| Ok(users.flush_pending_writes())).await);
         }
     }
@@ -166,7 +166,7 @@ impl UsersFile {
         let before = users.pending_write_count();
         let done = work(users);
         let is_waiting = users.pending_write_count() > 0 || users.is_copy();
-        self.has_unwritten.store(is_waiting, Ordering::Relaxed);
+        self.has_pending_writes.store(is_waiting, Ordering::Relaxed);
         // No watch on the file sees a session end in memory.
         if users.pending_write_count() != before {
             self.changed.send_replace(());

@@ -115,7 +115,7 @@ async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntr
     let limit = page.limit;
     let stored = state.alerts.read(move |connection| read_cleared(connection, &page)).await?;
     for entry in stored {
-        if !found.iter().any(|unwritten| unwritten.id == entry.id) {
+        if !found.iter().any(|pending| pending.id == entry.id) {
             found.push(entry);
         }
     }

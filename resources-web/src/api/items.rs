@@ -135,19 +135,22 @@ impl Search {
         let mut response = FleetItems { server_time_ms, ..FleetItems::default() };
         let mut kinds = BTreeMap::new();
         let mut found = Vec::new();
-        for (host, held) in lists.iter().filter(|(host, _)| is_among(&self.hosts, host.as_str())) {
-            let kind = &held.list.kind;
+        for (host, cached) in lists.iter().filter(|(host, _)| is_among(&self.hosts, host.as_str()))
+        {
+            let kind = &cached.list.kind;
             let counts = kinds.entry(&**kind).or_insert_with(KindCounts::default);
-            count_list(counts, held);
+            count_list(counts, cached);
             let is_wanted = is_among(&self.kinds, kind);
             if is_wanted && response.unknown_lists.len() < self.limit {
-                response.unknown_lists.extend(unknown_list(host, held));
+                response.unknown_lists.extend(unknown_list(host, cached));
             }
-            for item in held.list.items.iter().filter(|item| self.matches_terms(host, held, item)) {
-                let state = held.state_of(item);
+            for item in
+                cached.list.items.iter().filter(|item| self.matches_terms(host, cached, item))
+            {
+                let state = cached.state_of(item);
                 *count_of(counts, state) += 1;
                 if is_wanted && (self.states.is_empty() || self.states.contains(&state)) {
-                    found.push((host, held, item));
+                    found.push((host, cached, item));
                     if response.hosts.last() != Some(host) {
                         response.hosts.push(host.clone());
                     }
@@ -172,7 +175,7 @@ impl Search {
         }
         let mut groups = Vec::from_iter(groups);
         groups.sort_by_cached_key(|(name, found)| {
-            let worst = found.iter().filter_map(|(_, held, item)| held.state_of(item)).max();
+            let worst = found.iter().filter_map(|(_, cached, item)| cached.state_of(item)).max();
             (Reverse(worst), name.is_none())
         });
         for (name, found) in groups {
@@ -197,14 +200,15 @@ impl Search {
 
     fn compare(&self, one: Found<'_>, other: Found<'_>) -> Ordering {
         let both = [one, other];
-        let known = both.map(|(_, held, item)| held.unknown().is_none().then_some((held, item)));
+        let known =
+            both.map(|(_, cached, item)| cached.unknown().is_none().then_some((cached, item)));
         match &self.sort {
-            Sort::State => self.directed(both.map(|(_, held, item)| held.state_of(item))),
+            Sort::State => self.directed(both.map(|(_, cached, item)| cached.state_of(item))),
             Sort::Name => self.directed(both.map(|(.., item)| Some(&item.name))),
             Sort::Host => self.directed(both.map(|(host, ..)| Some(host))),
             Sort::Since => self.directed(known.map(|known| known?.1.since_ms)),
             Sort::Column(column) => self.directed(
-                known.map(|known| known.and_then(|(held, item)| held.list.value(item, column))),
+                known.map(|known| known.and_then(|(cached, item)| cached.list.value(item, column))),
             ),
         }
     }
@@ -219,9 +223,9 @@ impl Search {
         }
     }
 
-    fn matches_terms(&self, host: &HostName, held: &Held, item: &Item) -> bool {
-        let state = item.text.as_deref().filter(|_| held.unknown().is_none());
-        let texts = [host.as_str(), &held.list.kind, &item.name].into_iter().chain(state);
+    fn matches_terms(&self, host: &HostName, cached: &Held, item: &Item) -> bool {
+        let state = item.text.as_deref().filter(|_| cached.unknown().is_none());
+        let texts = [host.as_str(), &cached.list.kind, &item.name].into_iter().chain(state);
         let texts = texts.chain(self.display_names.get(host).map(DisplayName::as_str));
         self.name.are_in([&*item.name])
             && self.text.are_in(texts.chain(item.facts.values().map(|fact| &**fact)))
@@ -240,25 +244,25 @@ fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
 
 type Found<'a> = (&'a HostName, &'a Held, &'a Item);
 
-fn order<'a>(&(host, held, item): &Found<'a>) -> impl Ord + use<'a> {
-    (Reverse(held.state_of(item)), &held.list.kind, host, &item.name)
+fn order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
+    (Reverse(cached.state_of(item)), &cached.list.kind, host, &item.name)
 }
 
-fn count_list(counts: &mut KindCounts, held: &Held) {
+fn count_list(counts: &mut KindCounts, cached: &Held) {
     counts.lists += 1;
-    counts.unknown_lists += u64::from(held.unknown().is_some());
-    counts.omitted += u64::from(held.list.omitted);
+    counts.unknown_lists += u64::from(cached.unknown().is_some());
+    counts.omitted += u64::from(cached.list.omitted);
     if counts.title.is_none() {
-        counts.title.clone_from(&held.list.title);
+        counts.title.clone_from(&cached.list.title);
     }
     if counts.item_title.is_none() {
-        counts.item_title.clone_from(&held.list.item_title);
+        counts.item_title.clone_from(&cached.list.item_title);
     }
-    if counts.columns.is_none() && !held.list.columns.is_empty() {
-        counts.columns = Some(held.list.columns.clone());
+    if counts.columns.is_none() && !cached.list.columns.is_empty() {
+        counts.columns = Some(cached.list.columns.clone());
     }
     if counts.group_by.is_none() {
-        counts.group_by.clone_from(&held.list.group_by);
+        counts.group_by.clone_from(&cached.list.group_by);
     }
 }
 
@@ -272,21 +276,21 @@ const fn count_of(counts: &mut KindCounts, state: Option<ItemState>) -> &mut u64
     }
 }
 
-fn unknown_list(host: &HostName, held: &Held) -> Option<UnknownList> {
+fn unknown_list(host: &HostName, cached: &Held) -> Option<UnknownList> {
     Some(UnknownList {
-        reason: held.unknown()?,
+        reason: cached.unknown()?,
         host: host.clone(),
-        kind: held.list.kind.clone(),
-        error: held.list.error.clone(),
-        timestamp_ms: held.timestamp_ms,
+        kind: cached.list.kind.clone(),
+        error: cached.list.error.clone(),
+        timestamp_ms: cached.timestamp_ms,
     })
 }
 
-fn fleet_item((host, held, item): Found<'_>) -> FleetItem {
-    let known = held.unknown().is_none().then_some(item);
+fn fleet_item((host, cached, item): Found<'_>) -> FleetItem {
+    let known = cached.unknown().is_none().then_some(item);
     let mut values = Metrics::new();
     if let Some(item) = known {
-        held.list.each_metric_of(item, |metric| {
+        cached.list.each_metric_of(item, |metric| {
             if let Some(column) = metric.name.column.filter(|column| *column != Column::STATE) {
                 let value = MetricValue { value: metric.value, unit: metric.unit.into() };
                 values.insert(column.into(), value);
@@ -295,12 +299,12 @@ fn fleet_item((host, held, item): Found<'_>) -> FleetItem {
     }
     FleetItem {
         host: host.clone(),
-        kind: held.list.kind.clone(),
+        kind: cached.list.kind.clone(),
         name: item.name.clone(),
-        state: held.state_of(item),
+        state: cached.state_of(item),
         text: known.and_then(|item| item.text.clone()),
         since_ms: known.and_then(|item| item.since_ms),
-        unknown: held.unknown(),
+        unknown: cached.unknown(),
         values,
         facts: item.facts.clone(),
     }

@@ -42,7 +42,7 @@ static HOSTS: LazyLock<Gauge> =
 static SOCKETS: LazyLock<Gauge> =
     LazyLock::new(|| metrics::gauge("resources_web_sockets", "Dashboards connected by WebSocket"));
 
-static UNWRITTEN_ALERTS: LazyLock<Gauge> = LazyLock::new(|| {
+static PENDING_ALERTS: LazyLock<Gauge> = LazyLock::new(|| {
     metrics::gauge(
         "resources_web_unwritten_alerts",
         "Alerts that are not in the database yet; at 10,000 no more are received",
@@ -77,7 +77,7 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
     HOSTS.set(count(cx.state.live.fleet(Fleet::len)));
     SOCKETS.set(count(cx.state.sockets.len()));
-    UNWRITTEN_ALERTS.set(count(cx.state.live.alerts(|board| board.unwritten_count())));
+    PENDING_ALERTS.set(count(cx.state.live.alerts(|board| board.unwritten_count())));
     let Alerting { state: alerting, targets, .. } =
         cx.state.live.alerts(|board| board.alerting().clone());
     ALERTING_ON.set((alerting == AlertingState::On).into());

@@ -76,13 +76,13 @@ mod tests {
     fn a_network_of_ipv6_is_one_address_and_a_dropped_slot_is_free() {
         let slots = Arc::new(Slots::new(3, 2));
         let take = |address: &str| slots.take(address.parse().unwrap());
-        let mut held = vec![take("2001:db8::1").unwrap(), take("2001:db8::2").unwrap()];
+        let mut taken = vec![take("2001:db8::1").unwrap(), take("2001:db8::2").unwrap()];
         assert_eq!(take("2001:db8:0:1::3").unwrap_err(), Full::Address);
-        held.push(take("192.0.2.1").unwrap());
+        taken.push(take("192.0.2.1").unwrap());
         assert_eq!(take("192.0.2.2").unwrap_err(), Full::All);
-        held.remove(0);
-        held.push(take("2001:db8::3").unwrap());
-        held.clear();
+        taken.remove(0);
+        taken.push(take("2001:db8::3").unwrap());
+        taken.clear();
         assert!(slots.taken().by_address.is_empty());
     }
 }

@@ -4,9 +4,9 @@ pub(crate) mod alerting;
 mod broker;
 mod hosts;
 pub(crate) mod labels;
+mod pending_writes;
 mod planned;
 pub(crate) mod reports;
-mod unwritten;
 
 use std::num::NonZeroU16;
 

@@ -79,7 +79,7 @@ impl SecondFactors<'_> {
             Ok(true)
         })?;
         if is_added {
-            self.users.pending_sessions.forget_begun(name, Some(session));
+            self.users.pending_sessions.discard_begun(name, Some(session));
         }
         Ok(is_added)
     }

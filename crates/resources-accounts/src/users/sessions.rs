@@ -54,7 +54,7 @@ impl PendingSessions {
     }
 
     /// Ends the sessions of a person that began in memory, other than `kept`.
-    pub(super) fn forget_begun(&mut self, name: &str, kept: Option<&Digest>) {
+    pub(super) fn discard_begun(&mut self, name: &str, kept: Option<&Digest>) {
         self.begun.retain(|begun| match &begun.proof {
             Proof::Password(user, _) | Proof::Sso(user) => {
                 **user != *name || kept == Some(&begun.id)
@@ -114,7 +114,7 @@ impl Sessions<'_> {
 
     /// Ends every session of a user.
     pub fn end_all(&mut self, name: &str) -> rusqlite::Result<()> {
-        self.users.pending_sessions.forget_begun(name, None);
+        self.users.pending_sessions.discard_begun(name, None);
         match self.delete_all(name) {
             Err(error) if self.users.cannot_write(&error) => {
                 let ids: Vec<Digest> = self
@@ -260,10 +260,10 @@ mod tests {
         for number in 0..200 {
             assert!(users.sessions().start(&proof, &id(number), 2, 9).unwrap().is_some());
         }
-        let unwritten = users.pending_write_count();
-        assert!(unwritten > 0 && users.flush_pending_writes().is_err());
+        let pending = users.pending_write_count();
+        assert!(pending > 0 && users.flush_pending_writes().is_err());
         assert_eq!(users.sessions().start(&Proof::Link(id(0)), &id(200), 2, 9).unwrap(), None);
-        assert_eq!(users.pending_write_count(), unwritten);
+        assert_eq!(users.pending_write_count(), pending);
         assert_eq!(users.sessions().find(&id(199), 9).unwrap(), None, "it has ended");
         users.sessions().end(&id(198)).unwrap();
 

@@ -63,7 +63,7 @@ struct Lines<'a> {
 impl Lines<'_> {
     fn add_all(&mut self, fields: Option<&Fields>) {
         let host = self.host;
-        let known_lists = host.lists.iter().filter(|held| held.unknown().is_none());
+        let known_lists = host.lists.iter().filter(|cached| cached.unknown().is_none());
         match (self.gauge.source, fields) {
             (Source::Family(family, mode), Some(fields)) => self.add_family(fields, family, mode),
             (Source::OtherResources, Some(fields)) => {
@@ -75,29 +75,30 @@ impl Lines<'_> {
                 });
             }
             (Source::Family(..) | Source::OtherResources, None) => {}
-            (Source::ItemValues, _) => known_lists.for_each(|held| {
-                held.each_metric(|Metric { name, value, unit, .. }| {
+            (Source::ItemValues, _) => known_lists.for_each(|cached| {
+                cached.each_metric(|Metric { name, value, unit, .. }| {
                     let labels = [Some(name.kind), name.item, name.column, Some(unit)];
                     self.add(labels.map(Option::unwrap_or_default), value);
                 });
             }),
-            (Source::ItemStates, _) => known_lists.for_each(|held| {
-                for (item, state) in held.list.items.iter().filter_map(|it| Some((it, it.state?))) {
-                    self.add([&*held.list.kind, &item.name, state.as_str()], 1);
+            (Source::ItemStates, _) => known_lists.for_each(|cached| {
+                for (item, state) in cached.list.items.iter().filter_map(|it| Some((it, it.state?)))
+                {
+                    self.add([&*cached.list.kind, &item.name, state.as_str()], 1);
                 }
             }),
-            (Source::UnknownLists, _) => host.lists.iter().for_each(|held| {
-                self.add([&*held.list.kind], u8::from(held.unknown().is_some()));
+            (Source::UnknownLists, _) => host.lists.iter().for_each(|cached| {
+                self.add([&*cached.list.kind], u8::from(cached.unknown().is_some()));
             }),
             (Source::OmittedItems, _) => {
-                known_lists.for_each(|held| self.add([&*held.list.kind], held.list.omitted));
+                known_lists.for_each(|cached| self.add([&*cached.list.kind], cached.list.omitted));
             }
             (Source::Level, _) => {
                 if let Some(level) = host.level.filter(|_| !host.is_silent) {
                     self.add([], level as u8);
                 }
             }
-            (Source::Silent, _) => self.add([], u8::from(host.is_silent)),
+            (Source::Offline, _) => self.add([], u8::from(host.is_silent)),
             (Source::LastSeen, _) => self.add([], seconds_between(0, host.received_ms)),
         }
     }

@@ -42,7 +42,7 @@ pub(super) enum Source {
     UnknownLists,
     OmittedItems,
     Level,
-    Silent,
+    Offline,
     LastSeen,
 }
 
@@ -98,7 +98,7 @@ pub fn host_metrics() -> Vec<HostMetric> {
             "silent",
             &[],
             "1 while the observer considers the host offline or stopped, else 0",
-            Source::Silent,
+            Source::Offline,
         ),
         other(
             "last_seen_timestamp_seconds",
