@@ -173,12 +173,14 @@ impl Provider {
         ];
         let id = self.settings.client_id.as_str();
         let secret = self.secret.as_ref().map(Hidden::reveal);
-        let login = secret.filter(|_| discovery.takes_basic_auth).map(|secret| (id, secret));
-        if login.is_none() {
+        let credentials = secret.filter(|_| discovery.takes_basic_auth).map(|secret| (id, secret));
+        if credentials.is_none() {
             form.push(("client_id", id));
             form.extend(secret.map(|secret| ("client_secret", secret)));
         }
-        self.client.json(Endpoint::Token, self.client.post(&discovery.token, &form, login)).await
+        self.client
+            .json(Endpoint::Token, self.client.post(&discovery.token, &form, credentials))
+            .await
     }
 
     async fn verify(

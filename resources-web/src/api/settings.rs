@@ -4,8 +4,8 @@
 #[cfg(test)]
 pub(super) mod describe;
 pub(super) mod operations;
+mod permissions;
 mod references;
-mod rights;
 
 use std::time::Duration;
 
@@ -91,9 +91,9 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
         service: part.service().to_owned(),
         is_present: is_present(&cx.state, part),
         revision: found.revision(),
-        own: rights::visible(cx.visitor.role, part, found.own),
+        own: permissions::visible(cx.visitor.role, part, found.own),
         own_file: found.own_file,
-        page: rights::visible(cx.visitor.role, part, found.page),
+        page: permissions::visible(cx.visitor.role, part, found.page),
         page_file: Some(found.page_file).filter(|path| !path.is_empty()),
         mistake: error,
         warnings: if cx.visitor.role >= Role::Operator { found.warnings } else { Vec::new() },
@@ -102,7 +102,8 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
 
 pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = part_called(&part)?;
-    let mut table = rights::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
+    let mut table =
+        permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
     if part == Part::Checks {
         editing::fill_in_hints(&mut table);
     }
@@ -121,7 +122,7 @@ pub(super) async fn changes(
     let mut changes = published(&cx.state, part).await?.changes;
     changes.retain_mut(|Change { edits, .. }| {
         edits.retain(|edit| {
-            edit.path.first().is_some_and(|key| rights::may_see(cx.visitor.role, part, key))
+            edit.path.first().is_some_and(|key| permissions::may_see(cx.visitor.role, part, key))
         });
         !edits.is_empty()
     });
@@ -146,7 +147,7 @@ pub(super) async fn apply(
     if edits.is_empty() {
         return Err(ApiError::bad_request("edits is empty; it has what to change"));
     }
-    rights::check(cx.visitor.role, part, edits.iter().map(|edit| &edit.path))?;
+    permissions::check(cx.visitor.role, part, edits.iter().map(|edit| &edit.path))?;
     cx.require_editing()?;
     if !is_present(&cx.state, part) {
         return Err(service_absent_with_toml(part, edits));
@@ -189,7 +190,7 @@ pub(super) async fn undo(
     let change = changes.iter().find(|change| change.id.to_string() == id).ok_or_else(|| {
         ApiError::missing(format!("the log of the {} has no change {id:?}", part.name()))
     })?;
-    rights::check(cx.visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
+    permissions::check(cx.visitor.role, part, change.edits.iter().map(|edit| &edit.path))?;
     cx.require_editing()?;
     if change.part_of.as_ref().is_some_and(|operation| operation.is_rename) {
         let message = "this is a part of a rename; undo that under /api/v1/machines/changes";
@@ -197,7 +198,7 @@ pub(super) async fn undo(
     }
     let also = operations::siblings(&cx.state, part, change).await?;
     for (other, change) in &also {
-        rights::check(cx.visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
+        permissions::check(cx.visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
     }
     let request = Request::Undo { by: cx.author()?, id: change.id, part_of: None };
     operations::carry_out(cx.state, part, request, also).await.map(Json)

@@ -27,7 +27,7 @@ use crate::dashboard::Dashboard;
 
 /// An authority, and its certificate for `127.0.0.1` and `broker.invalid`.
 struct Certificates {
-    authority: String,
+    ca: String,
     dir: TempDir,
 }
 
@@ -35,14 +35,13 @@ impl Certificates {
     fn new() -> Self {
         let mut params = CertificateParams::new(Vec::new()).unwrap();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
+        let ca = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
         let names = ["127.0.0.1", "broker.invalid"].map(String::from);
         let mut params = CertificateParams::new(names).unwrap();
         params.distinguished_name.push(DnType::CommonName, "hub");
         let (key, dir) = (KeyPair::generate().unwrap(), tempfile::tempdir().unwrap());
-        let this = Self { authority: authority.pem(), dir };
-        std::fs::write(this.path("chain"), params.signed_by(&key, &authority).unwrap().pem())
-            .unwrap();
+        let this = Self { ca: ca.pem(), dir };
+        std::fs::write(this.path("chain"), params.signed_by(&key, &ca).unwrap().pem()).unwrap();
         std::fs::write(this.path("key"), key.serialize_pem()).unwrap();
         this
     }
@@ -59,7 +58,7 @@ impl Certificates {
 
     fn config(&self, url: &str, dashboard: &Dashboard) -> BusConfig {
         let url = format!("{url}?via=https://{}/monitor", dashboard.address);
-        let tls = TlsFiles { authorities: Some(self.authority.clone()), identity: None };
+        let tls = TlsFiles { authorities: Some(self.ca.clone()), identity: None };
         BusConfig { tls, ..bus_config(&url, &unique_exchange()) }
     }
 

@@ -70,7 +70,7 @@ impl OauthError {
 impl Client {
     /// Trusts the authorities in `ca_file`, or else those of the system.
     pub(super) fn new(ca_file: Option<&Path>) -> Result<Self, Failure> {
-        let trust = ca_file.map(read_authority).transpose()?.unwrap_or_else(Trust::of_system);
+        let trust = ca_file.map(read_ca_file).transpose()?.unwrap_or_else(Trust::of_system);
         let http = reqwest::Client::builder()
             .tls_backend_preconfigured(trust.into_client_config())
             .user_agent(concat!("resources/", env!("CARGO_PKG_VERSION")))
@@ -96,7 +96,7 @@ impl Client {
         &self,
         address: &Url,
         form: &[(&str, &str)],
-        login: Option<(&str, &str)>,
+        credentials: Option<(&str, &str)>,
     ) -> RequestBuilder {
         let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
         let request = self.http.post(address.clone()).body(body);
@@ -104,7 +104,7 @@ impl Client {
         // RFC 6749 encodes both before they are joined.
         let encoded =
             |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
-        match login {
+        match credentials {
             Some((id, secret)) => request.basic_auth(encoded(id), Some(encoded(secret))),
             None => request,
         }
@@ -171,7 +171,7 @@ fn unreachable(endpoint: Endpoint, error: reqwest::Error) -> SsoError {
     SsoError::Unreachable(format!("cannot request {endpoint} from the provider: {cause}; {remedy}"))
 }
 
-fn read_authority(path: &Path) -> Result<Trust, Failure> {
+fn read_ca_file(path: &Path) -> Result<Trust, Failure> {
     let failure = |problem: String| {
         Failure::settings(format!("--oidc-ca-file {}: {problem}", path.display()))
     };

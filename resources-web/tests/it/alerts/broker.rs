@@ -101,17 +101,18 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert() {
     // Those of docs/internals/brokers.md.
-    let rights = r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";
+    let permissions =
+        r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";
     let topics = r"'\.(acknowledgement|silence)$|^resources\.checks\.ping$' '^$'";
     let document = include_str!("../../../../docs/internals/brokers.md");
-    let words = |rights: &'static str| -> Vec<&str> {
-        assert!(document.contains(rights), "{rights}");
-        rights.split(' ').map(|each| each.trim_matches('\'')).collect()
+    let words = |permissions: &'static str| -> Vec<&str> {
+        assert!(document.contains(permissions), "{permissions}");
+        permissions.split(' ').map(|each| each.trim_matches('\'')).collect()
     };
     let broker = tokio::task::spawn_blocking(VirtualHost::new).await.unwrap();
     let others = open_bus(&broker.url(), "resources");
     raise(&others, "a", "web").await;
-    let web_user = broker.add_user(words(rights).try_into().unwrap());
+    let web_user = broker.add_user(words(permissions).try_into().unwrap());
     broker.ctl(&[&["set_topic_permissions", &web_user, "resources"][..], &words(topics)].concat());
     let bus = open_bus(&broker.url_of(&web_user, "secret"), "resources");
     let dashboard = Dashboard::start_over(bus, &[]).await;

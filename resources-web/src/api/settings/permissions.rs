@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use crate::error::{ApiError, ApiResult};
 
 /// The least role that may change the top-level `key`.
-fn to_change(part: Part, key: &str) -> Role {
+fn role_to_change(part: Part, key: &str) -> Role {
     match (part, key) {
         (Part::Rules, "default" | "group" | "host" | "check")
         | (Part::Levels | Part::Hosts, _)
@@ -19,7 +19,7 @@ fn to_change(part: Part, key: &str) -> Role {
 
 /// Only admins see the addresses that the hub calls.
 pub(super) fn may_see(role: Role, part: Part, key: &str) -> bool {
-    role >= Role::Admin || part == Part::Status || to_change(part, key) < Role::Admin
+    role >= Role::Admin || part == Part::Status || role_to_change(part, key) < Role::Admin
 }
 
 /// What `role` may see of `table`.
@@ -36,7 +36,7 @@ pub(super) fn check<'a>(
     paths: impl IntoIterator<Item = &'a Vec<String>>,
 ) -> ApiResult<()> {
     let mut keys = paths.into_iter().map(|path| path.first().map_or("", String::as_str));
-    keys.find(|key| role < to_change(part, key)).map_or(Ok(()), |key| {
+    keys.find(|key| role < role_to_change(part, key)).map_or(Ok(()), |key| {
         let message = format!("only an admin may change {key:?} in the {}", part.name());
         Err(ApiError::new(StatusCode::FORBIDDEN, message))
     })
