@@ -39,7 +39,7 @@ use resources_core::contract::HostName;
 
 use crate::error::{ApiError, ApiResult};
 
-pub(crate) use host_management::follow_moves;
+pub(crate) use host_management::run_host_moves;
 pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
 

@@ -114,7 +114,7 @@ impl Server {
     /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
     pub fn bind(settings: Settings, bus: Bus) -> BoxFuture<'static, Result<Self, Failure>> {
         Box::pin(async move {
-            let status_file = resources_status::follow(
+            let status_file = resources_status::watch_settings(
                 settings.args.status.status_page.as_deref(),
                 &settings.args.edit.folder,
             )?;
@@ -334,7 +334,7 @@ fn spawn_background_tasks(tasks: &mut Tasks, state: &Arc<AppState>, status_file:
     let heartbeats =
         async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
-    tasks.spawn(api::follow_moves(Arc::clone(state)).map(Ok));
+    tasks.spawn(api::run_host_moves(Arc::clone(state)).map(Ok));
 }
 
 /// Starts accepting connections on `--listen`, `--status-listen` and `--local-socket`.

@@ -111,7 +111,7 @@ impl Rendered {
         flow: News,
         now_ms: u64,
     ) -> Self {
-        let page = StatusPage::following(published, file, observed, flow, now_ms);
+        let page = StatusPage::build(published, file, observed, flow, now_ms);
         let feed = feed::atom(&page, published);
         let sites = file.frame_sites.join(" ");
         let policy = format!(

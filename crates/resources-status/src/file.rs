@@ -15,7 +15,7 @@ use tokio::sync::watch;
 use toml::{Spanned, Value};
 
 use crate::defaults::{MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
-pub use format::follow;
+pub use format::watch_settings;
 pub use logo::logo_file;
 pub use values::slug;
 

@@ -149,11 +149,11 @@ pub(super) struct StatusUptime {
 impl StatusPage {
     #[cfg(test)]
     pub(super) fn new(file: &StatusFile, observed: &[Observed], flow: News, now_ms: u64) -> Self {
-        Self::following(&mut Published::default(), file, observed, flow, now_ms)
+        Self::build(&mut Published::default(), file, observed, flow, now_ms)
     }
 
     /// The page that follows what was `published`. `observed` has one element for each entry of `file`.
-    pub(super) fn following(
+    pub(super) fn build(
         published: &mut Published,
         file: &StatusFile,
         observed: &[Observed],

@@ -76,17 +76,17 @@ impl Published {
         checks: impl Iterator<Item = (&'a str, Option<u64>)>,
     ) -> BTreeMap<Box<str>, u64> {
         let known = std::mem::take(&mut self.holds_ms);
-        let follow = |(name, hold_ms): (&str, Option<u64>)| {
+        let remember_hold = |(name, hold_ms): (&str, Option<u64>)| {
             let key = fingerprint(name.as_bytes());
             let hold_ms = hold_ms.or(known.get(&key).copied())?;
             self.holds_ms.insert(key, hold_ms);
             Some((name.into(), hold_ms))
         };
-        checks.filter_map(follow).collect()
+        checks.filter_map(remember_hold).collect()
     }
 
     /// Notes which incidents are withdrawn now.
-    pub(crate) fn follow_withdrawals(&mut self, is_withdrawn: impl Fn(&str) -> bool, now_ms: u64) {
+    pub(crate) fn update_withdrawals(&mut self, is_withdrawn: impl Fn(&str) -> bool, now_ms: u64) {
         for known in &mut self.incidents {
             known.withdrawn_ms =
                 is_withdrawn(&known.id).then(|| known.withdrawn_ms.unwrap_or(now_ms));

@@ -17,7 +17,7 @@ use resources_core::service::now_ms;
 
 use self::address::DashboardAddress;
 use self::hub::{call_hub, try_call_hub};
-pub(crate) use self::moves::follow_moves;
+pub(crate) use self::moves::run_host_moves;
 use super::events;
 use super::request::{Body, Context};
 use crate::access::Way;

@@ -76,7 +76,7 @@ fn slugs(file: &Table) -> Vec<String> {
 ///
 /// An operator's file that is missing or wrong at the start does not stop the dashboard. It then counts as
 /// empty, unless the last good file is stored in the folder that systemd names in `STATE_DIRECTORY`.
-pub fn follow(path: Option<&Path>, dir: &SettingsDir) -> Result<Followed, Failure> {
+pub fn watch_settings(path: Option<&Path>, dir: &SettingsDir) -> Result<Followed, Failure> {
     editing::follow(StatusFormat, path.map(source), dir)
 }
 

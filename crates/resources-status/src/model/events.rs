@@ -39,7 +39,7 @@ pub(super) fn incidents<'a>(
     now_ms: u64,
 ) -> (Vec<StatusIncident>, Vec<StatusNote>) {
     let is_withdrawn = |id: &str| file.withdrawn.iter().any(|withdrawn| withdrawn == id);
-    published.follow_withdrawals(is_withdrawn, now_ms);
+    published.update_withdrawals(is_withdrawn, now_ms);
     let mut incidents = join_outages(entries, published, now_ms);
     published.recognise(&mut incidents);
     let mut announcements = Vec::new();

@@ -33,14 +33,14 @@ const LONGEST_RETRY: Duration = Duration::from_secs(60);
 const GONE_AFTER_MS: u64 = 600_000;
 
 /// Carries out the moves that the hub publishes, until the server stops.
-pub(crate) async fn follow_moves(state: Arc<AppState>) {
+pub(crate) async fn run_host_moves(state: Arc<AppState>) {
     if let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
-        state.closing.run_until_cancelled(follow(&state, &dir)).await;
+        state.closing.run_until_cancelled(watch_open_moves(&state, &dir)).await;
     }
     state.closing.cancelled().await;
 }
 
-async fn follow(state: &AppState, dir: &Path) {
+async fn watch_open_moves(state: &AppState, dir: &Path) {
     // The hub may create the folder later.
     let nearest = || dir.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
     let mut seen: Vec<MachineMove> = Vec::new();
@@ -145,7 +145,7 @@ async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> Ap
     let operation =
         SettingsOperation { id: format!("machines/{id}/{at_ms}"), is_rename: to.is_some() };
     let moved = Moved { kind: "host", from: from.as_str(), to: to.as_ref().map(HostName::as_str) };
-    operations::follow(state, part, by, &operation, moved).await
+    operations::update_references(state, part, by, &operation, moved).await
 }
 
 /// Whether the former name belongs to another machine by now, whose settings must stay.
@@ -161,7 +161,8 @@ pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -
         SettingsOperation { id: format!("machines/{host}/{}", now_ms()), is_rename: false };
     let moved = Moved { kind: "host", from: host.as_str(), to: None };
     for part in PARTS {
-        if let Err(error) = operations::follow(state, part, by, &operation, moved).await {
+        if let Err(error) = operations::update_references(state, part, by, &operation, moved).await
+        {
             problem = Some(described(part, host, &error));
         }
     }

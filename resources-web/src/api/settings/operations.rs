@@ -86,7 +86,7 @@ async fn change_all_parts(
     for check in &gone {
         let moved = Moved { kind: "check", from: check, to: None };
         for other in [Part::Rules, Part::Status] {
-            let updated = follow(state, other, &change.by, &operation, moved).await;
+            let updated = update_references(state, other, &change.by, &operation, moved).await;
             failures.extend(updated.err().map(|error| (other, error)));
         }
         if let Err(error) = silences::end_of_check(state, check, &change.by).await {
@@ -133,7 +133,7 @@ async fn gone_checks(
 }
 
 /// Has one part follow a rename or a removal.
-pub(in crate::api) async fn follow(
+pub(in crate::api) async fn update_references(
     state: &AppState,
     part: Part,
     by: &str,
