@@ -35,7 +35,7 @@ pub(crate) use rules::{AccessRules, Needed, is_read};
 pub(crate) use users_file::UsersFile;
 
 /// Longest sleep of a timer; a later end is waited for in several.
-const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 3_600);
+const MAX_SLEEP: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long open pages stay so while the file of users cannot be read, as another process may write
 /// to it.
@@ -285,7 +285,7 @@ impl Access {
                 _ => return,
             }
             let left_ms = visitor.ends_ms.map(|ends_ms| ends_ms.saturating_sub(now_ms()));
-            let left = left_ms.map_or(LONGEST_SLEEP, Duration::from_millis).min(LONGEST_SLEEP);
+            let left = left_ms.map_or(MAX_SLEEP, Duration::from_millis).min(MAX_SLEEP);
             tokio::select! {
                 changed = changes.changed() => if changed.is_err() { return },
                 () = sleep(left) => {}

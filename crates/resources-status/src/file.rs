@@ -139,8 +139,8 @@ impl WrittenFile {
             return Err(Mistake::of(extra, reason));
         }
         if let Some(extra) = self.withdrawn.get(MAX_REMEMBERED_INCIDENTS) {
-            let most = MAX_REMEMBERED_INCIDENTS;
-            let reason = format!("at most {most} incidents can be withdrawn; remove old ones");
+            let max = MAX_REMEMBERED_INCIDENTS;
+            let reason = format!("at most {max} incidents can be withdrawn; remove old ones");
             return Err(Mistake::of(&extra.incident, reason));
         }
         let withdrawn = self.withdrawn.iter().map(|written| values::incident(&written.incident));

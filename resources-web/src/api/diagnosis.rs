@@ -17,7 +17,7 @@ use crate::protocol::{AlertReport, HostChanges};
 
 const PARAMETERS: &[&str] = &["from", "to", "limit"];
 /// Most entries of each list in a response.
-const MOST: usize = 100;
+const MAX_ENTRIES: usize = 100;
 const DEFAULT_METRICS: usize = 8;
 const DEFAULT_RANGE_MS: u64 = 15 * 60_000;
 const MAX_DAYS: u64 = 31;
@@ -26,8 +26,8 @@ pub(super) async fn alert(cx: Context, Path(id): Path<String>) -> ApiResult<Json
     let alert = alerts::find(&cx, id).await?;
     let log_lines = (cx.visitor.role >= Role::Operator).then(|| alert.log_lines.lines().to_vec());
     let report = cx.state.alerts.read(move |connection| {
-        let episodes = read_episodes(connection, &alert, MOST)?;
-        let deliveries = read_deliveries(connection, &alert.id, MOST)?;
+        let episodes = read_episodes(connection, &alert, MAX_ENTRIES)?;
+        let deliveries = read_deliveries(connection, &alert.id, MAX_ENTRIES)?;
         Ok(AlertReport { alert, log_lines, episodes, deliveries })
     });
     Ok(Json(report.await?))
@@ -36,8 +36,10 @@ pub(super) async fn alert(cx: Context, Path(id): Path<String>) -> ApiResult<Json
 pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostChanges>> {
     let reader = reader(&cx.state.history)?;
     let query = cx.query(PARAMETERS)?;
-    let (range, limit) =
-        (query.short_range(DEFAULT_RANGE_MS, MAX_DAYS)?, query.limit(DEFAULT_METRICS, MOST)?);
+    let (range, limit) = (
+        query.short_range(DEFAULT_RANGE_MS, MAX_DAYS)?,
+        query.limit(DEFAULT_METRICS, MAX_ENTRIES)?,
+    );
     let (name, retention) = (host.clone(), cx.state.history.retention().unwrap_or_default());
     let moved = reader
         .read_values(move |view| read::moved(view, &name, range, limit, &retention, now_ms()));
@@ -51,7 +53,7 @@ pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let mut alerts = cx
         .state
         .alerts
-        .read(move |connection| read_begun(connection, range.from_ms, range.to_ms, MOST))
+        .read(move |connection| read_begun(connection, range.from_ms, range.to_ms, MAX_ENTRIES))
         .await?;
     if !cx.visitor.sees_causes() {
         alerts.iter_mut().for_each(|entry| entry.hide_cause(cx.visitor.is_link));
@@ -73,7 +75,8 @@ pub(super) fn describe_changes() -> Operation {
     let from = format!(
         "The start of the range, at most {MAX_DAYS} days before its end; by default 15 minutes before it."
     );
-    let limit = Parameter::count("limit", "Most metrics.", MOST as u64, 8).default(DEFAULT_METRICS);
+    let limit =
+        Parameter::count("limit", "Most metrics.", MAX_ENTRIES as u64, 8).default(DEFAULT_METRICS);
     let details = "The ranking compares averages of a minute, or of an hour for ranges that are old or longer \
                    than a day. It says what moved, not why.";
     Operation::new(

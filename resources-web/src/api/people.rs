@@ -132,9 +132,9 @@ pub(super) fn describe() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_changes() -> Operation {
-    let most = resources_accounts::defaults::MAX_ACCOUNT_CHANGES;
+    let max = resources_accounts::defaults::MAX_ACCOUNT_CHANGES;
     Operation::new("Who changed which user, link or token, and when.")
-        .details(format!("The last {most} changes, also those of `resources user`."))
+        .details(format!("The last {max} changes, also those of `resources user`."))
         .query(&[], [])
         .json::<AccountChanges>(200, "Newest first.")
         .status(503, "The users file cannot be used.")

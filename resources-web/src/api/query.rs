@@ -126,11 +126,11 @@ impl Query {
     }
 
     /// `from` and `to`, at most `most_days` apart; by default the last `default_ms`.
-    pub(super) fn short_range(&self, default_ms: u64, most_days: u64) -> ApiResult<Range> {
+    pub(super) fn short_range(&self, default_ms: u64, max_days: u64) -> ApiResult<Range> {
         let range = self.range(now_ms(), |to_ms| to_ms.saturating_sub(default_ms))?;
-        if range.to_ms - range.from_ms > most_days * 24 * HOUR_MS {
+        if range.to_ms - range.from_ms > max_days * 24 * HOUR_MS {
             return Err(ApiError::bad_request(format!(
-                "a range may be at most {most_days} days long; ask for a longer one in several \
+                "a range may be at most {max_days} days long; ask for a longer one in several \
                  requests"
             )));
         }
@@ -178,9 +178,9 @@ impl Query {
     }
 
     /// `limit`, from 0 to `most`.
-    pub(super) fn limit(&self, default: usize, most: usize) -> ApiResult<usize> {
-        let limit = self.number("limit", 0..=most as u64)?;
-        Ok(limit.map_or(default, |limit| limit.try_into().unwrap_or(most)))
+    pub(super) fn limit(&self, default: usize, max: usize) -> ApiResult<usize> {
+        let limit = self.number("limit", 0..=max as u64)?;
+        Ok(limit.map_or(default, |limit| limit.try_into().unwrap_or(max)))
     }
 
     /// The words of a search.

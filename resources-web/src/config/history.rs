@@ -133,10 +133,10 @@ impl HistoryArgs {
         for ((tier, given), kept) in Tier::ALL.into_iter().zip(given).zip(&mut retention.0) {
             *kept = given.unwrap_or(*kept);
             if !(LEAST_KEPT..=MOST_KEPT).contains(kept) {
-                let [kept, least, most] =
+                let [kept, min, max] =
                     [*kept, LEAST_KEPT, MOST_KEPT].map(humantime::format_duration);
                 return Err(Failure::settings(format!(
-                    "--history-keep-{} {kept} cannot be used; write {least} to {most}",
+                    "--history-keep-{} {kept} cannot be used; write {min} to {max}",
                     tier.name()
                 )));
             }

@@ -35,9 +35,9 @@ impl Network {
             None => (text, None),
         };
         let network = address.parse().ok().and_then(|address: IpAddr| {
-            let most = if address.is_ipv4() { 32 } else { 128 };
-            let bits = bits.map_or(Some(most), |bits| bits.parse().ok())?;
-            (bits <= most).then(|| Self(vec![Subnet { address, bits }]))
+            let max = if address.is_ipv4() { 32 } else { 128 };
+            let bits = bits.map_or(Some(max), |bits| bits.parse().ok())?;
+            (bits <= max).then(|| Self(vec![Subnet { address, bits }]))
         });
         network.ok_or_else(|| "write an address or a network, such as 172.16.0.0/12".to_owned())
     }

@@ -30,10 +30,10 @@ pub(super) fn lines(key: &str, written: &Text) -> Result<String, Mistake> {
     bounded(key, written, &text, MAX_TEXT)
 }
 
-fn bounded(key: &str, written: &Text, text: &str, most: usize) -> Result<String, Mistake> {
+fn bounded(key: &str, written: &Text, text: &str, max: usize) -> Result<String, Mistake> {
     let reason = match text.trim().chars().count() {
         0 => format!("`{key}` is empty; write a text"),
-        count if count > most => format!("`{key}` has {count} characters; write at most {most}"),
+        count if count > max => format!("`{key}` has {count} characters; write at most {max}"),
         _ => return Ok(text.trim().to_owned()),
     };
     Err(Mistake::of(written, reason))

@@ -40,8 +40,8 @@ pub(super) fn heights(times: &Times) -> [(&'static str, u64); 4] {
         ("down", times.down_ms, 7),
     ];
     let whole_ms: u64 = parts.iter().map(|(_, ms, _)| ms).sum();
-    let mut heights = parts.map(|(class, ms, least)| {
-        (class, if ms == 0 { 0 } else { (ms * HEIGHT / whole_ms).max(least) })
+    let mut heights = parts.map(|(class, ms, min)| {
+        (class, if ms == 0 { 0 } else { (ms * HEIGHT / whole_ms).max(min) })
     });
     let sum: u64 = heights.iter().map(|(_, height)| height).sum();
     // Of equal parts the first is taken, so a bar without any time is unknown.

@@ -26,8 +26,8 @@ use crate::state::AppState;
 const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 
 /// The wait after a failure doubles from the first time up to the second.
-const FIRST_RETRY: Duration = Duration::from_secs(1);
-const LONGEST_RETRY: Duration = Duration::from_secs(60);
+const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// By then the fleet has long lost a name that was removed or renamed.
 const GONE_AFTER_MS: u64 = 600_000;
@@ -44,7 +44,7 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
     // The hub may create the folder later.
     let nearest = || dir.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
     let mut seen: Vec<MachineMove> = Vec::new();
-    let (mut retry_at, mut wait) = (None, FIRST_RETRY);
+    let (mut retry_at, mut wait) = (None, FIRST_RETRY_DELAY);
     loop {
         let watched = nearest();
         let changes = Changes::new(watched).ok();
@@ -53,9 +53,9 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
             if open != seen || retry_at.is_some_and(|at| at <= Instant::now()) {
                 if open.is_empty() || catch_up(state).await.is_none() {
                     state.moves.problem.send_replace(None);
-                    (retry_at, wait) = (None, FIRST_RETRY);
+                    (retry_at, wait) = (None, FIRST_RETRY_DELAY);
                 } else {
-                    (retry_at, wait) = (Some(Instant::now() + wait), LONGEST_RETRY.min(wait * 2));
+                    (retry_at, wait) = (Some(Instant::now() + wait), MAX_RETRY_DELAY.min(wait * 2));
                 }
                 seen = open;
             }
@@ -65,7 +65,9 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
                     tokio::time::timeout_at(at, changes.next()).await.ok();
                 }
                 // The system has no watch left.
-                (None, _) => sleep_until(retry_at.unwrap_or(Instant::now() + LONGEST_RETRY)).await,
+                (None, _) => {
+                    sleep_until(retry_at.unwrap_or(Instant::now() + MAX_RETRY_DELAY)).await
+                }
             }
         }
     }

@@ -171,12 +171,12 @@ fn type_of(schema: &Value) -> String {
 }
 
 /// `None` if there is no limit but 0, which most numbers have.
-fn range(least: &Value, most: &Value) -> Option<String> {
-    match (least.as_f64(), most.as_f64()) {
-        (Some(least), Some(most)) if least < most => Some(format!("{least}–{most}")),
+fn range(min: &Value, max: &Value) -> Option<String> {
+    match (min.as_f64(), max.as_f64()) {
+        (Some(min), Some(max)) if min < max => Some(format!("{min}–{max}")),
         (Some(_), Some(only)) => Some(only.to_string()),
-        (None, Some(most)) => Some(format!("at most {most}")),
-        (Some(least), None) => (least > 0.0).then(|| format!("at least {least}")),
+        (None, Some(max)) => Some(format!("at most {max}")),
+        (Some(min), None) => (min > 0.0).then(|| format!("at least {min}")),
         (None, None) => None,
     }
 }
