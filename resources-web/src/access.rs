@@ -137,10 +137,10 @@ fn session_cookie(headers: &HeaderMap) -> Option<&str> {
 }
 
 /// The value of the cookie with the name `own`.
-pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, own: &str) -> Option<&'a str> {
+pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&'a str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = cookies.flat_map(|list| list.split(';')).filter_map(|one| one.split_once('='));
-    pairs.find_map(|(name, value)| (name.trim() == own).then(|| value.trim()))
+    pairs.find_map(|(name, value)| (name.trim() == wanted).then(|| value.trim()))
 }
 
 impl Visitor {

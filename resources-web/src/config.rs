@@ -290,7 +290,7 @@ impl WebArgs {
             )));
         }
         let history = self.history.location()?;
-        let paths = StatePaths::of_this_process(history.as_ref());
+        let paths = StatePaths::from_environment(history.as_ref());
         let users = self.login.users(&paths)?;
         Ok(Settings {
             args: self.clone(),

@@ -243,7 +243,7 @@ pub fn read_any(keys: &str, text: &str) -> bool {
         drop(Discovery::check(document, &issuer));
     }
     drop(serde_json::from_str::<Claims>(text).map(|claims| claims.groups("a.b")));
-    drop(Pending::of_cookie(text));
+    drop(Pending::from_cookie(text));
     let expected = Expected { issuer, client_id: "resources", nonce: "nonce" };
     serde_json::from_str::<Keys>(keys).is_ok_and(|keys| keys.verify(text, &expected).is_ok())
 }

@@ -15,7 +15,7 @@ const MAX_BYTES: usize = 1024;
 const SALT_BYTES: usize = 16;
 
 /// The hash of no password. It costs as much to check as any other.
-const OF_NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$\
+const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$\
                          AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// The hash of a password, with its salt and cost.
@@ -59,8 +59,8 @@ impl HashedPassword {
     }
 
     /// The hash for a name that no user has: no password matches it.
-    pub fn of_nobody() -> Self {
-        Self(OF_NOBODY.into())
+    pub fn dummy() -> Self {
+        Self(DUMMY_HASH.into())
     }
 
     /// One that is in the file.

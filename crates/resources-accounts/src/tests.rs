@@ -29,7 +29,7 @@ fn a_password_matches_its_own_hash_only() {
 #[test]
 fn the_hash_of_nobody_costs_as_much_as_others() {
     let cost = |hash: &HashedPassword| hash.as_str().split('$').nth(3).unwrap().to_owned();
-    let nobody = HashedPassword::of_nobody();
+    let nobody = HashedPassword::dummy();
     assert_eq!(cost(&nobody), cost(&HashedPassword::new("correct horse").unwrap()));
     assert!(argon2::PasswordHash::new(nobody.as_str()).is_ok());
     assert!(!nobody.matches(""));

@@ -74,10 +74,14 @@ impl Attempts {
         now: Instant,
     ) -> Result<Counted, Duration> {
         let (client, name) = (connection_of(client), digest(name));
-        let own = Key::NameFromAddress(name, client);
-        let by_name = if self.wait(&own, now).is_zero() { own } else { Key::Name(name) };
+        let name_and_address = Key::NameFromAddress(name, client);
+        let by_name = if self.wait(&name_and_address, now).is_zero() {
+            name_and_address
+        } else {
+            Key::Name(name)
+        };
         let mut keys = vec![Key::Peer(connection_of(peer)), Key::Address(client), by_name];
-        if self.counted_until.get(&own).is_none_or(|until| *until <= now) {
+        if self.counted_until.get(&name_and_address).is_none_or(|until| *until <= now) {
             keys.push(Key::NewName(client));
         }
         self.count(keys, now)

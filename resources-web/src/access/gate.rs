@@ -216,8 +216,8 @@ impl Gate {
         let former: Vec<_> = records
             .map(|record| (record, fs::read_to_string(record).unwrap_or_default()))
             .collect();
-        let own = self.users.as_deref().map(Path::to_string_lossy);
-        let other = former.iter().find(|(_, path)| Some(path.as_str()) != own.as_deref());
+        let current = self.users.as_deref().map(Path::to_string_lossy);
+        let other = former.iter().find(|(_, path)| Some(path.as_str()) != current.as_deref());
         if let Some((record, other)) = other {
             return Some(format!(
                 "this server had its users in {other:?} (delete {} if they are gone for good)",

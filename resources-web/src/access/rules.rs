@@ -29,7 +29,8 @@ impl AccessRules {
     /// What a request for `path`, without the base path, needs.
     pub(crate) fn needed(&self, method: &Method, path: &str) -> Needed {
         let method = if is_read(method) { &Method::GET } else { method };
-        let route = self.0.iter().find(|(own, pattern, _)| own == method && fits(pattern, path));
+        let route =
+            self.0.iter().find(|(expected, pattern, _)| expected == method && fits(pattern, path));
         match route {
             Some((.., needed)) => *needed,
             // The files of the page.
@@ -43,7 +44,9 @@ impl AccessRules {
 /// Whether `path` is one of those of a route, in whose `pattern` a `{name}` stands for one segment.
 fn fits(pattern: &str, path: &str) -> bool {
     let mut segments = path.split('/');
-    let is_next = |own: &str| segments.next().is_some_and(|one| own == one || own.starts_with('{'));
+    let is_next = |expected: &str| {
+        segments.next().is_some_and(|one| expected == one || expected.starts_with('{'))
+    };
     pattern.split('/').all(is_next) && segments.next().is_none()
 }
 

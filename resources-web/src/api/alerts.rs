@@ -105,8 +105,8 @@ fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
 /// Cleared alerts: those in the database, and those that are yet to be written there.
 async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntry>> {
     let is_in_page = |entry: &&AlertEntry| {
-        let own = (entry.cleared_ms.unwrap_or(0), &entry.id);
-        let is_behind = |(cleared_ms, id): &(u64, Box<str>)| own < (*cleared_ms, id);
+        let position = (entry.cleared_ms.unwrap_or(0), &entry.id);
+        let is_behind = |(cleared_ms, id): &(u64, Box<str>)| position < (*cleared_ms, id);
         page.filter.matches(entry) && page.after.as_ref().is_none_or(is_behind)
     };
     // Read before the database: an alert that is written meanwhile is then in both, not in neither.

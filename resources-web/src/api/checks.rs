@@ -22,11 +22,11 @@ use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
 use crate::uptime::{Pages, Planned, Subject, Timeline};
 
-const OF_ALL: &[&str] = &["period", "results", "format", "only"];
-const OF_ONE: &[&str] = OF_ALL.split_at(3).0;
+const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
+const CHECK_PARAMETERS: &[&str] = LIST_PARAMETERS.split_at(3).0;
 
 pub(super) async fn checks(cx: Context) -> ApiResult {
-    let query = cx.query(OF_ALL)?;
+    let query = cx.query(LIST_PARAMETERS)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let (now_ms, locations) = (now_ms(), cx.state.live.places(now_ms()));
     let mut checks = off_the_live_path(move || locations.checks()).await?;
@@ -114,7 +114,7 @@ fn sheet(checks: &[Check]) -> Sheet {
 }
 
 pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
-    let query = cx.query(OF_ONE)?;
+    let query = cx.query(CHECK_PARAMETERS)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let now_ms = now_ms();
     let check = cx.state.live.places(now_ms).check(&name);
@@ -169,7 +169,10 @@ fn described(summary: &'static str) -> Operation {
 pub(super) fn describe_all() -> Operation {
     let [period, results, format] = shared_parameters();
     described("Every job, and every check that a location lists with what its locations agree on.")
-        .query(OF_ALL, [period, results, format, Parameter::names("only", "checks", "shop")])
+        .query(
+            LIST_PARAMETERS,
+            [period, results, format, Parameter::names("only", "checks", "shop")],
+        )
         .json::<Checks>(200, "The checks.")
         .content::<String>(200, "text/csv")
 }
@@ -177,7 +180,7 @@ pub(super) fn describe_all() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_one() -> Operation {
     described("One check, and what its locations agree on.")
-        .query(OF_ONE, shared_parameters())
+        .query(CHECK_PARAMETERS, shared_parameters())
         .path("check", "The name of the check.", "shop")
         .json::<Check>(200, "The check.")
         .content::<String>(200, "text/csv")

@@ -18,7 +18,7 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{HostRules, Message, RawAnalysis};
 
 const PARAMETERS: &[&str] = &["format", "metric"];
-const PARAMETERS_OF_ONE: &[&str] = &["format"];
+const HOST_PARAMETERS: &[&str] = &["format"];
 
 pub(super) async fn hosts(cx: Context) -> ApiResult {
     let query = cx.lenient_query(PARAMETERS)?;
@@ -39,7 +39,7 @@ pub(super) async fn hosts(cx: Context) -> ApiResult {
 
 /// The same message as a page gets that shows the host.
 pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
-    let format = Format::from_query(&cx.lenient_query(PARAMETERS_OF_ONE)?)?;
+    let format = Format::from_query(&cx.lenient_query(HOST_PARAMETERS)?)?;
     let known = cx.state.live.detail(host.as_str(), None, now_ms());
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
     let (_, detail) = known.ok_or_else(missing)?;
@@ -90,7 +90,7 @@ pub(super) fn describe_all() -> Operation {
 pub(super) fn describe_one() -> Operation {
     Operation::new("Everything current about one host. Unknown parameters are ignored.")
         .host()
-        .query(PARAMETERS_OF_ONE, [Format::describe()])
+        .query(HOST_PARAMETERS, [Format::describe()])
         .json::<DetailMessage>(200, "The same message as on the WebSocket; as CSV, its metrics.")
         .content::<String>(200, "text/csv")
         .status(404, "The server has no such host now.")

@@ -28,7 +28,7 @@ use crate::pings::{self, request::BodyEnd, request::PingRequest};
 use crate::protocol::{AlertsStatus, JobRuns, NextRuns};
 use crate::state::AppState;
 
-const OF_SCHEDULE: &[&str] = &["cron", "zone"];
+const SCHEDULE_PARAMETERS: &[&str] = &["cron", "zone"];
 const NEXT_RUNS: usize = 5;
 
 pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -> ApiResult {
@@ -46,7 +46,7 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
         return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, message));
     }
     let is_kuma = request.is_kuma;
-    let mut ping = request.with_body(end_of(body).await);
+    let mut ping = request.with_body(read_body_end(body).await);
     state.pings.limit_output(&mut ping);
     // In a task, so that a failure is noted also when the client has given up.
     let storing = tokio::spawn(async move {
@@ -62,7 +62,7 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
 }
 
 /// A body that is too long, too slow or broken ends there: it must not cost the ping.
-async fn end_of(body: Body) -> BodyEnd {
+async fn read_body_end(body: Body) -> BodyEnd {
     let (mut chunks, mut end, mut bytes) = (body.into_data_stream(), BodyEnd::default(), 0);
     let reading = async {
         while bytes < MAX_PING_BYTES
@@ -87,7 +87,7 @@ pub(super) async fn runs(cx: Context, Path(job): Path<String>) -> ApiResult<Json
 }
 
 pub(super) async fn next_runs(cx: Context) -> ApiResult<Json<NextRuns>> {
-    let query = cx.query(OF_SCHEDULE)?;
+    let query = cx.query(SCHEDULE_PARAMETERS)?;
     let value = |name, default: &str| query.value(name).unwrap_or(default).to_owned();
     let (cron, zone) = (value("cron", "@daily"), value("zone", "UTC"));
     let wrong = |field| move |reason: String| ApiError::bad_request(reason).at_field([field]);
@@ -144,6 +144,6 @@ pub(super) fn describe_next_runs() -> Operation {
     let cron = Parameter::text("cron", "The expression.", "@weekly").default("@daily");
     let zone = Parameter::text("zone", "Its time zone.", "Europe/Berlin").default("UTC");
     Operation::new("The next five times of a cron expression.")
-        .query(OF_SCHEDULE, [cron, zone])
+        .query(SCHEDULE_PARAMETERS, [cron, zone])
         .json::<NextRuns>(200, "The times.")
 }

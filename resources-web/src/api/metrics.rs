@@ -85,13 +85,13 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     let now_ms = now_ms();
     let behind_ms = cx.state.history.behind_ms(now_ms).unwrap_or_default();
     BEHIND.set(metrics::seconds_between(now_ms.saturating_sub(behind_ms), now_ms));
-    let own = metrics::render();
+    let process_metrics = metrics::render();
     let hosts = if cx.state.settings.args.host_metrics {
         hosts::read(&cx.state.live).await
     } else {
         Vec::new()
     };
-    let pages = std::iter::once(own)
+    let pages = std::iter::once(process_metrics)
         .chain(check_verdicts(&cx.state.live.places(now_ms)))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))

@@ -81,8 +81,8 @@ async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec
     reader.refresh().await;
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
     // A new host is on the page seconds before history has written it.
-    let of_new_host = || state.live.fleet(|fleet| fleet.has(host.as_str())).then(Vec::new);
-    let samples = samples.await?.or_else(of_new_host);
+    let empty_for_new_host = || state.live.fleet(|fleet| fleet.has(host.as_str())).then(Vec::new);
+    let samples = samples.await?.or_else(empty_for_new_host);
     samples.ok_or_else(|| unknown_host(host.as_str()))
 }
 

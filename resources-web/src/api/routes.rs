@@ -92,10 +92,10 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts/{host}/changes", VIEWER, diagnosis::changes, diagnosis::describe_changes;
         GET "/api/v1/hosts/{host}/rules", VIEWER, hosts::rules, hosts::describe_rules;
         GET "/api/v1/hosts/{host}/runs", VIEWER, history::runs, history::describe_runs;
-        GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::of_host, uptime::describe_of_host;
+        GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::host_uptime, uptime::describe_host_uptime;
         GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
         GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
-        GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::of_check, uptime::describe_of_check;
+        GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::check_uptime, uptime::describe_check_uptime;
         GET "/api/v1/jobs/{job}/runs", VIEWER, jobs::runs, jobs::describe_runs;
         GET "/api/v1/next-runs", VIEWER, jobs::next_runs, jobs::describe_next_runs;
         POST check_import::PATH, ADMIN, check_import::convert, check_import::describe;
@@ -180,7 +180,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/healthz", ANYBODY, readiness::healthz, readiness::describe_health;
         GET "/readyz", ANYBODY, readiness::readyz, readiness::describe_readiness;
         GET "/metrics", VIEWER, metrics::metrics, metrics::describe;
-        GET "/status", ANYBODY, status_page::to_page, status_page::describe_to_page;
+        GET "/status", ANYBODY, status_page::redirect, status_page::describe_redirect;
         GET "/status/", ANYBODY, status_page::page, status_page::describe_page;
         GET "/status/status.json", ANYBODY, status_page::json, status_page::describe_json;
         GET "/status/feed.atom", ANYBODY, status_page::feed, status_page::describe_feed;

@@ -258,7 +258,7 @@ async fn compare(
     password: Box<str>,
 ) -> ApiResult<(bool, HashedPassword)> {
     let hashed = users.with(move |users| users.password(&name)).await?;
-    let hashed = hashed.unwrap_or_else(HashedPassword::of_nobody);
+    let hashed = hashed.unwrap_or_else(HashedPassword::dummy);
     hash(move || (hashed.matches(&password), hashed)).await
 }
 

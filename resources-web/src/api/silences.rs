@@ -160,7 +160,7 @@ pub(super) async fn end(cx: Context, Path(id): Path<String>) -> ApiResult<Json<p
 }
 
 /// Ends the silences of a removed check, which would otherwise mute a new check of that name.
-pub(super) async fn end_of_check(state: &AppState, name: &str, by: &str) -> ApiResult<()> {
+pub(super) async fn end_for_check(state: &AppState, name: &str, by: &str) -> ApiResult<()> {
     let is_of_check = |silence: &&SilenceMessage| {
         silence.resource.as_deref().is_some_and(|resource| {
             AlertSubject::of_silence(silence.host.as_str(), resource).check() == Some(name)

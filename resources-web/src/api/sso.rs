@@ -46,8 +46,9 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     let NewSso { view } = body.parse_secret("at most `view`")?;
     let page_url = &provider.settings.page_url;
     // The browser would come back to another host, without its cookie.
-    let own = page_url.origin().ascii_serialization();
-    if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != own.as_bytes()) {
+    let dashboard_origin = page_url.origin().ascii_serialization();
+    if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != dashboard_origin.as_bytes())
+    {
         let message =
             format!("this way to sign in works only at {page_url}; open the dashboard there");
         return Err(ApiError::new(StatusCode::CONFLICT, message));
@@ -76,7 +77,7 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     let provider = provider(&cx.state)?;
     cx.arrival.require_private()?;
     let pending =
-        cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::of_cookie);
+        cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::from_cookie);
     let pending = pending.filter(|pending| parameter(&cx, "state") == Some(pending.state()));
     let (mut dashboard, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
     let outcome = match &pending {
@@ -150,7 +151,7 @@ async fn identify(
 ) -> Result<Person, SsoError> {
     if let Some(error) = parameter(cx, "error") {
         let description = parameter(cx, "error_description").unwrap_or_default();
-        return Err(SsoError::of_oauth(&error, &description));
+        return Err(SsoError::from_oauth(&error, &description));
     }
     let code = parameter(cx, "code").ok_or(SsoError::Expired)?;
     // Invented codes count like wrong passwords, or strangers could flood the provider in our name.

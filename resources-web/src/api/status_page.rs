@@ -25,7 +25,7 @@ const FEED_WAIT: Duration = Duration::from_secs(10);
 type App = State<Arc<AppState>>;
 
 /// The links of the page are relative, and need the slash. So is this one, for proxies.
-pub(super) async fn to_page(State(state): App, query: RawQuery) -> ApiResult<Redirect> {
+pub(super) async fn redirect(State(state): App, query: RawQuery) -> ApiResult<Redirect> {
     rendered(&state)?;
     let query = query.0.map(|query| format!("?{query}")).unwrap_or_default();
     Ok(Redirect::temporary(&format!("status/{query}")))
@@ -110,7 +110,7 @@ fn text(summary: &'static str, media_type: &'static str) -> Operation {
 }
 
 #[cfg(test)]
-fn of_entry(summary: &'static str) -> Operation {
+fn describe_entry_badge(summary: &'static str) -> Operation {
     text(summary, "image/svg+xml")
         .path("entry", "The `slug` of an entry of the status page.", "shop")
         .status(404, "The status page is off, or has no such entry.")
@@ -122,7 +122,7 @@ fn describe_period(meaning: &str) -> Parameter {
 }
 
 #[cfg(test)]
-pub(super) fn describe_to_page() -> Operation {
+pub(super) fn describe_redirect() -> Operation {
     Operation::new("Leads to the public status page.")
         .status(307, "To `/status/`.")
         .status(404, "The status page is off.")
@@ -158,11 +158,11 @@ pub(super) fn describe_badge() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_state_badge() -> Operation {
-    of_entry("A badge with the state of one entry.")
+    describe_entry_badge("A badge with the state of one entry.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_uptime_badge() -> Operation {
-    of_entry("A badge with the uptime of one entry.")
+    describe_entry_badge("A badge with the uptime of one entry.")
         .query(&["period"], [describe_period("The period of the uptime.")])
 }

@@ -106,7 +106,7 @@ async fn resolve<T: Send + 'static>(
 }
 
 #[cfg(test)]
-fn of_part(summary: &'static str) -> Operation {
+fn for_part(summary: &'static str) -> Operation {
     Operation::new(summary)
         .path("part", "`rules` or `levels`.", "rules")
         .status(404, "There is no such part.")
@@ -114,14 +114,14 @@ fn of_part(summary: &'static str) -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_list() -> Operation {
-    of_part("The thresholds that apply").json::<ThresholdList>(200, "Each with its origin.")
+    for_part("The thresholds that apply").json::<ThresholdList>(200, "Each with its origin.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_show() -> Operation {
     let metric =
         Parameter::text("metric", "The name of a metric, or a pattern.", "cpu").default("cpu");
-    of_part("The threshold of a metric on some hosts")
+    for_part("The threshold of a metric on some hosts")
         .query(PARAMETERS, [metric, describe_scope()])
         .json::<ThresholdDetail>(200, "What applies, and what overrides it.")
 }

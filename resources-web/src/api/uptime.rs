@@ -31,12 +31,12 @@ pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     })
 }
 
-pub(super) async fn of_check(cx: Context, NamePath(name): NamePath) -> ApiResult<Json<Uptime>> {
+pub(super) async fn check_uptime(cx: Context, NamePath(name): NamePath) -> ApiResult<Json<Uptime>> {
     cx.require_no_query()?;
     report(&cx.state, &Subject::Check(name), now_ms()).await.map(Json)
 }
 
-pub(super) async fn of_host(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Uptime>> {
+pub(super) async fn host_uptime(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Uptime>> {
     cx.require_no_query()?;
     report(&cx.state, &Subject::Host(host), now_ms()).await.map(Json)
 }
@@ -98,14 +98,14 @@ fn describe_report(operation: Operation, unknown: &str) -> Operation {
 }
 
 #[cfg(test)]
-pub(super) fn describe_of_check() -> Operation {
+pub(super) fn describe_check_uptime() -> Operation {
     let operation = Operation::new("The uptime and outages of one check.");
     let operation = operation.path("check", "The name of the check.", "shop");
     describe_report(operation, "No location lists the check, and history does not have it.")
 }
 
 #[cfg(test)]
-pub(super) fn describe_of_host() -> Operation {
+pub(super) fn describe_host_uptime() -> Operation {
     let operation = Operation::new("The uptime and outages of one host.").host();
     describe_report(operation, "History does not have the host.")
 }

@@ -167,12 +167,12 @@ pub(super) fn in_state_dir(file: &str) -> Result<PathBuf, Failure> {
 /// Where a service or a user keeps state, by the `variable`s of the environment.
 pub(super) fn state_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let dir = |name| variable(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let of_user = || {
+    let user_dir = || {
         dir("XDG_STATE_HOME")
             .or_else(|| dir("HOME").map(|home| home.join(".local/state")))
             .map(|state| state.join("resources"))
     };
-    service_dir(&variable).or_else(of_user)
+    service_dir(&variable).or_else(user_dir)
 }
 
 /// The folder that systemd gives a service for its state.

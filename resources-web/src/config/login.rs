@@ -102,7 +102,7 @@ pub(super) struct StatePaths {
 }
 
 impl StatePaths {
-    pub(super) fn of_this_process(history: Option<&Location>) -> Self {
+    pub(super) fn from_environment(history: Option<&Location>) -> Self {
         let history = match history {
             Some(Location::File(path)) => Some(path.clone()),
             _ => None,
@@ -114,8 +114,8 @@ impl StatePaths {
 
     /// The file of a service stays where it is when its history moves or is turned off.
     pub(super) fn default_users(&self) -> Option<PathBuf> {
-        let of_service = self.service.as_ref().map(|dir| dir.join(FILE_NAME));
-        of_service.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
+        let service_file = self.service.as_ref().map(|dir| dir.join(FILE_NAME));
+        service_file.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
     }
 
     /// Judges the path of the file of users. Call this before any part creates its folders.
@@ -128,7 +128,7 @@ impl StatePaths {
         let dir = users.parent().unwrap_or(&users);
         // A first start creates the folders of its other state, too.
         let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
-        let lacks_dir = !dir.exists() && !state.any(|own| absolute(own).starts_with(dir));
+        let lacks_dir = !dir.exists() && !state.any(|given| absolute(given).starts_with(dir));
         let has_users_nearby = Mark::is_required_in(dir)
             || has_or_had_users(&dir.join(FILE_NAME))
             || default.is_some_and(|default| has_or_had_users(&default));
@@ -144,15 +144,15 @@ impl StatePaths {
         if let Some(dir) = &self.service {
             return Records { files: vec![dir.join(RECORD)], ..Records::default() };
         }
-        let of_history = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
+        let history_record = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
         // With a typo in --history, or without any file, only its port identifies the server.
         let port = port.filter(|port| *port != 0);
-        let of_port = self.state.as_ref().zip(port);
-        let of_port = of_port.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
+        let port_record = self.state.as_ref().zip(port);
+        let port_record = port_record.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
         let in_home = self.history.as_ref().and_then(|path| path.strip_prefix("~").ok());
         let meant = self.home.as_ref().zip(in_home).map(|(home, path)| home.join(path));
         Records {
-            files: of_history.into_iter().chain(of_port).collect(),
+            files: history_record.into_iter().chain(port_record).collect(),
             lacks_dir: port.is_some() && self.state.is_none(),
             meant_users: meant.map(|history| history.with_file_name(FILE_NAME)),
         }
@@ -222,10 +222,10 @@ mod tests {
     #[test]
     fn users_are_in_their_own_file_that_of_the_service_or_beside_history() {
         let file = Some("/var/lib/a/history.sqlite");
-        let (own, service) = (Some("/b"), Some("/var/lib/s"));
+        let (given, service) = (Some("/b"), Some("/var/lib/s"));
         for (users, service, history, expected) in [
-            (own, service, file, Some("/b")),
-            (own, None, None, Some("/b")),
+            (given, service, file, Some("/b")),
+            (given, None, None, Some("/b")),
             (None, service, file, Some("/var/lib/s/users.sqlite")),
             (None, service, None, Some("/var/lib/s/users.sqlite")),
             (None, None, file, Some("/var/lib/a/users.sqlite")),

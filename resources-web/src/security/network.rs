@@ -61,12 +61,12 @@ impl Network {
 impl Subnet {
     fn contains(&self, address: IpAddr) -> bool {
         match (self.address, address) {
-            (IpAddr::V4(own), IpAddr::V4(other)) => {
-                let differing = own.to_bits() ^ other.to_bits();
+            (IpAddr::V4(network), IpAddr::V4(other)) => {
+                let differing = network.to_bits() ^ other.to_bits();
                 differing.checked_shr(32 - self.bits).unwrap_or(0) == 0
             }
-            (IpAddr::V6(own), IpAddr::V6(other)) => {
-                let differing = own.to_bits() ^ other.to_bits();
+            (IpAddr::V6(network), IpAddr::V6(other)) => {
+                let differing = network.to_bits() ^ other.to_bits();
                 differing.checked_shr(128 - self.bits).unwrap_or(0) == 0
             }
             _ => false,

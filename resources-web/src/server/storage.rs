@@ -19,7 +19,7 @@ use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
 use crate::state::AppState;
 
 /// No event says that a disk fills.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Why the server runs without its file of history.
 #[derive(Debug)]
@@ -108,22 +108,22 @@ pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
     if files.is_empty() {
         return std::future::pending().await;
     }
-    let (limit, mut shown) = (broker_limit(bus), None);
+    let (limit, mut last_kind) = (broker_limit(bus), None);
     loop {
         let disks = files.iter().filter_map(|file| Some((file, Disk::of(file, limit)?)));
         let low = disks.filter(|(_, disk)| disk.is_low()).min_by_key(|(_, disk)| disk.free_bytes);
-        let of_disk = low.map(|(file, disk)| disk_problem(file, disk, history.deleted()));
-        let before = std::mem::replace(&mut shown, of_disk.as_ref().map(|problem| problem.kind));
-        if before != shown {
-            log_disk_state(of_disk.as_ref());
+        let problem = low.map(|(file, disk)| disk_problem(file, disk, history.deleted()));
+        let before = std::mem::replace(&mut last_kind, problem.as_ref().map(|found| found.kind));
+        if before != last_kind {
+            log_disk_state(problem.as_ref());
         }
         let damage = match &unopened {
             Some(Unopened::Damaged(damage, _)) => Some(damage.as_str()),
             _ => history.reader().and_then(|reader| reader.database().damage()),
         };
         let damage = damage.map(|text| StorageProblem { kind: Damaged, text: text.into() });
-        live.change_alerts(|board| board.set_storage(of_disk.into_iter().chain(damage).collect()));
-        sleep(LOOK_EVERY).await;
+        live.change_alerts(|board| board.set_storage(problem.into_iter().chain(damage).collect()));
+        sleep(POLL_INTERVAL).await;
 
         if let Some(users) = &access.users {
             users.flush_pending_writes().await;

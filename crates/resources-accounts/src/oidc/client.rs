@@ -150,10 +150,10 @@ impl Client {
                 "{subject} is {status}; have the provider put the groups into the ID token"
             )),
             Ok(error) if status != StatusCode::NOT_FOUND => {
-                SsoError::of_oauth(&error.error, error.number())
+                SsoError::from_oauth(&error.error, error.number())
             }
             _ if endpoint == Endpoint::Token && status == StatusCode::UNAUTHORIZED => {
-                SsoError::of_oauth("invalid_client", "")
+                SsoError::from_oauth("invalid_client", "")
             }
             _ => SsoError::Invalid(format!("{subject} is {status}; check --oidc-issuer")),
         })

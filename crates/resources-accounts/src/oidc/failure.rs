@@ -36,7 +36,7 @@ pub enum SsoError {
 
 impl SsoError {
     /// An error code of OAuth, with the provider's description of it.
-    pub fn of_oauth(code: &str, description: &str) -> Self {
+    pub fn from_oauth(code: &str, description: &str) -> Self {
         let (kind, remedy): (fn(String) -> Self, _) = match code {
             "access_denied" => (Self::Denied, "it denied the sign-in, or the person cancelled it"),
             "invalid_grant" => {

@@ -32,7 +32,7 @@ impl Pending {
     }
 
     /// Reads what [`cookie`](Self::cookie) returned.
-    pub fn of_cookie(value: &str) -> Option<Self> {
+    pub fn from_cookie(value: &str) -> Option<Self> {
         let (secret, view) = value.split_once('.')?;
         let view = String::from_utf8(URL_SAFE_NO_PAD.decode(view).ok()?).ok()?;
         (secret.len() == SECRET_CHARACTERS).then(|| Self { secret: secret.to_owned(), view })
@@ -84,10 +84,10 @@ mod tests {
             let cookie = pending.cookie();
             let is_harmless = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
             prop_assert!(cookie.chars().all(is_harmless));
-            let read = Pending::of_cookie(&cookie).unwrap();
+            let read = Pending::from_cookie(&cookie).unwrap();
             prop_assert_eq!((read.view(), read.state()), (Some(&*view), pending.state()));
             prop_assert!(read.verifier() != read.state() && read.verifier() != read.nonce());
-            prop_assert!(Pending::of_cookie(&view).is_none());
+            prop_assert!(Pending::from_cookie(&view).is_none());
         }
     }
 }

@@ -229,8 +229,9 @@ impl EditTransaction<'_> {
     /// Makes the editor the creator of the links and tokens that the account `removed` created.
     fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), EditError> {
         // Otherwise a token could free itself, or the tokens that it created, from its creator.
-        let depends_on_removed =
-            |own: &str| own == removed || dependents.iter().any(|one| one == own);
+        let depends_on_removed = |editor_name: &str| {
+            editor_name == removed || dependents.iter().any(|one| one == editor_name)
+        };
         if self.by.own_account().is_some_and(depends_on_removed) {
             return Err(EditError::CannotKeep(removed.to_owned()));
         }
@@ -266,7 +267,7 @@ impl EditTransaction<'_> {
     /// was authenticated.
     fn check_editor(&self) -> Result<(), EditError> {
         match self.by.own_account() {
-            Some(own) if self.users.role_in_effect(own)? != Some(Role::Admin) => {
+            Some(editor_name) if self.users.role_in_effect(editor_name)? != Some(Role::Admin) => {
                 Err(EditError::EditorChanged)
             }
             _ => Ok(()),
@@ -298,13 +299,13 @@ impl EditTransaction<'_> {
 
     /// Checks that a token does not create links or tokens that outlive it.
     fn check_expires_with_editor(&self, ends_ms: Option<u64>) -> Result<(), EditError> {
-        let Some(own) = self.by.own_account() else { return Ok(()) };
-        let editor = self.users.account(own, self.by.now_ms)?;
+        let Some(editor_name) = self.by.own_account() else { return Ok(()) };
+        let editor = self.users.account(editor_name, self.by.now_ms)?;
         match editor.ends_ms.filter(|_| editor.kind == AccountKind::Token) {
             Some(limit_ms) if ends_ms.is_none_or(|ends_ms| ends_ms > limit_ms) => {
                 let limit =
                     humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(limit_ms));
-                Err(EditError::OutlivesMaker(own.to_owned(), limit.to_string()))
+                Err(EditError::OutlivesMaker(editor_name.to_owned(), limit.to_string()))
             }
             _ => Ok(()),
         }

@@ -157,7 +157,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("users.sqlite");
         let mut users = Users::open(&path).unwrap();
-        users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
+        users.add_user("ada", Role::Admin, &HashedPassword::dummy(), 1).unwrap();
         let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();
         assert!(users.second_factors().add("ada", &factor, &[0; 32], 1).unwrap());
         // Each change of an account then needs further pages, which the file cannot get.

@@ -130,7 +130,7 @@ mod tests {
     fn issuer_and_subject_identify_a_person_and_no_name_is_shared() {
         let dir = tempfile::tempdir().unwrap();
         let mut users = Users::open(&dir.path().join("users.sqlite")).unwrap();
-        users.add_user("ada", Role::Admin, &HashedPassword::of_nobody(), 1).unwrap();
+        users.add_user("ada", Role::Admin, &HashedPassword::dummy(), 1).unwrap();
         let mut admit = |issuer: &str, subject: &str, name: &str| {
             let [issuer, subject, name] = [issuer, subject, name].map(str::to_owned);
             users

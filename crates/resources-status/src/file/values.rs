@@ -53,8 +53,8 @@ pub(super) fn texts(key: &str, written: Option<&Spanned<Value>>) -> Result<Vec<T
 pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
     let name = written.get_ref().trim();
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
-    let own = name.strip_prefix(resources_model::jobs::PREFIX).unwrap_or(name);
-    if (1..=64).contains(&own.len()) && own.chars().all(is_allowed) {
+    let bare_name = name.strip_prefix(resources_model::jobs::PREFIX).unwrap_or(name);
+    if (1..=64).contains(&bare_name.len()) && bare_name.chars().all(is_allowed) {
         return Ok(name.into());
     }
     let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file, \

@@ -16,15 +16,15 @@ pub(crate) fn overall(page: &StatusPage) -> String {
     match page.state {
         StatusState::Down if is_partial => draw(&page.title, "partly down", page.state),
         StatusState::Unknown if is_partial => draw(&page.title, "partly unknown", page.state),
-        state => of_state(page, &page.title, state),
+        state => draw_state(page, &page.title, state),
     }
 }
 
 pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
-    of_state(page, &entry.name, entry.state)
+    draw_state(page, &entry.name, entry.state)
 }
 
-fn of_state(page: &StatusPage, label: &str, state: StatusState) -> String {
+fn draw_state(page: &StatusPage, label: &str, state: StatusState) -> String {
     let text = if page.has_results { describe::state(state) } else { NO_RESULTS };
     draw(label, &text.to_lowercase(), state)
 }

@@ -80,9 +80,7 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
 fn a_provider_without_a_local_admin_is_warned_of() {
     let dir = tempfile::tempdir().unwrap();
     let users = Users::open(&dir.path().join("users")).unwrap();
-    users
-        .add_user("ada", Role::Operator, &resources_accounts::HashedPassword::of_nobody(), 1)
-        .unwrap();
+    users.add_user("ada", Role::Operator, &resources_accounts::HashedPassword::dummy(), 1).unwrap();
     let warns =
         |has_provider| Gate { has_provider, ..Gate::default() }.warns_of_no_local_admin(&users);
     assert_eq!([warns(true), warns(false)], [Ok(true), Ok(false)]);

@@ -94,13 +94,13 @@ async fn move_open(
     done.retain(|id, _| open.iter().any(|one| one.id == *id));
     let mut problem = None;
     for part in PARTS {
-        let of_part = move_in_part(state, part, &open, done).await;
-        problem = problem.or(of_part);
+        let part_problem = move_in_part(state, part, &open, done).await;
+        problem = problem.or(part_problem);
     }
-    let whole = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
-    let whole: Vec<u64> = whole.map(|(id, _)| *id).collect();
-    if !whole.is_empty() {
-        call_hub::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: whole }).await?;
+    let finished = done.iter().filter(|(_, parts)| parts.len() == PARTS.len());
+    let finished: Vec<u64> = finished.map(|(id, _)| *id).collect();
+    if !finished.is_empty() {
+        call_hub::<Vec<MachineMove>>(state, &MachineRequest::Moves { done: finished }).await?;
     }
     Ok(problem)
 }
@@ -129,7 +129,7 @@ async fn move_in_part(
             done.entry(*id).or_default().push(part);
             continue;
         };
-        problem.get_or_insert_with(|| described(part, from, &error));
+        problem.get_or_insert_with(|| describe_failure(part, from, &error));
         blocked.extend(names());
         // A move that the service rejects may fail forever, so it must not hold up other hosts.
         if error.status() != StatusCode::BAD_REQUEST {
@@ -140,7 +140,7 @@ async fn move_in_part(
 }
 
 async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> ApiResult<()> {
-    if is_overtaken(state, host_move) {
+    if is_name_reused(state, host_move) {
         return Ok(());
     }
     let MachineMove { id, at_ms, by, from, to } = host_move;
@@ -151,7 +151,7 @@ async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> Ap
 }
 
 /// Whether the former name belongs to another machine by now, whose settings must stay.
-fn is_overtaken(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove) -> bool {
+fn is_name_reused(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove) -> bool {
     now_ms().saturating_sub(*at_ms) > GONE_AFTER_MS
         && state.live.fleet(|fleet| fleet.has(from.as_str()))
 }
@@ -165,12 +165,12 @@ pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -
     for part in PARTS {
         if let Err(error) = operations::update_references(state, part, by, &operation, moved).await
         {
-            problem = Some(described(part, host, &error));
+            problem = Some(describe_failure(part, host, &error));
         }
     }
     problem
 }
 
-fn described(part: Part, host: &HostName, error: &ApiError) -> String {
+fn describe_failure(part: Part, host: &HostName, error: &ApiError) -> String {
     format!("{host} in {}: {}", part.file_name(), error.sentence())
 }

@@ -3,7 +3,7 @@
 use resources_core::metric::Family;
 
 /// The names that do not follow from their family, without `resources_host_`.
-const OWN_NAMES: &[(&str, &str)] = &[
+const SPECIAL_NAMES: &[(&str, &str)] = &[
     ("busy:<device>", "device_busy_ratio"),
     ("inodes_total:<mount_point>", "disk_total_inodes"),
     ("inodes_used:<mount_point>", "disk_used_inodes"),
@@ -107,10 +107,10 @@ pub fn host_metrics() -> Vec<HostMetric> {
             Source::LastSeen,
         ),
     ];
-    Family::ALL.iter().map(of_family).chain(others).collect()
+    Family::ALL.iter().map(family_gauge).chain(others).collect()
 }
 
-fn of_family(family: &'static Family) -> HostMetric {
+fn family_gauge(family: &'static Family) -> HostMetric {
     let mode = family.kind.strip_prefix("cpu_").filter(|mode| CPU_MODES.contains(mode));
     let (name, help) = match mode {
         Some(_) => ("cpu_mode_ratio".to_owned(), "CPU time by mode"),
@@ -130,7 +130,7 @@ fn of_family(family: &'static Family) -> HostMetric {
 /// Kind and column, then the unit as Prometheus writes it.
 fn name_of(family: &Family) -> String {
     let example = family.example();
-    if let Some((_, name)) = OWN_NAMES.iter().find(|(known, _)| *known == example) {
+    if let Some((_, name)) = SPECIAL_NAMES.iter().find(|(known, _)| *known == example) {
         return (*name).to_owned();
     }
     let column = family.column.map(|column| format!("_{column}")).unwrap_or_default();

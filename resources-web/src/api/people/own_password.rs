@@ -41,8 +41,8 @@ pub(in crate::api) async fn set(
     else {
         return Err(no_password());
     };
-    let own = name.clone();
-    file.with(move |users| users.password(&own)).await?.ok_or_else(no_password)?;
+    let user = name.clone();
+    file.with(move |users| users.password(&user)).await?.ok_or_else(no_password)?;
     check_password(&cx.state, file, cx.arrival, name, old_password).await.map_err(|error| {
         // 401 would say that the session has ended.
         match error.status() {

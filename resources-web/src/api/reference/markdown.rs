@@ -54,26 +54,27 @@ fn role(needed: Needed) -> String {
 }
 
 fn request(page: &mut Page, route: &Route, described: &Value) {
-    let own = (route.describe)();
+    let description = (route.describe)();
     page.text(&format!("### {}", heading(route)));
-    page.text(own.summary);
-    page.text(&own.details);
-    let parameters = own.parameters.iter().map(|Parameter { name, schema, meaning, .. }| {
-        let default = schema.get("default").map(|value| code(word(value))).unwrap_or_default();
-        let is_time = schema["type"].is_array();
-        [
-            code(name),
-            if is_time { "time".to_owned() } else { type_of(schema) },
-            default,
-            meaning.clone(),
-        ]
-    });
+    page.text(description.summary);
+    page.text(&description.details);
+    let parameters =
+        description.parameters.iter().map(|Parameter { name, schema, meaning, .. }| {
+            let default = schema.get("default").map(|value| code(word(value))).unwrap_or_default();
+            let is_time = schema["type"].is_array();
+            [
+                code(name),
+                if is_time { "time".to_owned() } else { type_of(schema) },
+                default,
+                meaning.clone(),
+            ]
+        });
     page.table(["parameter", "type", "default", "meaning"], parameters);
-    if own.body.is_some() {
+    if description.body.is_some() {
         let body = type_of(&described["requestBody"]["content"][JSON]["schema"]);
         page.text(&format!("The body of the request is {body}."));
     }
-    let responses = own.responses.iter().map(|(status, response)| {
+    let responses = description.responses.iter().map(|(status, response)| {
         let content = &described["responses"][status.to_string()]["content"];
         let bodies = response.content.iter().map(|(media, _)| match &content[media]["schema"] {
             schema if *media == JSON => type_of(schema),

@@ -115,38 +115,41 @@ pub(super) fn document(routes: &[Route]) -> Value {
 }
 
 fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
-    let mut own = (route.describe)();
-    let in_path = own.parameters.iter().filter(|one| one.is_in_path).map(|one| one.name);
+    let mut description = (route.describe)();
+    let in_path = description.parameters.iter().filter(|one| one.is_in_path).map(|one| one.name);
     let segments = route.path.split('/').filter_map(|one| one.strip_prefix('{')?.strip_suffix('}'));
     assert!(in_path.eq(segments), "describe the parameters in {}", route.path);
     for error in &COMMON_ERRORS {
-        if (error.applies)(route, &own) {
-            let meaning = &mut own.responses.entry(error.status).or_default().meaning;
+        if (error.applies)(route, &description) {
+            let meaning = &mut description.responses.entry(error.status).or_default().meaning;
             *meaning += if meaning.is_empty() { "" } else { " Or: " };
             *meaning += error.meaning;
         }
     }
-    let responses = own.responses.iter();
+    let responses = description.responses.iter();
     let responses =
         responses.map(|(status, one)| (status.to_string(), response(*status, one, generator)));
-    let mut described = json!({"summary": own.summary, "responses": Map::from_iter(responses)});
+    let mut described =
+        json!({"summary": description.summary, "responses": Map::from_iter(responses)});
     described["operationId"] = operation_id(route).into();
     match route.needed {
-        Needed::Nothing if own.needs_session => described["security"] = json!([{"session": []}]),
+        Needed::Nothing if description.needs_session => {
+            described["security"] = json!([{"session": []}])
+        }
         Needed::Nothing => described["security"] = json!([]),
         Needed::Role(role) => described["x-role"] = json!(role),
         Needed::Socket => {}
     }
-    if !own.details.is_empty() {
-        described["description"] = own.details.into();
+    if !description.details.is_empty() {
+        described["description"] = description.details.into();
     }
-    if !own.parameters.is_empty() {
-        described["parameters"] = own.parameters.iter().map(parameter).collect();
+    if !description.parameters.is_empty() {
+        described["parameters"] = description.parameters.iter().map(parameter).collect();
     }
-    if let Some(body) = own.body {
+    if let Some(body) = description.body {
         let content = content(&[(JSON, body)], generator);
         described["requestBody"] = json!({"required": true, "content": content});
-    } else if own.is_upload {
+    } else if description.is_upload {
         described["requestBody"] =
             json!({"required": true, "content": {"application/octet-stream": {}}});
     }

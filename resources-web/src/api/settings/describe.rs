@@ -7,14 +7,14 @@ use crate::protocol::{
     NewChange, NewTrial, PartSettings, SettingsChanges, SettingsOverview, Tried,
 };
 
-fn of_part(summary: &'static str) -> Operation {
+fn for_part(summary: &'static str) -> Operation {
     Operation::new(summary)
         .path("part", "`rules`, `checks`, `levels`, `hosts` or `status`.", "rules")
         .status(404, "There is no such part.")
 }
 
 pub(in crate::api) fn calls_service(summary: &'static str) -> Operation {
-    of_part(summary)
+    for_part(summary)
         .status(400, "The service refuses a value. `field` has the path of its key.")
         .status(423, "Editing is locked.")
         .status(503, "The service is not there, or cannot write. Nothing was changed.")
@@ -27,19 +27,19 @@ pub(in crate::api) fn overview() -> Operation {
 }
 
 pub(in crate::api) fn show() -> Operation {
-    of_part("The settings of a part")
+    for_part("The settings of a part")
         .details("Only admins get notifications, their routes and checks.")
         .json::<PartSettings>(200, "The tables of the operator's file and of the dashboard's.")
 }
 
 pub(in crate::api) fn text() -> Operation {
-    of_part("The dashboard's settings of a part, as TOML")
+    for_part("The dashboard's settings of a part, as TOML")
         .status(200, "The dashboard's file, without its secrets.")
         .content::<String>(200, "text/plain")
 }
 
 pub(in crate::api) fn changes() -> Operation {
-    of_part("The log of a part").json::<SettingsChanges>(200, "Who changed what, and when.")
+    for_part("The log of a part").json::<SettingsChanges>(200, "Who changed what, and when.")
 }
 
 pub(in crate::api) fn change() -> Operation {

@@ -89,7 +89,7 @@ async fn change_all_parts(
             let updated = update_references(state, other, &change.by, &operation, moved).await;
             failures.extend(updated.err().map(|error| (other, error)));
         }
-        if let Err(error) = silences::end_of_check(state, check, &change.by).await {
+        if let Err(error) = silences::end_for_check(state, check, &change.by).await {
             change.warnings.push(format!("{check} is still silenced: {}", error.sentence()));
         }
     }

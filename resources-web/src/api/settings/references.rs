@@ -34,9 +34,9 @@ impl Moved<'_> {
     fn in_named_table(self, settings: &mut Value) {
         let Some(Value::Object(tables)) = settings.get_mut(self.kind) else { return };
         if let (Some(Value::Object(moved)), Some(to)) = (tables.remove(self.from), self.to)
-            && let Value::Object(own) = tables.entry(to).or_insert(Map::new().into())
+            && let Value::Object(target) = tables.entry(to).or_insert(Map::new().into())
         {
-            own.extend(moved);
+            target.extend(moved);
         }
     }
 

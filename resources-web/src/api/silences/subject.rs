@@ -6,7 +6,7 @@ use resources_core::service::settings_file::is_mount_point;
 use resources_model::alert_subject::AlertOwner;
 
 /// The kinds of alerts about a host as a whole.
-const OF_HOST: [AlertKind; 4] =
+const HOST_KINDS: [AlertKind; 4] =
     [AlertKind::Silent, AlertKind::Stopped, AlertKind::Restarted, AlertKind::Clock];
 
 /// Checks that the observer can raise an alert that such a silence covers.
@@ -47,7 +47,7 @@ pub(super) fn check(
         })?,
     };
     let Some(kind) = kind.filter(|kind| !kinds.contains(kind)) else { return Ok(()) };
-    let remedy = if OF_HOST.contains(&kind) && scope.is_none() {
+    let remedy = if HOST_KINDS.contains(&kind) && scope.is_none() {
         "that kind is about the whole host, so leave the resource out".to_owned()
     } else {
         let kinds: Vec<String> = kinds.iter().copied().map(kind_name).collect();
@@ -66,15 +66,15 @@ fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [Al
     let forms = AlertResource::ALL.iter();
     let forms = forms.filter(|form| match form.scope {
         ResourceScope::Analysis | ResourceScope::Host => scope.is_none(),
-        own => scope == Some(own),
+        other => scope == Some(other),
     });
-    let is_it = |form: &&AlertResource| {
+    let matches_resource = |form: &&AlertResource| {
         resource.strip_prefix(form.prefix).is_some_and(|name| name.is_empty() != form.has_name())
     };
     let others =
         if scope.is_some() { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
     // A metric of a service begins as the service does.
-    let named = forms.clone().find(is_it).map(|form| form.kinds);
+    let named = forms.clone().find(matches_resource).map(|form| form.kinds);
     let kinds = named.filter(|kinds| kinds.len() >= others.len()).unwrap_or(others);
     if !kinds.is_empty() && is_well_written(resource) {
         return Ok(kinds);

@@ -44,9 +44,9 @@ fn role_of(users: &Users, token: &Digest) -> Option<Role> {
 fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
     let (mut users, _dir) = team();
     admin_token(&mut users, "ada", "script", None);
-    let of_provider =
+    let add_sso_admin =
         "INSERT INTO account (name, kind, role, created_ms) VALUES ('eve', 'sso', 'admin', 1)";
-    users.connection.execute(of_provider, []).unwrap();
+    users.connection.execute(add_sso_admin, []).unwrap();
     users.edit(&by("ada"), "bob", Edit::SetRole(Role::Operator), None).unwrap();
     for editor in [by("ada"), by("script"), by("eve")] {
         for edit in [REMOVE, Edit::SetRole(Role::Operator)] {
