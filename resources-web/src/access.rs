@@ -4,8 +4,8 @@
 //! it. `gate` decides whether a server without users is open. `attempts` limits guesses at passwords,
 //! and `hashing` how many are hashed at a time.
 
-mod arrival;
 mod attempts;
+mod connection;
 mod first_admin;
 pub(crate) mod forwarded;
 mod gate;
@@ -25,13 +25,13 @@ use resources_core::service::now_ms;
 use tokio::time::sleep;
 
 use crate::error::{ApiError, ApiResult};
-use crate::security::single;
-pub(crate) use arrival::{Arrival, Peer, Way, connection_of};
+use crate::security::single_header;
 use attempts::{Attempts, Counted};
-use first_admin::Code;
-pub(crate) use gate::{Gate, Served};
-pub(crate) use hashing::hash;
-pub(crate) use rules::{AccessRules, Needed, is_read};
+pub(crate) use connection::{ConnectionInfo, Peer, Transport, client_network};
+use first_admin::FirstAdminCode;
+pub(crate) use gate::{Audience, LoginGate};
+pub(crate) use hashing::run_hashing;
+pub(crate) use rules::{AccessRules, Requirement, is_read};
 pub(crate) use users_file::UsersFile;
 
 /// Longest sleep of a timer; a later end is waited for in several.
@@ -61,7 +61,7 @@ pub(crate) struct Visitor {
 
 /// Marks a request of root or of the server's own user, which only the Unix socket can tell.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Owner;
+pub(crate) struct LocalSocketOwner;
 
 /// What a request presents to prove who sends it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -75,7 +75,7 @@ pub(crate) enum Credential {
 
 /// Why a request has no visitor.
 #[derive(Debug)]
-pub(crate) enum NoVisitor {
+pub(crate) enum AuthError {
     /// Somebody has to sign in, or sign in again.
     SignIn,
     /// Others could read a password or a session on its way from this peer.
@@ -91,9 +91,9 @@ pub(crate) enum NoVisitor {
 pub(crate) struct Access {
     /// `None` for a server without one.
     pub(crate) users: Option<Arc<UsersFile>>,
-    gate: Arc<Gate>,
+    gate: Arc<LoginGate>,
     /// Who was served at the start. Without a file of users that never changes.
-    pub(crate) served_at_start: Served,
+    pub(crate) audience_at_start: Audience,
     attempts: Mutex<Attempts>,
 }
 
@@ -103,7 +103,7 @@ impl Credential {
         if let Some(name) = user_header.and_then(|header| proxy_user(headers, header)) {
             return Self::Proxy(name.into());
         }
-        if let Some(token) = bearer(headers) {
+        if let Some(token) = bearer_token(headers) {
             return Self::Token(digest(token));
         }
         session_cookie(headers).map_or(Self::None, |secret| Self::Session(digest(secret)))
@@ -112,20 +112,21 @@ impl Credential {
 
 /// The name in the header that a proxy sets.
 fn proxy_user<'a>(headers: &'a HeaderMap, header: &HeaderName) -> Option<&'a str> {
-    let value = single(headers, header)?;
+    let value = single_header(headers, header)?;
     let name = std::str::from_utf8(value.as_bytes()).ok()?.trim();
     (!name.is_empty()).then_some(name)
 }
 
-pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
-    let (scheme, token) = single(headers, &AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+pub(crate) fn bearer_token(headers: &HeaderMap) -> Option<&str> {
+    let (scheme, token) = single_header(headers, &AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
 }
 
 /// The name of the cookie with the secret of a session. It has the port of the server, as browsers
 /// send cookies to all ports of a host.
 pub(crate) fn cookie_name(headers: &HeaderMap) -> String {
-    let host = single(headers, &HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
+    let host =
+        single_header(headers, &HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
     match host.and_then(|host| host.port_u16()) {
         Some(port) => format!("resources_session_{port}"),
         None => "resources_session".to_owned(),
@@ -158,14 +159,14 @@ impl Visitor {
         Self { name, role, ends_ms: None, is_open: true, is_link: false, credential }
     }
 
-    /// The sender of a request that is marked as [`Owner`]. A check only reads.
+    /// The sender of a request that is marked as [`LocalSocketOwner`]. A check only reads.
     pub(crate) fn owner() -> Self {
         let name = Some("root".into());
         Self { name, is_open: false, ..Self::without_login(Credential::None, Role::Viewer) }
     }
 
     /// The refusal of a request that needs `role`, which this visitor does not have.
-    pub(crate) fn lacks(&self, role: Role) -> ApiError {
+    pub(crate) fn missing_role(&self, role: Role) -> ApiError {
         let message = if self.is_open {
             "this needs an admin, and this server has no user yet; add the first admin in \
              Settings, or with `resources user add NAME --role admin`"
@@ -180,27 +181,32 @@ impl Visitor {
     /// Finds out who presents `credential`.
     fn find(
         users: &mut Users,
-        gate: &Gate,
+        gate: &LoginGate,
         credential: Credential,
-        arrival: Arrival,
+        connection: ConnectionInfo,
         now_ms: u64,
-    ) -> rusqlite::Result<Result<Self, NoVisitor>> {
-        match gate.served(users.has_user()?) {
-            Served::Users => {}
-            Served::Everybody => {
-                return Ok(Ok(Self::without_login(credential, gate.role_without_login(arrival))));
+    ) -> rusqlite::Result<Result<Self, AuthError>> {
+        match gate.audience(users.has_user()?) {
+            Audience::Users => {}
+            Audience::Everybody => {
+                return Ok(Ok(Self::without_login(
+                    credential,
+                    gate.role_without_login(connection),
+                )));
             }
-            Served::Nobody => return Ok(Err(NoVisitor::NoUsers)),
+            Audience::Nobody => return Ok(Err(AuthError::NoUsers)),
         }
         let holder = match &credential {
             // From elsewhere, anybody could name an admin.
-            Credential::Proxy(name) if arrival.is_trusted => {
+            Credential::Proxy(name) if connection.is_trusted => {
                 let role = users.role_by_proxy(name)?;
                 Some(Holder { name: name.clone(), role, ends_ms: None, is_link: false })
             }
             // Its owner decides where a program sends it, such as in a private network.
             Credential::Token(secret) => users.token(secret, now_ms)?,
-            _ if arrival.way == Way::Plain => return Ok(Err(NoVisitor::NeedsHttps(arrival.peer))),
+            _ if connection.transport == Transport::Plain => {
+                return Ok(Err(AuthError::NeedsHttps(connection.peer)));
+            }
             Credential::Session(id) => users.sessions().find(id, now_ms)?,
             Credential::None | Credential::Proxy(_) => None,
         };
@@ -208,44 +214,44 @@ impl Visitor {
             Some(Holder { name, role, ends_ms, is_link }) => {
                 Ok(Self { name: Some(name), role, ends_ms, is_open: false, is_link, credential })
             }
-            None => Err(NoVisitor::SignIn),
+            None => Err(AuthError::SignIn),
         })
     }
 }
 
 impl Access {
-    pub(crate) async fn new(users: Option<UsersFile>, gate: Gate) -> Self {
+    pub(crate) async fn new(users: Option<UsersFile>, gate: LoginGate) -> Self {
         let (users, gate) = (users.map(Arc::new), Arc::new(gate));
         let has_user = match &users {
             // While the file cannot be read, every request is refused.
             Some(users) => {
                 let gate = Arc::clone(&gate);
                 let read = users.with(move |users| {
-                    gate.warns_of_no_local_admin(users)?;
+                    gate.warn_if_no_local_admin(users)?;
                     users.has_user()
                 });
                 read.await.unwrap_or(true)
             }
             None => false,
         };
-        let served_at_start = gate.served(has_user);
-        Self { users, gate, served_at_start, attempts: Mutex::default() }
+        let audience_at_start = gate.audience(has_user);
+        Self { users, gate, audience_at_start, attempts: Mutex::default() }
     }
 
     /// Who sends a request with these headers. A proxy names the user in `user_header`.
-    pub(crate) async fn sender(
+    pub(crate) async fn authenticate(
         &self,
         headers: &HeaderMap,
         user_header: Option<&HeaderName>,
-        arrival: Arrival,
-    ) -> Result<Visitor, NoVisitor> {
-        let found = self.visitor(Credential::of(headers, user_header), arrival).await;
+        connection: ConnectionInfo,
+    ) -> Result<Visitor, AuthError> {
+        let found = self.visitor(Credential::of(headers, user_header), connection).await;
         match found {
             // Once there are users, the name counts only if it comes from a trusted proxy.
-            Err(NoVisitor::SignIn | NoVisitor::NeedsHttps(_))
-                if user_header.is_some() && !arrival.is_trusted =>
+            Err(AuthError::SignIn | AuthError::NeedsHttps(_))
+                if user_header.is_some() && !connection.is_trusted =>
             {
-                self.visitor(Credential::of(headers, None), arrival).await
+                self.visitor(Credential::of(headers, None), connection).await
             }
             found => found,
         }
@@ -255,30 +261,30 @@ impl Access {
     pub(crate) async fn visitor(
         &self,
         credential: Credential,
-        arrival: Arrival,
-    ) -> Result<Visitor, NoVisitor> {
+        connection: ConnectionInfo,
+    ) -> Result<Visitor, AuthError> {
         let Some(users) = &self.users else {
-            let is_open = self.served_at_start == Served::Everybody;
-            let role = self.gate.role_without_login(arrival);
+            let is_open = self.audience_at_start == Audience::Everybody;
+            let role = self.gate.role_without_login(connection);
             return is_open
                 .then(|| Visitor::without_login(credential, role))
-                .ok_or(NoVisitor::NoUsers);
+                .ok_or(AuthError::NoUsers);
         };
         let gate = Arc::clone(&self.gate);
         let found =
-            users.with(move |users| Visitor::find(users, &gate, credential, arrival, now_ms()));
-        found.await.unwrap_or_else(|error| Err(NoVisitor::Unknown(error)))
+            users.with(move |users| Visitor::find(users, &gate, credential, connection, now_ms()));
+        found.await.unwrap_or_else(|error| Err(AuthError::Unknown(error)))
     }
 
     /// Returns when `visitor` is signed out, or may do more or less than before.
-    pub(crate) async fn changed(&self, visitor: &Visitor, arrival: Arrival) {
+    pub(crate) async fn wait_for_change(&self, visitor: &Visitor, connection: ConnectionInfo) {
         let Some(users) = &self.users else { return std::future::pending().await };
         let mut changes = users.changes();
         let mut known = Instant::now();
         loop {
-            match self.visitor(visitor.credential.clone(), arrival).await {
+            match self.visitor(visitor.credential.clone(), connection).await {
                 Ok(now) if now == *visitor => {}
-                Err(NoVisitor::Unknown(_)) if known.elapsed() < UNREADABLE_TIMEOUT => {
+                Err(AuthError::Unknown(_)) if known.elapsed() < UNREADABLE_TIMEOUT => {
                     sleep(READ_AGAIN_AFTER).await;
                     continue;
                 }
@@ -295,20 +301,24 @@ impl Access {
     }
 
     /// Whether the page has to warn `visitor` that strangers can use it.
-    pub(crate) fn is_open_to_others(&self, visitor: &Visitor, arrival: Arrival) -> bool {
-        visitor.is_open && self.gate.warns(visitor.name.is_some(), arrival.way)
+    pub(crate) fn is_open_to_others(&self, visitor: &Visitor, connection: ConnectionInfo) -> bool {
+        visitor.is_open && self.gate.warn_if_open(visitor.name.is_some(), connection.transport)
     }
 
     /// The code that adds the first admin now.
-    pub(crate) async fn first_admin_code(&self) -> ApiResult<Option<Code>> {
+    pub(crate) async fn first_admin_code(&self) -> ApiResult<Option<FirstAdminCode>> {
         let Some(users) = &self.users else { return Ok(None) };
         let gate = Arc::clone(&self.gate);
         users.with(move |users| Ok(gate.first_admin_code(users.has_user()?))).await
     }
 
     /// Counts an attempt to sign in as `name`. The error says how long to wait before the next one.
-    pub(crate) fn begin_attempt(&self, arrival: Arrival, name: &str) -> Result<Counted, Duration> {
-        self.attempts().begin(arrival.peer, arrival.client, name, Instant::now())
+    pub(crate) fn begin_attempt(
+        &self,
+        connection: ConnectionInfo,
+        name: &str,
+    ) -> Result<Counted, Duration> {
+        self.attempts().begin(connection.peer, connection.client, name, Instant::now())
     }
 
     pub(crate) fn attempts(&self) -> MutexGuard<'_, Attempts> {
@@ -316,15 +326,15 @@ impl Access {
     }
 }
 
-impl From<NoVisitor> for ApiError {
-    fn from(reason: NoVisitor) -> Self {
+impl From<AuthError> for ApiError {
+    fn from(reason: AuthError) -> Self {
         match reason {
-            NoVisitor::SignIn => Self::new(
+            AuthError::SignIn => Self::new(
                 StatusCode::UNAUTHORIZED,
                 "sign in to the dashboard first; a program sends a token that is valid, as \
                  `Authorization: Bearer TOKEN`",
             ),
-            NoVisitor::NeedsHttps(peer) => Self::new(
+            AuthError::NeedsHttps(peer) => Self::new(
                 StatusCode::FORBIDDEN,
                 format_args!(
                     "others could read a password or session over plain HTTP, which this request \
@@ -333,12 +343,12 @@ impl From<NoVisitor> for ApiError {
                      come without it"
                 ),
             ),
-            NoVisitor::NoUsers => Self::new(
+            AuthError::NoUsers => Self::new(
                 StatusCode::UNAUTHORIZED,
                 "this server needs a login, but finds no user, so it serves nobody; its log says \
                  why and what to do",
             ),
-            NoVisitor::Unknown(error) => error,
+            AuthError::Unknown(error) => error,
         }
     }
 }

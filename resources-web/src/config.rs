@@ -21,13 +21,13 @@ use crate::base_path::BasePath;
 use crate::defaults::{
     FORGET_AFTER, LISTEN, MAX_PUSH_INTERVAL, MAX_SOCKETS, MIN_FORGET_AFTER, PUSH_INTERVAL,
 };
-use crate::security::{Guard, HostRule, Network, OriginRule, is_loopback};
+use crate::security::{HostRule, Network, OriginRule, RequestGuard, is_loopback};
 
 pub use history::{HistoryArgs, HistoryStorage};
 use login::StatePaths;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
-pub(crate) use login::{Records, TlsPaths, UsersPath};
-pub(crate) use relay::Target;
+pub(crate) use login::{LoginRecords, TlsPaths, UsersPath};
+pub(crate) use relay::RelayTarget;
 pub use relay::{INSTALLER_PORT, RelayArgs};
 pub use resources_accounts::oidc::OidcArgs;
 pub(crate) use resources_accounts::oidc::OidcSettings;
@@ -294,7 +294,11 @@ impl WebArgs {
         let users = self.login.users(&paths)?;
         Ok(Settings {
             args: self.clone(),
-            guard: Guard::new(loopback, self.allowed_host.clone(), self.allowed_origin.clone()),
+            guard: RequestGuard::new(
+                loopback,
+                self.allowed_host.clone(),
+                self.allowed_origin.clone(),
+            ),
             retention: self.history.retention()?,
             users_path: paths.classify_users_path(users.as_deref()),
             login_records: paths.records(self.serves_others().then(|| listen.port())),
@@ -358,14 +362,14 @@ pub struct EditingArgs {
 #[derive(Debug, Clone)]
 pub struct Settings {
     pub(crate) args: WebArgs,
-    pub(crate) guard: Guard,
+    pub(crate) guard: RequestGuard,
     /// Where history is stored; `None` when it is off.
     pub(crate) history: Option<Location>,
     pub(crate) retention: Retention,
     /// The file of users; `None` when nobody can have a login.
     pub(crate) users: Option<PathBuf>,
     pub(crate) users_path: UsersPath,
-    pub(crate) login_records: Records,
+    pub(crate) login_records: LoginRecords,
     /// `None` without an OpenID Connect provider.
     pub(crate) oidc: Option<OidcSettings>,
     /// The certificate and its key; `None` for plain HTTP.

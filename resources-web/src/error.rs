@@ -138,7 +138,7 @@ impl IntoResponse for ApiError {
 
 /// Marks an error that is a page for people, and so must not become JSON.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Readable;
+pub(crate) struct HtmlError;
 
 /// Replaces the body of an error from a library by one like those of all other errors.
 pub(crate) fn unify_error(response: Response) -> Response {
@@ -147,7 +147,7 @@ pub(crate) fn unify_error(response: Response) -> Response {
         .headers()
         .get(axum::http::header::CONTENT_TYPE)
         .is_some_and(|kind| kind.as_bytes().starts_with(b"application/json"));
-    let is_readable = response.extensions().get::<Readable>().is_some();
+    let is_readable = response.extensions().get::<HtmlError>().is_some();
     if !(status.is_client_error() || status.is_server_error()) || is_json || is_readable {
         return response;
     }

@@ -18,8 +18,8 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use self::slots::{Full, Slot, Slots};
-use crate::access::Arrival;
-use crate::config::{RelayArgs, Target};
+use crate::access::ConnectionInfo;
+use crate::config::{RelayArgs, RelayTarget};
 use crate::error::{ApiError, ApiResult};
 use crate::seldom_log::SeldomLog;
 
@@ -93,7 +93,7 @@ impl Relay {
         }
     }
 
-    pub(crate) fn reject(&self, full: Full, arrival: Arrival) -> Response {
+    pub(crate) fn reject(&self, full: Full, connection: ConnectionInfo) -> Response {
         let (counter, status, message) = match full {
             Full::All => (
                 &METRICS.full,
@@ -106,7 +106,7 @@ impl Relay {
                 format!(
                     "{} has too many relayed connections; raise --relay-max-per-address, or name \
                      your reverse proxy with --trusted-proxy",
-                    arrival.client
+                    connection.client
                 ),
             ),
         };
@@ -117,7 +117,7 @@ impl Relay {
 
     pub(crate) async fn open(
         &self,
-        target: &Target,
+        target: &RelayTarget,
         upgrade: WebSocketUpgrade,
         slot: Slot,
         stop: CancellationToken,
@@ -146,7 +146,7 @@ impl Relay {
     }
 }
 
-async fn connect(target: &Target) -> Result<TcpStream, String> {
+async fn connect(target: &RelayTarget) -> Result<TcpStream, String> {
     let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(target.to_string())).await;
     let tcp = tcp.map_err(|_| format!("no response in {CONNECT_TIMEOUT:?}"))?;
     tcp.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp)).map_err(|error| error.to_string())

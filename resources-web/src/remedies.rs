@@ -5,9 +5,9 @@ use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
 use resources_service::hub_kind::Place;
 
-use crate::access::Arrival;
+use crate::access::ConnectionInfo;
 use crate::config::NAME_IN_COMPOSE;
-use crate::error::Readable;
+use crate::error::HtmlError;
 use crate::protocol::Remedy;
 use crate::security::{Network, is_loopback};
 
@@ -20,20 +20,20 @@ pub(crate) struct RejectedRequest<'a> {
     pub(crate) hub_layout: Option<Place>,
     /// The name by which it addresses the server.
     pub(crate) host: &'a str,
-    pub(crate) arrival: Arrival,
+    pub(crate) connection: ConnectionInfo,
 }
 
 impl RejectedRequest<'_> {
     /// For a name that is not allowed.
     pub(crate) fn unknown_name(self) -> Remedy {
-        let (host, peer) = (self.host, self.arrival.peer);
+        let (host, peer) = (self.host, self.connection.peer);
         let cause = format!(
             "The request from {peer} asks for {host}, and this hub is not set up for that name. If it \
              is your hub's name"
         );
-        let flags = match self.arrival {
-            Arrival { is_forwarded: false, .. } => String::new(),
-            Arrival { is_trusted: true, .. } => " --certificate proxy".to_owned(),
+        let flags = match self.connection {
+            ConnectionInfo { is_forwarded: false, .. } => String::new(),
+            ConnectionInfo { is_trusted: true, .. } => " --certificate proxy".to_owned(),
             _ => format!(" --trusted-proxy {}", self.proxy()),
         };
         self.remedy(&cause, &flags, &format!("add it to {}", self.setting("allowed-host")))
@@ -41,7 +41,7 @@ impl RejectedRequest<'_> {
 
     /// For a request over plain HTTP, or through an untrusted reverse proxy.
     pub(crate) fn plain_http(self) -> Remedy {
-        let Arrival { peer, is_forwarded, is_trusted, .. } = self.arrival;
+        let ConnectionInfo { peer, is_forwarded, is_trusted, .. } = self.connection;
         if is_forwarded && is_trusted {
             let text = format!(
                 "The reverse proxy at {peer} does not say that your browser uses HTTPS. Open the \
@@ -74,7 +74,7 @@ impl RejectedRequest<'_> {
 
     /// How to name the peer as a trusted proxy. Its address changes with a Docker network.
     fn proxy(self) -> String {
-        let peer = self.arrival.peer;
+        let peer = self.connection.peer;
         let is_in_docker = matches!(self.hub_layout, Some(Place::Compose | Place::Container))
             && Network::local_subnets().is_ok_and(|subnets| subnets.contains(peer));
         if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() }
@@ -124,7 +124,7 @@ pub(crate) fn page(status: StatusCode, heading: &str, remedy: &Remedy) -> Respon
         text = escaped(&remedy.text),
         command = command.unwrap_or_default()
     );
-    (status, [(CONTENT_SECURITY_POLICY, POLICY)], axum::Extension(Readable), Html(html))
+    (status, [(CONTENT_SECURITY_POLICY, POLICY)], axum::Extension(HtmlError), Html(html))
         .into_response()
 }
 
@@ -146,7 +146,11 @@ mod tests {
             headers.insert("x-forwarded-for", "198.51.100.1".parse().unwrap());
         }
         let peer = Peer { address: peer.parse().unwrap(), is_tls: false };
-        RejectedRequest { hub_layout, host, arrival: Arrival::new(peer, host, &headers, &[]) }
+        RejectedRequest {
+            hub_layout,
+            host,
+            connection: ConnectionInfo::new(peer, host, &headers, &[]),
+        }
     }
 
     #[test]

@@ -23,7 +23,7 @@ pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 
 /// The names and origins that are allowed.
 #[derive(Debug, Clone)]
-pub(crate) struct Guard {
+pub(crate) struct RequestGuard {
     /// Whether only this machine can reach the server. Then it has loopback names only.
     loopback: bool,
     hosts: Vec<HostRule>,
@@ -31,7 +31,7 @@ pub(crate) struct Guard {
     pub(crate) proxy_warnings: Arc<ProxyWarnings>,
 }
 
-impl Guard {
+impl RequestGuard {
     /// `hosts` and `origins` are allowed besides the server's own.
     pub(crate) fn new(loopback: bool, hosts: Vec<HostRule>, origins: Vec<OriginRule>) -> Self {
         Self { loopback, hosts, origins, proxy_warnings: Arc::default() }
@@ -54,7 +54,7 @@ impl Guard {
         if !headers.contains_key(ORIGIN) {
             return Ok(());
         }
-        let text = |name| single(headers, name).and_then(|value| value.to_str().ok());
+        let text = |name| single_header(headers, name).and_then(|value| value.to_str().ok());
         let Some(origin) = text(&ORIGIN).and_then(|origin| OriginRule::parse(origin).ok()) else {
             return Err(
                 "pages without a valid origin may not connect; allow the origin of a page \
@@ -126,14 +126,17 @@ pub(crate) fn authority(request: &Request) -> ApiResult<Authority> {
     if let Some(authority) = request.uri().authority() {
         return Ok(authority.clone());
     }
-    let host = single(request.headers(), &HOST)
+    let host = single_header(request.headers(), &HOST)
         .ok_or_else(|| ApiError::bad_request("exactly one Host header is needed"))?;
     Authority::try_from(host.as_bytes())
         .map_err(|_| ApiError::bad_request("the Host header does not parse"))
 }
 
 /// The value of a header that occurs exactly once.
-pub(crate) fn single<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a HeaderValue> {
+pub(crate) fn single_header<'a>(
+    headers: &'a HeaderMap,
+    name: &HeaderName,
+) -> Option<&'a HeaderValue> {
     let mut values = headers.get_all(name).iter();
     let first = values.next();
     first.filter(|_| values.next().is_none())

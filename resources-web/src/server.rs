@@ -1,9 +1,9 @@
 //! The HTTP server: it binds, starts the parts of the service, and stops them.
 
 mod accept;
-mod checks;
 #[cfg(unix)]
 mod local;
+mod middleware;
 mod storage;
 mod tls;
 mod welcome;
@@ -34,7 +34,7 @@ use tower_http::limit::RequestBodyLimitLayer;
 
 use self::storage::{Opened, Unopened, open_history};
 use self::tls::Tls;
-use crate::access::{Access, Gate, Served, UsersFile};
+use crate::access::{Access, Audience, LoginGate, UsersFile};
 use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_signs};
 use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
@@ -59,7 +59,7 @@ const SEND_BUFFER_BYTES: u32 = 256 * 1024;
 fn router(state: Arc<AppState>) -> Router {
     let rules = Arc::new(api::access_rules());
     let everything = api::router()
-        .layer(from_fn_with_state((Arc::clone(&state), rules), checks::access))
+        .layer(from_fn_with_state((Arc::clone(&state), rules), middleware::check_access))
         .with_state(Arc::clone(&state));
     let health = api::health_router().with_state(Arc::clone(&state));
     let base_path = &state.settings.args.base_path;
@@ -71,8 +71,8 @@ fn router(state: Arc<AppState>) -> Router {
     let guarded = Router::new()
         .route(&import, axum::routing::any_service(limited(resources_import::Upload::MAX_BYTES)))
         .fallback_service(limited(MAX_BODY_BYTES))
-        .layer(from_fn_with_state(Arc::clone(&state), checks::to_https))
-        .layer(from_fn_with_state(Arc::clone(&state), checks::host));
+        .layer(from_fn_with_state(Arc::clone(&state), middleware::redirect_to_https))
+        .layer(from_fn_with_state(Arc::clone(&state), middleware::check_host));
     // Outermost, so that errors have them too.
     with_pings(state, guarded).layer(map_response(security::add_headers))
 }
@@ -366,14 +366,14 @@ fn spawn_listeners(
 
 /// Opens the file of users, and warns when others cannot sign in.
 async fn open_users(settings: &Settings) -> Result<Access, Failure> {
-    let gate = Gate::new(settings);
+    let gate = LoginGate::new(settings);
     let users = settings.users.as_deref().map(UsersFile::open).transpose();
     let users = users.map_err(|error| error.failure(format_args!("--users {error}")))?;
     if let Some(path) = &settings.users {
         tracing::info!("users are in {}", path.display());
     }
     let access = Access::new(users, gate).await;
-    if access.served_at_start == Served::Users && settings.is_remote() && !settings.has_tls() {
+    if access.audience_at_start == Audience::Users && settings.is_remote() && !settings.has_tls() {
         tracing::warn!(
             "other hosts can sign in only through a reverse proxy with HTTPS; --tls-certificate \
              serves HTTPS without one"

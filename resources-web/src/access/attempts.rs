@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use resources_accounts::{Digest, digest};
 
-use super::arrival::connection_of;
+use super::connection::client_network;
 use crate::defaults::{
     ATTEMPTS_OF_ADDRESS, ATTEMPTS_OF_NAME, ATTEMPTS_OF_NAME_AND_ADDRESS, ATTEMPTS_OF_PEER,
     AttemptLimit, CODES_OF_USER, NEW_NAMES_OF_ADDRESS,
@@ -73,14 +73,14 @@ impl Attempts {
         name: &str,
         now: Instant,
     ) -> Result<Counted, Duration> {
-        let (client, name) = (connection_of(client), digest(name));
+        let (client, name) = (client_network(client), digest(name));
         let name_and_address = Key::NameFromAddress(name, client);
         let by_name = if self.wait(&name_and_address, now).is_zero() {
             name_and_address
         } else {
             Key::Name(name)
         };
-        let mut keys = vec![Key::Peer(connection_of(peer)), Key::Address(client), by_name];
+        let mut keys = vec![Key::Peer(client_network(peer)), Key::Address(client), by_name];
         if self.counted_until.get(&name_and_address).is_none_or(|until| *until <= now) {
             keys.push(Key::NewName(client));
         }
@@ -110,7 +110,7 @@ impl Attempts {
     }
 
     /// Takes back an attempt, because the password was right or could not be checked.
-    pub(crate) fn take_back(&mut self, Counted(keys): Counted) {
+    pub(crate) fn refund(&mut self, Counted(keys): Counted) {
         for key in keys {
             if let Some(until) = self.counted_until.get_mut(&key)
                 && let Some(before) = until.checked_sub(key.limit().1)
@@ -218,7 +218,7 @@ mod tests {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
         for _ in 0..100 {
             let counted = attempts.begin(address(1), address(1), "ada", now).unwrap();
-            attempts.take_back(counted);
+            attempts.refund(counted);
         }
         assert_eq!(until_limit(&mut attempts, 1, "ada", now).0, 15);
     }

@@ -12,9 +12,9 @@ const DIGITS_IN_GROUP: usize = 4;
 
 /// A code that the server printed. It is displayed as `3f9a-07c1-be52-d846-19ab`.
 #[derive(Clone)]
-pub(crate) struct Code(Box<str>);
+pub(crate) struct FirstAdminCode(Box<str>);
 
-impl Code {
+impl FirstAdminCode {
     pub(super) fn random() -> std::io::Result<Self> {
         Ok(Self(Secret::random()?.reveal()[..DIGITS].into()))
     }
@@ -27,7 +27,7 @@ impl Code {
     }
 }
 
-impl fmt::Display for Code {
+impl fmt::Display for FirstAdminCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let groups = (0..DIGITS).step_by(DIGITS_IN_GROUP);
         let groups: Vec<&str> = groups.map(|at| &self.0[at..at + DIGITS_IN_GROUP]).collect();
@@ -35,7 +35,7 @@ impl fmt::Display for Code {
     }
 }
 
-impl fmt::Debug for Code {
+impl fmt::Debug for FirstAdminCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Code").finish_non_exhaustive()
     }
@@ -47,8 +47,8 @@ mod tests {
 
     #[test]
     fn a_code_matches_only_its_own_digits() {
-        let code = Code::random().unwrap();
-        let (text, other) = (code.to_string(), Code::random().unwrap().to_string());
+        let code = FirstAdminCode::random().unwrap();
+        let (text, other) = (code.to_string(), FirstAdminCode::random().unwrap().to_string());
         assert_eq!(text.len(), 24, "{text}");
         for typed in [text.clone(), format!(" {}\n", text.to_uppercase()), text.replace('-', " ")] {
             assert!(code.matches(&typed), "{typed:?}");

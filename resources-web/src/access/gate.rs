@@ -16,9 +16,9 @@ use std::sync::{Mutex, PoisonError};
 
 use resources_accounts::{Account, AccountKind, Mark, Role, Users};
 
-use super::first_admin::Code;
-use super::{Arrival, Way};
-use crate::config::{LoginMode, Records, Settings, UsersPath};
+use super::first_admin::FirstAdminCode;
+use super::{ConnectionInfo, Transport};
+use crate::config::{LoginMode, LoginRecords, Settings, UsersPath};
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 
@@ -27,7 +27,7 @@ const REQUIRE_LOGIN: &str =
 
 /// Who is served.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Served {
+pub(crate) enum Audience {
     /// Users, links and tokens.
     Users,
     /// Everybody, as there is no user.
@@ -38,11 +38,11 @@ pub(crate) enum Served {
 
 /// Decides who is served, and logs each change.
 #[derive(Debug, Default)]
-pub(crate) struct Gate {
+pub(crate) struct LoginGate {
     mode: LoginMode,
     /// The file of users.
     users: Option<PathBuf>,
-    records: Records,
+    records: LoginRecords,
     /// Whether the settings let other machines reach the server, directly or through a proxy.
     serves_others: bool,
     /// Whether they can reach it directly.
@@ -61,14 +61,14 @@ pub(crate) struct Gate {
 
 #[derive(Debug, Default)]
 struct Seen {
-    last: Option<Served>,
+    last: Option<Audience>,
     /// For a server that cannot write its records.
     had_users: bool,
     /// The code for the first admin, while there may be one.
-    code: Option<Code>,
+    code: Option<FirstAdminCode>,
 }
 
-impl Gate {
+impl LoginGate {
     /// Call this before the file of users is opened, which creates it.
     pub(crate) fn new(settings: &Settings) -> Self {
         let users = settings.users.as_deref();
@@ -93,20 +93,20 @@ impl Gate {
 
     /// The role of a visitor while there is no user. An admin makes the hub call addresses and adds
     /// machines, so a stranger must never be one.
-    pub(super) const fn role_without_login(&self, arrival: Arrival) -> Role {
-        if self.is_personal && arrival.is_direct { Role::Admin } else { Role::Operator }
+    pub(super) const fn role_without_login(&self, connection: ConnectionInfo) -> Role {
+        if self.is_personal && connection.is_direct { Role::Admin } else { Role::Operator }
     }
 
     /// Whether a server that serves everybody has to warn of that, judging by its settings and a
     /// request. The log warns the first time. `is_named`: a proxy named the sender.
-    pub(super) fn warns(&self, is_named: bool, way: Way) -> bool {
+    pub(super) fn warn_if_open(&self, is_named: bool, transport: Transport) -> bool {
         let is_open = if self.has_user_header {
-            !is_named && (self.is_exposed || way != Way::Local)
+            !is_named && (self.is_exposed || transport != Transport::Local)
         } else {
-            self.serves_others || way != Way::Local
+            self.serves_others || transport != Transport::Local
         };
-        let warns = is_open && self.mode == LoginMode::Auto;
-        if warns && !self.has_warned.swap(true, Ordering::Relaxed) {
+        let should_warn = is_open && self.mode == LoginMode::Auto;
+        if should_warn && !self.has_warned.swap(true, Ordering::Relaxed) {
             tracing::warn!(
                 "there is no user, so nobody has to sign in: everyone who reaches this server sees \
                  every host and can {}; {ADD_USER}, or set --login optional (RESOURCES_LOGIN) if \
@@ -118,35 +118,35 @@ impl Gate {
                 }
             );
         }
-        warns
+        should_warn
     }
 
     /// Whether no admin could sign in while the provider is down, which is then logged.
-    pub(super) fn warns_of_no_local_admin(&self, users: &Users) -> rusqlite::Result<bool> {
+    pub(super) fn warn_if_no_local_admin(&self, users: &Users) -> rusqlite::Result<bool> {
         let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
         // Without any user the page is closed, and the log says so.
-        let warns =
+        let should_warn =
             self.has_provider && users.has_user()? && !users.accounts(0)?.iter().any(is_admin);
-        if warns {
+        if should_warn {
             tracing::warn!(
                 "no local user is an admin, so no admin can sign in while the provider of \
                  --oidc-issuer is down; {ADD_USER}"
             );
         }
-        Ok(warns)
+        Ok(should_warn)
     }
 
     /// Who is served now. Reads and writes files.
-    pub(crate) fn served(&self, has_user: bool) -> Served {
+    pub(crate) fn audience(&self, has_user: bool) -> Audience {
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         let closed = if has_user { None } else { self.why_closed(seen.had_users) };
-        let served = match (has_user, &closed) {
-            (true, _) => Served::Users,
-            (false, None) => Served::Everybody,
-            (false, Some(_)) => Served::Nobody,
+        let audience = match (has_user, &closed) {
+            (true, _) => Audience::Users,
+            (false, None) => Audience::Everybody,
+            (false, Some(_)) => Audience::Nobody,
         };
-        if seen.last.replace(served) == Some(served) {
-            return served;
+        if seen.last.replace(audience) == Some(audience) {
+            return audience;
         }
         if let Some(cause) = closed {
             // A hub that requires sign-in begins in this state, and its code says what to do.
@@ -162,12 +162,12 @@ impl Gate {
         }
         let needs_code = !has_user && self.may_add_first_admin(seen.had_users);
         seen.code = if needs_code { self.print_code() } else { None };
-        served
+        audience
     }
 
     /// The code that adds the first admin now. Reads and writes files.
-    pub(super) fn first_admin_code(&self, has_user: bool) -> Option<Code> {
-        self.served(has_user);
+    pub(super) fn first_admin_code(&self, has_user: bool) -> Option<FirstAdminCode> {
+        self.audience(has_user);
         let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }
@@ -185,8 +185,8 @@ impl Gate {
     }
 
     /// The one secret that is logged on purpose.
-    fn print_code(&self) -> Option<Code> {
-        let made = Code::random()
+    fn print_code(&self) -> Option<FirstAdminCode> {
+        let made = FirstAdminCode::random()
             .inspect_err(|error| tracing::warn!("no code for the first admin: {error}"));
         let code = made.ok()?;
         let line = format!("to add the first admin in the dashboard, use the code {code}");
@@ -270,7 +270,7 @@ impl Gate {
         }
         self.has_warned.store(false, Ordering::Relaxed);
         // By the settings alone: as for a request that gives no cause.
-        if !self.warns(true, Way::Local) {
+        if !self.warn_if_open(true, Transport::Local) {
             tracing::info!("there is no user, so this server asks nobody to sign in");
         }
     }

@@ -18,7 +18,7 @@ const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 ///
 /// # Errors
 /// 503 when too many others are hashed.
-pub(crate) async fn hash<T: Send + 'static>(
+pub(crate) async fn run_hashing<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> ApiResult<T> {
     let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {

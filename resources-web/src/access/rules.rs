@@ -5,7 +5,7 @@ use resources_accounts::Role;
 
 /// What a request needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Needed {
+pub(crate) enum Requirement {
     /// Nothing: the page itself with its form to sign in, and health checks.
     Nothing,
     /// A visitor with this role or a higher one.
@@ -17,26 +17,26 @@ pub(crate) enum Needed {
 
 /// Method, path and need of every route.
 #[derive(Debug)]
-pub(crate) struct AccessRules(Vec<(Method, &'static str, Needed)>);
+pub(crate) struct AccessRules(Vec<(Method, &'static str, Requirement)>);
 
-impl FromIterator<(Method, &'static str, Needed)> for AccessRules {
-    fn from_iter<I: IntoIterator<Item = (Method, &'static str, Needed)>>(routes: I) -> Self {
+impl FromIterator<(Method, &'static str, Requirement)> for AccessRules {
+    fn from_iter<I: IntoIterator<Item = (Method, &'static str, Requirement)>>(routes: I) -> Self {
         Self(routes.into_iter().collect())
     }
 }
 
 impl AccessRules {
     /// What a request for `path`, without the base path, needs.
-    pub(crate) fn needed(&self, method: &Method, path: &str) -> Needed {
+    pub(crate) fn requirement(&self, method: &Method, path: &str) -> Requirement {
         let method = if is_read(method) { &Method::GET } else { method };
         let route =
             self.0.iter().find(|(expected, pattern, _)| expected == method && fits(pattern, path));
         match route {
-            Some((.., needed)) => *needed,
+            Some((.., requirement)) => *requirement,
             // The files of the page.
-            None if !path.starts_with("/api/") => Needed::Nothing,
-            None if is_read(method) => Needed::Role(Role::Viewer),
-            None => Needed::Role(Role::Operator),
+            None if !path.starts_with("/api/") => Requirement::Nothing,
+            None if is_read(method) => Requirement::Role(Role::Viewer),
+            None => Requirement::Role(Role::Operator),
         }
     }
 }

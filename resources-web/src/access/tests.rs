@@ -11,18 +11,18 @@ fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
 }
 
 async fn access(path: &std::path::Path) -> Access {
-    Access::new(Some(UsersFile::open(path).unwrap()), Gate::default()).await
+    Access::new(Some(UsersFile::open(path).unwrap()), LoginGate::default()).await
 }
 
-fn arrival(way: Way, is_trusted: bool) -> Arrival {
+fn connection_info(transport: Transport, is_trusted: bool) -> ConnectionInfo {
     let address = Ipv4Addr::LOCALHOST.into();
-    Arrival {
-        way,
+    ConnectionInfo {
+        transport,
         peer: address,
         client: address,
         is_trusted,
         is_forwarded: false,
-        is_direct: way == Way::Local,
+        is_direct: transport == Transport::Local,
     }
 }
 
@@ -53,10 +53,10 @@ async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
     let token = Secret::random().unwrap();
     let bearer = format!("Bearer {}", token.reveal());
     let headers = headers(&[(user.clone(), "Eve"), (AUTHORIZATION, &bearer)]);
-    let arrival = arrival(Way::Https, false);
+    let connection = connection_info(Transport::Https, false);
     let name = async || {
-        let sender = access.sender(&headers, Some(&user), arrival).await;
-        sender.unwrap().name.unwrap()
+        let authenticated = access.authenticate(&headers, Some(&user), connection).await;
+        authenticated.unwrap().name.unwrap()
     };
     assert_eq!(&*name().await, "Eve");
     let users = Users::open(&path).unwrap();
@@ -78,17 +78,17 @@ async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
     let token = Secret::random().unwrap();
     let account = (AccountKind::Token, Role::Viewer);
     assert!(users.add_secret("script", account, &token, 1, None).unwrap());
-    let arrival = arrival(Way::Local, true);
-    let find = || access.visitor(Credential::Token(token.digest()), arrival);
+    let connection = connection_info(Transport::Local, true);
+    let find = || access.visitor(Credential::Token(token.digest()), connection);
     let visitor = find().await.unwrap();
 
     std::fs::rename(&path, &away).unwrap();
-    let mut changed = pin!(access.changed(&visitor, arrival));
+    let mut changed = pin!(access.wait_for_change(&visitor, connection));
     tokio::select! {
         biased;
         () = &mut changed => panic!("signed out"),
         // It waits for the file behind the other.
-        found = find() => assert!(matches!(found, Err(NoVisitor::Unknown(_)))),
+        found = find() => assert!(matches!(found, Err(AuthError::Unknown(_)))),
     }
     std::fs::rename(&away, &path).unwrap();
     users.remove("script", false).unwrap();
@@ -100,18 +100,19 @@ fn once_there_are_users_only_a_trusted_proxy_names_one() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("users.sqlite");
     let users = Users::open(&path).unwrap();
-    let role_of_ada = |way, is_trusted| {
-        let (ada, arrival) = (Credential::Proxy("ada".into()), arrival(way, is_trusted));
+    let role_of_ada = |transport, is_trusted| {
+        let (ada, connection) =
+            (Credential::Proxy("ada".into()), connection_info(transport, is_trusted));
         let mut users = Users::open(&path).unwrap();
-        let found = Visitor::find(&mut users, &Gate::default(), ada, arrival, 1).unwrap();
+        let found = Visitor::find(&mut users, &LoginGate::default(), ada, connection, 1).unwrap();
         found.map(|visitor| (visitor.name, visitor.role))
     };
     let ada: Option<Box<str>> = Some("ada".into());
     // Without users, her name is only shown.
-    assert_eq!(role_of_ada(Way::Plain, false).unwrap(), (ada.clone(), Role::Operator));
+    assert_eq!(role_of_ada(Transport::Plain, false).unwrap(), (ada.clone(), Role::Operator));
     let password = HashedPassword::new("correct horse").unwrap();
     assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
-    assert_eq!(role_of_ada(Way::Plain, true).unwrap(), (ada, Role::Viewer));
-    assert!(matches!(role_of_ada(Way::Https, false), Err(NoVisitor::SignIn)));
-    assert!(matches!(role_of_ada(Way::Plain, false), Err(NoVisitor::NeedsHttps(_))));
+    assert_eq!(role_of_ada(Transport::Plain, true).unwrap(), (ada, Role::Viewer));
+    assert!(matches!(role_of_ada(Transport::Https, false), Err(AuthError::SignIn)));
+    assert!(matches!(role_of_ada(Transport::Plain, false), Err(AuthError::NeedsHttps(_))));
 }

@@ -20,7 +20,7 @@ use self::hub::{call_hub, try_call_hub};
 pub(crate) use self::moves::run_host_moves;
 use super::events;
 use super::request::{Body, Context};
-use crate::access::Way;
+use crate::access::Transport;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{
     MachineChanges, MachineRequest, Machines, NewOffer, NewRemoval, Offer, RemovedMachine,
@@ -35,7 +35,9 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
     let mut hosts = found.unwrap_or_default();
     hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
     hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
-    if let Some(command) = hosts.offer.as_mut().filter(|_| cx.arrival.way == Way::Plain) {
+    if let Some(command) =
+        hosts.offer.as_mut().filter(|_| cx.connection.transport == Transport::Plain)
+    {
         command.lines = None;
     }
     Ok(Json(hosts))
@@ -55,7 +57,7 @@ async fn request_command(
     asked: NewOffer,
 ) -> ApiResult<(StatusCode, Json<Offer>)> {
     cx.require_editing()?;
-    if address.way == Way::Plain {
+    if address.transport == Transport::Plain {
         let message = "the command contains a secret, and others could read this connection; \
                         use HTTPS, or localhost on the hub";
         return Err(ApiError::new(StatusCode::FORBIDDEN, message));

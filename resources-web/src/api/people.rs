@@ -13,7 +13,7 @@ use axum::http::StatusCode;
 use resources_core::service::now_ms;
 
 use super::request::Context;
-use crate::access::{UsersFile, hash};
+use crate::access::{UsersFile, run_hashing};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
@@ -111,7 +111,7 @@ fn to_api_error(error: &EditError) -> ApiError {
 
 /// Hashes the `password` of a request.
 async fn new_password(password: Box<str>) -> ApiResult<HashedPassword> {
-    hash(move || HashedPassword::new(&password)).await?.map_err(|error| match error {
+    run_hashing(move || HashedPassword::new(&password)).await?.map_err(|error| match error {
         PasswordError::TooShort | PasswordError::TooLong => {
             ApiError::bad_request(error).at_field(["password"])
         }

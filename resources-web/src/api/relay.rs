@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::http::header::ORIGIN;
 
 use super::request::PublicContext;
-use crate::config::Target;
+use crate::config::RelayTarget;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
@@ -29,16 +29,16 @@ pub(super) async fn relay(
             "the relay is for trackers, not for pages",
         ));
     }
-    let slot = match cx.state.relay.slots.take(cx.arrival.client) {
+    let slot = match cx.state.relay.slots.take(cx.connection.client) {
         Ok(slot) => slot,
-        Err(full) => return Ok(cx.state.relay.reject(full, cx.arrival)),
+        Err(full) => return Ok(cx.state.relay.reject(full, cx.connection)),
     };
     match (upgrade, &cx.raw_query) {
         (Ok(upgrade), _) => {
             cx.state.relay.open(broker, upgrade, slot, cx.state.closing.clone()).await
         }
         (Err(_), Some(query)) => {
-            let target = Target { port: args.relay_installer_port, ..broker.clone() };
+            let target = RelayTarget { port: args.relay_installer_port, ..broker.clone() };
             installer::fetch(&target, query, slot).await
         }
         (Err(_), None) => Err(ApiError::bad_request(

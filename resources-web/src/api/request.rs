@@ -16,7 +16,7 @@ use resources_core::contract::{HostName, parse_object};
 use serde::de::DeserializeOwned;
 
 use super::query::Query;
-use crate::access::{Arrival, Visitor};
+use crate::access::{ConnectionInfo, Visitor};
 use crate::defaults::MAX_BODY_BYTES;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
@@ -33,7 +33,7 @@ const ANONYMOUS_AUTHOR: &str = "a visitor";
 pub(super) struct Context<V = Visitor> {
     pub(super) state: Arc<AppState>,
     pub(super) visitor: V,
-    pub(super) arrival: Arrival,
+    pub(super) connection: ConnectionInfo,
     pub(super) headers: HeaderMap,
     /// The query string as it was sent. Most handlers use [`query`](Self::query) instead.
     pub(super) raw_query: Option<String>,
@@ -50,7 +50,7 @@ impl FromRequestParts<Arc<AppState>> for PublicContext {
         Ok(Self {
             state: Arc::clone(state),
             visitor: parts.extensions.get::<Visitor>().cloned(),
-            arrival: arrival(&parts.extensions)?,
+            connection: connection_info(&parts.extensions)?,
             headers: parts.headers.clone(),
             raw_query: parts.uri.query().map(str::to_owned),
         })
@@ -61,10 +61,10 @@ impl FromRequestParts<Arc<AppState>> for Context {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, state: &Arc<AppState>) -> ApiResult<Self> {
-        let PublicContext { state, visitor, arrival, headers, raw_query } =
+        let PublicContext { state, visitor, connection, headers, raw_query } =
             PublicContext::from_request_parts(parts, state).await?;
         let visitor = visitor.ok_or_else(ApiError::internal)?;
-        Ok(Self { state, visitor, arrival, headers, raw_query })
+        Ok(Self { state, visitor, connection, headers, raw_query })
     }
 }
 
@@ -128,7 +128,7 @@ impl Context {
 /// A request body that should be the JSON of a `T`.
 pub(super) struct Body<T> {
     bytes: Result<Bytes, BytesRejection>,
-    arrival: Arrival,
+    connection: ConnectionInfo,
     content: PhantomData<fn() -> T>,
 }
 
@@ -136,8 +136,12 @@ impl<S: Send + Sync, T> FromRequest<S> for Body<T> {
     type Rejection = ApiError;
 
     async fn from_request(request: Request, state: &S) -> ApiResult<Self> {
-        let arrival = arrival(request.extensions())?;
-        Ok(Self { bytes: Bytes::from_request(request, state).await, arrival, content: PhantomData })
+        let connection = connection_info(request.extensions())?;
+        Ok(Self {
+            bytes: Bytes::from_request(request, state).await,
+            connection,
+            content: PhantomData,
+        })
     }
 }
 
@@ -149,7 +153,7 @@ impl<T: DeserializeOwned> Body<T> {
     /// Parses the body of a request that carries or returns a secret, and so must not use plain
     /// HTTP. The error never quotes the body; it names the expected `fields` instead.
     pub(super) fn parse_secret(self, fields: &str) -> ApiResult<T> {
-        self.arrival.require_private()?;
+        self.connection.require_private()?;
         serde_json::from_slice(&self.into_bytes()?)
             .map_err(|_| ApiError::bad_request(format!("the body must be an object with {fields}")))
     }
@@ -189,7 +193,7 @@ impl<S: Send + Sync> FromRequestParts<S> for NamePath {
     }
 }
 
-/// Reads the [`Arrival`] that the access middleware adds to each request.
-fn arrival(extensions: &Extensions) -> ApiResult<Arrival> {
-    extensions.get::<Arrival>().copied().ok_or_else(ApiError::internal)
+/// Reads the [`ConnectionInfo`] that the access middleware adds to each request.
+fn connection_info(extensions: &Extensions) -> ApiResult<ConnectionInfo> {
+    extensions.get::<ConnectionInfo>().copied().ok_or_else(ApiError::internal)
 }

@@ -21,7 +21,7 @@ use super::{
     metric_names, metrics, processes, readiness, relay, second_factor, session, settings, silences,
     socket, sso, status_page, threshold_replay, thresholds, uptime, usual,
 };
-use crate::access::{AccessRules, Needed};
+use crate::access::{AccessRules, Requirement};
 use crate::base_path::BasePath;
 use crate::defaults::MAX_BODY_BYTES;
 #[cfg(test)]
@@ -29,17 +29,17 @@ use crate::operation::Operation;
 use crate::pings::request::{HEALTHCHECKS, KUMA};
 use crate::state::AppState;
 
-const ANYBODY: Needed = Needed::Nothing;
-const VIEWER: Needed = Needed::Role(Role::Viewer);
-const OPERATOR: Needed = Needed::Role(Role::Operator);
-const ADMIN: Needed = Needed::Role(Role::Admin);
+const ANYBODY: Requirement = Requirement::Nothing;
+const VIEWER: Requirement = Requirement::Role(Role::Viewer);
+const OPERATOR: Requirement = Requirement::Role(Role::Operator);
+const ADMIN: Requirement = Requirement::Role(Role::Admin);
 
 /// One method at one path.
 pub(super) struct Route {
     pub(super) method: Method,
     /// Without the base path. `{name}` stands for one segment.
     pub(super) path: &'static str,
-    pub(super) needed: Needed,
+    pub(super) requirement: Requirement,
     handler: MethodRouter<Arc<AppState>>,
     #[cfg(test)]
     pub(super) describe: fn() -> Operation,
@@ -67,11 +67,11 @@ impl Handler<(), Arc<AppState>> for BoxedHandler {
 }
 
 macro_rules! table {
-    ($($method:ident $path:expr, $needed:expr, $handler:path, $describe:path;)*) => {
+    ($($method:ident $path:expr, $requirement:expr, $handler:path, $describe:path;)*) => {
         vec![$(Route {
             method: Method::$method,
             path: $path,
-            needed: $needed,
+            requirement: $requirement,
             handler: on(MethodFilter::$method, BoxedHandler::new($handler)),
             #[cfg(test)]
             describe: $describe,
@@ -170,7 +170,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/socket-problem", ANYBODY,
             socket::socket_problem, socket::describe_problem;
         GET "/", ANYBODY, dashboard, describe_dashboard;
-        GET "/ws", Needed::Socket, socket::socket, socket::describe;
+        GET "/ws", Requirement::Socket, socket::socket, socket::describe;
         // The broker checks the login, and `host add` its own secret.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
         // The token stands for a login. `ping_router` serves these.
@@ -243,7 +243,7 @@ pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
 
 /// What a request for each route needs.
 pub(crate) fn access_rules() -> AccessRules {
-    all().into_iter().map(|route| (route.method, route.path, route.needed)).collect()
+    all().into_iter().map(|route| (route.method, route.path, route.requirement)).collect()
 }
 
 /// Serves the dashboard's files, at `/` and at every path that no route has.
@@ -275,7 +275,7 @@ mod tests {
             (Method::GET, "/healthz", ANYBODY),
             (Method::HEAD, "/healthz", ANYBODY),
             (Method::POST, "/api/v1/session", ANYBODY),
-            (Method::GET, "/ws", Needed::Socket),
+            (Method::GET, "/ws", Requirement::Socket),
             (Method::GET, "/metrics", VIEWER),
             (Method::HEAD, "/metrics", VIEWER),
             (Method::GET, "/api/v1/hosts", VIEWER),
@@ -287,21 +287,21 @@ mod tests {
             (Method::DELETE, "/api/v1/silences/a", OPERATOR),
             (Method::POST, "/api/v1/alerts/a/acknowledgement", OPERATOR),
         ] {
-            assert_eq!(rules.needed(&method, path), expected, "{method} {path}");
+            assert_eq!(rules.requirement(&method, path), expected, "{method} {path}");
         }
     }
 
     #[test]
     fn no_rule_hides_that_of_a_later_route() {
         let rules = access_rules();
-        for Route { method, path, needed, .. } in all() {
-            assert_eq!(rules.needed(&method, path), needed, "{method} {path}");
+        for Route { method, path, requirement, .. } in all() {
+            assert_eq!(rules.requirement(&method, path), requirement, "{method} {path}");
         }
     }
 
     #[test]
     fn only_the_pages_signing_in_the_relay_pings_and_health_checks_need_no_visitor() {
-        let open = all().into_iter().filter(|route| route.needed == ANYBODY);
+        let open = all().into_iter().filter(|route| route.requirement == ANYBODY);
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();
         open.retain(|path| !path.starts_with(status_page::PATH) && !is_ping(path));

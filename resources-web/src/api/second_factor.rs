@@ -126,7 +126,7 @@ async fn local_user(cx: &Context) -> ApiResult<Option<(Box<str>, Digest)>> {
 
 /// Checks the password of a user who is signed in.
 async fn confirm_password(cx: &Context, name: Box<str>, password: Box<str>) -> ApiResult<()> {
-    match check_password(&cx.state, users_of(&cx.state)?, cx.arrival, name, password).await {
+    match check_password(&cx.state, users_of(&cx.state)?, cx.connection, name, password).await {
         Err(error) if error.status() == StatusCode::UNAUTHORIZED => {
             let message = "this is not your password; type the one that you sign in with";
             Err(ApiError::new(StatusCode::FORBIDDEN, message).at_field(["password"]))

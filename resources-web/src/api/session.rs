@@ -13,14 +13,16 @@ use resources_core::service::now_ms;
 use serde::Deserialize;
 
 use super::request::{Body, PublicContext};
-use crate::access::{Arrival, Credential, NoVisitor, UsersFile, Way, cookie_name, hash};
+use crate::access::{
+    AuthError, ConnectionInfo, Credential, Transport, UsersFile, cookie_name, run_hashing,
+};
 use crate::defaults::LOGIN_LENGTH;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Lack, Login, LoginState};
 use crate::remedies::RejectedRequest;
-use crate::security::single;
+use crate::security::single_header;
 use crate::state::AppState;
 use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};
 
@@ -50,11 +52,11 @@ pub(super) enum SignIn {
 pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
     cx.require_no_query()?;
     let user_header = cx.state.settings.args.user_header.as_ref();
-    let login = match cx.state.access.sender(&cx.headers, user_header, cx.arrival).await {
+    let login = match cx.state.access.authenticate(&cx.headers, user_header, cx.connection).await {
         Ok(visitor) => {
             let can_sign_out =
                 matches!(visitor.credential, Credential::Session(_)) && !visitor.is_open;
-            let is_open_to_others = cx.state.access.is_open_to_others(&visitor, cx.arrival);
+            let is_open_to_others = cx.state.access.is_open_to_others(&visitor, cx.connection);
             Login {
                 state: if visitor.is_open { LoginState::Off } else { LoginState::On },
                 can_sign_out,
@@ -67,20 +69,24 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
                 ..Login::without_visitor(LoginState::On)
             }
         }
-        Err(NoVisitor::SignIn) => Login {
+        Err(AuthError::SignIn) => Login {
             sso_label: cx.state.settings.oidc.as_ref().map(|oidc| oidc.args.oidc_label.clone()),
             ..Login::without_visitor(LoginState::Needed)
         },
-        Err(NoVisitor::NeedsHttps(_)) => Login::without_visitor(LoginState::NeedsHttps),
-        Err(NoVisitor::NoUsers) => Login::without_visitor(LoginState::NoUsers),
-        Err(NoVisitor::Unknown(error)) => return Err(error),
+        Err(AuthError::NeedsHttps(_)) => Login::without_visitor(LoginState::NeedsHttps),
+        Err(AuthError::NoUsers) => Login::without_visitor(LoginState::NoUsers),
+        Err(AuthError::Unknown(error)) => return Err(error),
     };
-    let https_remedy = (cx.arrival.way == Way::Plain).then(|| {
-        let host =
-            single(&cx.headers, &HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
+    let https_remedy = (cx.connection.transport == Transport::Plain).then(|| {
+        let host = single_header(&cx.headers, &HOST)
+            .and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = host.as_ref().map_or("ADDRESS", Authority::host);
-        RejectedRequest { hub_layout: cx.state.settings.hub_layout, host, arrival: cx.arrival }
-            .plain_http()
+        RejectedRequest {
+            hub_layout: cx.state.settings.hub_layout,
+            host,
+            connection: cx.connection,
+        }
+        .plain_http()
     });
     Ok(Json(Login { https_remedy, ..login }))
 }
@@ -103,8 +109,8 @@ pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
         SignIn::Password { name, password, code } => {
             let name = users.with(move |users| users.spelling_of(&name)).await?;
             let proof =
-                check_password(&cx.state, users, cx.arrival, name.clone(), password).await?;
-            check_code(&cx.state, users, cx.arrival, name, code.as_deref()).await?;
+                check_password(&cx.state, users, cx.connection, name.clone(), password).await?;
+            check_code(&cx.state, users, cx.connection, name, code.as_deref()).await?;
             proof
         }
         SignIn::Link { link } => Proof::Link(digest(&*link)),
@@ -145,7 +151,7 @@ pub(super) async fn start(
     });
     let holder =
         holder.await?.ok_or_else(|| unauthorized("this session has expired, or was revoked"))?;
-    tracing::info!(client = %cx.arrival.client, "{} signed in", holder.name);
+    tracing::info!(client = %cx.connection.client, "{} signed in", holder.name);
     let length_ms = holder.ends_ms.unwrap_or_default().saturating_sub(now_ms());
     Ok((cookie(cx, secret.reveal(), length_ms / 1_000), holder))
 }
@@ -171,7 +177,7 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
             return Err(ApiError::bad_request(message));
         }
     };
-    let visitor = cx.state.access.visitor(Credential::of(&cx.headers, None), cx.arrival).await?;
+    let visitor = cx.state.access.visitor(Credential::of(&cx.headers, None), cx.connection).await?;
     let (Some(users), Credential::Session(id), Some(name)) =
         (&cx.state.access.users, visitor.credential, visitor.name)
     else {
@@ -195,21 +201,21 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
 pub(super) async fn check_password(
     state: &AppState,
     users: &Arc<UsersFile>,
-    arrival: Arrival,
+    connection: ConnectionInfo,
     name: Box<str>,
     password: Box<str>,
 ) -> ApiResult<Proof> {
-    let counted = state.access.begin_attempt(arrival, &folded_name(&name));
+    let counted = state.access.begin_attempt(connection, &folded_name(&name));
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     let compared = compare(users, name.clone(), password).await;
     // Only a wrong password counts.
     if !matches!(compared, Ok((false, _))) {
-        state.access.attempts().take_back(counted);
+        state.access.attempts().refund(counted);
     }
     let (is_right, hashed) = compared?;
     if !is_right {
         // Without the name: somebody may have typed the password there.
-        tracing::warn!(client = %arrival.client, "somebody could not sign in");
+        tracing::warn!(client = %connection.client, "somebody could not sign in");
         return Err(unauthorized("name or password is wrong"));
     }
     Ok(Proof::Password(name, hashed))
@@ -219,7 +225,7 @@ pub(super) async fn check_password(
 async fn check_code(
     state: &AppState,
     users: &Arc<UsersFile>,
-    arrival: Arrival,
+    connection: ConnectionInfo,
     name: Box<str>,
     code: Option<&str>,
 ) -> ApiResult<()> {
@@ -242,11 +248,11 @@ async fn check_code(
     let spent =
         users.with(move |users| users.second_factors().spend_code(&user, &code, now_ms())).await;
     if matches!(spent, Ok(false)) {
-        tracing::warn!(client = %arrival.client, "somebody has the password of {name}, but sent a wrong code");
+        tracing::warn!(client = %connection.client, "somebody has the password of {name}, but sent a wrong code");
         return Err(unauthorized("this code is wrong or was used; try the next one"));
     }
     if let Some(counted) = counted {
-        state.access.attempts().take_back(counted);
+        state.access.attempts().refund(counted);
     }
     spent.map(drop)
 }
@@ -259,7 +265,7 @@ async fn compare(
 ) -> ApiResult<(bool, HashedPassword)> {
     let hashed = users.with(move |users| users.password(&name)).await?;
     let hashed = hashed.unwrap_or_else(HashedPassword::dummy);
-    hash(move || (hashed.matches(&password), hashed)).await
+    run_hashing(move || (hashed.matches(&password), hashed)).await
 }
 
 fn unauthorized(message: &str) -> ApiError {
@@ -280,7 +286,7 @@ pub(super) fn set_cookie(
     same_site: &str,
 ) -> String {
     let path = &cx.state.settings.args.base_path;
-    let secure = if cx.arrival.way == Way::Https { "; Secure" } else { "" };
+    let secure = if cx.connection.transport == Transport::Https { "; Secure" } else { "" };
     format!(
         "{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite={same_site}{secure}"
     )

@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 
 use super::query::Query;
 use super::request::PublicContext;
-use crate::access::{NoVisitor, Way};
+use crate::access::{AuthError, Transport};
 use crate::error::{ApiError, ApiResult};
 use crate::live::session::{self, End};
 use crate::live::{Resume, without_causes};
@@ -57,9 +57,9 @@ pub(super) async fn socket(
         .read_buffer_size(READ_BUFFER_BYTES)
         .write_buffer_size(WRITE_BUFFER_BYTES);
     let resume = resume(&cx.query(PARAMETERS)?)?;
-    let PublicContext { state, visitor, arrival, .. } = cx;
+    let PublicContext { state, visitor, connection, .. } = cx;
     let Some(visitor) = visitor else {
-        let permit = UNAUTHENTICATED_SOCKETS.try_acquire().map_err(|_| NoVisitor::SignIn)?;
+        let permit = UNAUTHENTICATED_SOCKETS.try_acquire().map_err(|_| AuthError::SignIn)?;
         return Ok(upgrade.on_upgrade(async move |mut socket| {
             session::close(&mut socket, &End::SignedOut).await;
             drop(permit);
@@ -74,7 +74,7 @@ pub(super) async fn socket(
     let live = Arc::clone(&state.live);
     let stop = state.closing.clone();
     Ok(upgrade.on_upgrade(async move |socket| {
-        let signed_out = state.access.changed(&visitor, arrival);
+        let signed_out = state.access.wait_for_change(&visitor, connection);
         let (sees_causes, is_link) = (visitor.sees_causes(), visitor.is_link);
         let socket = socket.with(move |message| {
             ready(Ok::<_, axum::Error>(match message {
@@ -107,7 +107,8 @@ pub(super) async fn socket_problem(mut cx: PublicContext) -> ApiResult<Json<Sock
         cx.headers.insert(header::ORIGIN, HeaderValue::from_str(origin).map_err(invalid)?);
     }
     let guard = &cx.state.settings.guard;
-    let problem = match guard.check_origin(&cx.headers, cx.arrival.way == Way::Https) {
+    let problem = match guard.check_origin(&cx.headers, cx.connection.transport == Transport::Https)
+    {
         Err(message) => message,
         Ok(()) if cx.state.socket_permits.available_permits() == 0 => {
             "all WebSockets are taken; close other pages, or raise --max-connections".to_owned()

@@ -11,7 +11,7 @@ use url::form_urlencoded;
 
 use super::request::{Body, PublicContext};
 use super::session;
-use crate::access::{NoVisitor, cookie_name, cookie_value};
+use crate::access::{AuthError, cookie_name, cookie_value};
 use crate::defaults::{SSO_LOGIN_LENGTH, SSO_PENDING_LENGTH};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -55,7 +55,7 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     }
     let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
     let address = provider.begin(&pending).await.map_err(|error| {
-        provider.failures.warn(cx.arrival.client, &error);
+        provider.failures.warn(cx.connection.client, &error);
         let problem = match error {
             SsoError::Unreachable(_) => "the sign-in provider does not respond",
             _ => "the response of the sign-in provider cannot be used",
@@ -75,7 +75,7 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
 /// request needs none, and the page's own requests have it.
 pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     let provider = provider(&cx.state)?;
-    cx.arrival.require_private()?;
+    cx.connection.require_private()?;
     let pending =
         cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::from_cookie);
     let pending = pending.filter(|pending| parameter(&cx, "state") == Some(pending.state()));
@@ -91,7 +91,7 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
         None => Err(SsoError::Expired),
     };
     if let Err(error) = outcome {
-        provider.failures.warn(cx.arrival.client, &error);
+        provider.failures.warn(cx.connection.client, &error);
         dashboard.set_query(Some(&format!("sso={}", error.code())));
     }
     let cookies = AppendHeaders(cookies.into_iter().map(|cookie| (SET_COOKIE, cookie)));
@@ -138,7 +138,7 @@ async fn sign_in(
             .then(|| users.sso_accounts().create_or_update(&identity, role, now_ms()))
             .transpose()
     });
-    let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(NoVisitor::NoUsers.into()))?;
+    let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(AuthError::NoUsers.into()))?;
     let started = session::start(cx, Proof::Sso(name), SSO_LOGIN_LENGTH).await;
     started.map(|(cookie, _)| cookie).map_err(failed)
 }
@@ -155,12 +155,12 @@ async fn identify(
     }
     let code = parameter(cx, "code").ok_or(SsoError::Expired)?;
     // Invented codes count like wrong passwords, or strangers could flood the provider in our name.
-    let counted = cx.state.access.begin_attempt(cx.arrival, &pending.state());
+    let counted = cx.state.access.begin_attempt(cx.connection, &pending.state());
     let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
     let issuer = parameter(cx, "iss");
     let person = provider.finish(pending, &code, issuer.as_deref()).await;
     if !matches!(person, Err(SsoError::Expired | SsoError::InvalidCode(_))) {
-        cx.state.access.attempts().take_back(counted);
+        cx.state.access.attempts().refund(counted);
     }
     person
 }

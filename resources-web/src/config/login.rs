@@ -70,7 +70,7 @@ pub(crate) struct TlsPaths {
 
 /// The evidence that a server had users.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Records {
+pub(crate) struct LoginRecords {
     /// The files in which it records where its users were. They outlast a wrong `--users`.
     pub(crate) files: Vec<PathBuf>,
     /// Whether there is no folder for the record of its port.
@@ -140,9 +140,9 @@ impl StatePaths {
     }
 
     /// Where the server records that it had users. `port` is that of a server for other machines.
-    pub(super) fn records(&self, port: Option<u16>) -> Records {
+    pub(super) fn records(&self, port: Option<u16>) -> LoginRecords {
         if let Some(dir) = &self.service {
-            return Records { files: vec![dir.join(RECORD)], ..Records::default() };
+            return LoginRecords { files: vec![dir.join(RECORD)], ..LoginRecords::default() };
         }
         let history_record = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
         // With a typo in --history, or without any file, only its port identifies the server.
@@ -151,7 +151,7 @@ impl StatePaths {
         let port_record = port_record.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
         let in_home = self.history.as_ref().and_then(|path| path.strip_prefix("~").ok());
         let meant = self.home.as_ref().zip(in_home).map(|(home, path)| home.join(path));
-        Records {
+        LoginRecords {
             files: history_record.into_iter().chain(port_record).collect(),
             lacks_dir: port.is_some() && self.state.is_none(),
             meant_users: meant.map(|history| history.with_file_name(FILE_NAME)),

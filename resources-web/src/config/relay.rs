@@ -20,8 +20,8 @@ pub struct RelayArgs {
     ///
     /// The path requires no sign-in, because the broker authenticates each client. The broker sees all
     /// these clients at this server's address, so delete RabbitMQ's `guest` user first.
-    #[arg(long, value_name = "HOST:PORT", env = "RESOURCES_RELAY", value_parser = Target::parse)]
-    pub(crate) relay: Option<Target>,
+    #[arg(long, value_name = "HOST:PORT", env = "RESOURCES_RELAY", value_parser = RelayTarget::parse)]
+    pub(crate) relay: Option<RelayTarget>,
 
     /// The maximum number of relayed connections, 1–100000. Each tracker uses one, which takes two file
     /// descriptors.
@@ -58,13 +58,13 @@ pub struct RelayArgs {
 
 /// The TLS listener of the broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Target {
+pub(crate) struct RelayTarget {
     /// Name or address; one of IPv6 has brackets.
     pub(crate) host: String,
     pub(crate) port: u16,
 }
 
-impl Target {
+impl RelayTarget {
     fn parse(text: &str) -> Result<Self, String> {
         let target = clean(text).rsplit_once(':').and_then(|(host, port)| {
             let port = port.parse().ok().filter(|port| *port > 0)?;
@@ -78,7 +78,7 @@ impl Target {
     }
 }
 
-impl fmt::Display for Target {
+impl fmt::Display for RelayTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.host, self.port)
     }
@@ -91,10 +91,10 @@ mod tests {
     #[test]
     fn a_target_has_a_host_and_a_port() {
         for text in ["127.0.0.1:5671", "[::1]:4223", "rabbitmq:5671"] {
-            assert_eq!(Target::parse(text).unwrap().to_string(), text);
+            assert_eq!(RelayTarget::parse(text).unwrap().to_string(), text);
         }
         for text in ["", "true", "5671", "broker", ":5671", "broker:0", "amqps://broker:5671"] {
-            assert!(Target::parse(text).unwrap_err().contains("127.0.0.1:5671"), "{text}");
+            assert!(RelayTarget::parse(text).unwrap_err().contains("127.0.0.1:5671"), "{text}");
         }
     }
 }

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 
 use super::connect;
 use super::slots::Slot;
-use crate::config::Target;
+use crate::config::RelayTarget;
 use crate::error::{ApiError, ApiResult};
 
 /// How long `host add` may take to answer: it compresses the tracker, or changes a login.
@@ -27,7 +27,7 @@ const MAX_HEAD_BYTES: u64 = 1024;
 /// Requests at a time; further ones are refused. They must leave connections for the page.
 static PERMITS: Semaphore = Semaphore::const_new(16);
 
-pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> ApiResult {
+pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiResult {
     let busy = |_| ApiError::unavailable("too many installers are being fetched; try again");
     let permit = PERMITS.try_acquire().map_err(busy)?;
     let body = timeout(RESPONSE_TIMEOUT, request_installer(target, query))
@@ -49,7 +49,7 @@ pub(crate) async fn fetch(target: &Target, query: &str, slot: Slot) -> ApiResult
 
 /// The connection at the beginning of the answer's body. `query` is of a valid URI, so it has no blank
 /// and no line end.
-async fn request_installer(target: &Target, query: &str) -> Option<BufReader<TcpStream>> {
+async fn request_installer(target: &RelayTarget, query: &str) -> Option<BufReader<TcpStream>> {
     let mut tcp = BufReader::new(connect(target).await.ok()?);
     tcp.write_all(format!("GET /?{query} HTTP/1.0\r\n\r\n").as_bytes()).await.ok()?;
     let (mut head, mut limited) = (String::new(), (&mut tcp).take(MAX_HEAD_BYTES));

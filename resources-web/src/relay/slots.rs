@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::access::connection_of;
+use crate::access::client_network;
 
 #[derive(Debug)]
 pub(crate) struct Slots {
@@ -40,7 +40,7 @@ impl Slots {
     }
 
     pub(crate) fn take(self: &Arc<Self>, client: IpAddr) -> Result<Slot, Full> {
-        let address = connection_of(client);
+        let address = client_network(client);
         let mut taken = self.taken();
         if taken.by_address.get(&address).is_some_and(|count| *count >= self.max_per_address) {
             return Err(Full::Address);

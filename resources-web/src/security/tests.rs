@@ -4,10 +4,10 @@ use axum::response::IntoResponse as _;
 
 use super::*;
 
-fn guard(loopback: bool) -> Guard {
+fn guard(loopback: bool) -> RequestGuard {
     let hosts = vec![HostRule::parse("dash.example.com").unwrap()];
     let origins = vec![OriginRule::parse("https://other.example.com").unwrap()];
-    Guard::new(loopback, hosts, origins)
+    RequestGuard::new(loopback, hosts, origins)
 }
 
 fn headers(pairs: &[(HeaderName, &str)]) -> HeaderMap {
@@ -38,7 +38,7 @@ fn on_loopback_only_loopback_names_and_allowed_ones_are_served() {
 
 #[test]
 fn a_public_server_has_any_name_until_one_is_configured() {
-    assert!(Guard::new(false, vec![], vec![]).allows_host("anything.example.com"));
+    assert!(RequestGuard::new(false, vec![], vec![]).allows_host("anything.example.com"));
     assert!(!guard(false).allows_host("evil.example.com"));
     assert!(guard(false).allows_host("127.0.0.1"), "its own health check");
 }

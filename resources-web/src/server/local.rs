@@ -15,7 +15,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use super::accept::{FAILURE_PAUSE, serve};
-use crate::access::{Owner, Peer};
+use crate::access::{LocalSocketOwner, Peer};
 
 /// Connections at a time; further ones wait to be accepted.
 const MAX_CONNECTIONS: usize = 16;
@@ -33,7 +33,7 @@ pub(super) async fn run(path: &Path, router: Router, stop: CancellationToken) {
             return stop.cancelled().await;
         }
     };
-    let router = router.layer(Extension(Owner));
+    let router = router.layer(Extension(LocalSocketOwner));
     let peer = Peer { address: Ipv4Addr::LOCALHOST.into(), is_tls: false };
     let mut connections = JoinSet::new();
     loop {

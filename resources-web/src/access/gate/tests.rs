@@ -9,44 +9,49 @@ fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
 fn a_tilde_in_history_hides_no_users() {
     let dir = tempfile::tempdir().unwrap();
     let (users, meant) = (dir.path().join("users"), dir.path().join("meant"));
-    let records = Records { meant_users: Some(meant.clone()), ..Records::default() };
-    let gate = Gate { users: Some(users.clone()), records, ..Gate::default() };
-    assert_eq!(gate.served(false), Served::Everybody);
+    let records = LoginRecords { meant_users: Some(meant.clone()), ..LoginRecords::default() };
+    let gate = LoginGate { users: Some(users.clone()), records, ..LoginGate::default() };
+    assert_eq!(gate.audience(false), Audience::Everybody);
     Mark::Required.set(&meant);
-    assert_eq!(gate.served(false), Served::Nobody);
+    assert_eq!(gate.audience(false), Audience::Nobody);
     Mark::Off.set(&users);
-    assert_eq!(gate.served(false), Served::Everybody);
+    assert_eq!(gate.audience(false), Audience::Everybody);
 }
 
 #[test]
 fn the_log_warns_when_the_page_does() {
     for has_user_header in [false, true] {
-        let gate = Gate { serves_others: true, has_user_header, ..Gate::default() };
-        gate.served(false);
+        let gate = LoginGate { serves_others: true, has_user_header, ..LoginGate::default() };
+        gate.audience(false);
         assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
-        assert_eq!(gate.warns(has_user_header, Way::Https), !has_user_header);
-        assert!(gate.warns(false, Way::Https) && gate.has_warned.load(Ordering::Relaxed));
+        assert_eq!(gate.warn_if_open(has_user_header, Transport::Https), !has_user_header);
+        assert!(
+            gate.warn_if_open(false, Transport::Https) && gate.has_warned.load(Ordering::Relaxed)
+        );
     }
 }
 
 fn stays_closed(mode: LoginMode) {
     let dir = tempfile::tempdir().unwrap();
     let path = |name: &str| dir.path().join(name);
-    let gate = |users: Option<&str>| Gate {
+    let gate = |users: Option<&str>| LoginGate {
         users: users.map(path),
         mode,
-        records: Records { files: vec![path("state/login-required")], ..Records::default() },
-        ..Gate::default()
+        records: LoginRecords {
+            files: vec![path("state/login-required")],
+            ..LoginRecords::default()
+        },
+        ..LoginGate::default()
     };
-    assert_eq!(gate(Some("users")).served(false), Served::Everybody);
-    assert_eq!(gate(Some("users")).served(true), Served::Users);
+    assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
+    assert_eq!(gate(Some("users")).audience(true), Audience::Users);
     Mark::Off.set(&path("former"));
     for users in [Some("users"), Some("typo"), Some("former"), None] {
-        assert_eq!(gate(users).served(false), Served::Nobody, "{users:?}");
+        assert_eq!(gate(users).audience(false), Audience::Nobody, "{users:?}");
     }
     Mark::Off.set(&path("users"));
-    assert_eq!(gate(Some("users")).served(false), Served::Everybody);
-    assert_eq!(gate(None).served(false), Served::Everybody);
+    assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
+    assert_eq!(gate(None).audience(false), Audience::Everybody);
 }
 
 #[test]
@@ -54,18 +59,22 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
     for mode in [LoginMode::Auto, LoginMode::Required] {
         let dir = tempfile::tempdir().unwrap();
         let (users, record) = (dir.path().join("users"), dir.path().join("login-required"));
-        let records = Records { files: vec![record], ..Records::default() };
-        let start = || Gate {
+        let records = LoginRecords { files: vec![record], ..LoginRecords::default() };
+        let start = || LoginGate {
             users: Some(users.clone()),
             mode,
             records: records.clone(),
-            ..Gate::default()
+            ..LoginGate::default()
         };
-        assert!(Gate { users: None, ..start() }.first_admin_code(false).is_none());
-        assert!(Gate { is_locked: true, ..start() }.first_admin_code(false).is_none());
+        assert!(LoginGate { users: None, ..start() }.first_admin_code(false).is_none());
+        assert!(LoginGate { is_locked: true, ..start() }.first_admin_code(false).is_none());
         assert!(start().first_admin_code(false).is_some());
         Mark::Required.set(&users);
-        assert!(Gate { records: Records::default(), ..start() }.first_admin_code(false).is_none());
+        assert!(
+            LoginGate { records: LoginRecords::default(), ..start() }
+                .first_admin_code(false)
+                .is_none()
+        );
         let gate = start();
         assert!(gate.first_admin_code(false).is_some(), "a first start for other machines");
         assert!(gate.first_admin_code(true).is_none());
@@ -81,8 +90,9 @@ fn a_provider_without_a_local_admin_is_warned_of() {
     let dir = tempfile::tempdir().unwrap();
     let users = Users::open(&dir.path().join("users")).unwrap();
     users.add_user("ada", Role::Operator, &resources_accounts::HashedPassword::dummy(), 1).unwrap();
-    let warns =
-        |has_provider| Gate { has_provider, ..Gate::default() }.warns_of_no_local_admin(&users);
+    let warns = |has_provider| {
+        LoginGate { has_provider, ..LoginGate::default() }.warn_if_no_local_admin(&users)
+    };
     assert_eq!([warns(true), warns(false)], [Ok(true), Ok(false)]);
     users.set_role("ada", Role::Admin).unwrap();
     assert_eq!(warns(true), Ok(false));

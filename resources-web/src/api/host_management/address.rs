@@ -7,28 +7,32 @@ use axum::http::header::HOST;
 use axum::http::request::Parts;
 use axum::http::uri::Authority;
 
-use crate::access::{Arrival, Way};
+use crate::access::{ConnectionInfo, Transport};
 use crate::base_path::BasePath;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::NewOffer;
-use crate::security::{is_loopback, single};
+use crate::security::{is_loopback, single_header};
 
 #[derive(Debug)]
 pub(in crate::api) struct DashboardAddress {
     authority: Authority,
-    pub(super) way: Way,
+    pub(super) transport: Transport,
 }
 
 impl<S: Send + Sync> FromRequestParts<S> for DashboardAddress {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> ApiResult<Self> {
-        let in_header = || Authority::try_from(single(&parts.headers, &HOST)?.as_bytes()).ok();
+        let in_header =
+            || Authority::try_from(single_header(&parts.headers, &HOST)?.as_bytes()).ok();
         let authority = parts.uri.authority().cloned().or_else(in_header);
         // The checks before every handler have refused a request without one.
         let authority = authority.ok_or_else(ApiError::internal)?;
-        let way = parts.extensions.get::<Arrival>().map_or(Way::Plain, |arrival| arrival.way);
-        Ok(Self { authority, way })
+        let transport = parts
+            .extensions
+            .get::<ConnectionInfo>()
+            .map_or(Transport::Plain, |connection| connection.transport);
+        Ok(Self { authority, transport })
     }
 }
 
@@ -45,7 +49,7 @@ impl DashboardAddress {
         has_relay: bool,
         base_path: &BasePath,
     ) -> ApiResult<Option<String>> {
-        let is_public = self.way == Way::Https && self.host().is_some();
+        let is_public = self.transport == Transport::Https && self.host().is_some();
         if !request.relay.unwrap_or(has_relay && is_public) {
             return Ok(None);
         }
@@ -72,8 +76,13 @@ mod tests {
 
     use super::*;
 
-    fn via(address: &str, way: Way, request: Value, has_relay: bool) -> Result<Option<String>, ()> {
-        let address = DashboardAddress { authority: address.parse().unwrap(), way };
+    fn via(
+        address: &str,
+        transport: Transport,
+        request: Value,
+        has_relay: bool,
+    ) -> Result<Option<String>, ()> {
+        let address = DashboardAddress { authority: address.parse().unwrap(), transport };
         let base = BasePath::parse("/monitor").unwrap();
         address.via(&serde_json::from_value(request).unwrap(), has_relay, &base).map_err(drop)
     }
@@ -81,16 +90,19 @@ mod tests {
     #[test]
     fn the_relay_is_used_where_it_is_on_and_the_page_has_a_public_name() {
         let url = |text: &str| Ok(Some(text.to_owned()));
-        assert_eq!(via("hub:8888", Way::Https, json!({}), true), url("https://hub:8888/monitor/"));
-        assert_eq!(via("hub", Way::Https, json!({"relay": false}), true), Ok(None));
-        assert_eq!(via("hub", Way::Https, json!({}), false), Ok(None));
-        assert_eq!(via("localhost", Way::Https, json!({}), true), Ok(None));
+        assert_eq!(
+            via("hub:8888", Transport::Https, json!({}), true),
+            url("https://hub:8888/monitor/")
+        );
+        assert_eq!(via("hub", Transport::Https, json!({"relay": false}), true), Ok(None));
+        assert_eq!(via("hub", Transport::Https, json!({}), false), Ok(None));
+        assert_eq!(via("localhost", Transport::Https, json!({}), true), Ok(None));
         let corrected = json!({"relay": true, "address": "2001:db8::1"});
         assert_eq!(
-            via("localhost:1", Way::Local, corrected, true),
+            via("localhost:1", Transport::Local, corrected, true),
             url("https://[2001:db8::1]:1/monitor/")
         );
-        assert_eq!(via("localhost", Way::Local, json!({"relay": true}), true), Err(()));
-        assert_eq!(via("hub", Way::Https, json!({"relay": true}), false), Err(()));
+        assert_eq!(via("localhost", Transport::Local, json!({"relay": true}), true), Err(()));
+        assert_eq!(via("hub", Transport::Https, json!({"relay": true}), false), Err(()));
     }
 }

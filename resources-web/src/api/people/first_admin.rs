@@ -6,7 +6,7 @@ use resources_core::service::now_ms;
 use serde::Deserialize;
 
 use super::{new_password, to_api_error, write};
-use crate::access::Way;
+use crate::access::Transport;
 use crate::api::request::{Body, PublicContext};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -42,7 +42,7 @@ pub(in crate::api) async fn show(cx: PublicContext) -> ApiResult<Json<FirstAdmin
         FirstAdminState::Locked
     } else if cx.state.access.first_admin_code().await?.is_none() {
         FirstAdminState::UsersLost
-    } else if cx.arrival.way == Way::Plain {
+    } else if cx.connection.transport == Transport::Plain {
         FirstAdminState::NeedsHttps
     } else {
         FirstAdminState::Possible
@@ -68,15 +68,15 @@ pub(in crate::api) async fn add(
         });
     };
 
-    let counted = cx.state.access.begin_attempt(cx.arrival, COUNTED_AS);
+    let counted = cx.state.access.begin_attempt(cx.connection, COUNTED_AS);
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     if !printed.matches(&code) {
-        tracing::warn!(client = %cx.arrival.client, "somebody tried a wrong code for the first admin");
+        tracing::warn!(client = %cx.connection.client, "somebody tried a wrong code for the first admin");
         let message = "this is not the code; take the last one in the server's log, as each start \
                         prints a new one";
         return Err(ApiError::new(StatusCode::FORBIDDEN, message).at_field(["code"]));
     }
-    cx.state.access.attempts().take_back(counted);
+    cx.state.access.attempts().refund(counted);
     let password = new_password(password).await?;
     let added = write(file, move |users| users.add_first_admin(&name, &password, now_ms())).await?;
     // The gate records the user and forgets the code, even if no request follows.

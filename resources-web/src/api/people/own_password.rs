@@ -43,7 +43,7 @@ pub(in crate::api) async fn set(
     };
     let user = name.clone();
     file.with(move |users| users.password(&user)).await?.ok_or_else(no_password)?;
-    check_password(&cx.state, file, cx.arrival, name, old_password).await.map_err(|error| {
+    check_password(&cx.state, file, cx.connection, name, old_password).await.map_err(|error| {
         // 401 would say that the session has ended.
         match error.status() {
             StatusCode::UNAUTHORIZED => {

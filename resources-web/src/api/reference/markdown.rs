@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::CONVENTIONS;
 use super::openapi::COMMON_ERRORS;
-use crate::access::Needed;
+use crate::access::Requirement;
 use crate::api::routes::Route;
 use crate::operation::{JSON, Parameter};
 
@@ -17,7 +17,7 @@ pub(super) fn page(routes: &[Route], openapi: &Value) -> Page {
         "The HTTP API of the web server. [openapi.json](openapi.json) has the same for programs.",
     );
     let overview = routes.iter().map(|route| {
-        [link(&heading(route)), role(route.needed), (route.describe)().summary.to_owned()]
+        [link(&heading(route)), role(route.requirement), (route.describe)().summary.to_owned()]
     });
     page.table(["route", "role", "purpose"], overview);
     page.text(CONVENTIONS);
@@ -45,11 +45,11 @@ fn heading(route: &Route) -> String {
     code(format!("{} {}", route.method, route.path))
 }
 
-fn role(needed: Needed) -> String {
-    match needed {
-        Needed::Nothing => "none".to_owned(),
-        Needed::Socket => "viewer".to_owned(),
-        Needed::Role(role) => role.name().to_owned(),
+fn role(requirement: Requirement) -> String {
+    match requirement {
+        Requirement::Nothing => "none".to_owned(),
+        Requirement::Socket => "viewer".to_owned(),
+        Requirement::Role(role) => role.name().to_owned(),
     }
 }
 

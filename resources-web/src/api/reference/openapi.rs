@@ -6,7 +6,7 @@ use schemars::SchemaGenerator;
 use serde_json::{Map, Value, json};
 
 use super::{CONVENTIONS, schemas};
-use crate::access::Needed;
+use crate::access::Requirement;
 use crate::api::routes::{Route, is_ping};
 use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
@@ -40,7 +40,8 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
         status: 403,
         meaning: "The request comes from a web page with a foreign origin.",
         applies: |route, _| {
-            (route.method != Method::GET || route.needed == Needed::Socket) && !is_ping(route.path)
+            (route.method != Method::GET || route.requirement == Requirement::Socket)
+                && !is_ping(route.path)
         },
     },
     CommonError {
@@ -66,12 +67,12 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     CommonError {
         status: 503,
         meaning: "The users file cannot be used.",
-        applies: |route, _| route.needed != Needed::Nothing,
+        applies: |route, _| route.requirement != Requirement::Nothing,
     },
 ];
 
 fn needs_role(route: &Route, _: &Operation) -> bool {
-    matches!(route.needed, Needed::Role(_))
+    matches!(route.requirement, Requirement::Role(_))
 }
 
 pub(super) fn document(routes: &[Route]) -> Value {
@@ -132,13 +133,13 @@ fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
     let mut described =
         json!({"summary": description.summary, "responses": Map::from_iter(responses)});
     described["operationId"] = operation_id(route).into();
-    match route.needed {
-        Needed::Nothing if description.needs_session => {
+    match route.requirement {
+        Requirement::Nothing if description.needs_session => {
             described["security"] = json!([{"session": []}])
         }
-        Needed::Nothing => described["security"] = json!([]),
-        Needed::Role(role) => described["x-role"] = json!(role),
-        Needed::Socket => {}
+        Requirement::Nothing => described["security"] = json!([]),
+        Requirement::Role(role) => described["x-role"] = json!(role),
+        Requirement::Socket => {}
     }
     if !description.details.is_empty() {
         described["description"] = description.details.into();

@@ -6,7 +6,7 @@ use axum::http::header::{ORIGIN, VIA};
 use axum::http::{HeaderMap, HeaderValue};
 use url::Url;
 
-use super::NoVisitor;
+use super::AuthError;
 use super::forwarded::{self, FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP};
 use crate::security::{Network, is_loopback};
 
@@ -20,7 +20,7 @@ pub(crate) struct Peer {
 
 /// The way of a request to this server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Way {
+pub(crate) enum Transport {
     /// It is for `localhost`, so it did not leave the machine of its sender.
     Local,
     /// It was encrypted.
@@ -31,8 +31,8 @@ pub(crate) enum Way {
 
 /// How a request arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Arrival {
-    pub(crate) way: Way,
+pub(crate) struct ConnectionInfo {
+    pub(crate) transport: Transport,
     /// The address of the other end of the connection, which may be a proxy.
     pub(crate) peer: IpAddr,
     /// The address of the client, also behind a proxy that names it.
@@ -45,7 +45,7 @@ pub(crate) struct Arrival {
     pub(crate) is_direct: bool,
 }
 
-impl Arrival {
+impl ConnectionInfo {
     /// `host` is the name by which the request addresses the server. Only proxies on this machine
     /// and in the `trusted` networks are believed.
     pub(crate) fn new(peer: Peer, host: &str, headers: &HeaderMap, trusted: &[Network]) -> Self {
@@ -66,21 +66,21 @@ impl Arrival {
         let names_proxy =
             headers.keys().any(|name| *name == VIA || name.as_str().starts_with("x-forwarded-"));
         let is_direct = is_for_localhost && address.is_loopback() && !names_proxy;
-        let way = if peer.is_tls || (is_trusted && forwarded::is_https(headers)) {
-            Way::Https
+        let transport = if peer.is_tls || (is_trusted && forwarded::is_https(headers)) {
+            Transport::Https
         } else if is_for_localhost {
-            Way::Local
+            Transport::Local
         } else {
-            Way::Plain
+            Transport::Plain
         };
-        Self { way, peer: address, client, is_trusted, is_forwarded, is_direct }
+        Self { transport, peer: address, client, is_trusted, is_forwarded, is_direct }
     }
 
     /// Fails if others on the network could read the request or its response.
-    pub(crate) fn require_private(self) -> Result<(), NoVisitor> {
-        match self.way {
-            Way::Plain => Err(NoVisitor::NeedsHttps(self.peer)),
-            Way::Local | Way::Https => Ok(()),
+    pub(crate) fn require_private(self) -> Result<(), AuthError> {
+        match self.transport {
+            Transport::Plain => Err(AuthError::NeedsHttps(self.peer)),
+            Transport::Local | Transport::Https => Ok(()),
         }
     }
 }
@@ -92,7 +92,7 @@ fn is_local(origin: &HeaderValue) -> bool {
 }
 
 /// What one customer of a provider has: an IPv4 address, or up to a /48 of IPv6.
-pub(crate) fn connection_of(address: IpAddr) -> IpAddr {
+pub(crate) fn client_network(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V4(_) => address,
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 80 << 80).into(),
@@ -108,11 +108,16 @@ mod tests {
     const LOOPBACK: &str = "127.0.0.1";
     const REMOTE: &str = "192.0.2.7";
 
-    fn arrival(peer: &str, is_tls: bool, host: &str, headers: &[(HeaderName, &str)]) -> Arrival {
+    fn connection_info(
+        peer: &str,
+        is_tls: bool,
+        host: &str,
+        headers: &[(HeaderName, &str)],
+    ) -> ConnectionInfo {
         let headers = headers.iter().map(|(name, value)| (name.clone(), value.parse().unwrap()));
         let peer = Peer { address: peer.parse().unwrap(), is_tls };
         let trusted = [Network::parse("172.16.0.0/12").unwrap()];
-        Arrival::new(peer, host, &headers.collect(), &trusted)
+        ConnectionInfo::new(peer, host, &headers.collect(), &trusted)
     }
 
     #[test]
@@ -123,39 +128,39 @@ mod tests {
         let for_other = [(FORWARDED_FOR, REMOTE)];
         let own_origin = [(ORIGIN, "http://localhost:8888")];
         let other_origin = [(ORIGIN, "http://dashboard.example.com")];
-        for (peer, is_tls, host, headers, way) in [
-            (LOOPBACK, false, "localhost", &[][..], Way::Local),
-            ("::1", false, "[::1]", &[], Way::Local),
-            ("::ffff:127.0.0.1", false, "127.0.0.1", &[], Way::Local),
-            (REMOTE, true, "dashboard.example.com", &[], Way::Https),
-            (REMOTE, false, "dashboard.example.com", &[], Way::Plain),
+        for (peer, is_tls, host, headers, transport) in [
+            (LOOPBACK, false, "localhost", &[][..], Transport::Local),
+            ("::1", false, "[::1]", &[], Transport::Local),
+            ("::ffff:127.0.0.1", false, "127.0.0.1", &[], Transport::Local),
+            (REMOTE, true, "dashboard.example.com", &[], Transport::Https),
+            (REMOTE, false, "dashboard.example.com", &[], Transport::Plain),
             // Anybody can write these.
-            (REMOTE, false, "localhost", &https, Way::Plain),
+            (REMOTE, false, "localhost", &https, Transport::Plain),
             // A proxy on this machine.
-            (LOOPBACK, false, "dashboard.example.com", &https, Way::Https),
-            (LOOPBACK, false, "dashboard.example.com", &wss, Way::Https),
-            (LOOPBACK, false, "dashboard.example.com", &http, Way::Plain),
-            (LOOPBACK, false, "dashboard.example.com", &[], Way::Plain),
-            (LOOPBACK, false, "localhost", &for_other, Way::Plain),
+            (LOOPBACK, false, "dashboard.example.com", &https, Transport::Https),
+            (LOOPBACK, false, "dashboard.example.com", &wss, Transport::Https),
+            (LOOPBACK, false, "dashboard.example.com", &http, Transport::Plain),
+            (LOOPBACK, false, "dashboard.example.com", &[], Transport::Plain),
+            (LOOPBACK, false, "localhost", &for_other, Transport::Plain),
             // One that says nothing of its clients.
-            (LOOPBACK, false, "127.0.0.1", &own_origin, Way::Local),
-            (LOOPBACK, false, "127.0.0.1", &other_origin, Way::Plain),
+            (LOOPBACK, false, "127.0.0.1", &own_origin, Transport::Local),
+            (LOOPBACK, false, "127.0.0.1", &other_origin, Transport::Plain),
             // The machine around a container, and a proxy that is trusted.
-            (REMOTE, false, "localhost", &[], Way::Local),
-            ("172.18.0.1", false, "dashboard.example.com", &https, Way::Https),
+            (REMOTE, false, "localhost", &[], Transport::Local),
+            ("172.18.0.1", false, "dashboard.example.com", &https, Transport::Https),
         ] {
-            let found = arrival(peer, is_tls, host, headers).way;
-            assert_eq!(found, way, "{peer} {is_tls} {host} {headers:?}");
+            let found = connection_info(peer, is_tls, host, headers).transport;
+            assert_eq!(found, transport, "{peer} {is_tls} {host} {headers:?}");
         }
     }
 
     #[test]
     fn a_direct_request_comes_from_this_machine_without_a_proxy() {
         let is_direct = |peer, host, headers: &[(HeaderName, &str)]| {
-            arrival(peer, false, host, headers).is_direct
+            connection_info(peer, false, host, headers).is_direct
         };
         assert!(is_direct(LOOPBACK, "localhost", &[(ORIGIN, "http://localhost:8888")]));
-        assert!(arrival("::1", true, "[::1]", &[]).is_direct);
+        assert!(connection_info("::1", true, "[::1]", &[]).is_direct);
         assert!(!is_direct(REMOTE, "localhost", &[]));
         assert!(!is_direct(LOOPBACK, "dashboard.example.com", &[]));
         for header in [
@@ -176,7 +181,7 @@ mod tests {
         for (list, named) in
             [("198.51.100.1, 192.0.2.9", "192.0.2.9"), ("::ffff:192.0.2.9", "192.0.2.9")]
         {
-            let client = |peer| arrival(peer, false, "a", &[(FORWARDED_FOR, list)]).client;
+            let client = |peer| connection_info(peer, false, "a", &[(FORWARDED_FOR, list)]).client;
             assert_eq!(client(LOOPBACK).to_string(), named);
             assert_eq!(client(REMOTE).to_string(), REMOTE);
         }
@@ -184,8 +189,8 @@ mod tests {
 
     #[test]
     fn a_network_of_ipv6_counts_as_one_client() {
-        let connection = |text: &str| connection_of(text.parse().unwrap()).to_string();
-        assert_eq!(connection("2001:db8:1:2:3:4:5:6"), "2001:db8:1::");
-        assert_eq!(connection("192.0.2.7"), "192.0.2.7");
+        let network = |text: &str| client_network(text.parse().unwrap()).to_string();
+        assert_eq!(network("2001:db8:1:2:3:4:5:6"), "2001:db8:1::");
+        assert_eq!(network("192.0.2.7"), "192.0.2.7");
     }
 }

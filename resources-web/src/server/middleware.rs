@@ -11,7 +11,8 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
 
 use crate::access::{
-    AccessRules, Arrival, Needed, NoVisitor, Owner, Peer, Visitor, Way, bearer, forwarded, is_read,
+    AccessRules, AuthError, ConnectionInfo, LocalSocketOwner, Peer, Requirement, Transport,
+    Visitor, bearer_token, forwarded, is_read,
 };
 use crate::error::{ApiError, ApiResult};
 use crate::remedies::{self, RejectedRequest};
@@ -19,7 +20,7 @@ use crate::security::authority;
 use crate::state::AppState;
 
 /// Serves only requests that name this server.
-pub(super) async fn host(
+pub(super) async fn check_host(
     State(state): State<Arc<AppState>>,
     request: Request,
     next: Next,
@@ -32,16 +33,16 @@ pub(super) async fn host(
     if state.settings.guard.allows_host(host) {
         return next.run(request).await;
     }
-    let (status, arrival) = (StatusCode::MISDIRECTED_REQUEST, arrival(&state, &request));
+    let (status, connection) = (StatusCode::MISDIRECTED_REQUEST, connection_info(&state, &request));
     if wants_html(&request) {
-        let remedy =
-            RejectedRequest { hub_layout: state.settings.hub_layout, host, arrival }.unknown_name();
+        let remedy = RejectedRequest { hub_layout: state.settings.hub_layout, host, connection }
+            .unknown_name();
         return remedies::page(status, "The hub does not know this name", &remedy);
     }
     let message = format_args!(
         "this server is not known as {host}, which {} asks for; its operator can allow the name with \
          --allowed-host",
-        arrival.peer
+        connection.peer
     );
     ApiError::new(status, message).into_response()
 }
@@ -52,15 +53,15 @@ fn wants_html(request: &Request) -> bool {
     accepted.is_some_and(|types| types.contains("text/html"))
 }
 
-/// Serves a request if its sender may send it. Handlers get an [`Arrival`] and, for what needs one,
+/// Serves a request if its sender may send it. Handlers get an [`ConnectionInfo`] and, for what needs one,
 /// a [`Visitor`] or an `Option<Visitor>`.
-pub(super) async fn access(
+pub(super) async fn check_access(
     State((state, rules)): State<(Arc<AppState>, Arc<AccessRules>)>,
     mut request: Request,
     next: Next,
 ) -> Response {
-    let needed = rules.needed(request.method(), request.uri().path());
-    let mut response = match admit(&state, needed, &mut request).await {
+    let requirement = rules.requirement(request.method(), request.uri().path());
+    let mut response = match admit(&state, requirement, &mut request).await {
         Ok(()) => next.run(request).await,
         Err(error) => error.into_response(),
     };
@@ -71,52 +72,52 @@ pub(super) async fn access(
     response
 }
 
-async fn admit(state: &AppState, needed: Needed, request: &mut Request) -> ApiResult<()> {
-    let arrival = arrival(state, request);
-    if needed == Needed::Socket || !is_read(request.method()) {
-        let is_https = arrival.way == Way::Https;
+async fn admit(state: &AppState, requirement: Requirement, request: &mut Request) -> ApiResult<()> {
+    let connection = connection_info(state, request);
+    if requirement == Requirement::Socket || !is_read(request.method()) {
+        let is_https = connection.transport == Transport::Https;
         let checked = state.settings.guard.check_origin(request.headers(), is_https);
         checked.map_err(|message| ApiError::new(StatusCode::FORBIDDEN, message))?;
     }
-    request.extensions_mut().insert(arrival);
-    if needed == Needed::Nothing {
+    request.extensions_mut().insert(connection);
+    if requirement == Requirement::Nothing {
         return Ok(());
     }
     let (headers, user_header) = (request.headers(), state.settings.args.user_header.as_ref());
-    let sender = if request.extensions().get::<Owner>().is_some() {
+    let authenticated = if request.extensions().get::<LocalSocketOwner>().is_some() {
         Ok(Visitor::owner())
     } else {
-        state.access.sender(headers, user_header, arrival).await
+        state.access.authenticate(headers, user_header, connection).await
     };
-    let visitor = match sender {
+    let visitor = match authenticated {
         Ok(visitor) => visitor,
-        Err(NoVisitor::SignIn | NoVisitor::NeedsHttps(_) | NoVisitor::NoUsers)
-            if needed == Needed::Socket =>
+        Err(AuthError::SignIn | AuthError::NeedsHttps(_) | AuthError::NoUsers)
+            if requirement == Requirement::Socket =>
         {
             return Ok(());
         }
         Err(reason) => return Err(reason.into()),
     };
-    if let Needed::Role(role) = needed
+    if let Requirement::Role(role) = requirement
         && visitor.role < role
     {
-        return Err(visitor.lacks(role));
+        return Err(visitor.missing_role(role));
     }
     request.extensions_mut().insert(visitor);
     Ok(())
 }
 
-fn arrival(state: &AppState, request: &Request) -> Arrival {
+fn connection_info(state: &AppState, request: &Request) -> ConnectionInfo {
     // Without one, the request counts as one that others could read.
     let unknown = Peer { address: IpAddr::V4(Ipv4Addr::UNSPECIFIED), is_tls: false };
     let peer = request.extensions().get::<Peer>().copied().unwrap_or(unknown);
     let host = authority(request);
     let host = host.as_ref().map_or("", |authority| authority.host());
-    Arrival::new(peer, host, request.headers(), &state.settings.args.trusted_proxy)
+    ConnectionInfo::new(peer, host, request.headers(), &state.settings.args.trusted_proxy)
 }
 
 /// Sends browsers on other machines to HTTPS, if the server speaks it.
-pub(super) async fn to_https(
+pub(super) async fn redirect_to_https(
     State(state): State<Arc<AppState>>,
     request: Request,
     next: Next,
@@ -124,12 +125,12 @@ pub(super) async fn to_https(
     let path = request.uri().path();
     let is_health = path.ends_with("/healthz") || path.ends_with("/readyz");
     // No browser sends a token, and programs may send theirs over plain HTTP.
-    let is_program = is_health || bearer(request.headers()).is_some();
+    let is_program = is_health || bearer_token(request.headers()).is_some();
     if !state.settings.has_tls() || is_program {
         return next.run(request).await;
     }
-    let arrival = arrival(&state, &request);
-    if arrival.way != Way::Plain {
+    let connection = connection_info(&state, &request);
+    if connection.transport != Transport::Plain {
         return next.run(request).await;
     }
     // Behind an untrusted reverse proxy, the redirect would loop.
@@ -140,7 +141,7 @@ pub(super) async fn to_https(
             let rejected = RejectedRequest {
                 hub_layout: state.settings.hub_layout,
                 host: host.host(),
-                arrival,
+                connection,
             };
             let heading = "The hub does not trust this reverse proxy";
             remedies::page(StatusCode::FORBIDDEN, heading, &rejected.plain_http())
@@ -149,6 +150,6 @@ pub(super) async fn to_https(
             let target = format!("https://{host}{target}");
             (StatusCode::TEMPORARY_REDIRECT, [(LOCATION, target)]).into_response()
         }
-        _ => ApiError::from(NoVisitor::NeedsHttps(arrival.peer)).into_response(),
+        _ => ApiError::from(AuthError::NeedsHttps(connection.peer)).into_response(),
     }
 }
