@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 use axum::http::header::{AUTHORIZATION, COOKIE, HOST};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, StatusCode};
-use resources_accounts::{Digest, Holder, Role, Users, digest};
+use resources_accounts::{Digest, Principal, Role, Users, digest};
 use resources_core::service::now_ms;
 use tokio::time::sleep;
 
@@ -196,11 +196,11 @@ impl Visitor {
             }
             Audience::Nobody => return Ok(Err(AuthError::NoUsers)),
         }
-        let holder = match &credential {
+        let principal = match &credential {
             // From elsewhere, anybody could name an admin.
             Credential::Proxy(name) if connection.is_trusted => {
                 let role = users.role_by_proxy(name)?;
-                Some(Holder { name: name.clone(), role, ends_ms: None, is_link: false })
+                Some(Principal { name: name.clone(), role, ends_ms: None, is_link: false })
             }
             // Its owner decides where a program sends it, such as in a private network.
             Credential::Token(secret) => users.token(secret, now_ms)?,
@@ -210,8 +210,8 @@ impl Visitor {
             Credential::Session(id) => users.sessions().find(id, now_ms)?,
             Credential::None | Credential::Proxy(_) => None,
         };
-        Ok(match holder {
-            Some(Holder { name, role, ends_ms, is_link }) => {
+        Ok(match principal {
+            Some(Principal { name, role, ends_ms, is_link }) => {
                 Ok(Self { name: Some(name), role, ends_ms, is_open: false, is_link, credential })
             }
             None => Err(AuthError::SignIn),

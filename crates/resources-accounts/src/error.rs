@@ -60,7 +60,7 @@ pub enum EditError {
     #[error(
         "the token {0} expires at {1}, and cannot create links or tokens that outlive it; choose an earlier expiry"
     )]
-    OutlivesMaker(String, String),
+    OutlivesCreator(String, String),
     /// The editor ends with the account, and so cannot take over its links and tokens.
     #[error(
         "your own access depends on {0}, so you cannot keep its links and tokens; let them be revoked, or ask another admin"

@@ -8,9 +8,9 @@
 
 mod account;
 pub mod defaults;
-mod end;
 mod error;
-mod marks;
+mod expiry;
+mod login_marker;
 pub mod oidc;
 mod password;
 mod repair;
@@ -19,16 +19,16 @@ mod totp;
 mod users;
 
 pub use account::{Account, AccountKind, Role, check_name, folded_name};
-pub use end::parse_end;
 pub use error::EditError;
-pub use marks::Mark;
+pub use expiry::parse_end;
+pub use login_marker::LoginMarker;
 pub use password::{HashedPassword, PasswordError};
 pub use repair::REPAIR;
 pub use secret::{Digest, Secret, digest};
-pub use totp::{Code, SecondFactor, TotpKey};
+pub use totp::{SecondFactor, SecondFactorCode, TotpKey};
 pub use users::{
-    AccountChange, ChangeLog, Edit, Editor, Holder, Identity, Proof, Removal, SecondFactors,
-    Sessions, SsoAccounts, Users,
+    AccountChange, ChangeLog, Edit, Editor, Principal, RemovalOutcome, SecondFactors, Sessions,
+    SignInProof, SsoAccounts, SsoIdentity, Users,
 };
 
 /// Name of the file in the folder of a service's state.
@@ -39,7 +39,7 @@ pub const FILE_NAME: &str = "users.sqlite";
 /// Reads `text` as a code, a key, a cookie and each answer of a provider. Returns whether it is an
 /// ID token that the set of `keys` accepts.
 pub fn read_any(keys: &str, text: &str) -> bool {
-    let _read = (Code::parse(text), TotpKey::parse(text));
+    let _read = (SecondFactorCode::parse(text), TotpKey::parse(text));
     oidc::read_any(keys, text)
 }
 

@@ -25,11 +25,11 @@ use self::client::{Client, Endpoint};
 use self::discovery::Discovery;
 use self::failure::FailureLog;
 pub use self::failure::SsoError;
-pub use self::pending::Pending;
+pub use self::pending::PendingSignIn;
 pub use self::settings::{OidcArgs, OidcSettings};
 use self::token::{Expected, Keys, TokenError};
 use crate::defaults::{PROVIDER_CACHE, PROVIDER_FAILURE_CACHE};
-use crate::{Identity, Role};
+use crate::{Role, SsoIdentity};
 
 /// Where the provider sends the browser back to.
 pub const CALLBACK_PATH: &str = "/api/v1/session/sso/callback";
@@ -48,8 +48,8 @@ pub struct Provider {
 
 /// A person whom the provider has signed in.
 #[derive(Debug)]
-pub struct Person {
-    pub identity: Identity,
+pub struct SsoUser {
+    pub identity: SsoIdentity,
     /// Or why the claim with groups cannot be used, with the remedy.
     pub groups: Result<Vec<String>, &'static str>,
     /// The highest role of these groups; `None` when none has a role.
@@ -89,7 +89,7 @@ impl Provider {
     }
 
     /// The address at the provider where the browser signs in.
-    pub async fn begin(&self, pending: &Pending) -> Result<Url, SsoError> {
+    pub async fn begin(&self, pending: &PendingSignIn) -> Result<Url, SsoError> {
         let discovery = self.discovery().await?;
         let mut address = discovery.authorization.clone();
         address.query_pairs_mut().extend_pairs([
@@ -108,10 +108,10 @@ impl Provider {
     /// Finds out who signed in. The browser brought `code`, and maybe the `issuer` of that code.
     pub async fn finish(
         &self,
-        pending: &Pending,
+        pending: &PendingSignIn,
         code: &str,
         issuer: Option<&str>,
-    ) -> Result<Person, SsoError> {
+    ) -> Result<SsoUser, SsoError> {
         let discovery = self.discovery().await?;
         if issuer.is_some_and(|issuer| issuer != discovery.issuer) {
             return Err(SsoError::Invalid("the code is from another issuer".to_owned()));
@@ -133,12 +133,12 @@ impl Provider {
         let known = groups.as_deref().unwrap_or_default();
         let roles = self.settings.roles.iter().filter(|(group, _)| known.contains(group));
         let role = roles.map(|(_, role)| *role).max();
-        let identity = Identity {
+        let identity = SsoIdentity {
             issuer: discovery.issuer.clone(),
             subject: claims.subject().to_owned(),
             name: claims.name().to_owned(),
         };
-        Ok(Person { identity, groups, role })
+        Ok(SsoUser { identity, groups, role })
     }
 
     async fn discovery(&self) -> Result<Arc<Discovery>, SsoError> {
@@ -161,7 +161,7 @@ impl Provider {
     async fn redeem(
         &self,
         discovery: &Discovery,
-        pending: &Pending,
+        pending: &PendingSignIn,
         code: &str,
     ) -> Result<Tokens, SsoError> {
         let (redirect_uri, verifier) = (self.redirect_uri(), pending.verifier());
@@ -186,7 +186,7 @@ impl Provider {
     async fn verify(
         &self,
         discovery: &Discovery,
-        pending: &Pending,
+        pending: &PendingSignIn,
         id_token: &str,
     ) -> Result<Claims, SsoError> {
         let nonce = pending.nonce();
@@ -243,7 +243,7 @@ pub fn read_any(keys: &str, text: &str) -> bool {
         drop(Discovery::check(document, &issuer));
     }
     drop(serde_json::from_str::<Claims>(text).map(|claims| claims.groups("a.b")));
-    drop(Pending::from_cookie(text));
+    drop(PendingSignIn::from_cookie(text));
     let expected = Expected { issuer, client_id: "resources", nonce: "nonce" };
     serde_json::from_str::<Keys>(keys).is_ok_and(|keys| keys.verify(text, &expected).is_ok())
 }

@@ -10,10 +10,10 @@ fn hash(text: &str) -> HashedPassword {
     HashedPassword::stored(text.into())
 }
 
-fn sign_in(users: &mut Users, proof: &Proof) -> Option<(Digest, Holder)> {
+fn sign_in(users: &mut Users, proof: &SignInProof) -> Option<(Digest, Principal)> {
     let session = Secret::random().unwrap().digest();
-    let holder = users.sessions().start(proof, &session, NOW_MS, NOW_MS + 10).unwrap();
-    holder.map(|holder| (session, holder))
+    let principal = users.sessions().start(proof, &session, NOW_MS, NOW_MS + 10).unwrap();
+    principal.map(|principal| (session, principal))
 }
 
 #[test]
@@ -82,11 +82,11 @@ fn a_session_ends_by_its_date_or_when_it_is_ended() {
     let dir = tempfile::tempdir().unwrap();
     let mut users = open(&dir);
     users.add_user("ada", Role::Operator, &hash("a"), NOW_MS).unwrap();
-    let proof = Proof::Password("ada".into(), hash("a"));
-    let (first, holder) = sign_in(&mut users, &proof).unwrap();
+    let proof = SignInProof::Password("ada".into(), hash("a"));
+    let (first, principal) = sign_in(&mut users, &proof).unwrap();
     let (name, ends_ms) = ("ada".into(), Some(NOW_MS + 10));
-    let ada = Holder { name, role: Role::Operator, ends_ms, is_link: false };
-    assert_eq!(holder, ada);
+    let ada = Principal { name, role: Role::Operator, ends_ms, is_link: false };
+    assert_eq!(principal, ada);
     assert_eq!(users.sessions().find(&first, NOW_MS + 9).unwrap(), Some(ada));
     assert_eq!(users.sessions().find(&first, NOW_MS + 10).unwrap(), None);
     users.sessions().end(&first).unwrap();
@@ -98,13 +98,13 @@ fn a_new_password_signs_out_everywhere() {
     let dir = tempfile::tempdir().unwrap();
     let (mut users, mut command_line) = (open(&dir), open(&dir));
     users.add_user("ada", Role::Viewer, &hash("a"), NOW_MS).unwrap();
-    let proof = Proof::Password("ada".into(), hash("a"));
+    let proof = SignInProof::Password("ada".into(), hash("a"));
     let (session, _) = sign_in(&mut users, &proof).unwrap();
     assert_eq!(users.accounts(NOW_MS).unwrap()[0].browsers, 1);
     assert!(command_line.set_password("ada", &hash("b")).unwrap());
     assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
     assert!(sign_in(&mut users, &proof).is_none(), "the old password matched too late");
-    let proof = Proof::Password("ada".into(), hash("b"));
+    let proof = SignInProof::Password("ada".into(), hash("b"));
     let (session, _) = sign_in(&mut users, &proof).unwrap();
     assert_eq!(command_line.sessions().delete_all("ada").unwrap(), Some(1));
     assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
@@ -117,14 +117,14 @@ fn a_link_signs_in_until_its_end() {
     let secret = Secret::random().unwrap();
     let link = (AccountKind::Link, Role::Viewer);
     users.add_secret("lobby", link, &secret, NOW_MS, Some(NOW_MS + 500)).unwrap();
-    let proof = Proof::Link(secret.digest());
-    let (session, holder) = sign_in(&mut users, &proof).unwrap();
-    assert_eq!((&*holder.name, holder.ends_ms), ("lobby", Some(NOW_MS + 500)));
-    assert!(holder.is_link);
+    let proof = SignInProof::Link(secret.digest());
+    let (session, principal) = sign_in(&mut users, &proof).unwrap();
+    assert_eq!((&*principal.name, principal.ends_ms), ("lobby", Some(NOW_MS + 500)));
+    assert!(principal.is_link);
     assert_eq!(users.token(&secret.digest(), NOW_MS).unwrap(), None, "it is no token");
     let late = users.sessions().start(&proof, &[1; 32], NOW_MS + 500, NOW_MS + 900).unwrap();
     assert_eq!(late, None);
-    assert_eq!(users.remove("lobby", false).unwrap(), Removal::Removed);
+    assert_eq!(users.remove("lobby", false).unwrap(), RemovalOutcome::Removed);
     assert_eq!(users.sessions().find(&session, NOW_MS).unwrap(), None);
 }
 
@@ -144,13 +144,13 @@ fn a_token_may_have_an_end() {
 fn the_last_user_is_removed_only_on_purpose() {
     let dir = tempfile::tempdir().unwrap();
     let mut users = open(&dir);
-    assert_eq!(users.remove("ada", true).unwrap(), Removal::Missing);
+    assert_eq!(users.remove("ada", true).unwrap(), RemovalOutcome::Missing);
     users.add_user("ada", Role::Admin, &hash("a"), NOW_MS).unwrap();
     users.add_user("bob", Role::Viewer, &hash("b"), NOW_MS).unwrap();
-    assert_eq!(users.remove("ada", false).unwrap(), Removal::Removed);
-    assert_eq!(users.remove("bob", false).unwrap(), Removal::LastUser);
+    assert_eq!(users.remove("ada", false).unwrap(), RemovalOutcome::Removed);
+    assert_eq!(users.remove("bob", false).unwrap(), RemovalOutcome::LastUser);
     assert!(users.has_user().unwrap());
-    assert_eq!(users.remove("bob", true).unwrap(), Removal::Removed);
+    assert_eq!(users.remove("bob", true).unwrap(), RemovalOutcome::Removed);
     assert!(!users.has_user().unwrap());
 }
 
@@ -173,7 +173,7 @@ fn a_file_of_format_1_keeps_its_users_and_sessions() {
     let mut users = open(&dir);
     assert_eq!(users.sessions().find(&[1; 32], NOW_MS).unwrap().unwrap().role, Role::Admin);
     assert!(!users.accounts(NOW_MS).unwrap()[0].has_second_factor);
-    assert!(sign_in(&mut users, &Proof::Password("ada".into(), hash("a"))).is_some());
+    assert!(sign_in(&mut users, &SignInProof::Password("ada".into(), hash("a"))).is_some());
 }
 
 #[test]

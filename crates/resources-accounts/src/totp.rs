@@ -25,7 +25,7 @@ pub struct TotpKey(pub(super) [u8; KEY_BYTES]);
 /// What a user types in the second step.
 #[derive(PartialEq, Eq)]
 #[expect(missing_debug_implementations, reason = "it is secret")]
-pub enum Code {
+pub enum SecondFactorCode {
     /// The six digits from the app.
     Totp(u32),
     /// A recovery code.
@@ -73,7 +73,7 @@ impl fmt::Debug for TotpKey {
     }
 }
 
-impl Code {
+impl SecondFactorCode {
     /// Reads either kind of code, in any case, with or without blanks and dashes.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.replace(|c: char| c.is_whitespace() || c == '-', "");
@@ -102,9 +102,9 @@ impl SecondFactor {
     }
 
     /// Returns whether `code` is right and unused. It is used afterwards.
-    pub fn spend(&mut self, code: &Code, now_ms: u64) -> bool {
+    pub fn spend(&mut self, code: &SecondFactorCode, now_ms: u64) -> bool {
         match code {
-            Code::Totp(code) => {
+            SecondFactorCode::Totp(code) => {
                 // One step to either side, for slow typing and for clocks that differ.
                 let now = now_ms / STEP_MS;
                 let mut steps = (now.saturating_sub(1)..=now + 1).rev();
@@ -113,7 +113,7 @@ impl SecondFactor {
                 self.used_step = step.unwrap_or(self.used_step);
                 step.is_some()
             }
-            Code::Recovery(code) => {
+            SecondFactorCode::Recovery(code) => {
                 let before = self.recovery_codes.len();
                 self.recovery_codes.retain(|unused| unused != code);
                 self.recovery_codes.len() < before

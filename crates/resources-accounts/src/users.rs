@@ -25,10 +25,10 @@ pub use self::edit::{Edit, Editor};
 use self::second_factors::PendingFactors;
 pub use self::second_factors::SecondFactors;
 use self::sessions::PendingSessions;
-pub use self::sessions::{Proof, Sessions};
-pub use self::sso::{Identity, SsoAccounts};
+pub use self::sessions::{Sessions, SignInProof};
+pub use self::sso::{SsoAccounts, SsoIdentity};
 use crate::account::is_same_name;
-use crate::{Account, AccountKind, Digest, EditError, HashedPassword, Mark, Role, Secret};
+use crate::{Account, AccountKind, Digest, EditError, HashedPassword, LoginMarker, Role, Secret};
 
 pub(crate) const FORMAT: SharedFormat = SharedFormat {
     // "RUse"
@@ -54,7 +54,7 @@ pub struct Users {
 
 /// What became of an account that was to be removed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Removal {
+pub enum RemovalOutcome {
     /// It was removed, and its browsers are signed out.
     Removed,
     /// There is none of this name.
@@ -65,7 +65,7 @@ pub enum Removal {
 
 /// Who signed in, or whose token it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Holder {
+pub struct Principal {
     pub name: Box<str>,
     pub role: Role,
     /// When the session or the token ends.
@@ -81,7 +81,8 @@ impl Users {
     pub fn open(path: &Path) -> Result<Self, OpenError> {
         let connection = open_shared(path, &FORMAT).map_err(|error| match error {
             OpenError::Foreign { reason, .. }
-                if Mark::of(path) == Some(Mark::Required) && reason == OpenError::NO_DATABASE =>
+                if LoginMarker::of(path) == Some(LoginMarker::Required)
+                    && reason == OpenError::NO_DATABASE =>
             {
                 let reason = "its header is overwritten".to_owned();
                 OpenError::Damaged { location: Location::File(path.to_owned()), reason }
@@ -242,7 +243,7 @@ impl Users {
         let account = |row: &Row<'_>| {
             let name: Box<str> = row.get(0)?;
             Ok(Account {
-                role: self.role_in_effect(&name)?.unwrap_or(Role::Viewer),
+                role: self.effective_role(&name)?.unwrap_or(Role::Viewer),
                 name,
                 kind: row.get(1)?,
                 created_ms: row.get(3)?,
@@ -317,18 +318,18 @@ impl Users {
     }
 
     /// Returns who authenticates with this API token; `None` if it is unknown or has expired.
-    pub fn token(&self, secret: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+    pub fn token(&self, secret: &Digest, now_ms: u64) -> rusqlite::Result<Option<Principal>> {
         let token = "SELECT name, role, ends_ms, kind = 'link' FROM account
                      WHERE secret = ?1 AND kind = 'token' AND (ends_ms IS NULL OR ends_ms > ?2)";
-        let found = self.connection.prepare_cached(token)?.query_row((secret, now_ms), holder);
+        let found = self.connection.prepare_cached(token)?.query_row((secret, now_ms), principal);
         let Some(found) = found.optional()? else { return Ok(None) };
-        Ok(self.role_in_effect(&found.name)?.map(|role| Holder { role, ..found }))
+        Ok(self.effective_role(&found.name)?.map(|role| Principal { role, ..found }))
     }
 
     /// Returns the account that created a link or a token; `None` if `resources user` did.
-    pub fn maker(&self, name: &str) -> rusqlite::Result<Option<Box<str>>> {
-        let maker = "SELECT made_by FROM account WHERE name = ?1";
-        self.connection.prepare_cached(maker)?.query_row([name], |row| row.get(0))
+    pub fn creator(&self, name: &str) -> rusqlite::Result<Option<Box<str>>> {
+        let creator = "SELECT made_by FROM account WHERE name = ?1";
+        self.connection.prepare_cached(creator)?.query_row([name], |row| row.get(0))
     }
 
     /// Returns the sorted names of the links and tokens that are revoked with an account: those
@@ -341,7 +342,7 @@ impl Users {
 
     /// Returns the lowest role among an account and its chain of creators, as a link or a token
     /// never has a higher role than its creator. `None` for an unknown name.
-    fn role_in_effect(&self, name: &str) -> rusqlite::Result<Option<Role>> {
+    fn effective_role(&self, name: &str) -> rusqlite::Result<Option<Role>> {
         let mut roles = self.connection.prepare_cached(
             "WITH RECURSIVE makers (name) AS (
                  SELECT ?1 UNION SELECT made_by FROM account JOIN makers USING (name))
@@ -365,7 +366,7 @@ impl Users {
         let change =
             self.atomically(|users| EditTransaction { users, by }.edit(name, edit, seen))?;
         if matches!(edit, Edit::AddUser(..)) {
-            Mark::Required.set(&self.path);
+            LoginMarker::Required.set(&self.path);
         }
         Ok(change)
     }
@@ -389,7 +390,7 @@ impl Users {
                 EditTransaction { users, by: &by }.apply(name, Edit::AddUser(Role::Admin, password))
             }
         })?;
-        Mark::Required.set(&self.path);
+        LoginMarker::Required.set(&self.path);
         Ok(change)
     }
 
@@ -433,7 +434,7 @@ impl Users {
         )?;
         // Inside a transaction the user does not exist yet, and the caller sets the mark.
         if added > 0 && self.connection.is_autocommit() {
-            Mark::Required.set(&self.path);
+            LoginMarker::Required.set(&self.path);
         }
         Ok(added > 0)
     }
@@ -484,7 +485,7 @@ impl Users {
     }
 
     /// Removes a user, a link or a token. The last user is removed only if `even_last`.
-    pub fn remove(&mut self, name: &str, even_last: bool) -> rusqlite::Result<Removal> {
+    pub fn remove(&mut self, name: &str, even_last: bool) -> rusqlite::Result<RemovalOutcome> {
         self.atomically(|users| {
             let is_last = "SELECT kind = 'user'
                            AND (SELECT count(*) FROM account WHERE kind = 'user') = 1
@@ -492,15 +493,15 @@ impl Users {
             let is_last: Option<bool> =
                 users.connection.query_row(is_last, [name], |row| row.get(0)).optional()?;
             let removal = match is_last {
-                None => Removal::Missing,
-                Some(true) if !even_last => Removal::LastUser,
+                None => RemovalOutcome::Missing,
+                Some(true) if !even_last => RemovalOutcome::LastUser,
                 Some(is_last) => {
                     users.connection.execute("DELETE FROM account WHERE name = ?1", [name])?;
                     // Before the commit, or a server would take the empty file for an accident.
                     if is_last {
-                        Mark::Off.set(&users.path);
+                        LoginMarker::Off.set(&users.path);
                     }
-                    Removal::Removed
+                    RemovalOutcome::Removed
                 }
             };
             Ok(removal)
@@ -509,8 +510,13 @@ impl Users {
 }
 
 /// Reads a row of name, role, expiry, and whether the account is a link.
-fn holder(row: &Row<'_>) -> rusqlite::Result<Holder> {
-    Ok(Holder { name: row.get(0)?, role: row.get(1)?, ends_ms: row.get(2)?, is_link: row.get(3)? })
+fn principal(row: &Row<'_>) -> rusqlite::Result<Principal> {
+    Ok(Principal {
+        name: row.get(0)?,
+        role: row.get(1)?,
+        ends_ms: row.get(2)?,
+        is_link: row.get(3)?,
+    })
 }
 
 fn is_read_only(error: &rusqlite::Error) -> bool {

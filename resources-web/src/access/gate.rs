@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use resources_accounts::{Account, AccountKind, Mark, Role, Users};
+use resources_accounts::{Account, AccountKind, LoginMarker, Role, Users};
 
 use super::first_admin::FirstAdminCode;
 use super::{ConnectionInfo, Transport};
@@ -75,7 +75,7 @@ impl LoginGate {
         let users = users.map(|path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
         let (mode, serves_others) = (settings.args.login.login, settings.serves_others());
         if let Some(path) = users.as_deref().filter(|_| mode != LoginMode::Optional) {
-            mark_if_lost(path, settings.users_path, serves_others);
+            require_login_if_lost(path, settings.users_path, serves_others);
         }
         Self {
             mode,
@@ -181,7 +181,7 @@ impl LoginGate {
         let never_had_users =
             !had_users && !records.is_empty() && !records.iter().any(|record| record.exists());
         self.why_lost(had_users).is_none()
-            || (never_had_users && Mark::of(users) == Some(Mark::Required))
+            || (never_had_users && LoginMarker::of(users) == Some(LoginMarker::Required))
     }
 
     /// The one secret that is logged on purpose.
@@ -225,25 +225,27 @@ impl LoginGate {
             ));
         }
         let meant = self.records.meant_users.as_deref();
-        match self.users.as_deref().and_then(Mark::of) {
-            Some(Mark::Off) => None,
+        match self.users.as_deref().and_then(LoginMarker::of) {
+            Some(LoginMarker::Off) => None,
             _ if had_users || !former.is_empty() => Some("this server had users".to_owned()),
-            Some(Mark::Required) => {
+            Some(LoginMarker::Required) => {
                 Some("the file had users, or was missing or empty at a start".to_owned())
             }
-            None => meant.filter(|meant| Mark::of(meant) == Some(Mark::Required)).map(|meant| {
-                format!(
-                    "{} had users, and only a shell replaces the `~` in --history \
+            None => meant
+                .filter(|meant| LoginMarker::of(meant) == Some(LoginMarker::Required))
+                .map(|meant| {
+                    format!(
+                        "{} had users, and only a shell replaces the `~` in --history \
                      (RESOURCES_HISTORY)",
-                    meant.display()
-                )
-            }),
+                        meant.display()
+                    )
+                }),
         }
     }
 
     fn record(&self) {
         let Some(users) = &self.users else { return };
-        Mark::Required.set(users);
+        LoginMarker::Required.set(users);
         if self.records.lacks_dir && self.mode != LoginMode::Required {
             tracing::warn!(
                 "there is no directory to record that this server has users; set HOME or \
@@ -293,7 +295,7 @@ impl LoginGate {
 }
 
 /// Marks the users file at `path` as one that must have a user, if it looks lost or mistyped.
-fn mark_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
+fn require_login_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
     let is_lost = match users_path {
         UsersPath::Mistyped => true,
         // For others, a missing file is a typo more often than a first start.
@@ -314,7 +316,7 @@ fn mark_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
     if is_lost {
         // A failure shows when the mark is written, and when the file is opened.
         let _created = path.parent().map(fs::create_dir_all);
-        Mark::Required.set(path);
+        LoginMarker::Required.set(path);
     } else if users_path == UsersPath::New {
         tracing::warn!(
             "{} does not exist, and is created without a user; if your users are in \

@@ -238,7 +238,7 @@ impl FileId {
 
 #[cfg(test)]
 mod tests {
-    use resources_accounts::{FILE_NAME, HashedPassword, Proof, Role};
+    use resources_accounts::{FILE_NAME, HashedPassword, Role, SignInProof};
     use resources_core::test_support::in_time;
 
     use super::*;
@@ -278,12 +278,13 @@ mod tests {
         };
         set_write_version(3);
         let file = Arc::new(UsersFile::open(&path).unwrap());
-        let proof = Proof::Password(
+        let proof = SignInProof::Password(
             "ada".into(),
             file.with(|users| users.password("ada")).await.unwrap().unwrap(),
         );
-        let holder = file.with(move |users| users.sessions().start(&proof, &[1; 32], 2, 9)).await;
-        assert!(holder.unwrap().is_some());
+        let principal =
+            file.with(move |users| users.sessions().start(&proof, &[1; 32], 2, 9)).await;
+        assert!(principal.unwrap().is_some());
         let failed = file.with(|users| users.set_role("ada", Role::Viewer)).await.unwrap_err();
         assert!(failed.sentence().contains("nothing was saved"), "{}", failed.sentence());
 

@@ -36,7 +36,7 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
 fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
     let person = |account: Account| -> rusqlite::Result<Person> {
         Ok(Person {
-            made_by: users.maker(&account.name)?,
+            made_by: users.creator(&account.name)?,
             revision: users.change_log().revision(&account.name)?,
             name: account.name,
             kind: account.kind,
@@ -99,7 +99,7 @@ async fn write(
 fn to_api_error(error: &EditError) -> ApiError {
     match error {
         EditError::BadName(_) => ApiError::bad_request(error).at_field(["name"]),
-        EditError::OutlivesMaker(..) => ApiError::bad_request(error).at_field(["until"]),
+        EditError::OutlivesCreator(..) => ApiError::bad_request(error).at_field(["until"]),
         EditError::Taken { .. } => ApiError::new(StatusCode::CONFLICT, error).at_field(["name"]),
         EditError::Missing(_) => ApiError::missing(error),
         EditError::EditorChanged | EditError::OwnAccount => {

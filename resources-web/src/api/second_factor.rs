@@ -17,7 +17,7 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
-use resources_accounts::{Code, Digest, SecondFactor, TotpKey};
+use resources_accounts::{Digest, SecondFactor, SecondFactorCode, TotpKey};
 
 /// A second factor that is to be turned on.
 // No `Debug`, as it must not be logged.
@@ -86,7 +86,7 @@ pub(super) async fn add(
     let users = users_of(&cx.state)?;
     confirm_password(&cx, name.clone(), password).await?;
     let (mut factor, recovery_codes) = SecondFactor::new(key).map_err(no_random_bytes)?;
-    if !Code::parse(&code).is_some_and(|code| factor.spend(&code, now_ms())) {
+    if !SecondFactorCode::parse(&code).is_some_and(|code| factor.spend(&code, now_ms())) {
         return Err(ApiError::bad_request(
             "this code is wrong; type the 6 digits that the app shows now. If that fails again, \
              check the clocks of phone and server",

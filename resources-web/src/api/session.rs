@@ -24,7 +24,9 @@ use crate::protocol::{Lack, Login, LoginState};
 use crate::remedies::RejectedRequest;
 use crate::security::single_header;
 use crate::state::AppState;
-use resources_accounts::{Code, HashedPassword, Holder, Proof, Secret, digest};
+use resources_accounts::{
+    HashedPassword, Principal, SecondFactorCode, Secret, SignInProof, digest,
+};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
 
@@ -113,15 +115,15 @@ pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
             check_code(&cx.state, users, cx.connection, name, code.as_deref()).await?;
             proof
         }
-        SignIn::Link { link } => Proof::Link(digest(&*link)),
+        SignIn::Link { link } => SignInProof::Link(digest(&*link)),
     };
-    let (cookie, holder) = start(&cx, proof, LOGIN_LENGTH).await?;
+    let (cookie, principal) = start(&cx, proof, LOGIN_LENGTH).await?;
     let login = Login {
         can_sign_out: true,
-        can_sign_out_everywhere: !holder.is_link,
-        name: Some(holder.name),
-        role: Some(holder.role),
-        ends_ms: holder.ends_ms,
+        can_sign_out_everywhere: !principal.is_link,
+        name: Some(principal.name),
+        role: Some(principal.role),
+        ends_ms: principal.ends_ms,
         lacks: lacks(&cx.state),
         ..Login::without_visitor(LoginState::On)
     };
@@ -131,29 +133,29 @@ pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
 /// Starts a session of this `length`, or until the end of its link. Returns its cookie.
 pub(super) async fn start(
     cx: &PublicContext,
-    proof: Proof,
+    proof: SignInProof,
     length: Duration,
-) -> ApiResult<(String, Holder)> {
+) -> ApiResult<(String, Principal)> {
     let secret = Secret::random().map_err(no_random_bytes)?;
     let session = secret.digest();
     let before = Credential::of(&cx.headers, None);
-    let holder = users_of(&cx.state)?.with(move |users| {
+    let principal = users_of(&cx.state)?.with(move |users| {
         let now_ms = now_ms();
         let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
-        let holder = users.sessions().start(&proof, &session, now_ms, ends_ms)?;
+        let principal = users.sessions().start(&proof, &session, now_ms, ends_ms)?;
         // The new cookie replaces that of the session before.
-        if holder.is_some()
+        if principal.is_some()
             && let Credential::Session(before) = before
         {
             users.sessions().end(&before)?;
         }
-        Ok(holder)
+        Ok(principal)
     });
-    let holder =
-        holder.await?.ok_or_else(|| unauthorized("this session has expired, or was revoked"))?;
-    tracing::info!(client = %cx.connection.client, "{} signed in", holder.name);
-    let length_ms = holder.ends_ms.unwrap_or_default().saturating_sub(now_ms());
-    Ok((cookie(cx, secret.reveal(), length_ms / 1_000), holder))
+    let principal =
+        principal.await?.ok_or_else(|| unauthorized("this session has expired, or was revoked"))?;
+    tracing::info!(client = %cx.connection.client, "{} signed in", principal.name);
+    let length_ms = principal.ends_ms.unwrap_or_default().saturating_sub(now_ms());
+    Ok((cookie(cx, secret.reveal(), length_ms / 1_000), principal))
 }
 
 pub(super) fn users_of(state: &AppState) -> ApiResult<&Arc<UsersFile>> {
@@ -204,7 +206,7 @@ pub(super) async fn check_password(
     connection: ConnectionInfo,
     name: Box<str>,
     password: Box<str>,
-) -> ApiResult<Proof> {
+) -> ApiResult<SignInProof> {
     let counted = state.access.begin_attempt(connection, &folded_name(&name));
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     let compared = compare(users, name.clone(), password).await;
@@ -218,7 +220,7 @@ pub(super) async fn check_password(
         tracing::warn!(client = %connection.client, "somebody could not sign in");
         return Err(unauthorized("name or password is wrong"));
     }
-    Ok(Proof::Password(name, hashed))
+    Ok(SignInProof::Password(name, hashed))
 }
 
 /// Checks the second factor of a user whose password is right, if the user has one.
@@ -237,11 +239,11 @@ async fn check_code(
         let message = "this user uses two-factor authentication; also send `code`, from the app";
         ApiError::new(StatusCode::PRECONDITION_REQUIRED, message)
     })?;
-    let code = Code::parse(code).ok_or_else(|| {
+    let code = SecondFactorCode::parse(code).ok_or_else(|| {
         unauthorized("type the 6 digits from the app, or the 16 characters of a recovery code")
     })?;
     // Nobody can guess a recovery code, so it works even after too many wrong codes.
-    let counted = matches!(code, Code::Totp(_))
+    let counted = matches!(code, SecondFactorCode::Totp(_))
         .then(|| state.access.attempts().begin_code(&name, Instant::now()));
     let counted = counted.transpose().map_err(ApiError::too_many_attempts)?;
     let user = name.clone();

@@ -4,7 +4,7 @@ use axum::Json;
 use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse};
-use resources_accounts::oidc::{Pending, Person, Provider, SsoError};
+use resources_accounts::oidc::{PendingSignIn, Provider, SsoError, SsoUser};
 use resources_core::service::now_ms;
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded;
@@ -17,7 +17,7 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::state::AppState;
-use resources_accounts::Proof;
+use resources_accounts::SignInProof;
 
 /// Most groups of a refused person that are logged.
 const MAX_LOGGED_GROUPS: usize = 20;
@@ -53,7 +53,7 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
             format!("this way to sign in works only at {page_url}; open the dashboard there");
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
-    let pending = Pending::new(&view).map_err(session::no_random_bytes)?;
+    let pending = PendingSignIn::new(&view).map_err(session::no_random_bytes)?;
     let address = provider.begin(&pending).await.map_err(|error| {
         provider.failures.warn(cx.connection.client, &error);
         let problem = match error {
@@ -77,7 +77,7 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     let provider = provider(&cx.state)?;
     cx.connection.require_private()?;
     let pending =
-        cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(Pending::from_cookie);
+        cookie_value(&cx.headers, &pending_name(&cx.headers)).and_then(PendingSignIn::from_cookie);
     let pending = pending.filter(|pending| parameter(&cx, "state") == Some(pending.state()));
     let (mut dashboard, mut cookies) = (provider.settings.page_url.clone(), Vec::new());
     let outcome = match &pending {
@@ -102,9 +102,9 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
 async fn sign_in(
     cx: &PublicContext,
     provider: &Provider,
-    pending: &Pending,
+    pending: &PendingSignIn,
 ) -> Result<String, SsoError> {
-    let Person { identity, groups, role } = identify(cx, provider, pending).await?;
+    let SsoUser { identity, groups, role } = identify(cx, provider, pending).await?;
     let failed = |error: ApiError| SsoError::Invalid(error.sentence().to_owned());
     let users = session::users_of(&cx.state).map_err(failed)?;
     let claim = &provider.settings.args.oidc_groups_claim;
@@ -139,7 +139,7 @@ async fn sign_in(
             .transpose()
     });
     let name = admitted.await.map_err(failed)?.ok_or_else(|| failed(AuthError::NoUsers.into()))?;
-    let started = session::start(cx, Proof::Sso(name), SSO_LOGIN_LENGTH).await;
+    let started = session::start(cx, SignInProof::Sso(name), SSO_LOGIN_LENGTH).await;
     started.map(|(cookie, _)| cookie).map_err(failed)
 }
 
@@ -147,8 +147,8 @@ async fn sign_in(
 async fn identify(
     cx: &PublicContext,
     provider: &Provider,
-    pending: &Pending,
-) -> Result<Person, SsoError> {
+    pending: &PendingSignIn,
+) -> Result<SsoUser, SsoError> {
     if let Some(error) = parameter(cx, "error") {
         let description = parameter(cx, "error_description").unwrap_or_default();
         return Err(SsoError::from_oauth(&error, &description));

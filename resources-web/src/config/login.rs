@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use resources_accounts::{FILE_NAME, Mark, Users};
+use resources_accounts::{FILE_NAME, LoginMarker, Users};
 use resources_core::service::{Failure, file_parser};
 use resources_history::Location;
 
@@ -129,10 +129,10 @@ impl StatePaths {
         // A first start creates the folders of its other state, too.
         let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
         let lacks_dir = !dir.exists() && !state.any(|given| absolute(given).starts_with(dir));
-        let has_users_nearby = Mark::is_required_in(dir)
+        let has_users_nearby = LoginMarker::is_required_in(dir)
             || has_or_had_users(&dir.join(FILE_NAME))
             || default.is_some_and(|default| has_or_had_users(&default));
-        if (lacks_dir || has_users_nearby) && Mark::of(&users) != Some(Mark::Off) {
+        if (lacks_dir || has_users_nearby) && LoginMarker::of(&users) != Some(LoginMarker::Off) {
             UsersPath::Mistyped
         } else {
             UsersPath::New
@@ -162,7 +162,7 @@ impl StatePaths {
 /// A file of an earlier version has no mark.
 fn has_or_had_users(path: &Path) -> bool {
     let has_user = || Users::open_or_copy(path).is_ok_and(|users| users.has_user().unwrap_or(true));
-    Mark::of(path) == Some(Mark::Required) || (path.exists() && has_user())
+    LoginMarker::of(path) == Some(LoginMarker::Required) || (path.exists() && has_user())
 }
 
 impl LoginArgs {
@@ -256,12 +256,12 @@ mod tests {
         for name in ["data", "other"] {
             std::fs::create_dir(path(name)).unwrap();
         }
-        Mark::Required.set(&path("other/team.sqlite"));
+        LoginMarker::Required.set(&path("other/team.sqlite"));
         assert_eq!(classify("other/taem.sqlite"), UsersPath::Mistyped);
         assert_eq!(classify("team.sqlite"), UsersPath::New);
-        Mark::Required.set(&path("data/users.sqlite"));
+        LoginMarker::Required.set(&path("data/users.sqlite"));
         assert_eq!(classify("team.sqlite"), UsersPath::Mistyped);
-        Mark::Off.set(&path("team.sqlite"));
+        LoginMarker::Off.set(&path("team.sqlite"));
         assert_eq!(classify("team.sqlite"), UsersPath::New);
         std::fs::write(path("other/second.sqlite"), "").unwrap();
         assert_eq!(classify("other/second.sqlite"), UsersPath::Expected);

@@ -19,13 +19,13 @@ const SECRET_CHARACTERS: usize = 64;
 
 // No `Debug`, as it must not be logged.
 #[expect(missing_debug_implementations, reason = "it is secret")]
-pub struct Pending {
+pub struct PendingSignIn {
     secret: String,
     /// What follows the `#` in the address that the person had opened.
     view: String,
 }
 
-impl Pending {
+impl PendingSignIn {
     pub fn new(view: &str) -> io::Result<Self> {
         let view = if view.len() <= MAX_VIEW_BYTES { view } else { "" };
         Ok(Self { secret: Secret::random()?.reveal().to_owned(), view: view.to_owned() })
@@ -80,14 +80,14 @@ mod tests {
 
         #[test]
         fn a_cookie_keeps_any_view_and_has_only_harmless_characters(view in "(?s).{1,40}") {
-            let pending = Pending::new(&view).unwrap();
+            let pending = PendingSignIn::new(&view).unwrap();
             let cookie = pending.cookie();
             let is_harmless = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
             prop_assert!(cookie.chars().all(is_harmless));
-            let read = Pending::from_cookie(&cookie).unwrap();
+            let read = PendingSignIn::from_cookie(&cookie).unwrap();
             prop_assert_eq!((read.view(), read.state()), (Some(&*view), pending.state()));
             prop_assert!(read.verifier() != read.state() && read.verifier() != read.nonce());
-            prop_assert!(Pending::from_cookie(&view).is_none());
+            prop_assert!(PendingSignIn::from_cookie(&view).is_none());
         }
     }
 }

@@ -9,7 +9,7 @@ const KEY: TotpKey = TotpKey(*b"12345678901234567890");
 const NOW_MS: u64 = 1_000 * STEP_MS + 7;
 
 fn spend(factor: &mut SecondFactor, step: u64) -> bool {
-    factor.spend(&Code::Totp(KEY.code(step)), NOW_MS)
+    factor.spend(&SecondFactorCode::Totp(KEY.code(step)), NOW_MS)
 }
 
 #[test]
@@ -24,7 +24,9 @@ fn codes_are_those_of_rfc_6238() {
         (20_000_000_000, "65353130"),
     ] {
         let (mut factor, _) = SecondFactor::new(KEY).unwrap();
-        assert!(factor.spend(&Code::parse(&eight_digits[2..]).unwrap(), time_s * 1_000));
+        assert!(
+            factor.spend(&SecondFactorCode::parse(&eight_digits[2..]).unwrap(), time_s * 1_000)
+        );
         assert_eq!(factor.used_step, time_s / 30);
     }
 }
@@ -42,18 +44,18 @@ fn a_code_works_once_and_only_within_one_step_of_now() {
 #[test]
 fn a_recovery_code_works_once_however_it_is_typed() {
     let (mut factor, codes) = SecondFactor::new(KEY).unwrap();
-    let typed = Code::parse(&codes[3].to_uppercase().replace('-', " ")).unwrap();
+    let typed = SecondFactorCode::parse(&codes[3].to_uppercase().replace('-', " ")).unwrap();
     assert!(factor.spend(&typed, NOW_MS));
-    assert!(!factor.spend(&Code::parse(&codes[3]).unwrap(), NOW_MS));
-    assert!(!factor.spend(&Code::parse("aaaa-aaaa-aaaa-aaaa").unwrap(), NOW_MS));
+    assert!(!factor.spend(&SecondFactorCode::parse(&codes[3]).unwrap(), NOW_MS));
+    assert!(!factor.spend(&SecondFactorCode::parse("aaaa-aaaa-aaaa-aaaa").unwrap(), NOW_MS));
     assert_eq!(factor.recovery_codes_left(), RECOVERY_CODES - 1);
 }
 
 #[test]
 fn other_texts_are_no_code() {
-    assert!(Code::parse(" 012 345 ") == Some(Code::Totp(12_345)));
+    assert!(SecondFactorCode::parse(" 012 345 ") == Some(SecondFactorCode::Totp(12_345)));
     for text in ["", "12345", "1234567", "+12345", "aaaa-aaaa-aaaa-aaa1", "ääääääää"] {
-        assert!(Code::parse(text).is_none(), "{text}");
+        assert!(SecondFactorCode::parse(text).is_none(), "{text}");
     }
 }
 

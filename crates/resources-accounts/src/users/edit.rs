@@ -236,7 +236,7 @@ impl EditTransaction<'_> {
             return Err(EditError::CannotKeep(removed.to_owned()));
         }
         for name in dependents {
-            if self.users.maker(name)?.as_deref() == Some(removed) {
+            if self.users.creator(name)?.as_deref() == Some(removed) {
                 self.take_over(removed, name)?;
             }
         }
@@ -267,7 +267,7 @@ impl EditTransaction<'_> {
     /// was authenticated.
     fn check_editor(&self) -> Result<(), EditError> {
         match self.by.own_account() {
-            Some(editor_name) if self.users.role_in_effect(editor_name)? != Some(Role::Admin) => {
+            Some(editor_name) if self.users.effective_role(editor_name)? != Some(Role::Admin) => {
                 Err(EditError::EditorChanged)
             }
             _ => Ok(()),
@@ -305,7 +305,7 @@ impl EditTransaction<'_> {
             Some(limit_ms) if ends_ms.is_none_or(|ends_ms| ends_ms > limit_ms) => {
                 let limit =
                     humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(limit_ms));
-                Err(EditError::OutlivesMaker(editor_name.to_owned(), limit.to_string()))
+                Err(EditError::OutlivesCreator(editor_name.to_owned(), limit.to_string()))
             }
             _ => Ok(()),
         }

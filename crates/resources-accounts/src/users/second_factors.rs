@@ -6,7 +6,7 @@ use resources_store::begin_write;
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use super::Users;
-use crate::{Code, Digest, SecondFactor, TotpKey};
+use crate::{Digest, SecondFactor, SecondFactorCode, TotpKey};
 
 /// The second factors in a users file.
 #[derive(Debug)]
@@ -92,7 +92,12 @@ impl SecondFactors<'_> {
 
     /// Returns whether `code` is right for the user and unused. It is used afterwards, also while the
     /// disk is full.
-    pub fn spend_code(&mut self, name: &str, code: &Code, now_ms: u64) -> rusqlite::Result<bool> {
+    pub fn spend_code(
+        &mut self,
+        name: &str,
+        code: &SecondFactorCode,
+        now_ms: u64,
+    ) -> rusqlite::Result<bool> {
         let transaction = begin_write(&mut self.users.connection)?;
         let Some(stored) = read(&transaction, name)? else { return Ok(false) };
         let mut factor = self.users.pending_factors.newest(name, stored);
@@ -166,7 +171,7 @@ mod tests {
                     BEGIN INSERT INTO filler VALUES (zeroblob(100000)); END;
                     PRAGMA max_page_count = 1";
         users.connection.execute_batch(fill).unwrap();
-        let code = Code::parse(&codes[0]).unwrap();
+        let code = SecondFactorCode::parse(&codes[0]).unwrap();
         assert!(users.second_factors().spend_code("ada", &code, 2).unwrap());
         assert_eq!(users.pending_write_count(), 1);
         assert!(!users.second_factors().spend_code("ada", &code, 2).unwrap());

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use resources_store::begin_write;
 use rusqlite::OptionalExtension as _;
 
-use super::{Holder, Users, holder};
+use super::{Principal, Users, principal};
 use crate::defaults::MAX_BROWSERS;
 use crate::{Digest, HashedPassword};
 
@@ -16,7 +16,7 @@ const MAX_PENDING: usize = 1_000;
 
 /// What a browser signs in with.
 #[derive(Debug, Clone)]
-pub enum Proof {
+pub enum SignInProof {
     /// The name of a user, and the hash that their password matched.
     Password(Box<str>, HashedPassword),
     /// The secret of a link.
@@ -35,15 +35,15 @@ pub struct Sessions<'a> {
 #[derive(Debug, Default)]
 pub(super) struct PendingSessions {
     /// Newest first.
-    begun: VecDeque<Begun>,
+    begun: VecDeque<PendingSession>,
     ended: Vec<Digest>,
 }
 
 /// It keeps its proof, so that it ends with a changed password or a removed account, as others do.
 #[derive(Debug, Clone)]
-struct Begun {
+struct PendingSession {
     id: Digest,
-    proof: Proof,
+    proof: SignInProof,
     begun_ms: u64,
     ends_ms: u64,
 }
@@ -56,10 +56,10 @@ impl PendingSessions {
     /// Ends the sessions of a person that began in memory, other than `kept`.
     pub(super) fn discard_begun(&mut self, name: &str, kept: Option<&Digest>) {
         self.begun.retain(|begun| match &begun.proof {
-            Proof::Password(user, _) | Proof::Sso(user) => {
+            SignInProof::Password(user, _) | SignInProof::Sso(user) => {
                 **user != *name || kept == Some(&begun.id)
             }
-            Proof::Link(_) => true,
+            SignInProof::Link(_) => true,
         });
     }
 }
@@ -69,16 +69,21 @@ impl Sessions<'_> {
     /// account was removed or its password changed meanwhile.
     pub fn start(
         &mut self,
-        proof: &Proof,
+        proof: &SignInProof,
         session: &Digest,
         now_ms: u64,
         ends_ms: u64,
-    ) -> rusqlite::Result<Option<Holder>> {
+    ) -> rusqlite::Result<Option<Principal>> {
         match self.write(proof, session, now_ms, ends_ms) {
             Err(error) if self.users.cannot_write(&error) => {
-                let begun = Begun { id: *session, proof: proof.clone(), begun_ms: now_ms, ends_ms };
+                let begun = PendingSession {
+                    id: *session,
+                    proof: proof.clone(),
+                    begun_ms: now_ms,
+                    ends_ms,
+                };
                 // A wrong link must not push out the session of somebody else.
-                if self.holder_of(&begun, now_ms)?.is_some() {
+                if self.principal_of(&begun, now_ms)?.is_some() {
                     self.users.pending_sessions.begun.push_front(begun);
                     self.users.pending_sessions.begun.truncate(MAX_PENDING);
                 }
@@ -89,9 +94,9 @@ impl Sessions<'_> {
     }
 
     /// Who is signed in with this session; `None` after its end.
-    pub fn find(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+    pub fn find(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Principal>> {
         match self.users.pending_sessions.begun.iter().find(|begun| begun.id == *id) {
-            Some(begun) => self.holder_of(begun, now_ms),
+            Some(begun) => self.principal_of(begun, now_ms),
             None if self.users.pending_sessions.ended.contains(id) => Ok(None),
             None => self.read(id, now_ms),
         }
@@ -135,7 +140,7 @@ impl Sessions<'_> {
             self.delete(id)?;
             self.users.pending_sessions.ended.pop();
         }
-        while let Some(Begun { id, proof, begun_ms, ends_ms }) =
+        while let Some(PendingSession { id, proof, begun_ms, ends_ms }) =
             self.users.pending_sessions.begun.back().cloned()
         {
             self.write(&proof, &id, begun_ms, ends_ms)?;
@@ -145,25 +150,29 @@ impl Sessions<'_> {
     }
 
     /// Checks the proof of a pending session again, and returns who it authenticates.
-    fn holder_of(&self, begun: &Begun, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+    fn principal_of(
+        &self,
+        begun: &PendingSession,
+        now_ms: u64,
+    ) -> rusqlite::Result<Option<Principal>> {
         let found = match &begun.proof {
-            Proof::Password(name, password) => self.users.connection.query_row(
+            SignInProof::Password(name, password) => self.users.connection.query_row(
                 "SELECT name, role, ?1, false FROM account
                  WHERE name = ?2 AND kind = 'user' AND password = ?3 AND ?1 > ?4",
                 (begun.ends_ms, name, password.as_str(), now_ms),
-                holder,
+                principal,
             ),
-            Proof::Link(secret) => self.users.connection.query_row(
+            SignInProof::Link(secret) => self.users.connection.query_row(
                 "SELECT name, role, ends_ms, true FROM account
                  WHERE secret = ?1 AND kind = 'link' AND ends_ms > ?2",
                 (secret, now_ms),
-                holder,
+                principal,
             ),
-            Proof::Sso(name) => self.users.connection.query_row(
+            SignInProof::Sso(name) => self.users.connection.query_row(
                 "SELECT name, role, ?1, false FROM account
                  WHERE name = ?2 AND kind = 'sso' AND ?1 > ?3",
                 (begun.ends_ms, name, now_ms),
-                holder,
+                principal,
             ),
         };
         found.optional()
@@ -172,7 +181,7 @@ impl Sessions<'_> {
     /// Stores a session, unless `proof` is no longer valid.
     fn write(
         &mut self,
-        proof: &Proof,
+        proof: &SignInProof,
         session: &Digest,
         now_ms: u64,
         ends_ms: u64,
@@ -181,19 +190,19 @@ impl Sessions<'_> {
         // Nobody uses a session after its end, so they would pile up.
         transaction.execute("DELETE FROM session WHERE ends_ms <= ?1", [now_ms])?;
         let begun = match proof {
-            Proof::Password(name, password) => transaction.execute(
+            SignInProof::Password(name, password) => transaction.execute(
                 "INSERT INTO session (id, account, begun_ms, ends_ms)
                  SELECT ?1, name, ?2, ?3 FROM account
                  WHERE name = ?4 AND kind = 'user' AND password = ?5",
                 (session, now_ms, ends_ms, name, password.as_str()),
             )?,
-            Proof::Link(secret) => transaction.execute(
+            SignInProof::Link(secret) => transaction.execute(
                 "INSERT INTO session (id, account, begun_ms, ends_ms)
                  SELECT ?1, name, ?2, ends_ms FROM account
                  WHERE secret = ?3 AND kind = 'link' AND ends_ms > ?2",
                 (session, now_ms, secret),
             )?,
-            Proof::Sso(name) => transaction.execute(
+            SignInProof::Sso(name) => transaction.execute(
                 "INSERT INTO session (id, account, begun_ms, ends_ms)
                  SELECT ?1, name, ?2, ?3 FROM account WHERE name = ?4 AND kind = 'sso'",
                 (session, now_ms, ends_ms, name),
@@ -212,11 +221,11 @@ impl Sessions<'_> {
         transaction.commit()
     }
 
-    fn read(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Holder>> {
+    fn read(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Principal>> {
         let session = "SELECT name, role, session.ends_ms, kind = 'link'
                        FROM session JOIN account ON name = account
                        WHERE id = ?1 AND session.ends_ms > ?2";
-        self.users.connection.prepare_cached(session)?.query_row((id, now_ms), holder).optional()
+        self.users.connection.prepare_cached(session)?.query_row((id, now_ms), principal).optional()
     }
 
     fn delete(&self, id: &Digest) -> rusqlite::Result<()> {
@@ -256,13 +265,16 @@ mod tests {
             .execute_batch("PRAGMA max_page_count = 1; PRAGMA synchronous = OFF")
             .unwrap();
         let (proof, id) =
-            (Proof::Password("ada".into(), password), |n: u32| digest(&*n.to_string()));
+            (SignInProof::Password("ada".into(), password), |n: u32| digest(&*n.to_string()));
         for number in 0..200 {
             assert!(users.sessions().start(&proof, &id(number), 2, 9).unwrap().is_some());
         }
         let pending = users.pending_write_count();
         assert!(pending > 0 && users.flush_pending_writes().is_err());
-        assert_eq!(users.sessions().start(&Proof::Link(id(0)), &id(200), 2, 9).unwrap(), None);
+        assert_eq!(
+            users.sessions().start(&SignInProof::Link(id(0)), &id(200), 2, 9).unwrap(),
+            None
+        );
         assert_eq!(users.pending_write_count(), pending);
         assert_eq!(users.sessions().find(&id(199), 9).unwrap(), None, "it has ended");
         users.sessions().end(&id(198)).unwrap();

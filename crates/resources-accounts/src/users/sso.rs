@@ -16,7 +16,7 @@ const EDITOR: &str = "the sign-in provider";
 
 /// A person whom the provider has signed in.
 #[derive(Debug, Clone)]
-pub struct Identity {
+pub struct SsoIdentity {
     pub issuer: String,
     pub subject: String,
     /// What the provider calls the person.
@@ -33,7 +33,7 @@ impl SsoAccounts<'_> {
     /// Gives the person's account this role, and creates it at the first sign-in. Returns its name.
     pub fn create_or_update(
         &mut self,
-        person: &Identity,
+        person: &SsoIdentity,
         role: Role,
         now_ms: u64,
     ) -> rusqlite::Result<Box<str>> {
@@ -67,7 +67,7 @@ impl SsoAccounts<'_> {
 
     /// Signs out a person whose groups did not arrive, and makes the account a viewer. The cause
     /// may be a wrong setting, so the account keeps its links and tokens.
-    pub fn suspend(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
+    pub fn suspend(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         self.users.sessions().end_all(&name)?;
         match self.create_or_update(person, Role::Viewer, now_ms) {
@@ -78,7 +78,7 @@ impl SsoAccounts<'_> {
 
     /// Signs out a person who has no role any more, and removes the account. The links and tokens
     /// that the person made end with it, or they would keep the access open.
-    pub fn remove(&mut self, person: &Identity, now_ms: u64) -> rusqlite::Result<()> {
+    pub fn remove(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         // First by itself, as this also works on a full disk.
         self.users.sessions().end_all(&name)?;
@@ -96,7 +96,7 @@ impl SsoAccounts<'_> {
     }
 }
 
-fn name_of(connection: &Connection, person: &Identity) -> rusqlite::Result<Option<Box<str>>> {
+fn name_of(connection: &Connection, person: &SsoIdentity) -> rusqlite::Result<Option<Box<str>>> {
     let select = "SELECT name FROM account WHERE issuer = ?1 AND subject = ?2 AND kind = 'sso'";
     connection.query_row(select, (&person.issuer, &person.subject), |row| row.get(0)).optional()
 }
@@ -135,7 +135,7 @@ mod tests {
             let [issuer, subject, name] = [issuer, subject, name].map(str::to_owned);
             users
                 .sso_accounts()
-                .create_or_update(&Identity { issuer, subject, name }, Role::Viewer, 2)
+                .create_or_update(&SsoIdentity { issuer, subject, name }, Role::Viewer, 2)
                 .unwrap()
                 .into_string()
         };

@@ -12,9 +12,9 @@ fn a_tilde_in_history_hides_no_users() {
     let records = LoginRecords { meant_users: Some(meant.clone()), ..LoginRecords::default() };
     let gate = LoginGate { users: Some(users.clone()), records, ..LoginGate::default() };
     assert_eq!(gate.audience(false), Audience::Everybody);
-    Mark::Required.set(&meant);
+    LoginMarker::Required.set(&meant);
     assert_eq!(gate.audience(false), Audience::Nobody);
-    Mark::Off.set(&users);
+    LoginMarker::Off.set(&users);
     assert_eq!(gate.audience(false), Audience::Everybody);
 }
 
@@ -45,11 +45,11 @@ fn stays_closed(mode: LoginMode) {
     };
     assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
     assert_eq!(gate(Some("users")).audience(true), Audience::Users);
-    Mark::Off.set(&path("former"));
+    LoginMarker::Off.set(&path("former"));
     for users in [Some("users"), Some("typo"), Some("former"), None] {
         assert_eq!(gate(users).audience(false), Audience::Nobody, "{users:?}");
     }
-    Mark::Off.set(&path("users"));
+    LoginMarker::Off.set(&path("users"));
     assert_eq!(gate(Some("users")).audience(false), Audience::Everybody);
     assert_eq!(gate(None).audience(false), Audience::Everybody);
 }
@@ -69,7 +69,7 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
         assert!(LoginGate { users: None, ..start() }.first_admin_code(false).is_none());
         assert!(LoginGate { is_locked: true, ..start() }.first_admin_code(false).is_none());
         assert!(start().first_admin_code(false).is_some());
-        Mark::Required.set(&users);
+        LoginMarker::Required.set(&users);
         assert!(
             LoginGate { records: LoginRecords::default(), ..start() }
                 .first_admin_code(false)
@@ -80,7 +80,7 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
         assert!(gate.first_admin_code(true).is_none());
         assert!(gate.first_admin_code(false).is_none(), "the users are lost");
         assert!(start().first_admin_code(false).is_none(), "also after a restart");
-        Mark::Off.set(&users);
+        LoginMarker::Off.set(&users);
         assert!(start().first_admin_code(false).is_some(), "the last user was removed on purpose");
     }
 }

@@ -90,7 +90,7 @@ pub(in crate::api) async fn add_link(
 ) -> ApiResult<Json<AccountEdited>> {
     let fields = "`name` and `until`, such as \"2027-01-31\" or \"30d\"";
     let NewLink { name, until } = body.parse_secret(fields)?;
-    let (ends_ms, secret) = (end(&until)?, Secret::random().map_err(no_random_bytes)?);
+    let (ends_ms, secret) = (parse_until(&until)?, Secret::random().map_err(no_random_bytes)?);
     let text = secret.reveal().to_owned();
     let made =
         as_admin(cx, move |users, by| users.edit(by, &name, Edit::AddLink(&secret, ends_ms), None));
@@ -104,8 +104,10 @@ pub(in crate::api) async fn add_token(
     let fields =
         "`name`, and optionally `role` (viewer, operator or admin) and `until`, such as \"30d\"";
     let NewToken { name, role, until } = body.parse_secret(fields)?;
-    let (ends_ms, secret) =
-        (until.as_deref().map(end).transpose()?, Secret::random().map_err(no_random_bytes)?);
+    let (ends_ms, secret) = (
+        until.as_deref().map(parse_until).transpose()?,
+        Secret::random().map_err(no_random_bytes)?,
+    );
     let (role, text) = (role.unwrap_or(Role::Viewer), secret.reveal().to_owned());
     let made = as_admin(cx, move |users, by| {
         users.edit(by, &name, Edit::AddToken(role, &secret, ends_ms), None)
@@ -175,7 +177,7 @@ fn seen_revision(query: &Query) -> ApiResult<Option<u64>> {
     seen.map_err(|_| ApiError::bad_request("seen must be the `revision` of the account, a number"))
 }
 
-fn end(until: &str) -> ApiResult<u64> {
+fn parse_until(until: &str) -> ApiResult<u64> {
     parse_end(until).map_err(|message| ApiError::bad_request(message).at_field(["until"]))
 }
 

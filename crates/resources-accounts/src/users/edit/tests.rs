@@ -1,7 +1,7 @@
 use super::*;
 use crate::defaults::{MAX_ACCOUNT_CHANGES, UNDO_ACCOUNT_CHANGE_MS};
 use crate::users::change_log::KEPT_COLUMNS;
-use crate::{Digest, FILE_NAME, Mark, Proof, REPAIR};
+use crate::{Digest, FILE_NAME, LoginMarker, REPAIR, SignInProof};
 
 const NOW_MS: u64 = 1_000_000;
 
@@ -30,14 +30,14 @@ fn team() -> (Users, tempfile::TempDir) {
     (users, dir)
 }
 
-fn admin_token(users: &mut Users, maker: &str, name: &str, ends_ms: Option<u64>) -> Digest {
+fn admin_token(users: &mut Users, creator: &str, name: &str, ends_ms: Option<u64>) -> Digest {
     let secret = Secret::random().unwrap();
-    users.edit(&by(maker), name, Edit::AddToken(Role::Admin, &secret, ends_ms), None).unwrap();
+    users.edit(&by(creator), name, Edit::AddToken(Role::Admin, &secret, ends_ms), None).unwrap();
     secret.digest()
 }
 
 fn role_of(users: &Users, token: &Digest) -> Option<Role> {
-    users.token(token, NOW_MS).unwrap().map(|holder| holder.role)
+    users.token(token, NOW_MS).unwrap().map(|principal| principal.role)
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn a_token_that_is_kept_gains_no_role() {
         .edit(&by("ada"), "bob", Edit::Remove { even_last: false, keep_made: true }, None)
         .unwrap();
     assert_eq!(role_of(&users, &token), Some(Role::Operator));
-    assert_eq!(users.maker("script").unwrap().as_deref(), Some("ada"));
+    assert_eq!(users.creator("script").unwrap().as_deref(), Some("ada"));
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
     }
     let seen = users.change_log().revision("ada").unwrap();
     users.edit(&by("ada"), "bob", keep, None).unwrap();
-    assert_eq!(users.maker("second").unwrap().as_deref(), Some("first"));
+    assert_eq!(users.creator("second").unwrap().as_deref(), Some("first"));
     assert!(users.change_log().revision("ada").unwrap() > seen, "more ends with ada now");
 }
 
@@ -145,7 +145,7 @@ fn a_token_with_an_end_makes_nothing_that_ends_later() {
     let secret = Secret::random().unwrap();
     for edit in [Edit::AddToken(Role::Viewer, &secret, None), Edit::AddLink(&secret, NOW_MS + 11)] {
         let failed = users.edit(&by("brief"), "later", edit, None);
-        assert!(matches!(failed, Err(EditError::OutlivesMaker(..))), "{failed:?}");
+        assert!(matches!(failed, Err(EditError::OutlivesCreator(..))), "{failed:?}");
     }
     admin_token(&mut users, "brief", "as long", Some(NOW_MS + 10));
 }
@@ -211,7 +211,7 @@ fn the_log_is_bounded_and_forgets_removed_users() {
 #[test]
 fn an_own_password_keeps_only_the_own_session() {
     let (mut users, _dir) = team();
-    let proof = Proof::Password("vera".into(), hash("vera"));
+    let proof = SignInProof::Password("vera".into(), hash("vera"));
     for session in [[1; 32], [2; 32]] {
         users.sessions().start(&proof, &session, NOW_MS, NOW_MS + 9).unwrap().unwrap();
     }
@@ -233,14 +233,14 @@ fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
     let users = Users::open(&path).unwrap();
     let changes = users.change_log().list(NOW_MS).unwrap();
     assert!(changes.len() == 4 && changes.iter().all(|change| !change.can_undo), "{changes:?}");
-    assert_eq!(users.maker("script").unwrap().as_deref(), Some("ada"));
+    assert_eq!(users.creator("script").unwrap().as_deref(), Some("ada"));
 }
 
 #[test]
 fn a_repair_makes_a_viewer_of_a_token_whose_maker_is_lost() {
     let (mut users, dir) = team();
-    let tokens =
-        ["ada", "bob"].map(|maker| admin_token(&mut users, maker, &format!("of {maker}"), None));
+    let tokens = ["ada", "bob"]
+        .map(|creator| admin_token(&mut users, creator, &format!("of {creator}"), None));
     let lose = "PRAGMA foreign_keys = OFF; DELETE FROM account WHERE name = 'bob'";
     users.connection.execute_batch(lose).unwrap();
     drop(users);
@@ -260,5 +260,5 @@ fn no_first_admin_is_added_without_a_file() {
     let path = dir.path().join(FILE_NAME);
     let added = Users::empty(&path).unwrap().add_first_admin("ada", &hash("a"), NOW_MS);
     assert!(matches!(added, Err(EditError::File(_))), "{added:?}");
-    assert_eq!(Mark::of(&path), None);
+    assert_eq!(LoginMarker::of(&path), None);
 }

@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 
 /// What a mark says about its file of users.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mark {
+pub enum LoginMarker {
     /// The file had a user, or was expected to have one.
     Required,
     /// A person removed the last user.
     Off,
 }
 
-impl Mark {
+impl LoginMarker {
     /// The mark of the file `users`. A mark that cannot be looked for counts as `Required`.
     pub fn of(users: &Path) -> Option<Self> {
         if Self::Required.path(users).try_exists().unwrap_or(true) {
