@@ -13,7 +13,6 @@ mod items;
 mod jobs;
 mod metric_names;
 mod metrics;
-mod people;
 mod processes;
 mod query;
 mod readiness;
@@ -33,6 +32,7 @@ mod status_page;
 mod threshold_replay;
 mod thresholds;
 mod uptime;
+mod users;
 mod usual;
 
 use resources_core::contract::HostName;

@@ -14,8 +14,8 @@ use resources_accounts::Role;
 use resources_accounts::oidc::CALLBACK_PATH;
 use resources_core::bus::RELAY_PATH;
 
-use super::people::{self, accounts, first_admin, own_password};
 use super::request::MAX_SMALL_BODY_BYTES;
+use super::users::{self, accounts, first_admin, own_password};
 use super::{
     alerts, check_import, checks, diagnosis, export, history, host_management, hosts, items, jobs,
     metric_names, metrics, processes, readiness, relay, second_factor, session, settings, silences,
@@ -142,7 +142,7 @@ pub(super) fn all() -> Vec<Route> {
             second_factor::new_key, second_factor::describe_new_key;
         POST "/api/v1/second-factor/removal", VIEWER,
             second_factor::remove, second_factor::describe_remove;
-        GET "/api/v1/people", ADMIN, people::list, people::describe;
+        GET "/api/v1/people", ADMIN, users::list, users::describe;
         POST "/api/v1/people/users", ADMIN, accounts::add_user, accounts::describe_user;
         POST "/api/v1/people/links", ADMIN, accounts::add_link, accounts::describe_link;
         POST "/api/v1/people/tokens", ADMIN, accounts::add_token, accounts::describe_token;
@@ -155,9 +155,9 @@ pub(super) fn all() -> Vec<Route> {
             accounts::sign_out, accounts::describe_sign_out;
         DELETE "/api/v1/people/accounts/{name}/second-factor", ADMIN,
             accounts::reset_second_factor, accounts::describe_second_factor;
-        GET "/api/v1/people/changes", ADMIN, people::changes, people::describe_changes;
+        GET "/api/v1/people/changes", ADMIN, users::changes, users::describe_changes;
         POST "/api/v1/people/changes/{id}/undo", ADMIN,
-            people::undo, people::describe_undo;
+            users::undo, users::describe_undo;
         PUT "/api/v1/account/password", VIEWER, own_password::set, own_password::describe;
         // The code from the server's log stands for a login.
         GET "/api/v1/first-admin", ANYBODY, first_admin::show, first_admin::describe;

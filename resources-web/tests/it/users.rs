@@ -1,7 +1,7 @@
 //! The login: what each role may do, what is refused, and what ends it.
 
 mod lost;
-mod people;
+mod management;
 mod second_factor;
 mod sso;
 

@@ -29,11 +29,11 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
         return Ok(Json(People { accounts: Vec::new() }));
     };
     // In one transaction, so that no revision is newer than its account.
-    let read = file.with(|users| users.consistently(people));
+    let read = file.with(|users| users.consistently(list_accounts));
     Ok(Json(People { accounts: read.await? }))
 }
 
-fn people(users: &Users) -> rusqlite::Result<Vec<Person>> {
+fn list_accounts(users: &Users) -> rusqlite::Result<Vec<Person>> {
     let person = |account: Account| -> rusqlite::Result<Person> {
         Ok(Person {
             made_by: users.creator(&account.name)?,
