@@ -44,7 +44,7 @@ pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
 
 /// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
-async fn off_the_live_path<T: Send + 'static>(
+async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> ApiResult<T> {
     tokio::task::spawn_blocking(work).await.map_err(|error| {

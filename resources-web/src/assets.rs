@@ -77,7 +77,7 @@ impl DashboardFiles {
         // Hidden files are no part of a page, and `..` leads out of it.
         let is_hidden = path.split('/').any(|name| name.starts_with('.'));
         if is_hidden || path == "/api" || path.starts_with("/api/") {
-            return ApiError::not_found(&path).into_response();
+            return ApiError::no_such_path(&path).into_response();
         }
         let mut response = match self {
             Self::Embedded => serve_embedded(&path, request.headers()),
@@ -86,7 +86,7 @@ impl DashboardFiles {
         if response.status() == StatusCode::NOT_FOUND {
             return match &*path {
                 "/" | "/index.html" => Html(NO_DASHBOARD).into_response(),
-                _ => ApiError::not_found(&path).into_response(),
+                _ => ApiError::no_such_path(&path).into_response(),
             };
         }
         if response.status().is_success() || response.status() == StatusCode::NOT_MODIFIED {

@@ -43,7 +43,7 @@ impl BasePath {
         }
         health
             .nest_service(&self.0, everything)
-            .fallback(async |uri: Uri| ApiError::not_found(uri.path()))
+            .fallback(async |uri: Uri| ApiError::no_such_path(uri.path()))
             .layer(from_fn_with_state(self.clone(), redirect))
     }
 }

@@ -86,7 +86,7 @@ impl ApiError {
     }
 
     /// Nothing is served at this address.
-    pub(crate) fn not_found(path: &str) -> Self {
+    pub(crate) fn no_such_path(path: &str) -> Self {
         Self::new(StatusCode::NOT_FOUND, format!("there is nothing at {path}"))
     }
 

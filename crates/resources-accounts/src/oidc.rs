@@ -153,8 +153,8 @@ impl Provider {
         let document = self.client.json(Endpoint::Discovery, request).await;
         document
             .and_then(|document| Discovery::check(document, issuer).map_err(SsoError::Invalid))
-            .map(|discovery| self.discovery.keep(discovery))
-            .inspect_err(|error| drop(self.failed_discovery.keep(error.clone())))
+            .map(|discovery| self.discovery.store(discovery))
+            .inspect_err(|error| drop(self.failed_discovery.store(error.clone())))
     }
 
     /// Exchanges the code for tokens.
@@ -201,7 +201,7 @@ impl Provider {
             None | Some(Err(TokenError::Signature)) => {
                 let keys =
                     self.client.json(Endpoint::Keys, self.client.get(&discovery.keys)).await?;
-                self.keys.keep(keys).verify(id_token, &expected)
+                self.keys.store(keys).verify(id_token, &expected)
             }
             Some(verified) => verified,
         };
@@ -212,25 +212,25 @@ impl Provider {
 /// An answer of the provider, which is used for some time.
 #[derive(Debug)]
 struct Cache<T> {
-    length: Duration,
-    kept: Mutex<Option<(Instant, Arc<T>)>>,
+    lifetime: Duration,
+    entry: Mutex<Option<(Instant, Arc<T>)>>,
 }
 
 impl<T> Cache<T> {
-    const fn new(length: Duration) -> Self {
-        Self { length, kept: Mutex::new(None) }
+    const fn new(lifetime: Duration) -> Self {
+        Self { lifetime, entry: Mutex::new(None) }
     }
 
     fn fresh(&self) -> Option<Arc<T>> {
-        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        let (since, value) = kept.as_ref()?;
-        (since.elapsed() < self.length).then(|| Arc::clone(value))
+        let entry = self.entry.lock().unwrap_or_else(PoisonError::into_inner);
+        let (since, value) = entry.as_ref()?;
+        (since.elapsed() < self.lifetime).then(|| Arc::clone(value))
     }
 
-    fn keep(&self, value: T) -> Arc<T> {
+    fn store(&self, value: T) -> Arc<T> {
         let value = Arc::new(value);
-        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        *kept = Some((Instant::now(), Arc::clone(&value)));
+        let mut entry = self.entry.lock().unwrap_or_else(PoisonError::into_inner);
+        *entry = Some((Instant::now(), Arc::clone(&value)));
         value
     }
 }

@@ -74,7 +74,7 @@ type Text = Spanned<String>;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenFile {
+struct RawFile {
     title: Option<Text>,
     description: Option<Text>,
     logo: Option<Spanned<Value>>,
@@ -82,22 +82,22 @@ struct WrittenFile {
     time_zone: Option<Text>,
     frame_sites: Option<Spanned<Value>>,
     #[serde(default)]
-    show: Vec<Spanned<WrittenEntry>>,
+    show: Vec<Spanned<RawEntry>>,
     #[serde(default)]
-    note: Vec<Spanned<WrittenNote>>,
+    note: Vec<Spanned<RawNote>>,
     #[serde(default)]
-    withdrawn: Vec<WrittenWithdrawal>,
+    withdrawn: Vec<RawWithdrawal>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table [[withdrawn]] with the key `incident`")]
-struct WrittenWithdrawal {
+struct RawWithdrawal {
     incident: Text,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenEntry {
+struct RawEntry {
     check: Option<Text>,
     host: Option<Text>,
     name: Option<Text>,
@@ -106,7 +106,7 @@ struct WrittenEntry {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenNote {
+struct RawNote {
     at: Spanned<Value>,
     until: Option<Spanned<Value>>,
     text: Text,
@@ -117,9 +117,7 @@ impl StatusFile {
     /// Reads the `text` of the file `path`; `None` when it shows nothing.
     pub fn parse(path: &str, text: &str) -> Result<Option<Self>, SettingsFileError> {
         let directory = Path::new(path).parent().unwrap_or(Path::new(""));
-        settings_file::parse(path, text, |text| {
-            toml::from_str::<WrittenFile>(text)?.check(directory)
-        })
+        settings_file::parse(path, text, |text| toml::from_str::<RawFile>(text)?.check(directory))
     }
 
     /// The check or host of each entry.
@@ -128,7 +126,7 @@ impl StatusFile {
     }
 }
 
-impl WrittenFile {
+impl RawFile {
     fn check(self, directory: &Path) -> Result<Option<StatusFile>, Mistake> {
         if let Some(extra) = self.show.get(MAX_STATUS_ENTRIES) {
             let reason = format!("a page shows at most {MAX_STATUS_ENTRIES} entries; remove some");
@@ -143,18 +141,18 @@ impl WrittenFile {
             let reason = format!("at most {max} incidents can be withdrawn; remove old ones");
             return Err(Mistake::of(&extra.incident, reason));
         }
-        let withdrawn = self.withdrawn.iter().map(|written| values::incident(&written.incident));
+        let withdrawn = self.withdrawn.iter().map(|raw| values::incident(&raw.incident));
         let title = self.title.map(|title| values::line("title", &title)).transpose()?;
         let description = self.description.map(|text| values::lines("description", &text));
         let zone = self.time_zone.as_ref().map(values::zone).transpose()?.unwrap_or_default();
         let sites = values::texts("frame_sites", self.frame_sites.as_ref())?;
         let mut entries = Vec::new();
-        for written in &self.show {
-            entries.push(entry(written, &entries)?);
+        for raw in &self.show {
+            entries.push(entry(raw, &entries)?);
         }
-        let notes = self.note.iter().map(|written| note(written.get_ref(), &entries, &zone));
-        let logo = self.logo.map(|written| {
-            logo::data_url(written.get_ref(), directory).map_err(|it| Mistake::of(&written, it))
+        let notes = self.note.iter().map(|raw| note(raw.get_ref(), &entries, &zone));
+        let logo = self.logo.map(|raw| {
+            logo::data_url(raw.get_ref(), directory).map_err(|it| Mistake::of(&raw, it))
         });
         let file = StatusFile {
             title: title.unwrap_or_else(|| "Status".to_owned()),
@@ -171,8 +169,8 @@ impl WrittenFile {
     }
 }
 
-fn entry(table: &Spanned<WrittenEntry>, earlier: &[Entry]) -> Result<Entry, Mistake> {
-    let WrittenEntry { check, host, name, group } = table.get_ref();
+fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, Mistake> {
+    let RawEntry { check, host, name, group } = table.get_ref();
     let shown = match (check, host) {
         (Some(check), None) => Shown::Check(values::check(check)?),
         (None, Some(host)) => Shown::Host(
@@ -187,16 +185,16 @@ fn entry(table: &Spanned<WrittenEntry>, earlier: &[Entry]) -> Result<Entry, Mist
             return Err(Mistake::of(table, reason));
         }
     };
-    let Some(written) = name else {
+    let Some(raw) = name else {
         let reason = "this [[show]] has no `name`, and internal names are never shown; add the \
                       name for visitors, such as name = \"Shop\"";
         return Err(Mistake::of(table, reason));
     };
-    let name = values::line("name", written)?;
+    let name = values::line("name", raw)?;
     let slug = slug(&name);
     if slug.is_empty() {
         let reason = "the name has no letter or digit for the address of its badges; add one";
-        return Err(Mistake::of(written, reason));
+        return Err(Mistake::of(raw, reason));
     }
     if let Some(other) = earlier.iter().find(|other| other.slug == slug) {
         let reason = format!(
@@ -204,20 +202,20 @@ fn entry(table: &Spanned<WrittenEntry>, earlier: &[Entry]) -> Result<Entry, Mist
              them apart; choose another",
             other.name
         );
-        return Err(Mistake::of(written, reason));
+        return Err(Mistake::of(raw, reason));
     }
     let group = group.as_ref().map(|group| values::line("group", group)).transpose()?;
     Ok(Entry { shown, name, slug, group })
 }
 
-fn note(written: &WrittenNote, entries: &[Entry], zone: &Zone) -> Result<Note, Mistake> {
-    let at_ms = values::time("at", &written.at, zone)?;
-    let until_ms = written.until.as_ref().map(|until| match values::time("until", until, zone)? {
+fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, Mistake> {
+    let at_ms = values::time("at", &raw.at, zone)?;
+    let until_ms = raw.until.as_ref().map(|until| match values::time("until", until, zone)? {
         until_ms if until_ms > at_ms => Ok(until_ms),
         _ => Err(Mistake::of(until, "`until` is not after `at`; write a later time")),
     });
     let mut about = Vec::new();
-    for name in values::texts("about", written.about.as_ref())? {
+    for name in values::texts("about", raw.about.as_ref())? {
         let wanted = slug(name.get_ref());
         let Some(entry) = entries.iter().find(|entry| entry.slug == wanted) else {
             let reason = format!(
@@ -230,7 +228,7 @@ fn note(written: &WrittenNote, entries: &[Entry], zone: &Zone) -> Result<Note, M
             about.push(entry.name.clone());
         }
     }
-    let text = values::lines("text", &written.text)?;
+    let text = values::lines("text", &raw.text)?;
     Ok(Note { at_ms, until_ms: until_ms.transpose()?, text, about })
 }
 

@@ -52,7 +52,7 @@ impl StatusNote {
 
 impl StatusIncident {
     /// The page shows whole minutes, and people copy their times from it.
-    pub(crate) fn takes(&self, note: &StatusNote) -> bool {
+    pub(crate) fn covers_note(&self, note: &StatusNote) -> bool {
         let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
         minutes.contains(&(note.at_ms / MINUTE_MS))
             && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))

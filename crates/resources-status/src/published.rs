@@ -16,7 +16,7 @@ use crate::incident::StatusIncident;
 pub struct Published {
     /// In the order of their publication. They stay when late results refute them, as further results may
     /// bring them back.
-    incidents: Vec<Known>,
+    incidents: Vec<PublishedIncident>,
     /// By the ids of the feed's entries.
     entries: BTreeMap<String, Dates>,
     feed: Option<Dates>,
@@ -25,7 +25,7 @@ pub struct Published {
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Known {
+struct PublishedIncident {
     id: String,
     /// Its start as last shown.
     from_ms: u64,
@@ -53,7 +53,7 @@ pub(crate) struct Draft<'a> {
     pub(crate) times_ms: (u64, u64),
 }
 
-impl Known {
+impl PublishedIncident {
     fn overlaps(&self, incident: &StatusIncident) -> bool {
         let (from_ms, until_ms) = self.covered_ms;
         incident.from_ms <= until_ms.min(self.withdrawn_ms.unwrap_or(u64::MAX))
@@ -95,14 +95,15 @@ impl Published {
 
     /// Whether `incident` was withdrawn before `time_ms`.
     pub(crate) fn was_withdrawn(&self, incident: &StatusIncident, time_ms: u64) -> bool {
-        let is_earlier = |known: &&Known| known.withdrawn_ms.is_some_and(|ms| ms < time_ms);
+        let is_earlier =
+            |known: &&PublishedIncident| known.withdrawn_ms.is_some_and(|ms| ms < time_ms);
         self.incidents.iter().filter(is_earlier).any(|known| known.overlaps(incident))
     }
 
     /// Gives `incidents`, the newest first, the ids under which they were published. All parts of one that
     /// was split get its id if it is withdrawn.
-    pub(crate) fn recognise(&self, incidents: &mut [StatusIncident]) {
-        let mut found: Vec<Option<&Known>> = vec![None; incidents.len()];
+    pub(crate) fn assign_ids(&self, incidents: &mut [StatusIncident]) {
+        let mut found: Vec<Option<&PublishedIncident>> = vec![None; incidents.len()];
         let mut moved = Vec::new();
         for known in &self.incidents {
             match incidents.iter().position(|one| one.from_ms == known.from_ms) {
@@ -118,7 +119,7 @@ impl Published {
                 *free = Some(known);
             }
         }
-        let withdrawn: Vec<&Known> =
+        let withdrawn: Vec<&PublishedIncident> =
             self.incidents.iter().filter(|it| it.withdrawn_ms.is_some()).collect();
         for (incident, known) in incidents.iter_mut().zip(found) {
             let whole = || withdrawn.iter().copied().find(|known| known.overlaps(incident));
@@ -140,7 +141,7 @@ impl Published {
     pub(crate) fn remember(&mut self, incidents: &[StatusIncident], now_ms: u64) {
         for StatusIncident { id, from_ms, covered_ms, about, .. } in incidents.iter().rev() {
             let about = about.iter().map(|name| fingerprint(name.as_bytes())).collect();
-            let new = Known {
+            let new = PublishedIncident {
                 id: id.clone(),
                 from_ms: *from_ms,
                 covered_ms: *covered_ms,
@@ -148,7 +149,9 @@ impl Published {
                 withdrawn_ms: None,
             };
             match self.incidents.iter_mut().find(|known| known.id == *id) {
-                Some(known) => *known = Known { withdrawn_ms: known.withdrawn_ms, ..new },
+                Some(known) => {
+                    *known = PublishedIncident { withdrawn_ms: known.withdrawn_ms, ..new }
+                }
                 None => self.incidents.push(new),
             }
         }

@@ -12,8 +12,8 @@ use resources_import::{Converted, Entry, Upload};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-use super::off_the_live_path;
 use super::request::Context;
+use super::run_blocking;
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::{CheckImport, ImportedEntry};
 
@@ -31,7 +31,7 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     let permit = UPLOADS.try_acquire().map_err(busy)?;
     let upload = receive(body).await?;
     // The conversion goes on if the browser leaves.
-    let converted = off_the_live_path(move || (upload.convert(), permit).0).await?;
+    let converted = run_blocking(move || (upload.convert(), permit).0).await?;
     let Converted { tool, entries, general_notes, variables, left_out, .. } =
         converted.map_err(ApiError::bad_request)?;
     let entry = |Entry { kind, name, title, table, notes, .. }| ImportedEntry {
@@ -63,11 +63,11 @@ async fn receive(body: Body) -> ApiResult<Upload> {
             format!("the upload is incomplete, or has over {} MiB", Upload::MAX_BYTES >> 20);
         ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, message)
     };
-    let mut upload = off_the_live_path(Upload::new).await?.map_err(unwritable)?;
+    let mut upload = run_blocking(Upload::new).await?.map_err(unwritable)?;
     let mut pieces = body.into_data_stream();
     while let Some(piece) = timeout(IDLE_TIMEOUT, pieces.next()).await.map_err(stalled)? {
         let piece = piece.map_err(incomplete)?;
-        upload = off_the_live_path(move || upload.append(&piece)).await?.map_err(unwritable)?;
+        upload = run_blocking(move || upload.append(&piece)).await?.map_err(unwritable)?;
     }
     Ok(upload)
 }

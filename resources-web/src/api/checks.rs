@@ -12,7 +12,7 @@ use super::query::Query;
 use super::request::{Context, NamePath};
 use super::spreadsheet::{Format, Sheet, number, optional, text, utc, variant_name};
 use super::thresholds::tables;
-use super::{off_the_live_path, uptime};
+use super::{run_blocking, uptime};
 use crate::checks::result_of_run;
 use crate::defaults::MAX_CHECK_RESULTS;
 use crate::error::ApiResult;
@@ -29,13 +29,13 @@ pub(super) async fn checks(cx: Context) -> ApiResult {
     let query = cx.query(LIST_PARAMETERS)?;
     let (period, format) = (uptime::period(&query)?, Format::from_query(&query)?);
     let (now_ms, locations) = (now_ms(), cx.state.live.places(now_ms()));
-    let mut checks = off_the_live_path(move || locations.checks()).await?;
+    let mut checks = run_blocking(move || locations.checks()).await?;
     let only = query.names("only")?;
     checks.retain(|check| only.is_empty() || only.contains(&check.name));
     add_results(&cx.state, &mut checks, &query).await?;
-    complete(&cx.state, &mut checks, period, now_ms).await?;
+    add_details(&cx.state, &mut checks, period, now_ms).await?;
     let list = Checks { checks };
-    off_the_live_path(move || format.respond("checks", &list, |list| sheet(&list.checks))).await?
+    run_blocking(move || format.respond("checks", &list, |list| sheet(&list.checks))).await?
 }
 
 async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> ApiResult<()> {
@@ -74,8 +74,7 @@ async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
         return;
     }
     let rules = tables(state, Part::Rules).await.ok();
-    let rules =
-        off_the_live_path(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();
+    let rules = run_blocking(move || rules?.rules().ok()).await.ok().flatten().unwrap_or_default();
     for check in checks {
         let rule = rules.for_check(&check.name);
         for location in &mut check.places {
@@ -120,12 +119,12 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     let check = cx.state.live.places(now_ms).check(&name);
     let mut check = check.ok_or_else(|| Subject::Check(name).unknown())?;
     add_results(&cx.state, slice::from_mut(&mut check), &query).await?;
-    complete(&cx.state, slice::from_mut(&mut check), period, now_ms).await?;
+    add_details(&cx.state, slice::from_mut(&mut check), period, now_ms).await?;
     format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
 /// Adds what the databases know: maintenance, and the uptime in `period`.
-async fn complete(
+async fn add_details(
     state: &AppState,
     checks: &mut [Check],
     period: Option<Period>,

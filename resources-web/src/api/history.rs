@@ -133,7 +133,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let (start_ms, end_ms) = (grid.start_ms, grid.end_ms());
     if let Some(recent) = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms))
     {
-        complete(&mut series, &recent, grid);
+        add_recent_samples(&mut series, &recent, grid);
     }
     let Range { from_ms, to_ms } = range;
     Ok(Json(HostHistory {
@@ -148,7 +148,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
 }
 
 /// Completes the columns from the database with samples in memory.
-fn complete(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
+fn add_recent_samples(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
     let mut cells = vec![Rollup::default(); grid.columns];
     for one in series.iter_mut().filter(|one| fleet::is_kept(&one.resource)) {
         cells.fill(Rollup::default());

@@ -9,8 +9,8 @@ use resources_core::contract::HostName;
 use resources_core::service::now_ms;
 use resources_history::alerts::read_rules;
 
-use super::off_the_live_path;
 use super::request::{Context, HostPath};
+use super::run_blocking;
 use super::spreadsheet::Format;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -25,7 +25,7 @@ pub(super) async fn hosts(cx: Context) -> ApiResult {
     let metrics = query.resources()?;
     if Format::from_query(&query)? == Format::Csv {
         let sheet = sheet::sheet(&cx.state.live, metrics).await;
-        return off_the_live_path(move || sheet.into_response("hosts")).await?;
+        return run_blocking(move || sheet.into_response("hosts")).await?;
     }
     if !metrics.is_empty() {
         return Err(ApiError::bad_request("metric adds a column to a CSV file; add format=csv"));

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
 
-use super::off_the_live_path;
 use super::query::{Query, SearchTerms};
 use super::request::Context;
+use super::run_blocking;
 use super::spreadsheet::{Format, Sheet, metric, optional, text, utc, variant_name};
 use crate::defaults::{ITEMS_IN_ANSWER, MAX_ITEMS_IN_ANSWER};
 use crate::error::{ApiError, ApiResult};
@@ -27,7 +27,7 @@ pub(super) async fn items(cx: Context) -> ApiResult {
     let search = Search::read(&cx.query(PARAMETERS)?)?;
     let format = search.format;
     let found = find(&cx.state.live, search).await?;
-    off_the_live_path(move || format.respond("items", &found, sheet)).await?
+    run_blocking(move || format.respond("items", &found, sheet)).await?
 }
 
 fn sheet(found: &FleetItems) -> Sheet {
@@ -159,7 +159,7 @@ impl Search {
         }
         response.total = found.len();
         match &self.group {
-            None => response.items = self.first(found, self.limit).collect(),
+            None => response.items = self.top_items(found, self.limit).collect(),
             Some(fact) => self.add_groups(found, fact, &mut response),
         }
         let named = |(kind, counts): (&str, _)| KindCounts { kind: kind.into(), ..counts };
@@ -182,13 +182,17 @@ impl Search {
             let remaining @ 1.. = self.limit - response.items.len() else { return };
             let hosts = found.chunk_by(|one, other| one.0 == other.0).count();
             response.groups.push(ItemGroup { name: name.cloned(), total: found.len(), hosts });
-            response.items.extend(self.first(found, remaining));
+            response.items.extend(self.top_items(found, remaining));
         }
     }
 
-    fn first(&self, mut found: Vec<Found<'_>>, limit: usize) -> impl Iterator<Item = FleetItem> {
+    fn top_items(
+        &self,
+        mut found: Vec<Found<'_>>,
+        limit: usize,
+    ) -> impl Iterator<Item = FleetItem> {
         let compare = |one: &Found<'_>, other: &Found<'_>| {
-            self.compare(*one, *other).then_with(|| order(one).cmp(&order(other)))
+            self.compare(*one, *other).then_with(|| default_order(one).cmp(&default_order(other)))
         };
         if found.len() > limit {
             found.select_nth_unstable_by(limit, compare);
@@ -203,18 +207,18 @@ impl Search {
         let known =
             both.map(|(_, cached, item)| cached.unknown().is_none().then_some((cached, item)));
         match &self.sort {
-            Sort::State => self.directed(both.map(|(_, cached, item)| cached.state_of(item))),
-            Sort::Name => self.directed(both.map(|(.., item)| Some(&item.name))),
-            Sort::Host => self.directed(both.map(|(host, ..)| Some(host))),
-            Sort::Since => self.directed(known.map(|known| known?.1.since_ms)),
-            Sort::Column(column) => self.directed(
+            Sort::State => self.compare_values(both.map(|(_, cached, item)| cached.state_of(item))),
+            Sort::Name => self.compare_values(both.map(|(.., item)| Some(&item.name))),
+            Sort::Host => self.compare_values(both.map(|(host, ..)| Some(host))),
+            Sort::Since => self.compare_values(known.map(|known| known?.1.since_ms)),
+            Sort::Column(column) => self.compare_values(
                 known.map(|known| known.and_then(|(cached, item)| cached.list.value(item, column))),
             ),
         }
     }
 
     /// An item without a value comes last in both directions.
-    fn directed<T: PartialOrd>(&self, [one, other]: [Option<T>; 2]) -> Ordering {
+    fn compare_values<T: PartialOrd>(&self, [one, other]: [Option<T>; 2]) -> Ordering {
         let ascending = one.partial_cmp(&other).unwrap_or(Ordering::Equal);
         if self.is_ascending && one.is_some() && other.is_some() {
             ascending
@@ -244,7 +248,7 @@ fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
 
 type Found<'a> = (&'a HostName, &'a Held, &'a Item);
 
-fn order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
+fn default_order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
     (Reverse(cached.state_of(item)), &cached.list.kind, host, &item.name)
 }
 

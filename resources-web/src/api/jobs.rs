@@ -18,8 +18,8 @@ use resources_rules::Cron;
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::off_the_live_path;
 use super::request::Context;
+use super::run_blocking;
 use crate::defaults::{MAX_PING_BYTES, PING_BODY_LIMIT, PING_BURST};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -91,7 +91,7 @@ pub(super) async fn next_runs(cx: Context) -> ApiResult<Json<NextRuns>> {
     let value = |name, default: &str| query.value(name).unwrap_or(default).to_owned();
     let (cron, zone) = (value("cron", "@daily"), value("zone", "UTC"));
     let wrong = |field| move |reason: String| ApiError::bad_request(reason).at_field([field]);
-    off_the_live_path(move || {
+    run_blocking(move || {
         let cron = Cron::try_from(cron).map_err(wrong("cron"))?;
         let zone = Zone::try_from(zone).map_err(wrong("zone"))?;
         let times = std::iter::successors(Some(now_ms()), |ms| cron.next_after(*ms, &zone));

@@ -53,7 +53,7 @@ fn is_present(state: &AppState, part: Part) -> bool {
     part_dir(state, part).is_some_and(|dir| exchange::is_attended(&dir))
 }
 
-fn part_called(name: &str) -> ApiResult<Part> {
+fn parse_part(name: &str) -> ApiResult<Part> {
     Part::ALL.into_iter().find(|part| part.name() == name).ok_or_else(|| {
         let known = Part::ALL.map(Part::name).join(", ");
         ApiError::missing(format!("there are no settings called {name:?}; there are {known}"))
@@ -78,7 +78,7 @@ pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {
 }
 
 pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Json<PartSettings>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let found = published(&cx.state, part).await?;
     let error = found.mistake.clone().map(|cause| {
         let without_cause = || {
@@ -101,7 +101,7 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
 }
 
 pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let mut table =
         permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.page);
     if part == Part::Checks {
@@ -118,7 +118,7 @@ pub(super) async fn changes(
     cx: Context,
     Path(part): Path<String>,
 ) -> ApiResult<Json<SettingsChanges>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let mut changes = published(&cx.state, part).await?.changes;
     changes.retain_mut(|Change { edits, .. }| {
         edits.retain(|edit| {
@@ -135,7 +135,7 @@ pub(super) async fn change(
     Path(part): Path<String>,
     body: Body<NewChange>,
 ) -> ApiResult<Json<Change>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     apply(cx, part, body.parse()?).await.map(Json)
 }
 
@@ -150,15 +150,15 @@ pub(super) async fn apply(
     permissions::check(cx.visitor.role, part, edits.iter().map(|edit| &edit.path))?;
     cx.require_editing()?;
     if !is_present(&cx.state, part) {
-        return Err(service_absent_with_toml(part, edits));
+        return Err(service_unavailable_with_toml(part, edits));
     }
     let request = Request::Change { by: cx.author()?, seen, edits, part_of: None };
-    operations::carry_out(cx.state, part, request, Vec::new()).await
+    operations::change_with_dependents(cx.state, part, request, Vec::new()).await
 }
 
 /// The error for a change whose service is not available. It carries the change as TOML, which the
 /// user can copy into the service's file.
-fn service_absent_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
+fn service_unavailable_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
     let mut table = json!({});
     let applied = edits.into_iter().try_for_each(|edit| {
         // The table starts empty, so a replaced list entry becomes an added one.
@@ -167,8 +167,8 @@ fn service_absent_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
     match applied.and_then(|()| editing::text_of(&table)) {
         Err(error) => edit_error(error),
         // Only the service knows a stored secret, so the text would be incomplete.
-        Ok(_) if has_hidden_secret(&table) => elsewhere(part),
-        Ok(text) => elsewhere(part).with_text(text),
+        Ok(_) if has_hidden_secret(&table) => service_unavailable(part),
+        Ok(text) => service_unavailable(part).with_text(text),
     }
 }
 
@@ -185,7 +185,7 @@ pub(super) async fn undo(
     cx: Context,
     Path((part, id)): Path<(String, String)>,
 ) -> ApiResult<Json<Change>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let changes = published(&cx.state, part).await?.changes;
     let change = changes.iter().find(|change| change.id.to_string() == id).ok_or_else(|| {
         ApiError::missing(format!("the log of the {} has no change {id:?}", part.name()))
@@ -196,12 +196,12 @@ pub(super) async fn undo(
         let message = "this is a part of a rename; undo that under /api/v1/machines/changes";
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
-    let also = operations::siblings(&cx.state, part, change).await?;
-    for (other, change) in &also {
+    let to_undo = operations::siblings(&cx.state, part, change).await?;
+    for (other, change) in &to_undo {
         permissions::check(cx.visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;
     }
     let request = Request::Undo { by: cx.author()?, id: change.id, part_of: None };
-    operations::carry_out(cx.state, part, request, also).await.map(Json)
+    operations::change_with_dependents(cx.state, part, request, to_undo).await.map(Json)
 }
 
 pub(super) async fn trial(
@@ -209,7 +209,7 @@ pub(super) async fn trial(
     Path(part): Path<String>,
     body: Body<NewTrial>,
 ) -> ApiResult<Json<Tried>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let NewTrial { name, edits } = body.parse()?;
     // With edits a trial calls any address.
     if !edits.is_empty() {
@@ -230,11 +230,11 @@ async fn call_service(
     request: &Request,
     timeout: Duration,
 ) -> ApiResult<Answer> {
-    let dir = part_dir(state, part).ok_or_else(|| elsewhere(part))?;
+    let dir = part_dir(state, part).ok_or_else(|| service_unavailable(part))?;
     let busy = |_| ApiError::unavailable("too many changes are in progress; try again");
     let _waiting = WAITING.try_acquire().map_err(busy)?;
     exchange::ask(&dir, request, timeout).await.map_err(|error| match error {
-        Unanswered::Nobody => elsewhere(part),
+        Unanswered::Nobody => service_unavailable(part),
         Unanswered::Late => ApiError::new(
             StatusCode::GATEWAY_TIMEOUT,
             format!(
@@ -249,7 +249,7 @@ async fn call_service(
     })
 }
 
-fn changed(response: Answer) -> ApiResult<Change> {
+fn into_change(response: Answer) -> ApiResult<Change> {
     match response {
         Answer::Changed(change) => Ok(change),
         Answer::Refused(error) => Err(edit_error(error)),
@@ -257,7 +257,7 @@ fn changed(response: Answer) -> ApiResult<Change> {
     }
 }
 
-fn elsewhere(part: Part) -> ApiError {
+fn service_unavailable(part: Part) -> ApiError {
     ApiError::unavailable(format!(
         "nothing was changed: {} does not run, or shares no --settings-dir with the web server",
         part.service()

@@ -29,7 +29,7 @@ use resources_model::zone::Zone;
 const END_PARAMETERS: &[&str] = &["by"];
 
 /// Silences of a label that wait for their confirms.
-const AT_A_TIME: usize = 128;
+const MAX_IN_FLIGHT: usize = 128;
 
 pub(super) async fn silences(cx: Context) -> ApiResult<Json<Silences>> {
     cx.require_no_query()?;
@@ -98,7 +98,7 @@ pub(super) async fn begin_for_label(
         one
     });
     let publishing = stream::iter(silences).map(|silence| publish(&cx.state, silence));
-    let silences = publishing.buffered(AT_A_TIME).map_ok(|Json(one)| one).try_collect().await?;
+    let silences = publishing.buffered(MAX_IN_FLIGHT).map_ok(|Json(one)| one).try_collect().await?;
     Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
 }
 

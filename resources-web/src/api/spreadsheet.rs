@@ -88,7 +88,7 @@ impl Sheet {
 
     /// The file `resources-NAME.csv`.
     pub(super) fn into_response(self, name: &str) -> ApiResult {
-        let Some(body) = self.written() else {
+        let Some(body) = self.into_csv() else {
             tracing::error!("cannot write the table of {name} as CSV");
             return Err(ApiError::internal());
         };
@@ -97,7 +97,7 @@ impl Sheet {
         Ok(([(CONTENT_TYPE, kind), (CONTENT_DISPOSITION, file)], body).into_response())
     }
 
-    fn written(self) -> Option<Vec<u8>> {
+    fn into_csv(self) -> Option<Vec<u8>> {
         let names: BTreeSet<_> = self.rows.iter().flat_map(|(_, named)| named.keys()).collect();
         let has_more = names.len() > MAX_NAMED_COLUMNS;
         let names: Vec<String> = names.into_iter().take(MAX_NAMED_COLUMNS).cloned().collect();
@@ -202,7 +202,7 @@ mod tests {
     use super::*;
 
     fn lines(sheet: Sheet) -> Vec<String> {
-        String::from_utf8(sheet.written().unwrap()).unwrap().lines().map(String::from).collect()
+        String::from_utf8(sheet.into_csv().unwrap()).unwrap().lines().map(String::from).collect()
     }
 
     #[test]

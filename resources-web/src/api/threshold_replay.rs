@@ -47,7 +47,7 @@ pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
     let hosts = hosts(&known, &query)?;
     let (rules, levels) =
         (tables(&cx.state, Part::Rules).await?, tables(&cx.state, Part::Levels).await?);
-    let read = super::off_the_live_path(move || Ok((rules.rules()?, levels.levels()?)));
+    let read = super::run_blocking(move || Ok((rules.rules()?, levels.levels()?)));
     let (rules, levels) = read.await?.map_err(edit_error)?;
     let subjects: Vec<Subject> = cx.state.live.fleet(|fleet| {
         let subject = |host: HostName| Subject {

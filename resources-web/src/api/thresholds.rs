@@ -53,7 +53,7 @@ pub(super) struct ThresholdChanged {
 }
 
 pub(super) async fn list(cx: Context, Path(part): Path<String>) -> ApiResult<Json<ThresholdList>> {
-    resolve(&cx.state, part_called(&part)?, |it| Ok(Json(ThresholdList { thresholds: it.all() })))
+    resolve(&cx.state, parse_part(&part)?, |it| Ok(Json(ThresholdList { thresholds: it.all() })))
         .await
 }
 
@@ -64,7 +64,7 @@ pub(super) async fn show(
     let query = cx.query(PARAMETERS)?;
     let metric = MetricName::of_resource(query.value("metric").unwrap_or("cpu")).to_string();
     let target = ThresholdTarget { metric, scope: query.json("scope")? };
-    resolve(&cx.state, part_called(&part)?, move |it| it.detail(&target).map(Json)).await
+    resolve(&cx.state, parse_part(&part)?, move |it| it.detail(&target).map(Json)).await
 }
 
 pub(super) async fn change(
@@ -72,7 +72,7 @@ pub(super) async fn change(
     Path(part): Path<String>,
     body: Body<ThresholdChange>,
 ) -> ApiResult<Json<ThresholdChanged>> {
-    let part = part_called(&part)?;
+    let part = parse_part(&part)?;
     let ThresholdChange { seen, mut target, values } = body.parse()?;
     cx.require_editing()?;
     target.metric = MetricName::of_resource(&target.metric).to_string();
@@ -83,7 +83,7 @@ pub(super) async fn change(
     Ok(Json(ThresholdChanged { change: Some(change) }))
 }
 
-fn part_called(name: &str) -> ApiResult<Part> {
+fn parse_part(name: &str) -> ApiResult<Part> {
     let found = [Part::Rules, Part::Levels].into_iter().find(|part| part.name() == name);
     found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
 }

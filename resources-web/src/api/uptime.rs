@@ -8,7 +8,7 @@ use resources_core::service::now_ms;
 use super::query::Query;
 use super::request::{Context, HostPath, NamePath};
 use super::spreadsheet::Format;
-use super::{host_name, off_the_live_path};
+use super::{host_name, run_blocking};
 use crate::defaults::MAX_UPTIME_ROWS;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
@@ -53,17 +53,17 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
     let (format, now_ms) = (Format::from_query(&query)?, now_ms());
-    let mut unseen: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
+    let mut named: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
     for host in query.names("host")? {
-        unseen.push(Subject::Host(host_name(&host)?));
+        named.push(Subject::Host(host_name(&host)?));
     }
     let subjects =
-        if unseen.is_empty() { all_subjects(&cx.state, now_ms).await? } else { unseen.clone() };
+        if named.is_empty() { all_subjects(&cx.state, now_ms).await? } else { named.clone() };
     let mut pages = Pages::new(&cx.state, subjects, period, now_ms).await?;
     let mut rows = Vec::new();
     while let Some(page) = pages.next(move |it: &Timeline| R::read(it, period)).await? {
         for (subject, found) in page {
-            unseen.retain(|named| *named != subject);
+            named.retain(|one| *one != subject);
             rows.extend(found.into_iter().map(|one| R::new(&subject, one)));
         }
         if rows.len() > MAX_UPTIME_ROWS {
@@ -73,11 +73,11 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
             )));
         }
     }
-    if let Some(unknown) = unseen.first() {
+    if let Some(unknown) = named.first() {
         return Err(unknown.unknown());
     }
     let table = Table { period, from_ms: period.start_ms(now_ms), until_ms: now_ms, rows };
-    off_the_live_path(move || table.respond(format)).await?
+    run_blocking(move || table.respond(format)).await?
 }
 
 #[cfg(test)]

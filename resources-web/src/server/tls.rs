@@ -73,7 +73,7 @@ impl Tls {
     /// Reads the files after each change, until `stop`.
     pub(super) async fn run(mut self, stop: CancellationToken) {
         let mut logged = None;
-        while stop.run_until_cancelled(self.next_look()).await.is_some() {
+        while stop.run_until_cancelled(self.wait_for_change()).await.is_some() {
             match self.read_again() {
                 Ok(is_new) => {
                     if is_new {
@@ -91,7 +91,7 @@ impl Tls {
     }
 
     /// Resolves when the files may have changed.
-    async fn next_look(&mut self) {
+    async fn wait_for_change(&mut self) {
         if self.watch.is_some() && self.changes.changed().await.is_ok() {
             sleep(SETTLED_AFTER).await;
             self.changes.mark_unchanged();

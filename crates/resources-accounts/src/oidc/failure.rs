@@ -70,7 +70,7 @@ pub(super) fn quoted(text: &str) -> String {
 }
 
 /// Anybody can cause failures. So within this time each cause is logged once, and at most so many are.
-const QUIET: Duration = Duration::from_secs(60);
+const DEDUPLICATION_WINDOW: Duration = Duration::from_secs(60);
 const MAX_CAUSES: usize = 20;
 
 /// Logs failed sign-ins.
@@ -87,7 +87,7 @@ impl FailureLog {
 
     fn is_new(&self, cause: String) -> bool {
         let mut logged = lock(&self.0);
-        logged.retain(|(at, _)| at.elapsed() < QUIET);
+        logged.retain(|(at, _)| at.elapsed() < DEDUPLICATION_WINDOW);
         let is_new = logged.len() < MAX_CAUSES && logged.iter().all(|(_, known)| *known != cause);
         logged.extend(is_new.then(|| (Instant::now(), cause)));
         is_new

@@ -19,11 +19,11 @@ fn file_of(logo: &Value) -> Option<&str> {
 }
 
 /// The logo as a data URL that is built here, so that nothing of `written` reaches the page as it is.
-pub(super) fn data_url(written: &Value, directory: &Path) -> Result<String, String> {
-    let image = match file_of(written).map(|file| directory.join(file)) {
+pub(super) fn data_url(raw: &Value, directory: &Path) -> Result<String, String> {
+    let image = match file_of(raw).map(|file| directory.join(file)) {
         Some(path) => read(&path)
             .map_err(|error| format!("cannot read the logo {}: {error}", path.display()))?,
-        None => written.as_str().and_then(decode).ok_or(
+        None => raw.as_str().and_then(decode).ok_or(
             "`logo` is neither an image file nor a data URL; write { file = \"logo.png\" } or \
              \"data:image/png;base64,…\"",
         )?,

@@ -20,38 +20,38 @@ pub fn slug(name: &str) -> String {
 }
 
 /// A short text of one line.
-pub(super) fn line(key: &str, written: &Text) -> Result<String, Mistake> {
-    bounded(key, written, &plain_line(written.get_ref()), MAX_NAME)
+pub(super) fn line(key: &str, raw: &Text) -> Result<String, Mistake> {
+    bounded(key, raw, &plain_line(raw.get_ref()), MAX_NAME)
 }
 
 /// A text that keeps its line ends.
-pub(super) fn lines(key: &str, written: &Text) -> Result<String, Mistake> {
-    let text = without_direction_marks(written.get_ref()).replace("\r\n", "\n");
-    bounded(key, written, &text, MAX_TEXT)
+pub(super) fn lines(key: &str, raw: &Text) -> Result<String, Mistake> {
+    let text = without_direction_marks(raw.get_ref()).replace("\r\n", "\n");
+    bounded(key, raw, &text, MAX_TEXT)
 }
 
-fn bounded(key: &str, written: &Text, text: &str, max: usize) -> Result<String, Mistake> {
+fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, Mistake> {
     let reason = match text.trim().chars().count() {
         0 => format!("`{key}` is empty; write a text"),
         count if count > max => format!("`{key}` has {count} characters; write at most {max}"),
         _ => return Ok(text.trim().to_owned()),
     };
-    Err(Mistake::of(written, reason))
+    Err(Mistake::of(raw, reason))
 }
 
 /// One text, or a list of texts.
-pub(super) fn texts(key: &str, written: Option<&Spanned<Value>>) -> Result<Vec<Text>, Mistake> {
-    let Some(written) = written else { return Ok(Vec::new()) };
-    let value = written.get_ref();
+pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>, Mistake> {
+    let Some(raw) = raw else { return Ok(Vec::new()) };
+    let value = raw.get_ref();
     let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
-    let text = |one: &Value| Some(Spanned::new(written.span(), one.as_str()?.to_owned()));
+    let text = |one: &Value| Some(Spanned::new(raw.span(), one.as_str()?.to_owned()));
     all.iter().map(text).collect::<Option<_>>().ok_or_else(|| {
-        Mistake::of(written, format!("`{key}` takes a text in quotes, or a list of such texts"))
+        Mistake::of(raw, format!("`{key}` takes a text in quotes, or a list of such texts"))
     })
 }
 
-pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
-    let name = written.get_ref().trim();
+pub(super) fn check(raw: &Text) -> Result<Box<str>, Mistake> {
+    let name = raw.get_ref().trim();
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     let bare_name = name.strip_prefix(resources_model::jobs::PREFIX).unwrap_or(name);
     if (1..=64).contains(&bare_name.len()) && bare_name.chars().all(is_allowed) {
@@ -59,27 +59,26 @@ pub(super) fn check(written: &Text) -> Result<Box<str>, Mistake> {
     }
     let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file, \
                   or job:NAME for a job";
-    Err(Mistake::of(written, reason))
+    Err(Mistake::of(raw, reason))
 }
 
-pub(super) fn incident(written: &Text) -> Result<String, Mistake> {
-    let id = written.get_ref().trim();
+pub(super) fn incident(raw: &Text) -> Result<String, Mistake> {
+    let id = raw.get_ref().trim();
     let is_number = |part: &str| part.parse::<u64>().is_ok();
     if id.strip_prefix("incident-").is_some_and(|rest| rest.split('-').all(is_number)) {
         return Ok(id.to_owned());
     }
     let reason = "this is not an incident's ID; copy its `id` from /status/status.json, such as \
                   \"incident-1769882700000\"";
-    Err(Mistake::of(written, reason))
+    Err(Mistake::of(raw, reason))
 }
 
-pub(super) fn zone(written: &Text) -> Result<Zone, Mistake> {
-    Zone::try_from(written.get_ref().trim().to_owned())
-        .map_err(|reason| Mistake::of(written, reason))
+pub(super) fn zone(raw: &Text) -> Result<Zone, Mistake> {
+    Zone::try_from(raw.get_ref().trim().to_owned()).map_err(|reason| Mistake::of(raw, reason))
 }
 
 /// The public address of the page, with a slash at its end.
-pub(super) fn address(written: &Text) -> Result<String, Mistake> {
+pub(super) fn address(raw: &Text) -> Result<String, Mistake> {
     let is_plain = |url: &Url| {
         matches!(url.scheme(), "http" | "https")
             && url.username().is_empty()
@@ -87,21 +86,20 @@ pub(super) fn address(written: &Text) -> Result<String, Mistake> {
             && url.query().is_none()
             && url.fragment().is_none()
     };
-    let url = Url::parse(written.get_ref().trim()).ok().filter(is_plain).ok_or_else(|| {
+    let url = Url::parse(raw.get_ref().trim()).ok().filter(is_plain).ok_or_else(|| {
         let reason = "`url` is no address for visitors; write one without credentials, `?` or `#`, \
                       such as https://status.example.com/";
-        Mistake::of(written, reason)
+        Mistake::of(raw, reason)
     })?;
     Ok(format!("{}/", url.as_str().trim_end_matches('/')))
 }
 
 /// A site that may show the page in a frame.
-pub(super) fn site(written: &Text) -> Result<String, Mistake> {
+pub(super) fn site(raw: &Text) -> Result<String, Mistake> {
     let invalid = |remedy: &str| {
-        Mistake::of(written, format!("{:?} is no site for frames; {remedy}", written.get_ref()))
+        Mistake::of(raw, format!("{:?} is no site for frames; {remedy}", raw.get_ref()))
     };
-    let origin =
-        OriginRule::parse(written.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
+    let origin = OriginRule::parse(raw.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
     // The host of a URL may hold `;`, `,` and `*`, which mean something in a policy.
     if origin.chars().all(|c| c.is_ascii_alphanumeric() || "-.:/".contains(c)) {
         return Ok(origin);
@@ -110,8 +108,8 @@ pub(super) fn site(written: &Text) -> Result<String, Mistake> {
 }
 
 /// A time of TOML, also in quotes. Without an offset it is in `zone`.
-pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &Zone) -> Result<u64, Mistake> {
-    let time = match written.get_ref() {
+pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, Mistake> {
+    let time = match raw.get_ref() {
         Value::Datetime(time) => Some(*time),
         Value::String(text) => text.trim().parse::<Datetime>().ok(),
         _ => None,
@@ -129,6 +127,6 @@ pub(super) fn time(key: &str, written: &Spanned<Value>, zone: &Zone) -> Result<u
             "`{key}` is no date with a time of day; write 2026-01-31 18:00, or with an offset \
              2026-01-31T18:00:00+01:00"
         );
-        Mistake::of(written, reason)
+        Mistake::of(raw, reason)
     })
 }

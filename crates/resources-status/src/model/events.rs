@@ -41,10 +41,10 @@ pub(super) fn incidents<'a>(
     let is_withdrawn = |id: &str| file.withdrawn.iter().any(|withdrawn| withdrawn == id);
     published.update_withdrawals(is_withdrawn, now_ms);
     let mut incidents = join_outages(entries, published, now_ms);
-    published.recognise(&mut incidents);
+    published.assign_ids(&mut incidents);
     let mut announcements = Vec::new();
     for note in newest_first(&file.notes) {
-        match incidents.iter_mut().find(|incident| incident.takes(&note)) {
+        match incidents.iter_mut().find(|incident| incident.covers_note(&note)) {
             Some(incident) => incident.notes.push(note),
             None => announcements.push(note),
         }

@@ -10,7 +10,7 @@ use resources_model::jobs::PREFIX;
 use serde_json::Map;
 
 use super::references::Moved;
-use super::{CHANGE_TIMEOUT, call_service, changed, published};
+use super::{CHANGE_TIMEOUT, call_service, into_change, published};
 use crate::api::silences;
 use crate::checks::Places;
 use crate::error::{ApiError, ApiResult};
@@ -52,14 +52,14 @@ pub(super) async fn siblings(
 }
 
 /// Makes a change, undoes the changes in `also`, and removes what refers to a check that is gone then.
-pub(super) async fn carry_out(
+pub(super) async fn change_with_dependents(
     state: Arc<AppState>,
     part: Part,
     request: Request,
-    also: Vec<(Part, Change)>,
+    to_undo: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
     // A separate task is not cancelled halfway when the browser disconnects.
-    let task = tokio::spawn(async move { change_all_parts(&state, part, &request, also).await });
+    let task = tokio::spawn(async move { change_all_parts(&state, part, &request, to_undo).await });
     task.await.map_err(|_| ApiError::internal())?
 }
 
@@ -67,15 +67,15 @@ async fn change_all_parts(
     state: &AppState,
     part: Part,
     request: &Request,
-    also: Vec<(Part, Change)>,
+    to_undo: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
     let locations_before = state.live.places(now_ms());
-    let mut change = changed(call_service(state, part, request, CHANGE_TIMEOUT).await?)?;
+    let mut change = into_change(call_service(state, part, request, CHANGE_TIMEOUT).await?)?;
     let operation = operation_of(part, &change);
     let mut failures = Vec::new();
-    for (other, Change { id, .. }) in also {
+    for (other, Change { id, .. }) in to_undo {
         let undo = Request::Undo { by: change.by.clone(), id, part_of: Some(operation.clone()) };
-        let undone = call_service(state, other, &undo, CHANGE_TIMEOUT).await.and_then(changed);
+        let undone = call_service(state, other, &undo, CHANGE_TIMEOUT).await.and_then(into_change);
         failures.extend(undone.err().map(|error| (other, error)));
     }
     let gone = match part {
@@ -157,5 +157,5 @@ pub(in crate::api) async fn update_references(
         edits,
         part_of: Some(operation.clone()),
     };
-    changed(call_service(state, part, &request, CHANGE_TIMEOUT).await?).map(drop)
+    into_change(call_service(state, part, &request, CHANGE_TIMEOUT).await?).map(drop)
 }

@@ -42,10 +42,10 @@ impl Moved<'_> {
 
     fn in_status_page(self, settings: &mut Value) {
         let Some(Value::Array(shown)) = settings.get_mut("show") else { return };
-        let gone = shown.extract_if(.., |entry| !self.keeps(entry.get_mut(self.kind)));
+        let gone = shown.extract_if(.., |entry| !self.rename_or_drop(entry.get_mut(self.kind)));
         let gone: Vec<Value> = gone.map(|entry| entry["name"].clone()).collect();
         if let Some(Value::Array(notes)) = settings.get_mut("note") {
-            notes.retain_mut(|note| is_about_more(note, &gone));
+            notes.retain_mut(|note| prune_note(note, &gone));
         }
     }
 
@@ -55,7 +55,7 @@ impl Moved<'_> {
             groups.retain_mut(|group| {
                 group
                     .get_mut("hosts")
-                    .is_none_or(|hosts| retain(hosts, |host| self.keeps(Some(host))))
+                    .is_none_or(|hosts| retain(hosts, |host| self.rename_or_drop(Some(host))))
             });
         }
         for route in settings.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten() {
@@ -72,7 +72,9 @@ impl Moved<'_> {
             Value::Object(table) => table.retain(|key, value| {
                 self.in_rules(value);
                 match key.as_str() {
-                    "depends_on" => retain(value, |parent| self.keeps(parent.get_mut(self.kind))),
+                    "depends_on" => {
+                        retain(value, |parent| self.rename_or_drop(parent.get_mut(self.kind)))
+                    }
                     _ => self.kind != "check" || key.split(':').take(2).ne(["check", self.from]),
                 }
             }),
@@ -81,20 +83,20 @@ impl Moved<'_> {
     }
 
     /// Renames `name` if it is the moved one. Returns `false` if that was removed.
-    fn keeps(self, name: Option<&mut Value>) -> bool {
+    fn rename_or_drop(self, name: Option<&mut Value>) -> bool {
         name.filter(|name| **name == self.from)
             .is_none_or(|name| self.to.map(|to| *name = to.into()).is_some())
     }
 }
 
 /// Filters one value or a list. Returns `false` if that took the last one.
-fn retain(values: &mut Value, mut keeps: impl FnMut(&mut Value) -> bool) -> bool {
+fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool) -> bool {
     match values {
         Value::Array(list) if !list.is_empty() => {
-            list.retain_mut(keeps);
+            list.retain_mut(rename_or_drop);
             !list.is_empty()
         }
-        one => keeps(one),
+        one => rename_or_drop(one),
     }
 }
 
@@ -117,7 +119,7 @@ fn differences(before: &Value, after: &Value, path: Vec<String>) -> Vec<Edit> {
 }
 
 /// Takes the entries that are `gone` out of a note of the status page. Returns whether the note stays.
-fn is_about_more(note: &mut Value, gone: &[Value]) -> bool {
+fn prune_note(note: &mut Value, gone: &[Value]) -> bool {
     let is_gone =
         |name: &Value| gone.iter().any(|one| one.as_str().map(slug) == name.as_str().map(slug));
     note.get_mut("about").is_none_or(|names| retain(names, |name| !is_gone(name)))
