@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_an_error() {
+    fn an_invalid_path_is_an_error() {
         let long = format!("/{}", "x".repeat(200));
         for text in [
             "",

@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_end_is_a_date_a_time_or_a_duration() {
+    fn an_expiry_is_a_date_a_time_or_a_duration() {
         for (text, ends_ms) in [
             ("30d", Some(7 + 30 * 86_400_000)),
             ("2027-01-31", Some(1_801_440_000_000)),
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn an_end_is_in_the_future() {
+    fn an_expiry_is_in_the_future() {
         for text in ["2020-01-31", "0s", "99999y"] {
             assert!(parse_end(text).is_err(), "{text:?}");
         }

@@ -27,7 +27,7 @@ fn a_password_matches_its_own_hash_only() {
 }
 
 #[test]
-fn the_hash_of_nobody_costs_as_much_as_others() {
+fn the_dummy_hash_costs_as_much_as_others() {
     let cost = |hash: &HashedPassword| hash.as_str().split('$').nth(3).unwrap().to_owned();
     let nobody = HashedPassword::dummy();
     assert_eq!(cost(&nobody), cost(&HashedPassword::new("correct horse").unwrap()));
@@ -36,7 +36,7 @@ fn the_hash_of_nobody_costs_as_much_as_others() {
 }
 
 #[test]
-fn short_and_endless_passwords_are_refused() {
+fn too_short_and_too_long_passwords_are_rejected() {
     assert!(matches!(HashedPassword::new("1234567"), Err(PasswordError::TooShort)));
     assert!(matches!(HashedPassword::new(&"x".repeat(1025)), Err(PasswordError::TooLong)));
 }
@@ -52,7 +52,7 @@ fn a_name_follows_the_rules_of_acknowledgements() {
 }
 
 #[test]
-fn roles_grow() {
+fn roles_are_ordered_from_viewer_to_admin() {
     assert!(Role::Viewer < Role::Operator && Role::Operator < Role::Admin);
 }
 
@@ -78,7 +78,7 @@ fn a_name_belongs_to_one_account() {
 }
 
 #[test]
-fn a_session_ends_by_its_date_or_when_it_is_ended() {
+fn a_session_lasts_until_it_expires_or_is_ended() {
     let dir = tempfile::tempdir().unwrap();
     let mut users = open(&dir);
     users.add_user("ada", Role::Operator, &hash("a"), NOW_MS).unwrap();
@@ -111,7 +111,7 @@ fn a_new_password_signs_out_everywhere() {
 }
 
 #[test]
-fn a_link_signs_in_until_its_end() {
+fn a_link_signs_in_until_it_expires() {
     let dir = tempfile::tempdir().unwrap();
     let mut users = open(&dir);
     let secret = Secret::random().unwrap();
@@ -129,7 +129,7 @@ fn a_link_signs_in_until_its_end() {
 }
 
 #[test]
-fn a_token_may_have_an_end() {
+fn a_token_may_expire() {
     let dir = tempfile::tempdir().unwrap();
     let users = open(&dir);
     let secret = Secret::random().unwrap();

@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn guesses_at_a_name_are_limited_and_go_on_after_a_while() {
+    fn guesses_at_a_name_are_limited_and_resume_after_a_while() {
         let (mut attempts, begun) = (Attempts::default(), Instant::now());
         assert_eq!(until_limit(&mut attempts, 1, "ada", begun), (15, 30));
         let nearly = begun + Duration::from_millis(29_999);
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn typos_keep_nobody_out_who_has_the_same_address() {
+    fn typos_do_not_lock_out_others_at_the_same_address() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
         for name in ["anna", "Anna", "ana"] {
             assert_eq!(until_limit(&mut attempts, 1, name, now).0, 15);
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn an_attempt_that_is_taken_back_does_not_count() {
+    fn a_refunded_attempt_does_not_count() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
         for _ in 0..100 {
             let counted = attempts.begin(address(1), address(1), "ada", now).unwrap();

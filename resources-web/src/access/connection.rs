@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_direct_request_comes_from_this_machine_without_a_proxy() {
+    fn a_direct_request_comes_from_this_host_without_a_proxy() {
         let is_direct = |peer, host, headers: &[(HeaderName, &str)]| {
             connection_info(peer, false, host, headers).is_direct
         };

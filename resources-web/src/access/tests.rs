@@ -45,7 +45,7 @@ fn a_request_presents_a_name_a_token_or_a_session() {
 }
 
 #[tokio::test]
-async fn a_name_from_a_proxy_that_is_not_trusted_hides_no_login() {
+async fn a_name_from_an_untrusted_proxy_does_not_override_a_token() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("users.sqlite");
     let access = access(&path).await;

@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_copy_in_its_place_is_read_and_without_any_file_nothing_is() {
+    async fn a_replaced_file_is_read_and_a_deleted_file_is_an_error() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join(FILE_NAME);
         let file = Arc::new(UsersFile::open(&path).unwrap());

@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cursor_names_the_last_alert_of_an_answer() {
+    fn a_cursor_names_the_last_alert_of_a_page() {
         for (last, is_cleared, at_ms) in
             [(entry("a.b", None), false, 1), (entry("a.b", Some(2)), true, 2)]
         {
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_kind_is_refused_with_all_kinds() {
+    fn a_wrong_kind_is_rejected_with_all_kinds() {
         let error = format!("{:?}", alert_kind("event").unwrap_err());
         assert!(
             error.contains("one of level, silent, ") && error.contains("missing, failed"),

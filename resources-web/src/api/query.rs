@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_is_read_right_or_refused() {
+    fn a_time_is_parsed_correctly_or_rejected() {
         let time = |text: &str| {
             Query::parse(Some(&format!("from={text}")), &["from"]).unwrap().time("from").ok()?
         };

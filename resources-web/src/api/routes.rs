@@ -267,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn viewers_look_and_operators_act() {
+    fn viewers_may_read_and_operators_may_change() {
         let rules = access_rules();
         for (method, path, expected) in [
             (Method::GET, "/", ANYBODY),
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn no_rule_hides_that_of_a_later_route() {
+    fn no_route_shadows_the_requirement_of_a_later_one() {
         let rules = access_rules();
         for Route { method, path, requirement, .. } in all() {
             assert_eq!(rules.requirement(&method, path), requirement, "{method} {path}");
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_pages_signing_in_the_relay_pings_and_health_checks_need_no_visitor() {
+    fn only_the_expected_routes_need_no_authentication() {
         let open = all().into_iter().filter(|route| route.requirement == ANYBODY);
         let mut open: Vec<&str> = open.map(|route| route.path).collect();
         open.dedup();

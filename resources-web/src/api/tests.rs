@@ -74,7 +74,7 @@ fn names_are_split_at_commas_and_bounded() {
 }
 
 #[test]
-fn a_tier_is_one_of_three() {
+fn an_unknown_tier_is_rejected() {
     assert_eq!(query("tier=1h").unwrap().tier().unwrap(), Some(resources_history::Tier::Hour));
     assert!(bad_request(query("tier=1d").unwrap().tier()).contains("10s, 1m or 1h"));
 }

@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn state_is_in_the_folder_of_the_service_or_the_user() {
+    fn state_is_in_the_directory_of_the_service_or_the_user() {
         let systemd = ("STATE_DIRECTORY", "/var/lib/resources:/var/lib/other");
         let state = ("XDG_STATE_HOME", "/state");
         let home = ("HOME", "/home/me");
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_size_that_holds_next_to_nothing_is_refused() {
+    fn a_maximum_size_below_10_mb_is_rejected() {
         assert_eq!(parse_max_size("20GB"), Ok(20_000_000_000));
         assert!(parse_max_size("1MB").unwrap_err().contains("at least 10MB"));
     }

@@ -220,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn users_are_in_their_own_file_that_of_the_service_or_beside_history() {
+    fn the_users_file_is_the_given_one_or_in_the_state_directory_or_beside_history() {
         let file = Some("/var/lib/a/history.sqlite");
         let (given, service) = (Some("/b"), Some("/var/lib/s"));
         for (users, service, history, expected) in [
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_folder_and_users_nearby_are_signs_of_a_typo() {
+    fn a_missing_directory_and_users_nearby_are_signs_of_a_typo() {
         let dir = tempfile::tempdir().unwrap();
         let path = |name: &str| dir.path().join(name);
         let paths =

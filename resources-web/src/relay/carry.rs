@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_client_is_left() {
+    async fn an_idle_client_is_disconnected() {
         let pong = Message::Pong(Bytes::new());
         for (first, expected) in [(pong, FIRST_BYTE_TIMEOUT), (binary(b"\x16"), IDLE_TIMEOUT)] {
             let (end, after, _) = end_after(vec![first]).await;
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_client_is_pinged_and_left_when_it_does_not_read() {
+    async fn a_client_is_pinged_and_disconnected_when_it_does_not_read() {
         let (_open, broker) = tokio::io::duplex(1);
         let client = sink::unfold((), async |(), message| {
             assert!(matches!(message, Message::Ping(_)));

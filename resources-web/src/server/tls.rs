@@ -201,7 +201,7 @@ mod tests {
 
     #[cfg(unix)]
     #[tokio::test(start_paused = true)]
-    async fn a_key_in_a_folder_that_cannot_be_listed_is_used_and_renewed() {
+    async fn a_key_in_a_directory_that_cannot_be_listed_is_used_and_renewed() {
         use std::os::unix::fs::PermissionsExt as _;
 
         let dir = tempfile::tempdir().unwrap();

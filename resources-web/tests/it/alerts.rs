@@ -125,7 +125,7 @@ async fn a_browser_that_resumes_gets_the_alerts_it_missed() {
 }
 
 #[tokio::test]
-async fn pages_are_sent_the_end_of_a_silence() {
+async fn dashboards_are_sent_the_end_of_a_silence() {
     let dashboard = Dashboard::start(&[]).await;
     raise(&dashboard.bus, "a", "web").await;
     let mut browser = dashboard.connect().await;
@@ -292,7 +292,7 @@ async fn acknowledgements_and_silences_are_in_the_stream_of_alerts() {
 }
 
 #[tokio::test]
-async fn a_silence_that_can_never_match_is_refused() {
+async fn a_silence_that_can_never_match_is_rejected() {
     let dashboard = Dashboard::start(&[]).await;
     let mut browser = dashboard.connect().await;
     dashboard.publish(&crate::dashboard::analysis("web", 1, 1.0)).await;

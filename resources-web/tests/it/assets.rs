@@ -17,7 +17,7 @@ fn dashboard_dir() -> tempfile::TempDir {
 }
 
 #[tokio::test]
-async fn a_folder_is_served_with_types_and_caching() {
+async fn a_directory_is_served_with_types_and_caching() {
     let dir = dashboard_dir();
     let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     let index = dashboard.get("/").await;
@@ -55,7 +55,7 @@ async fn text_is_compressed_for_clients_that_accept_gzip() {
 }
 
 #[tokio::test]
-async fn without_a_built_page_a_plain_one_says_how_to_build_it() {
+async fn without_a_built_dashboard_a_page_says_how_to_build_it() {
     let dir = tempfile::tempdir().unwrap();
     let dashboard = Dashboard::start(&["--page-dir", dir.path().to_str().unwrap()]).await;
     for path in ["/", "/index.html"] {
@@ -69,7 +69,7 @@ async fn without_a_built_page_a_plain_one_says_how_to_build_it() {
 }
 
 #[tokio::test]
-async fn an_unchanged_embedded_page_is_not_sent_again() {
+async fn an_unchanged_embedded_file_is_not_sent_again() {
     let dashboard = Dashboard::start(&[]).await;
     let index = dashboard.get("/").await;
     assert_eq!(index.status, 200);
@@ -87,7 +87,7 @@ async fn an_unchanged_embedded_page_is_not_sent_again() {
 }
 
 #[tokio::test]
-async fn the_page_can_be_installed() {
+async fn the_dashboard_can_be_installed_as_an_app() {
     let dir = dashboard_dir();
     let public = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/public");
     for file in std::fs::read_dir(public).unwrap() {

@@ -24,7 +24,7 @@ async fn detail(dashboard: &Dashboard, host: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_figure_stands_beside_the_trackers_sample_also_after_a_restart() {
+async fn a_custom_metric_is_shown_beside_the_trackers_sample_also_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];

@@ -46,7 +46,7 @@ async fn malformed_messages_are_rejected_with_a_reason_and_the_others_are_shown(
 }
 
 #[tokio::test]
-async fn the_level_of_a_cpu_alone_is_shown_without_a_figure() {
+async fn the_level_of_a_cpu_alone_is_shown_without_a_value() {
     let dashboard = Dashboard::start(&[]).await;
     let before_ms = now_ms();
     publish_raw(&dashboard.bus, "web.eu.analysis", r#"{"cpu_result": "HIGH"}"#).await;
@@ -150,7 +150,7 @@ async fn analyses_of_hosts_above_the_limit_are_dropped() {
 }
 
 #[tokio::test]
-async fn a_removed_host_leaves_the_page_until_it_is_added_again() {
+async fn a_removed_host_leaves_the_dashboard_until_it_is_added_again() {
     let dashboard = Dashboard::start(&[]).await;
     dashboard.publish(&analysis("a", 1, 1.0)).await;
     dashboard.publish(&analysis("b", 1, 1.0)).await;

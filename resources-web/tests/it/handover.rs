@@ -138,7 +138,7 @@ async fn history_has_what_the_live_view_skipped_after_a_break_of_the_link() {
 }
 
 #[tokio::test]
-async fn a_wrong_earlier_sample_is_rejected_and_costs_no_other() {
+async fn an_invalid_earlier_sample_is_rejected_without_losing_the_others() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("history.sqlite");
     let dashboard = Dashboard::start(&["--history", file.to_str().unwrap()]).await;

@@ -83,7 +83,7 @@ async fn a_long_range_uses_a_coarser_tier_and_at_most_the_requested_columns() {
 }
 
 #[tokio::test]
-async fn unwritten_samples_are_no_gap_and_count_once() {
+async fn pending_samples_leave_no_gap_and_count_once() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let (first, second) = (sampled_ago("web-1", 0, 25), sampled_ago("web-1", 1, 12));
     for sample in [&first, &second, &sampled_ago("web-1", 2, 1), &second] {
@@ -160,7 +160,7 @@ async fn an_invalid_request_gets_one_sentence() {
 }
 
 #[tokio::test]
-async fn without_history_its_addresses_answer_503() {
+async fn without_history_its_routes_respond_with_503() {
     let dashboard = Dashboard::start(&[]).await;
     dashboard.publish(&sampled_ago("web-1", 0, 0)).await;
     for path in [
@@ -260,7 +260,7 @@ async fn rows_are_exported_as_csv_and_as_json_lines() {
 }
 
 #[tokio::test]
-async fn answers_are_compressed_for_clients_that_accept_gzip() {
+async fn responses_are_compressed_for_clients_that_accept_gzip() {
     let archive = Archive::new();
     archive.fill(1, past_hour_s(), 360);
     let dashboard = start(&archive).await;

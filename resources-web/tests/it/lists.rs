@@ -62,7 +62,7 @@ async fn an_hourly_list_is_everywhere_also_after_a_restart() {
 }
 
 #[tokio::test]
-async fn items_become_unknown_when_their_list_is_stale_or_their_host_silent() {
+async fn items_become_unknown_when_their_list_is_stale_or_their_host_offline() {
     let dashboard = Dashboard::start(&[]).await;
     let reason = async || dashboard.get("/api/v1/items").await.json()["items"][0]["unknown"].take();
     publish(&dashboard, now_ms() - 4_000, backups(1)).await;

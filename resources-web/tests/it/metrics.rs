@@ -19,7 +19,7 @@ async fn hosts(dashboard: &Dashboard) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn every_host_is_there_sorted_by_name() {
+async fn every_host_is_exported_sorted_by_name() {
     let dashboard = Dashboard::start(&[]).await;
     // More than are read at a time.
     let names: Vec<String> = (0..200).map(|number| format!("web-{number:03}")).collect();
@@ -76,7 +76,7 @@ async fn has_no_values(dashboard: &Dashboard, host: &str, silent: f64) -> bool {
 }
 
 #[tokio::test]
-async fn a_silent_host_has_no_level_and_no_values() {
+async fn an_offline_host_has_no_level_and_no_values() {
     let dashboard = Dashboard::start(&[]).await;
     dashboard.publish(&analysis("nas", 1, 5.0)).await;
     eventually("it is there", async || hosts(&dashboard).await == ["nas"]).await;
@@ -95,7 +95,7 @@ async fn a_silent_host_has_no_level_and_no_values() {
 }
 
 #[tokio::test]
-async fn a_host_with_only_figures_has_no_level_and_no_cpu() {
+async fn a_host_with_only_custom_metrics_has_no_level_and_no_cpu() {
     let dashboard = Dashboard::start(&[]).await;
     let body = r#"{"cpu_result":"LOW","figures":[{"name":"queue","value":3}]}"#;
     crate::dashboard::publish_raw(&dashboard.bus, "script.analysis", body).await;

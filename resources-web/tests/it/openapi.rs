@@ -38,7 +38,7 @@ fn example(path: &str, description: &Value) -> String {
 }
 
 #[tokio::test]
-async fn every_address_answers_as_the_file_says() {
+async fn every_route_responds_as_documented() {
     let archive = Archive::new();
     archive.fill(1, past_hour_s(), 100);
     let file = StatusPageFile::new(SHOP);
@@ -149,7 +149,7 @@ async fn every_address_answers_as_the_file_says() {
 }
 
 #[tokio::test]
-async fn acknowledgements_and_silences_are_as_the_file_says() {
+async fn acknowledgements_and_silences_are_as_documented() {
     let dashboard = Dashboard::start(&[]).await;
     raise(&dashboard.bus, "c1d8a04e92b7", "web-1").await;
     dashboard.connect().await.until_alerts(|alerts| alerts.total == 1).await;
@@ -198,7 +198,7 @@ async fn acknowledgements_and_silences_are_as_the_file_says() {
 }
 
 #[tokio::test]
-async fn every_message_of_the_websocket_is_as_the_file_says() {
+async fn every_websocket_message_is_as_documented() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let mut browser = dashboard.connect().await;
     let schemas = Schemas::load();

@@ -120,7 +120,7 @@ async fn the_health_check_asks_a_running_dashboard() {
 }
 
 #[test]
-fn the_log_names_the_file_of_users() {
+fn the_log_names_the_users_file() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("users.sqlite");
     let mut child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
@@ -138,7 +138,7 @@ fn the_log_names_the_file_of_users() {
 }
 
 #[test]
-fn the_log_warns_of_an_open_page_and_of_a_proxy_that_drops_websockets() {
+fn the_log_warns_of_an_open_dashboard_and_of_a_proxy_that_drops_websockets() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
         .args(["--broker-url", "memory:", "--history", "off", "--listen", "127.0.0.1:0"])
         .args(["--log", "info", "--allowed-host", "dashboard.example.com"])

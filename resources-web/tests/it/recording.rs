@@ -47,7 +47,7 @@ async fn a_restarted_dashboard_continues_its_history() {
 }
 
 #[tokio::test]
-async fn a_restarted_dashboard_shows_hosts_that_were_silent_before() {
+async fn a_restarted_dashboard_shows_hosts_that_were_offline_before() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("history.sqlite");
     let history = ["--history", file.to_str().unwrap()];

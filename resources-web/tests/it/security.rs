@@ -15,7 +15,7 @@ const HEADERS: [&str; 7] = [
 ];
 
 #[tokio::test]
-async fn every_kind_of_answer_has_the_security_headers() {
+async fn every_kind_of_response_has_the_security_headers() {
     let dashboard = Dashboard::start(&[]).await;
     for (method, path, headers, status) in [
         ("GET", "/", &[][..], 200),
@@ -49,7 +49,7 @@ async fn every_kind_of_answer_has_the_security_headers() {
 }
 
 #[tokio::test]
-async fn only_its_own_page_and_allowed_ones_may_connect() {
+async fn only_the_servers_own_origin_and_allowed_ones_may_connect() {
     let dashboard = Dashboard::start(&["--allowed-origin", "https://other.example.com"]).await;
     let foreign = dashboard.connect_with(&[("origin", "http://evil.example.com")]).await;
     match foreign {
@@ -134,7 +134,7 @@ async fn idle_connections_do_not_keep_others_out() {
 }
 
 #[test]
-fn serving_other_machines_needs_allow_remote() {
+fn serving_other_hosts_needs_allow_remote() {
     let error = settings(&["--listen", "0.0.0.0:8888"]).unwrap_err();
     assert!(error.to_string().contains("--allow-remote"), "{error}");
     assert!(settings(&["--listen", "[::]:8888"]).is_err());

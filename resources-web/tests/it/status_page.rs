@@ -143,7 +143,7 @@ async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_its_broker_the_page_has_no_news() {
+async fn without_its_broker_the_page_has_no_current_results() {
     let mut broker = tokio::task::spawn_blocking(Nats::start).await.unwrap();
     let file = StatusPageFile::new(SHOP);
     let bus = open_bus(&broker.url(), "resources");
@@ -178,7 +178,7 @@ async fn the_page_is_off_while_its_file_shows_nothing() {
 
 /// In a process of its own, as the mistakes of a process are seen by all its dashboards.
 #[tokio::test]
-async fn a_mistake_changes_nothing_and_an_unknown_name_is_logged() {
+async fn a_settings_error_changes_nothing_and_an_unknown_name_is_logged() {
     let file = StatusPageFile::new(SHOP);
     let log = file.dir.path().join("log");
     let address = SocketAddr::from(([127, 0, 0, 1], free_port()));

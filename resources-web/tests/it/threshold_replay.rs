@@ -47,7 +47,7 @@ async fn replay(dashboard: &Dashboard, query: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_limit_is_replayed_for_a_host_a_label_or_all() {
+async fn a_threshold_is_replayed_for_a_host_a_label_or_all() {
     let archive = Archive::new();
     fill(&archive, 1, "cpu", &[10, 95, 95, 10, 10, 70, 70, 10, 95, 10]);
     fill(&archive, 2, "cpu", &[95, 95, 95, 10]);

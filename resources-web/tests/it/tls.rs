@@ -78,7 +78,7 @@ async fn a_new_certificate_is_used_without_a_restart() {
 }
 
 #[tokio::test]
-async fn this_machine_may_use_http_and_others_are_sent_to_https() {
+async fn this_host_may_use_http_and_others_are_sent_to_https() {
     let dir = tempfile::tempdir().unwrap();
     write_certificate(dir.path());
     let dashboard = serve(&dir, &["--base-path", "/monitor"]).await;

@@ -43,7 +43,7 @@ async fn until(dashboard: &Dashboard, path: &str, pointer: &str, expected: Value
 }
 
 #[tokio::test]
-async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
+async fn locations_agree_and_an_offline_or_broken_one_has_no_vote() {
     let dashboard = Dashboard::start(&["--history", "off"]).await;
     let (mut browser, now) = (dashboard.connect().await, now_ms());
     publish_checks(&dashboard, "p", now, shop(Some("refused"), now - 9_000)).await;
@@ -74,7 +74,7 @@ async fn places_agree_and_a_silent_or_broken_one_has_no_vote() {
 }
 
 #[tokio::test]
-async fn a_check_becomes_unknown_when_its_place_is_late() {
+async fn a_check_becomes_unknown_when_its_location_is_late() {
     let dashboard = Dashboard::start(&[]).await;
     let mut browser = dashboard.connect().await;
     // Its lateness allowance ends in a moment, long before its list is stale.
@@ -86,7 +86,7 @@ async fn a_check_becomes_unknown_when_its_place_is_late() {
 }
 
 #[tokio::test]
-async fn one_failing_place_is_no_outage_while_the_others_are_only_late() {
+async fn one_failing_location_is_no_outage_while_the_others_are_only_late() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let (now, late_ms) = (now_ms(), now_ms() - 3 * MINUTE_MS + 1_500);
     publish_checks(&dashboard, "q", late_ms, shop(None, late_ms - 9_000)).await;

@@ -131,7 +131,7 @@ async fn without_a_user_nobody_has_to_sign_in() {
 }
 
 #[tokio::test]
-async fn each_role_may_do_what_those_before_it_may() {
+async fn each_role_includes_the_lower_roles() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     let mut cookies = vec![String::new()];
@@ -181,7 +181,7 @@ async fn an_error_about_a_password_does_not_quote_it() {
 }
 
 #[tokio::test]
-async fn a_cookie_is_for_this_page_alone() {
+async fn the_session_cookie_is_restricted_to_this_dashboard() {
     let team = Team::new();
     let dashboard = team.dashboard(&["--base-path", "/monitor"]).await;
     let body = json!({"name": "ada", "password": PASSWORD}).to_string();
@@ -205,7 +205,7 @@ async fn a_cookie_is_for_this_page_alone() {
 }
 
 #[tokio::test]
-async fn pages_on_two_ports_of_a_host_do_not_sign_each_other_out() {
+async fn dashboards_on_two_ports_of_a_host_do_not_sign_each_other_out() {
     let team = Team::new();
     let (first, second) = (team.dashboard(&[]).await, team.dashboard(&[]).await);
     // A browser sends the cookies of both to each.
@@ -311,7 +311,7 @@ async fn a_link_sees_that_notifications_fail_and_only_an_admin_sees_why() {
 }
 
 #[tokio::test]
-async fn changes_of_the_command_line_hold_at_once() {
+async fn changes_from_the_command_line_take_effect_at_once() {
     let team = Team::empty();
     let dashboard = team.dashboard(&[]).await;
     let mut anonymous = dashboard.connect().await;
@@ -361,7 +361,7 @@ async fn a_long_message_without_a_login_is_not_read() {
 }
 
 #[tokio::test]
-async fn a_link_shows_the_page_until_its_end() {
+async fn a_link_shows_the_dashboard_until_it_expires() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     // Long enough to store the link and its session on a disk that stalls.
@@ -448,7 +448,7 @@ async fn guesses_are_limited_but_keep_nobody_out_elsewhere() {
 }
 
 #[tokio::test]
-async fn no_password_or_session_is_taken_over_plain_http_from_another_machine() {
+async fn no_password_or_session_is_taken_over_plain_http_from_another_host() {
     let team = Team::new();
     let allowed =
         ["--allowed-origin=http://dashboard.example.com", "--allowed-host=dashboard.example.com"];
@@ -476,7 +476,7 @@ async fn no_password_or_session_is_taken_over_plain_http_from_another_machine() 
 }
 
 #[tokio::test]
-async fn whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
+async fn a_user_whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
     let team = Team::new();
     let dashboard = team.dashboard(&["--user-header", "X-Forwarded-User"]).await;
     let silence = r#"{"host":"web","for_ms":60000}"#;

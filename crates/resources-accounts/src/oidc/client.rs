@@ -188,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_description_only_the_number_of_the_error_is_kept() {
+    fn only_the_error_number_of_a_description_is_kept() {
         for (description, number) in [
             ("AADSTS7000222: The secret s3cret is expired.", "AADSTS7000222"),
             ("s3cret: is wrong", ""),

@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn another_issuer_and_endpoints_without_https_are_refused() {
+    fn another_issuer_and_endpoints_without_https_are_rejected() {
         assert_eq!(check("other", json!(1)).unwrap().issuer, "https://id.example.com/o/");
         let other = check("issuer", json!("https://id.example.com/p")).unwrap_err();
         assert!(other.contains("correct --oidc-issuer"), "{other}");

@@ -52,7 +52,7 @@ fn a_recovery_code_works_once_however_it_is_typed() {
 }
 
 #[test]
-fn other_texts_are_no_code() {
+fn other_texts_are_not_codes() {
     assert!(SecondFactorCode::parse(" 012 345 ") == Some(SecondFactorCode::Totp(12_345)));
     for text in ["", "12345", "1234567", "+12345", "aaaa-aaaa-aaaa-aaa1", "ääääääää"] {
         assert!(SecondFactorCode::parse(text).is_none(), "{text}");

@@ -254,7 +254,7 @@ mod tests {
     use crate::{Role, digest};
 
     #[test]
-    fn sessions_without_room_count_from_memory_and_are_written_later() {
+    fn sessions_on_a_full_disk_work_from_memory_and_are_stored_later() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("users.sqlite");
         let mut users = Users::open(&path).unwrap();

@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_adds_entries_and_removes_none_of_the_operator() {
+    fn the_dashboard_adds_entries_and_keeps_those_of_the_operator() {
         let dashboard = "title = 'Ours'\nnote = []\nshow = [{ host = 'db', name = 'Data' }]";
         let file = joined(dashboard.parse().unwrap());
         let names: Vec<_> = file.entries.iter().map(|entry| &*entry.name).collect();
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_clashes_with_the_operator_gives_way() {
+    fn only_settings_that_conflict_with_the_operators_are_dropped() {
         let mut dashboard =
             "show = [{ check = 'a', name = 'shop' }, { host = 'db', name = 'Data' }]\n\
                         note = [{ at = '2026-02-01T10:00:00Z', text = 'gone', about = ['Mail'] },\

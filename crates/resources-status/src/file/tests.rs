@@ -31,7 +31,7 @@ fn a_file_without_entries_is_off() {
 }
 
 #[test]
-fn a_file_is_read_alike_as_people_save_it() {
+fn line_endings_quotes_and_spaces_do_not_change_the_settings() {
     let plain =
         format!("{SHOP}[[note]]\nat = 2026-01-31 17:00:00\nabout = [\"Shop\"]\ntext = '''a\nb'''");
     let dir = tempfile::tempdir().unwrap();
@@ -70,7 +70,7 @@ fn a_slug_has_the_letters_and_digits_of_a_name() {
 }
 
 #[test]
-fn a_mistake_has_its_line_and_a_remedy() {
+fn an_error_has_its_line_and_a_remedy() {
     let note = |lines: &str| format!("{SHOP}[[note]]\ntext = 'a'\n{lines}");
     let many = (0..=MAX_STATUS_ENTRIES).map(|n| format!("[[show]]\ncheck = 'a'\nname = '{n}'\n"));
     for (text, line, wanted) in [
@@ -127,7 +127,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() })]
 
     #[test]
-    fn any_value_is_rendered_or_refused_with_a_line(
+    fn any_value_is_rendered_or_rejected_with_a_line(
         key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until", "incident"][..]),
         value in any_value(),
     ) {

@@ -43,7 +43,7 @@ fn page(notes: &str, observed: &[Observed]) -> StatusPage {
 }
 
 #[test]
-fn nothing_is_operational_without_news() {
+fn nothing_is_up_without_current_results() {
     let [up, down, unknown] = [Verdict::Up, Verdict::Down, Verdict::Unknown].map(observed);
     let paused = maintained(Verdict::Down, &[NOW]);
     let switched_off = maintained(Verdict::Unknown, &[NOW]);

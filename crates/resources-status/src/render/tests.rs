@@ -48,7 +48,7 @@ fn hostile_texts_stay_text() {
 }
 
 #[test]
-fn page_and_badges_say_that_there_is_no_news() {
+fn page_and_badges_say_that_there_are_no_current_results() {
     let all = [observed(Verdict::Up), observed(Verdict::Up)];
     let [page, _, badges @ ..] = documents(&StatusPage::new(&file(""), &all, News::Away, NOW));
     assert!(page.contains("No current information") && page.contains("31 Jan 2026, 18:00:00 UTC"));

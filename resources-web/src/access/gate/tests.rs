@@ -6,7 +6,7 @@ fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
 }
 
 #[test]
-fn a_tilde_in_history_hides_no_users() {
+fn an_unexpanded_tilde_in_history_does_not_open_the_server() {
     let dir = tempfile::tempdir().unwrap();
     let (users, meant) = (dir.path().join("users"), dir.path().join("meant"));
     let records = LoginRecords { meant_users: Some(meant.clone()), ..LoginRecords::default() };
@@ -19,7 +19,7 @@ fn a_tilde_in_history_hides_no_users() {
 }
 
 #[test]
-fn the_log_warns_when_the_page_does() {
+fn the_log_warns_when_the_dashboard_does() {
     for has_user_header in [false, true] {
         let gate = LoginGate { serves_others: true, has_user_header, ..LoginGate::default() };
         gate.audience(false);
@@ -86,7 +86,7 @@ fn only_a_server_that_lost_no_users_has_a_code_for_the_first_admin() {
 }
 
 #[test]
-fn a_provider_without_a_local_admin_is_warned_of() {
+fn single_sign_on_without_a_local_admin_logs_a_warning() {
     let dir = tempfile::tempdir().unwrap();
     let users = Users::open(&dir.path().join("users")).unwrap();
     users.add_user("ada", Role::Operator, &resources_accounts::HashedPassword::dummy(), 1).unwrap();

@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn the_relay_is_used_where_it_is_on_and_the_page_has_a_public_name() {
+    fn the_relay_is_used_where_it_is_on_and_the_dashboard_has_a_public_name() {
         let url = |text: &str| Ok(Some(text.to_owned()));
         assert_eq!(
             via("hub:8888", Transport::Https, json!({}), true),

@@ -67,7 +67,7 @@ async fn the_limit_shortens_neither_hosts_nor_counts() {
 }
 
 #[tokio::test]
-async fn groups_span_hosts_and_that_with_the_worst_item_comes_first() {
+async fn groups_span_hosts_and_the_group_with_the_worst_item_comes_first() {
     let live = live(Duration::ZERO);
     for (host, state) in [("a", "ok"), ("b", "failed")] {
         let mut list = containers(&[("alone", "ok", 1), ("cms", "ok", 1), ("db", state, 1)]);
@@ -89,7 +89,7 @@ async fn groups_span_hosts_and_that_with_the_worst_item_comes_first() {
 }
 
 #[tokio::test]
-async fn an_item_of_a_silent_host_has_no_values() {
+async fn an_item_of_an_offline_host_has_no_values() {
     let found = serde_json::to_value(search("host=c")).unwrap();
     let item = json!({"host": "c", "kind": "container", "name": "db", "state": "unknown",
         "unknown": "silent", "values": {}, "facts": {}});
@@ -100,7 +100,7 @@ async fn an_item_of_a_silent_host_has_no_values() {
 }
 
 #[test]
-fn a_wrong_parameter_is_refused_with_what_is_allowed() {
+fn a_wrong_parameter_is_rejected_with_what_is_allowed() {
     for (sent, words) in [
         ("state=broken", "failed, warning, unknown, ok or none"),
         ("limit=10001", "from 0 to 10000"),

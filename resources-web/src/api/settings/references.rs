@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_move_over_those_of_the_new_name_or_end() {
+    fn a_rename_merges_the_settings_of_a_host_and_a_removal_deletes_them() {
         let settings =
             json!({"host": {"a": {"note": "new"}, "b": {"note": "old", "paused": true}}});
         let ended = json!({"path": ["host", "a"], "value": null});
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_check_leaves_rules_and_status_page_and_a_host_of_its_name_stays() {
+    fn removing_a_check_drops_its_references_but_keeps_a_host_of_the_same_name() {
         let mut settings = json!({
             "check": {"a": {"hold": "1m"}, "b": {"depends_on": [{"check": "a"}, {"host": "a"}]}},
             "default": {"metrics": {"check:a:duration": {"raise": 1}}},

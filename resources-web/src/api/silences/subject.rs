@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_silence_that_can_never_match_is_refused_with_a_remedy() {
+    fn a_silence_that_can_never_match_is_rejected_with_a_remedy() {
         for resource in
             ["", "mem", "Memory", "cpu ", "disk", "/var", "disk:/var/", "disk:*", "service:nginx"]
                 .into_iter()

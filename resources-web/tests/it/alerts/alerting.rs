@@ -31,7 +31,7 @@ pub(crate) async fn fail_target(bus: &Bus, every_ms: u64) -> Value {
 }
 
 #[tokio::test]
-async fn pages_the_api_and_metrics_say_whether_alerting_is_on_and_the_server_stays_ready() {
+async fn websocket_api_and_metrics_report_whether_alerting_is_on_and_the_server_stays_ready() {
     let dashboard = Dashboard::start(&[]).await;
     let mut browser = dashboard.connect().await;
     let is_shown = async |state: &str, metric: u8| {

@@ -99,7 +99,7 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_documented_rights_of_the_page_are_enough_and_allow_no_forged_alert() {
+async fn the_documented_broker_permissions_are_enough_and_allow_no_forged_alert() {
     // Those of docs/internals/brokers.md.
     let permissions =
         r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";

@@ -19,7 +19,7 @@ async fn hosts(dashboard: &Dashboard, field: &str) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_silent() {
+async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_offline() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("history.sqlite");
     let arguments = ["--history", file.to_str().unwrap(), "--forget-after", "1h"];
@@ -49,7 +49,7 @@ async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_silent
 }
 
 #[tokio::test]
-async fn a_healthy_machine_does_not_hide_the_problem_of_one_with_the_same_name() {
+async fn a_healthy_host_does_not_hide_the_problem_of_one_with_the_same_name() {
     let dashboard = Dashboard::start(&[]).await;
     raise_of(&dashboard.bus, "web", "failed", Some("host-name")).await;
     dashboard.connect().await.until_alerts(|alerts| alerts.total == 1).await;

@@ -40,7 +40,7 @@ async fn each_host_with_the_label_gets_a_silence_of_the_same_times() {
 }
 
 #[tokio::test]
-async fn a_label_that_no_host_has_is_refused() {
+async fn a_label_that_no_host_has_is_rejected() {
     let dashboard = Dashboard::start(&[]).await;
     add_labelled(&dashboard, "db-1", "role=db").await;
     for (label, for_ms, status, words) in [

@@ -14,7 +14,7 @@ fn is_halted(alerts: &Alerts) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn pages_see_that_alerts_cannot_be_written_and_which_are_missing() {
+async fn dashboards_see_that_alerts_cannot_be_written_and_which_are_missing() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("history.db");
     let dashboard = Dashboard::start(&["--history", file.to_str().unwrap()]).await;

@@ -21,7 +21,7 @@ async fn starts_closed(team: &Team, args: &[&str]) -> bool {
 }
 
 #[tokio::test]
-async fn a_mistyped_path_opens_no_page_for_others() {
+async fn a_mistyped_path_does_not_open_a_server_for_other_hosts() {
     let team = Team::empty();
     assert!(starts_closed(&team, &FOR_OTHERS).await);
     let dashboard = team.dashboard(&FOR_OTHERS).await;
@@ -35,7 +35,7 @@ async fn a_mistyped_path_opens_no_page_for_others() {
 }
 
 #[tokio::test]
-async fn a_mistyped_path_opens_no_page_at_the_first_start_after_an_upgrade() {
+async fn a_mistyped_path_does_not_open_the_server_after_an_upgrade() {
     let team = Team::new();
     // Earlier versions wrote no marks.
     let dir = tempfile::tempdir().unwrap();
@@ -48,7 +48,7 @@ async fn a_mistyped_path_opens_no_page_at_the_first_start_after_an_upgrade() {
 }
 
 #[tokio::test]
-async fn a_mistyped_path_opens_no_page_for_this_machine() {
+async fn a_mistyped_path_does_not_open_a_local_server() {
     let team = Team::new();
     for typo in ["user.sqlite", "missing/users.sqlite"] {
         let path = team.path.with_file_name(typo);
@@ -72,7 +72,7 @@ async fn an_optional_login_opens_a_new_server_until_it_has_had_a_user() {
 }
 
 #[tokio::test]
-async fn a_lost_file_closes_the_page_until_a_person_opens_it() {
+async fn a_lost_file_closes_the_dashboard_until_a_person_opens_it() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     // Its last user was removed on purpose, but not for this server.
@@ -95,7 +95,7 @@ async fn a_lost_file_closes_the_page_until_a_person_opens_it() {
 }
 
 #[tokio::test]
-async fn a_page_for_others_that_never_had_a_user_works_and_warns() {
+async fn a_server_for_other_hosts_that_never_had_a_user_works_and_warns() {
     let team = Team::empty();
     // As an earlier version left it.
     drop(team.users());

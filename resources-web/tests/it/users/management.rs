@@ -38,7 +38,7 @@ async fn assert_all_rejected(dashboard: &Dashboard, headers: &[(&str, &str)], st
 }
 
 #[tokio::test]
-async fn only_an_admin_on_the_own_page_changes_people_and_each_change_is_logged() {
+async fn only_an_admin_from_the_own_origin_changes_accounts_and_each_change_is_logged() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     let link = team.secret("lobby", AccountKind::Link, Role::Viewer, Some(now_ms() + 3_600_000));
@@ -94,7 +94,7 @@ async fn no_password_or_new_secret_travels_over_plain_http() {
 }
 
 #[tokio::test]
-async fn a_locked_page_changes_only_the_own_password_and_limits_guesses_at_it() {
+async fn with_editing_locked_users_change_only_their_own_password_and_guesses_are_limited() {
     let team = Team::new();
     let dashboard = team.dashboard(&["--editing", "off"]).await;
     let cookies = [sign_in(&dashboard, "ada").await, sign_in(&dashboard, "ada").await];
@@ -140,7 +140,7 @@ async fn without_users_a_stranger_is_no_admin_and_cannot_guess_the_code() {
 }
 
 #[tokio::test]
-async fn a_personal_server_has_an_admin_only_on_its_own_machine() {
+async fn a_personal_server_has_an_admin_only_on_its_own_host() {
     let team = Team::empty();
     let users = ["--users", team.path.to_str().unwrap()];
     let dashboard = Dashboard::start_personal(&users).await;

@@ -42,7 +42,7 @@ async fn with_code(dashboard: &Dashboard, password: &str, code: &str, client: u8
 }
 
 #[tokio::test]
-async fn it_holds_only_with_the_password_and_a_right_code() {
+async fn turning_2fa_on_needs_the_password_and_a_correct_code() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
     let cookie = sign_in(&dashboard, "vera").await;

@@ -172,7 +172,7 @@ async fn a_code_is_of_use_only_to_the_browser_that_began() {
 }
 
 #[tokio::test]
-async fn wrong_answers_sign_nobody_in_and_nobody_out() {
+async fn invalid_responses_sign_nobody_in_and_nobody_out() {
     let company = Company::start(Team::new()).await;
     let session = company.sign_in().await.unwrap();
     for claims in [

@@ -80,7 +80,7 @@ fn each_claim_is_checked() {
 }
 
 #[test]
-fn tokens_without_a_signature_or_with_a_shared_secret_are_refused() {
+fn tokens_without_a_signature_or_with_a_shared_secret_are_rejected() {
     let none = unsigned(&json!({"alg": "none"}), &claims());
     assert!(matches!(problem(&format!("{none}.")), Some(TokenError::Malformed)));
     let shared = unsigned(&json!({"alg": "HS256", "kid": "1"}), &claims());
@@ -140,7 +140,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(30), ..ProptestConfig::default() })]
 
     #[test]
-    fn a_changed_token_is_refused(at in any::<prop::sample::Index>(), text in "\\PC{0,3}") {
+    fn a_changed_token_is_rejected(at in any::<prop::sample::Index>(), text in "\\PC{0,3}") {
         let token = signed(&json!({"alg": "ES256"}), &claims());
         let at = at.index(token.len());
         let changed = format!("{}{text}{}", &token[..at], &token[at + 1..]);

@@ -64,7 +64,7 @@ fn only_a_command_demotes_or_removes_the_last_admin_with_a_password() {
 }
 
 #[test]
-fn a_change_to_an_account_that_was_changed_meanwhile_is_refused() {
+fn a_change_to_an_account_that_was_changed_meanwhile_is_rejected() {
     let (mut users, _dir) = team();
     let seen = Some(users.change_log().revision("vera").unwrap());
     users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Viewer, &hash("z")), None).unwrap();
@@ -75,7 +75,7 @@ fn a_change_to_an_account_that_was_changed_meanwhile_is_refused() {
 }
 
 #[test]
-fn a_token_has_at_most_the_role_of_its_maker_and_ends_with_it() {
+fn a_token_has_at_most_the_role_of_its_creator_and_is_revoked_with_it() {
     let (mut users, _dir) = team();
     let first = admin_token(&mut users, "bob", "first", None);
     let second = admin_token(&mut users, "first", "second", None);
@@ -105,7 +105,7 @@ fn a_token_that_is_kept_gains_no_role() {
 }
 
 #[test]
-fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
+fn no_account_frees_a_token_from_a_creator_that_it_depends_on() {
     let (mut users, _dir) = team();
     admin_token(&mut users, "bob", "first", None);
     admin_token(&mut users, "first", "second", None);
@@ -123,7 +123,7 @@ fn no_account_frees_a_token_from_a_maker_that_it_depends_on() {
 }
 
 #[test]
-fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
+fn a_removal_does_not_revoke_a_token_that_the_editor_has_not_seen() {
     let (mut users, _dir) = team();
     let added =
         users.edit(&by("ada"), "zoe", Edit::AddUser(Role::Admin, &hash("z")), None).unwrap();
@@ -139,7 +139,7 @@ fn a_token_that_was_made_meanwhile_does_not_end_unseen() {
 }
 
 #[test]
-fn a_token_with_an_end_makes_nothing_that_ends_later() {
+fn a_token_cannot_create_tokens_that_outlive_it() {
     let (mut users, _dir) = team();
     admin_token(&mut users, "ada", "brief", Some(NOW_MS + 10));
     let secret = Secret::random().unwrap();
@@ -209,7 +209,7 @@ fn the_log_is_bounded_and_forgets_removed_users() {
 }
 
 #[test]
-fn an_own_password_keeps_only_the_own_session() {
+fn changing_the_own_password_ends_the_other_sessions() {
     let (mut users, _dir) = team();
     let proof = SignInProof::Password("vera".into(), hash("vera"));
     for session in [[1; 32], [2; 32]] {
@@ -224,7 +224,7 @@ fn an_own_password_keeps_only_the_own_session() {
 }
 
 #[test]
-fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
+fn a_repair_keeps_the_log_and_the_creators_of_tokens() {
     let (mut users, dir) = team();
     admin_token(&mut users, "ada", "script", None);
     drop(users);
@@ -237,7 +237,7 @@ fn a_repair_keeps_the_log_and_the_makers_of_tokens() {
 }
 
 #[test]
-fn a_repair_makes_a_viewer_of_a_token_whose_maker_is_lost() {
+fn a_repair_makes_a_viewer_of_a_token_whose_creator_is_lost() {
     let (mut users, dir) = team();
     let tokens = ["ada", "bob"]
         .map(|creator| admin_token(&mut users, creator, &format!("of {creator}"), None));

@@ -73,7 +73,7 @@ async fn released_names_labels_and_values_stay() {
 }
 
 #[tokio::test]
-async fn other_metrics_and_lists_get_names_by_themselves() {
+async fn other_metrics_and_lists_get_derived_names() {
     assert_has(
         r#"load_5m 2
         load_per_core 0.5
@@ -112,7 +112,7 @@ async fn every_gauge_has_lines_and_no_series_comes_twice() {
 }
 
 #[tokio::test]
-async fn a_silent_host_has_unknown_lists_and_no_values() {
+async fn an_offline_host_has_unknown_lists_and_no_values() {
     let live = live(Duration::ZERO);
     live.receive_now("a", 1, json!({"lists": [containers(&[("db", "ok", 5)])]}));
     live.silence("a");
@@ -137,6 +137,6 @@ async fn a_long_gauge_is_one_group_over_several_pages() {
 }
 
 #[test]
-fn no_hosts_are_no_lines() {
+fn a_fleet_without_hosts_has_no_lines() {
     assert_eq!(pages(Vec::new()).count(), 0);
 }
