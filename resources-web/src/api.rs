@@ -1,4 +1,7 @@
-//! The handler of every address, in the table of `routes`.
+//! The HTTP API: one module of handlers for each group of routes.
+//!
+//! `routes` has the table of all routes, and `request` the extractors that handlers take. Beside
+//! each handler, a `describe` function that only tests compile documents it for `reference`.
 
 mod alerts;
 pub(crate) mod check_import;
@@ -43,7 +46,7 @@ pub(crate) use host_management::run_host_moves;
 pub use metrics::{HostMetric, host_metrics};
 pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
 
-/// Runs `work`, which takes milliseconds, on a thread where it delays no WebSocket.
+/// Runs CPU-heavy `work` on a blocking thread, so that it does not delay the WebSockets.
 async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> ApiResult<T> {
@@ -57,7 +60,7 @@ fn host_name(name: &str) -> ApiResult<HostName> {
     HostName::new(name).map_err(ApiError::bad_request)
 }
 
-/// The answer for a host without history.
+/// The 404 for a host that history does not know.
 fn unknown_host(host: &str) -> ApiError {
     ApiError::missing(format!("history has no host {host}"))
 }

@@ -1,4 +1,5 @@
-//! `/api/v1/alerts`: active alerts and cleared ones, and their acknowledgement.
+//! Lists active and cleared alerts, acknowledges them, and reports the state of alerting
+//! (`/api/v1/alerts` and `/api/v1/alerting`).
 
 use std::collections::HashSet;
 
@@ -94,7 +95,8 @@ fn sheet(alerts: &[AlertEntry]) -> Sheet {
     sheet
 }
 
-/// An alert that cleared between the two searches is in both results: this keeps its cleared entry.
+/// Keeps only the cleared entry of an alert that cleared between the two searches, and so is in
+/// both results.
 fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
     let cleared = found.iter().filter(|entry| entry.cleared_ms.is_some());
     let cleared: HashSet<Box<str>> = cleared.map(|entry| entry.id.clone()).collect();
@@ -102,14 +104,15 @@ fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
     found
 }
 
-/// Cleared alerts: those in the database, and those that are yet to be written there.
+/// Returns a page of cleared alerts, from the database and from those that wait to be written.
 async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntry>> {
     let is_in_page = |entry: &&AlertEntry| {
         let position = (entry.cleared_ms.unwrap_or(0), &entry.id);
         let is_behind = |(cleared_ms, id): &(u64, Box<str>)| position < (*cleared_ms, id);
         page.filter.matches(entry) && page.after.as_ref().is_none_or(is_behind)
     };
-    // Read before the database: an alert that is written meanwhile is then in both, not in neither.
+    // Read these before the database. An alert that is written in between is then found twice,
+    // instead of not at all.
     let mut found: Vec<AlertEntry> =
         state.live.alerts(|board| board.unwritten_cleared().filter(is_in_page).cloned().collect());
     let limit = page.limit;
@@ -124,7 +127,7 @@ async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntr
     Ok(found)
 }
 
-/// The alert `id`, as `visitor` may see it.
+/// Returns the alert `id`, without the details that the visitor may not see.
 pub(super) async fn find(cx: &Context, id: String) -> ApiResult<AlertEntry> {
     let Context { state, visitor, .. } = cx;
     let entry = match state.live.alerts(|board| board.entry(&id).cloned()) {
@@ -169,7 +172,7 @@ pub(super) async fn alerting(cx: Context) -> ApiResult<Json<Alerting>> {
     Ok(Json(alerting_for_visitor(&cx)))
 }
 
-/// The state of alerting, as far as `visitor` may see it.
+/// Returns the state of alerting, without the failure causes that the visitor may not see.
 fn alerting_for_visitor(cx: &Context) -> Alerting {
     let mut alerting = cx.state.live.alerts(|board| board.alerting().clone());
     if !cx.visitor.sees_causes() {
@@ -181,9 +184,9 @@ fn alerting_for_visitor(cx: &Context) -> Alerting {
 /// The parameters of a request for alerts.
 #[derive(Debug)]
 struct AlertQuery {
-    /// Whether it asks for active alerts.
+    /// Whether active alerts are included.
     active: bool,
-    /// Whether it asks for cleared ones.
+    /// Whether cleared alerts are included.
     cleared: bool,
     filter: Filter,
     limit: usize,
@@ -218,23 +221,24 @@ impl AlertQuery {
 
 fn alert_kind(word: &str) -> ApiResult<AlertKind> {
     serde_json::from_value(word.into()).map_err(|error| {
-        // Its error lists the kinds, also those that are added later.
+        // Take the list of kinds from serde's error, so that it includes kinds that are added
+        // later.
         let error = error.to_string().replace('`', "");
         let kinds = error.rsplit_once(", expected ").map_or(&*error, |(_, kinds)| kinds);
         ApiError::bad_request(format!("kind must be {kinds}, not {word:?}"))
     })
 }
 
-/// The last alert of an answer, after which the next one continues.
+/// The last alert of a page. The next page begins after it.
 #[derive(Debug)]
 struct Cursor {
     is_cleared: bool,
-    /// When it cleared, or began while it is active, and its id.
+    /// The time at which the alert cleared (or began, if it is active), and its id.
     last: (u64, Box<str>),
 }
 
 impl Cursor {
-    /// The text that [`read`](Self::read) takes.
+    /// Returns the cursor for the page after `last`, in the form that [`read`](Self::read) parses.
     fn after(last: &AlertEntry) -> Box<str> {
         let AlertEntry { id, since_ms, cleared_ms, .. } = last;
         match cleared_ms {

@@ -1,5 +1,8 @@
-//! `/api/v1/check-import`: converts the file of another tool, and stores nothing. The dashboard saves the
-//! result as any other setting, so the same restrictions apply.
+//! Converts an uploaded file of another monitoring tool to checks and jobs
+//! (`/api/v1/check-import`).
+//!
+//! Nothing is stored here. The dashboard saves the result like any other setting, so the same
+//! restrictions apply.
 
 use std::io;
 use std::time::Duration;
@@ -19,10 +22,11 @@ use crate::protocol::{CheckImport, ImportedEntry};
 
 pub(crate) const PATH: &str = "/api/v1/check-import";
 
-/// How long an upload may stand still.
+/// How long an upload may send nothing.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// An upload takes room in the temporary directory, so a second one is refused.
+/// Allows one upload at a time, because each takes space in the temporary directory. A second one
+/// is rejected.
 static UPLOADS: Semaphore = Semaphore::const_new(1);
 
 pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImport>> {
@@ -30,7 +34,7 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     let busy = |_| ApiError::unavailable("another import is in progress; try again");
     let permit = UPLOADS.try_acquire().map_err(busy)?;
     let upload = receive(body).await?;
-    // The conversion goes on if the browser leaves.
+    // The thread holds the permit, because the conversion continues if the browser disconnects.
     let converted = run_blocking(move || (upload.convert(), permit).0).await?;
     let Converted { tool, entries, general_notes, variables, left_out, .. } =
         converted.map_err(ApiError::bad_request)?;
@@ -50,6 +54,7 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     }))
 }
 
+/// Streams the request body into a temporary file.
 async fn receive(body: Body) -> ApiResult<Upload> {
     let unwritable = |error: io::Error| {
         ApiError::unavailable(format!(

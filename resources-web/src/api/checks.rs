@@ -1,4 +1,4 @@
-//! `/api/v1/checks`: the checks as their places agree on them now.
+//! Lists the checks with the verdict that their locations currently agree on (`/api/v1/checks`).
 
 use std::collections::HashMap;
 use std::slice;
@@ -38,6 +38,8 @@ pub(super) async fn checks(cx: Context) -> ApiResult {
     run_blocking(move || format.respond("checks", &list, |list| sheet(&list.checks))).await?
 }
 
+/// Adds the latest results of each check, or the latest runs of each job, if the parameter
+/// `results` asks for them.
 async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> ApiResult<()> {
     let Some(count) = query.number("results", 1..=MAX_CHECK_RESULTS as u64)? else { return Ok(()) };
     let count = count.try_into().unwrap_or(usize::MAX);
@@ -64,7 +66,8 @@ async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> A
     Ok(())
 }
 
-/// By the default rule where the rules cannot be read: the list must not fail for that.
+/// Sets `needs_renewal` for each certificate. If the rules cannot be read, the default threshold
+/// applies, so that the list still works.
 async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
     if checks
         .iter()
@@ -83,7 +86,7 @@ async fn evaluate_certificates(state: &AppState, checks: &mut [Check]) {
     }
 }
 
-/// A row for each check and place, and for each job.
+/// Builds the CSV, with a row for each location of a check, and one for each job.
 fn sheet(checks: &[Check]) -> Sheet {
     let mut sheet = Sheet::new(
         "check,verdict,since_utc,cause,uptime_percent,place,vote,target,text,duration_ms,\
@@ -123,7 +126,8 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
-/// Adds what the databases know: maintenance, and the uptime in `period`.
+/// Adds what the live state lacks: the renewal of certificates, maintenance, and the uptime in
+/// `period`.
 async fn add_details(
     state: &AppState,
     checks: &mut [Check],
@@ -132,7 +136,8 @@ async fn add_details(
 ) -> ApiResult<()> {
     evaluate_certificates(state, checks).await;
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
-    // The verdicts are shown also while the file is damaged or busy, as the hosts are.
+    // Ignore read errors: verdicts, like hosts, are shown even while the database is damaged or
+    // busy.
     let wanted = subjects.clone();
     let planned =
         state.alerts.read(move |connection| Planned::read(connection, now_ms..now_ms + 1, &wanted));

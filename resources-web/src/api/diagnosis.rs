@@ -1,4 +1,5 @@
-//! `/api/v1/alerts/{id}` and `/api/v1/hosts/{host}/changes`: one alert in full, and what else changed.
+//! Serves the data for diagnosing an alert: the alert in full (`/api/v1/alerts/{id}`), and the
+//! metrics and alerts that changed around it (`/api/v1/hosts/{host}/changes`).
 
 use axum::Json;
 use axum::extract::Path;
@@ -16,7 +17,7 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{AlertReport, HostChanges};
 
 const PARAMETERS: &[&str] = &["from", "to", "limit"];
-/// Most entries of each list in a response.
+/// The maximum length of each list in a response.
 const MAX_ENTRIES: usize = 100;
 const DEFAULT_METRICS: usize = 8;
 const DEFAULT_RANGE_MS: u64 = 15 * 60_000;
@@ -43,7 +44,8 @@ pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let (name, retention) = (host.clone(), cx.state.history.retention().unwrap_or_default());
     let moved = reader
         .read_values(move |view| read::moved(view, &name, range, limit, &retention, now_ms()));
-    // A new host is not in history yet, and the hub and the checks have only alerts.
+    // These hosts have no history, but are no 404: a new host is not stored yet, and the
+    // pseudo-hosts of the hub and the checks have only alerts.
     let is_known = Alert::is_reserved_host(host.as_str())
         || cx.state.live.fleet(|fleet| fleet.has(host.as_str()));
     let moved = moved

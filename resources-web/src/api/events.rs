@@ -1,7 +1,7 @@
-//! Events that users send: acknowledgements and silences.
+//! Publishes the events that users cause: acknowledgements, silences and removals of hosts.
 //!
-//! An event is published, and counts once it comes back through the stream of alerts. So all servers
-//! agree, and none loses it.
+//! An event takes effect only when it comes back through the stream. So all web servers agree, and
+//! none loses it.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
-/// For the reference.
+/// The explanation of this delay in the reference.
 #[cfg(test)]
 pub(super) const TAKES_EFFECT: &str = "The request becomes an event on the bus. It takes effect when \
     that comes back through the stream: a moment after the response, and on all web servers.";
@@ -21,7 +21,7 @@ pub(super) const TAKES_EFFECT: &str = "The request becomes an event on the bus. 
 /// How long the broker may take to confirm.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Publishes `event` about `host`, and waits until the broker has it.
+/// Publishes `event` about `host`, and waits for the broker's confirm.
 pub(super) async fn publish<T: Serialize>(
     state: &AppState,
     host: HostName,
@@ -32,7 +32,7 @@ pub(super) async fn publish<T: Serialize>(
     let topic = Topic::from(RoutingKey::new(host, kind));
     let message = Message::json(topic, event, timestamp_ms, TraceParent::begin())
         .map_err(ApiError::bad_request)?;
-    // Retried until confirmed: an event that arrives twice counts once.
+    // Retrying is safe, because an event that arrives twice counts once.
     let publisher = state.bus.publisher();
     let publishing = publisher.publish_until_confirmed(&message);
     let reason = match timeout(CONFIRM_TIMEOUT, publishing).await {

@@ -1,4 +1,5 @@
-//! `/api/v1/export`: stored rows as text, as fast as the client reads them.
+//! Streams rows of history as CSV or JSON lines, as fast as the client reads them
+//! (`/api/v1/export`).
 
 mod format;
 
@@ -20,7 +21,8 @@ use format::ExportFormat;
 
 const PARAMETERS: &[&str] = &["host", "resource", "metric", "from", "to", "tier", "format"];
 
-/// Rows read and sent at a time: about 100 KB of text, read in a few milliseconds.
+/// The number of rows that are read and sent at a time: about 100 KB of text, which takes a few
+/// milliseconds to read.
 const PAGE_ROWS: usize = 2_000;
 
 pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
@@ -36,7 +38,7 @@ pub(super) async fn export(cx: Context) -> ApiResult<impl IntoResponse> {
     Ok((headers, Body::from_stream(pages(reader.clone(), wanted, format))))
 }
 
-/// The hosts of these names; every host without names.
+/// Looks up the hosts with these names. No names means all hosts.
 async fn hosts(reader: &Reader, names: Vec<Box<str>>) -> ApiResult<Hosts> {
     if names.is_empty() {
         return Ok(Hosts::After(0));
@@ -60,8 +62,8 @@ async fn hosts(reader: &Reader, names: Vec<Box<str>>) -> ApiResult<Hosts> {
     }
 }
 
-/// The text, a page at a time. A page is read when the client has received the one before it, so a
-/// slow client occupies neither a connection to the database nor a thread.
+/// Returns the response body as a stream of pages. A page is read only when the client has received
+/// the previous one, so a slow client occupies neither a database connection nor a thread.
 fn pages(
     reader: Reader,
     wanted: Wanted,

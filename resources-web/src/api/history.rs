@@ -1,4 +1,5 @@
-//! `/api/v1/hosts/{host}/history`: one host over time, in columns.
+//! Reads the stored history of a host: its metrics over time (`/api/v1/hosts/{host}/history`), its
+//! series and its tracker's runs. `/api/v1/history` reports the state of history as a whole.
 
 use axum::Json;
 use axum::response::IntoResponse;
@@ -30,7 +31,7 @@ struct HistoryQuery {
     range: Range,
     points: usize,
     resources: Vec<Box<str>>,
-    /// The kind of a list, and one of its columns.
+    /// The kind of a list and one of its columns, such as `container` and `memory`.
     stack: Option<(String, String)>,
 }
 
@@ -129,7 +130,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let mut series = stored.unwrap_or_else(|| {
         resources.iter().map(|resource| Series::empty(resource, grid.columns)).collect()
     });
-    // While history lags, the live view still has the last minutes of a few metrics.
+    // History may lag behind, but the live state has the last minutes of a few metrics.
     let (start_ms, end_ms) = (grid.start_ms, grid.end_ms());
     if let Some(recent) = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms))
     {
@@ -147,7 +148,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     }))
 }
 
-/// Completes the columns from the database with samples in memory.
+/// Completes the stored series with the samples that are still in memory.
 fn add_recent_samples(series: &mut [Series], recent: &RecentSamples, grid: Grid) {
     let mut cells = vec![Rollup::default(); grid.columns];
     for one in series.iter_mut().filter(|one| fleet::is_kept(&one.resource)) {
@@ -209,7 +210,7 @@ pub(super) async fn status(cx: Context) -> ApiResult<impl IntoResponse> {
     let history = &cx.state.history;
     let overview = match history.reader() {
         Some(reader) => match reader.read(Overview::read).await {
-            // This answer is where programs learn of the damage.
+            // Do not fail: this response is how programs learn that the file is damaged.
             Err(_) if reader.database().damage().is_some() => Overview::default(),
             overview => overview?,
         },

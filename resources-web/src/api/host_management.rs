@@ -1,5 +1,8 @@
-//! `/api/v1/machines`: adds, renames and removes machines. `resources hub serve` has the rights for that;
-//! this server decides who may ask, and how the request reached the hub.
+//! Adds, renames and removes hosts (`/api/v1/machines`).
+//!
+//! These changes need root, so `resources hub serve` makes them. The web server checks the
+//! visitor's role, works out the address at which a host can reach the hub, and passes the request
+//! on. The API calls an install command an "offer".
 
 mod address;
 #[cfg(test)]
@@ -29,12 +32,14 @@ use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["after"];
 
+/// Lists the hosts that have credentials, and the newest install command.
 pub(super) async fn list(cx: Context) -> ApiResult<Json<Machines>> {
     let after = cx.query(PARAMETERS)?.number("after", 0..=u64::MAX)?;
     let found: Option<Machines> = try_call_hub(&cx.state, &MachineRequest::Look { after }).await?;
     let mut hosts = found.unwrap_or_default();
     hosts.has_relay = cx.state.settings.args.relay.relay.is_some();
     hosts.settings_problem.clone_from(&cx.state.moves.problem.borrow());
+    // The command contains a secret, so it is not sent over plain HTTP.
     if let Some(command) =
         hosts.offer.as_mut().filter(|_| cx.connection.transport == Transport::Plain)
     {
@@ -51,6 +56,7 @@ pub(super) async fn create_command(
     request_command(&cx, &address, body.parse()?).await
 }
 
+/// Asks the hub for an install command.
 async fn request_command(
     cx: &Context,
     address: &DashboardAddress,
@@ -80,12 +86,14 @@ pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Jso
 pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedMachine>> {
     cx.require_editing()?;
     let NewRemoval { host } = body.parse()?;
-    // In a task, so that a browser that leaves does not stop it halfway.
+    // A separate task is not cancelled halfway when the browser disconnects.
     let by = cx.author()?;
     let removing = tokio::spawn(removal(cx.state, by, host));
     removing.await.map_err(|_| ApiError::internal())?.map(Json)
 }
 
+/// Removes `host` through the hub. Without a hub it publishes the removal itself, and the host
+/// keeps its credentials.
 async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedMachine> {
     let request = MachineRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = try_call_hub(&state, &request).await?;
@@ -106,6 +114,7 @@ pub(super) async fn changes(cx: Context) -> ApiResult<Json<MachineChanges>> {
     Ok(Json(found.unwrap_or_default()))
 }
 
+/// Undoes a rename, by creating the install command that restores the former name.
 pub(super) async fn undo(
     cx: Context,
     address: DashboardAddress,

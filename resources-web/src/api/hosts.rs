@@ -1,4 +1,5 @@
-//! `/api/v1/hosts`: the current state of every host, and all that is known of one.
+//! Serves the current state of all hosts and of one host (`/api/v1/hosts`), a host's name after
+//! renames, and its rules.
 
 mod sheet;
 
@@ -37,7 +38,7 @@ pub(super) async fn hosts(cx: Context) -> ApiResult {
     Ok(([(CONTENT_TYPE, "application/json")], body).into_response())
 }
 
-/// The same message as a page gets that shows the host.
+/// Responds with the message that the WebSocket sends to a dashboard that shows the host.
 pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
     let format = Format::from_query(&cx.lenient_query(HOST_PARAMETERS)?)?;
     let known = cx.state.live.detail(host.as_str(), None, now_ms());

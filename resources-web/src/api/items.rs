@@ -1,4 +1,5 @@
-//! `/api/v1/items`: the items of the lists of all hosts, such as all failed services.
+//! Searches the containers, services, drives and other items of all hosts, for example for all
+//! failed services (`/api/v1/items`).
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
@@ -53,7 +54,8 @@ async fn find(live: &Live, mut search: Search) -> ApiResult<FleetItems> {
     let permit = live.search_permit().await;
     let lists = live.fleet(Fleet::all_lists);
     search.display_names = live.fleet(Fleet::display_names);
-    // A large fleet has a million items. The thread has the permit, as it goes on when a client leaves.
+    // A large fleet has a million items, so the search blocks. The thread holds the permit, because
+    // it continues when the client disconnects.
     let found = tokio::task::spawn_blocking(move || {
         let _permit = permit;
         search.run(&lists, now_ms())
@@ -64,7 +66,7 @@ async fn find(live: &Live, mut search: Search) -> ApiResult<FleetItems> {
     })
 }
 
-/// The parameters of a request. An empty one matches everything.
+/// The parameters of a search. An empty filter matches everything.
 #[derive(Debug)]
 struct Search {
     kinds: Vec<Box<str>>,
@@ -72,7 +74,7 @@ struct Search {
     hosts: Vec<Box<str>>,
     name: SearchTerms,
     text: SearchTerms,
-    /// Those of hosts, which `text` searches too.
+    /// The display names of hosts, which `text` also searches.
     display_names: BTreeMap<HostName, DisplayName>,
     /// The fact by which the items are grouped.
     group: Option<Box<str>>,
@@ -167,7 +169,8 @@ impl Search {
         response
     }
 
-    /// Adds the items that were `found`, which are sorted by host, group after group.
+    /// Adds the `found` items to the response, grouped by the value of `fact`. The group with the
+    /// worst item comes first. `found` must be sorted by host.
     fn add_groups(&self, found: Vec<Found<'_>>, fact: &str, response: &mut FleetItems) {
         let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for one @ (.., item) in found {
@@ -186,6 +189,7 @@ impl Search {
         }
     }
 
+    /// Returns the first `limit` items in the requested order.
     fn top_items(
         &self,
         mut found: Vec<Found<'_>>,
@@ -236,6 +240,7 @@ impl Search {
     }
 }
 
+/// Parses a value of the parameter `state`. `none` selects the items without a state.
 fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
     match ItemState::from(word.clone()) {
         state if state.as_str() == &*word => Ok(Some(state)),
@@ -246,12 +251,16 @@ fn state(word: Box<str>) -> ApiResult<Option<ItemState>> {
     }
 }
 
+/// An item that matches the search, with its host and its list.
 type Found<'a> = (&'a HostName, &'a Held, &'a Item);
 
+/// The sort key that breaks ties: the worst state first, then kind, host and name.
 fn default_order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
     (Reverse(cached.state_of(item)), &cached.list.kind, host, &item.name)
 }
 
+/// Counts a list in the summary of its kind, and takes the titles and columns that the summary
+/// still lacks.
 fn count_list(counts: &mut KindCounts, cached: &Held) {
     counts.lists += 1;
     counts.unknown_lists += u64::from(cached.unknown().is_some());

@@ -1,4 +1,4 @@
-//! The ping URLs of jobs, their runs, and the preview of a schedule.
+//! Receives the pings of jobs, lists a job's runs, and previews the times of a cron schedule.
 
 use std::sync::Arc;
 
@@ -31,6 +31,7 @@ use crate::state::AppState;
 const SCHEDULE_PARAMETERS: &[&str] = &["cron", "zone"];
 const NEXT_RUNS: usize = 5;
 
+/// Handles a ping URL. It responds with 200 only once the ping is stored.
 pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -> ApiResult {
     let (head, body) = request.into_parts();
     let (status, jobs) = state.live.alerts(|board| (board.status(), board.jobs()));
@@ -48,7 +49,7 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     let is_kuma = request.is_kuma;
     let mut ping = request.with_body(read_body_end(body).await);
     state.pings.limit_output(&mut ping);
-    // In a task, so that a failure is noted also when the client has given up.
+    // A separate task records a failure even if the client has disconnected.
     let storing = tokio::spawn(async move {
         pings::store(&state.pings, &state.bus, &state.live, Some(ping)).await
     });
@@ -61,7 +62,8 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     Ok(([(CACHE_CONTROL, "no-store")], limit, response).into_response())
 }
 
-/// A body that is too long, too slow or broken ends there: it must not cost the ping.
+/// Reads the body, and keeps its end. Reading stops early if the body is too long, too slow or
+/// broken, because the ping must still count.
 async fn read_body_end(body: Body) -> BodyEnd {
     let (mut chunks, mut end, mut bytes) = (body.into_data_stream(), BodyEnd::default(), 0);
     let reading = async {

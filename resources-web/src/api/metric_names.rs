@@ -1,4 +1,4 @@
-//! `/api/v1/metrics`: the names and units of the metrics that the hosts have now.
+//! Lists the names and units of the metrics that the hosts currently have (`/api/v1/metrics`).
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -18,8 +18,8 @@ use crate::protocol::{FleetMetric, FleetMetrics};
 
 const PARAMETERS: &[&str] = &["text", "limit"];
 
-/// Most names that are counted; those of later hosts are left out. Generated names, such as those of
-/// a container's interface, may be millions in a fleet.
+/// The maximum number of distinct names that a search counts; further names are left out. A fleet
+/// can have millions of generated names, such as those of containers' interfaces.
 const MAX_COUNTED: usize = 50_000;
 
 pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
@@ -30,7 +30,8 @@ pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
 
 async fn search(live: &Live, terms: &SearchTerms, limit: usize) -> FleetMetrics {
     let _permit = live.search_permit().await;
-    // By name and unit, with the number of the last host that has it: a host may have it twice.
+    // The key is the name and the unit. The number is that of the last host that was counted,
+    // because a host may have the same metric twice.
     let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
     let mut key = (String::new(), String::new());
     let (mut truncated, mut host) = (false, 0);

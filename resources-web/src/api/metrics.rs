@@ -1,4 +1,5 @@
-//! `/metrics`: the figures of this process and, with `--host-metrics`, of every host.
+//! Serves `/metrics` for Prometheus: the metrics of this process, the verdicts of checks and, with
+//! `--host-metrics`, the metrics of every host.
 
 mod hosts;
 mod names;
@@ -25,7 +26,8 @@ use crate::operation::Operation;
 use crate::protocol::{Alerting, AlertingState};
 pub use names::{HostMetric, host_metrics};
 
-/// Scrapes at a time. Each holds the parsed analysis of every host until it is sent.
+/// Limits concurrent scrapes, because each holds the parsed analysis of every host until it is
+/// sent.
 static PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// How long a scrape waits for its turn.
@@ -97,7 +99,7 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
 }
 
-/// A line for each check; nothing without checks.
+/// Returns a line with the verdict of each check; `None` if there are no checks.
 fn check_verdicts(locations: &Places) -> Option<String> {
     let lines = locations.checks().into_iter().map(|check| {
         let verdict = match check.verdict {
@@ -114,8 +116,9 @@ fn check_verdicts(locations: &Places) -> Option<String> {
         .then(|| format!("# HELP {CHECK_VERDICT} {help}\n# TYPE {CHECK_VERDICT} gauge\n{lines}"))
 }
 
-/// A body of `pages`. It holds `permit` until the client has read all of it, disconnects, or takes
-/// too long. An incomplete body ends with an error, so that no client uses it.
+/// Streams `pages` as a response body. It holds `permit` until the client has read everything,
+/// disconnects, or takes too long. An incomplete body ends with an error, so that no client uses
+/// it.
 fn stream(
     pages: impl Iterator<Item = String> + Send + 'static,
     permit: SemaphorePermit<'static>,
@@ -167,7 +170,7 @@ mod tests {
         static PERMITS: Semaphore = Semaphore::const_new(1);
         let begun = tokio::time::Instant::now();
         let slow = scrape(&PERMITS).await;
-        // It waits for the slow one.
+        // This scrape waits for the slow one.
         let next = scrape(&PERMITS).await;
         assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
         assert_eq!(to_bytes(next, 100).await.unwrap(), "a\nb\nc\nd\n");

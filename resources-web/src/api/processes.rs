@@ -1,4 +1,5 @@
-//! `/api/v1/hosts/{host}/processes`: the busiest processes of a host, in the past or now.
+//! Serves the busiest processes of a host, from history or from its newest sample
+//! (`/api/v1/hosts/{host}/processes`).
 
 use resources_core::contract::{Analysis, HostName};
 use resources_history::read::{self, Busiest};
@@ -60,7 +61,7 @@ fn sheet(HostProcesses { host, samples }: &HostProcesses) -> Sheet {
     sheet
 }
 
-/// The newest processes, with the time and the CPU of the newest sample.
+/// Returns the host's newest processes, with the time and the CPU usage of its newest sample.
 fn now(state: &AppState, host: &HostName) -> ApiResult<Vec<Busiest>> {
     let current = state.live.fleet(|fleet| fleet.current(host.as_str()));
     let missing = || ApiError::missing(format!("there is no host {} now", host.as_str()));
@@ -80,7 +81,8 @@ async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec
     let name = host.clone();
     reader.refresh().await;
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
-    // A new host is on the page seconds before history has written it.
+    // A new host appears in the dashboard seconds before history has stored it, and must not get a
+    // 404.
     let empty_for_new_host = || state.live.fleet(|fleet| fleet.has(host.as_str())).then(Vec::new);
     let samples = samples.await?.or_else(empty_for_new_host);
     samples.ok_or_else(|| unknown_host(host.as_str()))

@@ -1,4 +1,4 @@
-//! The parameters of an address, checked.
+//! Parses and validates the query parameters of a request.
 
 use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::now_ms;
@@ -11,15 +11,16 @@ use url::form_urlencoded;
 use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};
 use crate::error::{ApiError, ApiResult};
 
-/// The one parameter that may be repeated. It has a whole name, which may contain commas.
+/// The only parameter that may be repeated. Each value is one whole metric name, which may contain
+/// commas.
 const METRIC: &str = "metric";
 
-/// The parameters of a request. Each is known, and given once.
+/// The parameters of a request. The route knows each of them, and only `metric` can occur twice.
 #[derive(Debug)]
 pub(crate) struct Query(Vec<(String, String)>);
 
 impl Query {
-    /// A parameter in JSON, or else its default.
+    /// Parses a parameter as JSON, or returns the default if it is absent.
     pub(super) fn json<T: serde::de::DeserializeOwned + Default>(
         &self,
         name: &str,
@@ -29,10 +30,10 @@ impl Query {
             .map_err(|error| ApiError::bad_request(format!("{name}: {error}")))
     }
 
-    /// Reads the parameters `sent`. `known` are those of the address.
+    /// Parses the query string `sent`. `known` are the parameters of the route.
     ///
     /// # Errors
-    /// When one is not known, or is given twice.
+    /// 400 if a parameter is unknown, or is given twice.
     pub(crate) fn parse(sent: Option<&str>, known: &[&str]) -> ApiResult<Self> {
         let mut parameters: Vec<(String, String)> = Vec::new();
         for (name, value) in form_urlencoded::parse(sent.unwrap_or_default().as_bytes()) {
@@ -66,7 +67,7 @@ impl Query {
         self.0.iter().find(|(given, _)| given == name).map(|(_, value)| &**value)
     }
 
-    /// A whole number in a range.
+    /// Parses a whole number, which must be within `range`.
     pub(super) fn number(
         &self,
         name: &str,
@@ -83,10 +84,10 @@ impl Query {
         })
     }
 
-    /// A time: milliseconds since the Unix epoch, or an ISO date.
+    /// Parses a time: milliseconds since the Unix epoch, or an ISO date or time.
     pub(super) fn time(&self, name: &str) -> ApiResult<Option<u64>> {
         let Some(value) = self.value(name) else { return Ok(None) };
-        // As milliseconds these are days of 1970 to 1973, as seconds times of this century.
+        // As milliseconds these numbers are in 1970 to 1973, so they are almost certainly seconds.
         if value.parse().is_ok_and(|number: f64| (1e9..1e11).contains(&number)) {
             return Err(ApiError::bad_request(format!(
                 "{name} is in milliseconds since 1970, and {value} looks like seconds: multiply it by \
@@ -95,7 +96,7 @@ impl Query {
         }
         let time = match value.parse() {
             Ok(_) if is_like_date(value) => parse_time(value),
-            // Also a date of another century, such as 99991231.
+            // Eight digits may also be a date of another century, such as 99991231.
             Ok(time_ms) if value.len() == 8 => parse_time(value).or(Some(time_ms)),
             Ok(time_ms) => Some(time_ms),
             Err(_) => parse_time(value),
@@ -108,7 +109,7 @@ impl Query {
         })
     }
 
-    /// `from` and `to`. The default of `from` depends on `to`.
+    /// Parses `from` and `to`. The default of `from` is calculated from `to`.
     pub(super) fn range(
         &self,
         default_to_ms: u64,
@@ -125,7 +126,8 @@ impl Query {
         Ok(Range { from_ms, to_ms })
     }
 
-    /// `from` and `to`, at most `most_days` apart; by default the last `default_ms`.
+    /// Parses `from` and `to`, which may be at most `max_days` apart. The default is the last
+    /// `default_ms`.
     pub(super) fn short_range(&self, default_ms: u64, max_days: u64) -> ApiResult<Range> {
         let range = self.range(now_ms(), |to_ms| to_ms.saturating_sub(default_ms))?;
         if range.to_ms - range.from_ms > max_days * 24 * HOUR_MS {
@@ -137,11 +139,11 @@ impl Query {
         Ok(range)
     }
 
-    /// A list of names with commas between them, without duplicates.
+    /// Parses a comma-separated list of names, and drops duplicates.
     pub(super) fn names(&self, name: &str) -> ApiResult<Vec<Box<str>>> {
         let mut names: Vec<Box<str>> = Vec::new();
         let Some(value) = self.value(name) else { return Ok(names) };
-        // No name begins with a blank, but a folder may end with one.
+        // Trim only the start: no name begins with a space, but a mount point may end with one.
         for one in value.split(',').map(str::trim_start) {
             if one.is_empty() {
                 return Err(ApiError::bad_request(format!(
@@ -161,7 +163,7 @@ impl Query {
         Ok(names)
     }
 
-    /// The names in `resource`, then that of each `metric`, without duplicates.
+    /// Returns the metric names in `resource`, followed by each `metric`, without duplicates.
     pub(super) fn resources(&self) -> ApiResult<Vec<Box<str>>> {
         let mut names = self.names("resource")?;
         for (_, name) in self.0.iter().filter(|(given, _)| given == METRIC) {
@@ -177,13 +179,13 @@ impl Query {
         Ok(names)
     }
 
-    /// `limit`, from 0 to `most`.
+    /// Parses `limit`, which may be from 0 to `max`.
     pub(super) fn limit(&self, default: usize, max: usize) -> ApiResult<usize> {
         let limit = self.number("limit", 0..=max as u64)?;
         Ok(limit.map_or(default, |limit| limit.try_into().unwrap_or(max)))
     }
 
-    /// The words of a search.
+    /// Splits a parameter into search terms.
     pub(super) fn terms(&self, name: &str) -> ApiResult<SearchTerms> {
         let terms = SearchTerms::new(self.value(name).unwrap_or_default());
         if terms.wanted.len() > MAX_SEARCH_WORDS {
@@ -193,7 +195,7 @@ impl Query {
         Ok(terms)
     }
 
-    /// A tier.
+    /// Parses `tier`, the resolution of history.
     pub(super) fn tier(&self) -> ApiResult<Option<Tier>> {
         let Some(value) = self.value("tier") else { return Ok(None) };
         let tier = Tier::ALL.into_iter().find(|tier| tier.name() == value);
@@ -203,7 +205,7 @@ impl Query {
     }
 }
 
-/// The words of a search, in lower case.
+/// The terms of a case-insensitive search.
 #[derive(Debug)]
 pub(super) struct SearchTerms {
     wanted: Vec<String>,
@@ -216,7 +218,7 @@ impl SearchTerms {
         Self { wanted, excluded: Vec::new() }
     }
 
-    /// Reads `-word` and `!word` as words that must not occur. The sign alone is ignored.
+    /// Treats `-term` and `!term` as terms that must not occur. A sign alone is ignored.
     pub(super) fn with_exclusions(self) -> Self {
         let (negated, wanted): (Vec<String>, _) =
             self.wanted.into_iter().partition(|term| term.starts_with(['-', '!']));
@@ -224,7 +226,7 @@ impl SearchTerms {
         Self { wanted, excluded: excluded.filter(|term| !term.is_empty()).collect() }
     }
 
-    /// Whether each word occurs in one of `texts`, in any case, and no excluded word does.
+    /// Whether each wanted term occurs in one of `texts`, and no excluded term does.
     pub(super) fn are_in<'a>(&self, texts: impl IntoIterator<Item = &'a str>) -> bool {
         if self.wanted.is_empty() && self.excluded.is_empty() {
             return true;
@@ -236,8 +238,8 @@ impl SearchTerms {
     }
 }
 
-/// Whether digits look like a year, a month, a day or a time of these decades, such as `2026`,
-/// `2026031` or `202601311800`. As milliseconds they would be a time that nobody asks for.
+/// Whether `digits` look like a year, a month, a day or a time from 2010 to 2099, such as `2026`,
+/// `2026031` or `202601311800`. Read as milliseconds, they would be a time that nobody asks for.
 fn is_like_date(digits: &str) -> bool {
     let year = digits.get(..4).and_then(|year| year.parse::<u16>().ok());
     year.is_some_and(|year| (2010..2100).contains(&year))

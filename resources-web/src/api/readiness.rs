@@ -1,4 +1,4 @@
-//! Liveness and readiness.
+//! Serves the liveness and readiness probes, `/healthz` and `/readyz`.
 
 use std::sync::Arc;
 
@@ -15,13 +15,13 @@ use crate::operation::Operation;
 use crate::protocol::{AlertingState, AlertsStatus};
 use crate::state::AppState;
 
-/// `/healthz`: the process answers.
+/// `/healthz` succeeds whenever the process can respond.
 pub(crate) async fn healthz() -> impl IntoResponse {
     Json(Health { status: "ok" })
 }
 
-/// `/readyz`: whether analyses can arrive. Strangers may ask, so it quotes no error: those have names
-/// of users and files.
+/// `/readyz` reports whether analyses can arrive. It needs no sign-in, so it quotes no errors,
+/// which may name users and files.
 pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoResponse {
     let (alerts, alerting) = state.live.alerts(|board| (board.status(), board.alerting().state));
     let (status, readiness) = evaluate(&state.bus.link().borrow(), &alerts, alerting);
@@ -88,7 +88,7 @@ fn evaluate(
     )
 }
 
-/// A state without the error that caused it.
+/// Serializes a state without its field `reason`, which has the underlying error.
 fn without_reason(state: &impl Serialize) -> Value {
     let mut state = json!(state);
     if let Some(fields) = state.as_object_mut() {
@@ -97,7 +97,7 @@ fn without_reason(state: &impl Serialize) -> Value {
     state
 }
 
-/// The schema of what [`without_reason`] makes of a `T`.
+/// The schema of a `T` after [`without_reason`].
 #[cfg(test)]
 fn schema_without_reason<T: schemars::JsonSchema>(
     generator: &mut schemars::SchemaGenerator,

@@ -1,5 +1,5 @@
-//! Generates `docs/reference/openapi.json` and `routes.md` from the table of routes. The schemas are
-//! those of the types that the handlers send, with their doc comments.
+//! Generates `docs/reference/openapi.json` and `routes.md` from the table of routes. The schemas
+//! are those of the types that the handlers send, with their doc comments.
 
 mod markdown;
 mod openapi;
@@ -9,7 +9,7 @@ use resources_service::test_support::generated::keep_current;
 
 use super::routes;
 
-/// What holds for all routes.
+/// The text about the conventions that apply to all routes.
 const CONVENTIONS: &str = include_str!("reference/conventions.md");
 
 #[test]

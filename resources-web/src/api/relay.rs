@@ -1,4 +1,5 @@
-//! `/relay`: which requests are relayed, and whether to the broker or to the installer.
+//! Handles `/relay`: decides which requests are relayed, and whether they go to the broker or to
+//! the installer.
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
@@ -22,7 +23,8 @@ pub(super) async fn relay(
             "the relay is off; on the hub, run `sudo resources setup --relay`",
         ));
     };
-    // Or any page could use a visitor's browser to reach a broker in a private network.
+    // Only browsers send `Origin`. Without this check, any web page could use a visitor's browser
+    // to reach a broker in a private network.
     if cx.headers.contains_key(ORIGIN) {
         return Err(ApiError::new(
             StatusCode::FORBIDDEN,

@@ -1,4 +1,4 @@
-//! Every route, in one table. The router, the rules of access and the reference are built from it.
+//! The table of all routes. The router, the access rules and the reference are built from it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -37,7 +37,7 @@ const ADMIN: Requirement = Requirement::Role(Role::Admin);
 /// One method at one path.
 pub(super) struct Route {
     pub(super) method: Method,
-    /// Without the base path. `{name}` stands for one segment.
+    /// The path without the base path. `{name}` stands for one segment.
     pub(super) path: &'static str,
     pub(super) requirement: Requirement,
     handler: MethodRouter<Arc<AppState>>,
@@ -79,7 +79,8 @@ macro_rules! table {
     };
 }
 
-/// Method, path, who may ask, the handler, and its description for the reference.
+/// Lists each route with its method, path, required role, handler, and description for the
+/// reference.
 pub(super) fn all() -> Vec<Route> {
     table! {
         GET "/api/v1/hosts", VIEWER, hosts::hosts, hosts::describe_all;
@@ -159,7 +160,7 @@ pub(super) fn all() -> Vec<Route> {
         POST "/api/v1/people/changes/{id}/undo", ADMIN,
             users::undo, users::describe_undo;
         PUT "/api/v1/account/password", VIEWER, own_password::set, own_password::describe;
-        // The code from the server's log stands for a login.
+        // The code from the server's log authenticates these requests.
         GET "/api/v1/first-admin", ANYBODY, first_admin::show, first_admin::describe;
         POST "/api/v1/first-admin", ANYBODY, first_admin::add, first_admin::describe_add;
         GET "/api/v1/session", ANYBODY, session::show, session::describe;
@@ -171,9 +172,10 @@ pub(super) fn all() -> Vec<Route> {
             socket::socket_problem, socket::describe_problem;
         GET "/", ANYBODY, dashboard, describe_dashboard;
         GET "/ws", Requirement::Socket, socket::socket, socket::describe;
-        // The broker checks the login, and `host add` its own secret.
+        // The broker checks the tracker's credentials, and `resources host add` checks its own
+        // secret.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
-        // The token stands for a login. `ping_router` serves these.
+        // The job's token authenticates these requests. `ping_router` serves them.
         POST "/ping/{token}", ANYBODY, jobs::ping, jobs::describe_ping;
         POST "/ping/{token}/{signal}", ANYBODY, jobs::ping, jobs::describe_signal;
         POST "/api/push/{token}", ANYBODY, jobs::ping, jobs::describe_push;
@@ -207,7 +209,7 @@ pub(crate) fn ping_router(base_path: &BasePath) -> Router<Arc<AppState>> {
     }
 }
 
-/// Serves every other route.
+/// Serves all routes except the ping URLs, and the dashboard's files at all other paths.
 pub(crate) fn router() -> Router<Arc<AppState>> {
     let routes = all().into_iter().filter(|route| !is_ping(route.path));
     routes.fold(Router::new().fallback(dashboard), |router, Route { path, handler, .. }| {
@@ -220,7 +222,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
     })
 }
 
-/// The routes for service managers and containers, which are served at the root too.
+/// Serves the health probes, which are also available outside the base path.
 pub(crate) fn health_router() -> Router<Arc<AppState>> {
     Router::new()
         .route("/healthz", get(readiness::healthz))
@@ -241,7 +243,7 @@ pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
     router.fallback(status_page::nothing)
 }
 
-/// What a request for each route needs.
+/// Returns the requirement of each route, for the access middleware.
 pub(crate) fn access_rules() -> AccessRules {
     all().into_iter().map(|route| (route.method, route.path, route.requirement)).collect()
 }

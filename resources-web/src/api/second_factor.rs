@@ -1,7 +1,7 @@
-//! `/api/v1/second-factor`: a user sets up or removes the own second factor.
+//! Lets users turn their own two-factor authentication on and off (`/api/v1/second-factor`).
 //!
-//! A new key is stored only when it comes back with a right code, so a setup that is left half done
-//! locks nobody out.
+//! A new key is stored only when it comes back with a correct code, so an abandoned setup locks
+//! nobody out.
 
 use axum::Json;
 use axum::http::StatusCode;
@@ -20,7 +20,7 @@ use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 use resources_accounts::{Digest, SecondFactor, SecondFactorCode, TotpKey};
 
 /// A second factor that is to be turned on.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the password and the key must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -42,7 +42,7 @@ pub(super) struct SecondFactorRemoval {
     password: Box<str>,
 }
 
-/// Whether the sender has a second factor, or could have one.
+/// Reports whether the visitor uses two-factor authentication, or could use it.
 pub(super) async fn show(cx: Context) -> ApiResult<Json<SecondFactorStatus>> {
     let user = local_user(&cx).await?;
     let is_available = user.is_some();
@@ -59,11 +59,12 @@ pub(super) async fn show(cx: Context) -> ApiResult<Json<SecondFactorStatus>> {
     }))
 }
 
-/// Makes a key, and stores nothing.
+/// Generates a key for an authenticator app, without storing it.
 pub(super) async fn new_key(cx: Context) -> ApiResult<Json<NewTotpKey>> {
     let (name, _) = local_user(&cx).await?.ok_or_else(no_local_user)?;
     let key = TotpKey::random().map_err(no_random_bytes)?.reveal();
-    // With the host, as an app replaces an entry of the same name from another hub.
+    // Include the hub's host name, because an app replaces an entry of the same name from another
+    // hub.
     let host = cx.headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let account = format!("{name}@{host}").replace(':', " ");
     let account: String = form_urlencoded::byte_serialize(account.as_bytes()).collect();
@@ -113,7 +114,8 @@ pub(super) async fn remove(cx: Context, body: Body<SecondFactorRemoval>) -> ApiR
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The name and the session of a visitor who signed in with a password; `None` for all others.
+/// Returns the name and the session of a visitor who signed in with a password; `None` for all
+/// others.
 async fn local_user(cx: &Context) -> ApiResult<Option<(Box<str>, Digest)>> {
     let Context { state, visitor, .. } = cx;
     let (Credential::Session(session), Some(name)) = (&visitor.credential, &visitor.name) else {

@@ -1,4 +1,4 @@
-//! `/api/v1/session`: who looks at the page, signing in and signing out.
+//! Signs browsers in and out, and tells the dashboard who its visitor is (`/api/v1/session`).
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -31,7 +31,7 @@ use resources_accounts::{
 const END_PARAMETERS: &[&str] = &["everywhere"];
 
 /// Either name and password of a user, or the secret of a link.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the password must not be logged.
 #[derive(Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -50,7 +50,7 @@ pub(super) enum SignIn {
     },
 }
 
-/// Who looks at the page, and whether they have to sign in.
+/// Reports who the visitor is, or what they have to do to sign in.
 pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
     cx.require_no_query()?;
     let user_header = cx.state.settings.args.user_header.as_ref();
@@ -93,6 +93,7 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
     Ok(Json(Login { https_remedy, ..login }))
 }
 
+/// Lists the features that this server runs without, so that the dashboard does not offer them.
 fn lacks(state: &AppState) -> Vec<Lack> {
     let all = [
         (Lack::Broker, state.bus.inspectable().is_none()),
@@ -102,7 +103,7 @@ fn lacks(state: &AppState) -> Vec<Lack> {
     all.into_iter().filter_map(|(lack, applies)| applies.then_some(lack)).collect()
 }
 
-/// Signs a browser in. The answer has the cookie of its session.
+/// Signs a browser in. The response sets the session cookie.
 pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
     let fields = "`name` and `password`, or `link`";
     let sign_in = body.parse_secret(fields)?;
@@ -130,7 +131,7 @@ pub(super) async fn begin(cx: PublicContext, body: Body<SignIn>) -> ApiResult {
     Ok(([(SET_COOKIE, cookie)], Json(login)).into_response())
 }
 
-/// Starts a session of this `length`, or until the end of its link. Returns its cookie.
+/// Starts a session that lasts for `length`, or until its access link expires. Returns its cookie.
 pub(super) async fn start(
     cx: &PublicContext,
     proof: SignInProof,
@@ -143,7 +144,7 @@ pub(super) async fn start(
         let now_ms = now_ms();
         let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
         let principal = users.sessions().start(&proof, &session, now_ms, ends_ms)?;
-        // The new cookie replaces that of the session before.
+        // The new cookie replaces that of the previous session, so end that session.
         if principal.is_some()
             && let Credential::Session(before) = before
         {
@@ -158,6 +159,7 @@ pub(super) async fn start(
     Ok((cookie(cx, secret.reveal(), length_ms / 1_000), principal))
 }
 
+/// The users file, or 503 on a server without one.
 pub(super) fn users_of(state: &AppState) -> ApiResult<&Arc<UsersFile>> {
     let no_users = || ApiError::unavailable("this server has no users (--users)");
     state.access.users.as_ref().ok_or_else(no_users)
@@ -199,7 +201,8 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
     Ok((StatusCode::NO_CONTENT, [(SET_COOKIE, cookie)]).into_response())
 }
 
-/// Checks a password. An unknown name takes as long as a wrong password.
+/// Checks a password, subject to the rate limit. An unknown name takes as long as a wrong password,
+/// so timing reveals no names.
 pub(super) async fn check_password(
     state: &AppState,
     users: &Arc<UsersFile>,
@@ -210,20 +213,20 @@ pub(super) async fn check_password(
     let counted = state.access.begin_attempt(connection, &folded_name(&name));
     let counted = counted.map_err(ApiError::too_many_attempts)?;
     let compared = compare(users, name.clone(), password).await;
-    // Only a wrong password counts.
+    // Only a wrong password counts against the rate limit.
     if !matches!(compared, Ok((false, _))) {
         state.access.attempts().refund(counted);
     }
     let (is_right, hashed) = compared?;
     if !is_right {
-        // Without the name: somebody may have typed the password there.
+        // Do not log the name, as somebody may have typed the password into that field.
         tracing::warn!(client = %connection.client, "somebody could not sign in");
         return Err(unauthorized("name or password is wrong"));
     }
     Ok(SignInProof::Password(name, hashed))
 }
 
-/// Checks the second factor of a user whose password is right, if the user has one.
+/// Checks the 2FA code of a user whose password is correct, if the user has a second factor.
 async fn check_code(
     state: &AppState,
     users: &Arc<UsersFile>,
@@ -242,7 +245,8 @@ async fn check_code(
     let code = SecondFactorCode::parse(code).ok_or_else(|| {
         unauthorized("type the 6 digits from the app, or the 16 characters of a recovery code")
     })?;
-    // Nobody can guess a recovery code, so it works even after too many wrong codes.
+    // Nobody can guess a recovery code, so it is not rate-limited, and works even after too many
+    // wrong codes.
     let counted = matches!(code, SecondFactorCode::Totp(_))
         .then(|| state.access.attempts().begin_code(&name, Instant::now()));
     let counted = counted.transpose().map_err(ApiError::too_many_attempts)?;
@@ -259,7 +263,7 @@ async fn check_code(
     spent.map(drop)
 }
 
-/// Whether `password` is that of the user, and the hash of the user's.
+/// Returns whether `password` is the user's, and the stored hash.
 async fn compare(
     users: &Arc<UsersFile>,
     name: Box<str>,
@@ -274,7 +278,8 @@ fn unauthorized(message: &str) -> ApiError {
     ApiError::new(StatusCode::UNAUTHORIZED, message)
 }
 
-/// Scripts cannot read it, and browsers send it only with requests of pages of this server.
+/// The session cookie. It is `Strict`, so browsers send it only with requests from this server's
+/// own pages.
 fn cookie(cx: &PublicContext, secret: &str, max_age_s: u64) -> String {
     set_cookie(cx, &cookie_name(&cx.headers), secret, max_age_s, "Strict")
 }

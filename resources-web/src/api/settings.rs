@@ -1,5 +1,8 @@
-//! `/api/v1/settings`: what is set on the page. The service that applies a part stores it and answers;
-//! this server only decides who may ask.
+//! Shows and changes the settings that are made in the dashboard (`/api/v1/settings`).
+//!
+//! The settings are divided into parts, such as `rules` and `checks`. The service that applies a
+//! part also validates and stores it. The web server only checks the visitor's permissions, and
+//! passes the request on through the part's shared directory.
 
 #[cfg(test)]
 pub(super) mod describe;
@@ -28,12 +31,13 @@ use crate::protocol::{
 };
 use crate::state::AppState;
 
-/// How long a service may take to answer a change, and a trial. The page gives up after 15 s.
+/// How long a service may take to respond to a change, and to a test notification. The dashboard
+/// gives up after 15 s.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 const TRIAL_TIMEOUT: Duration = Duration::from_secs(14);
 
-/// Requests that wait for a service; more are refused. Each needs a watch of the system, which limits
-/// those for each user and not for each server.
+/// Limits the requests that wait for a service; further ones get 503. Each needs a file watch, and
+/// the system's limit of those is shared by all processes of a user.
 static WAITING: Semaphore = Semaphore::const_new(16);
 
 fn editing(state: &AppState) -> Editing {
@@ -49,6 +53,7 @@ fn part_dir(state: &AppState, part: Part) -> Option<std::path::PathBuf> {
     state.settings.args.edit.folder.of(part.name())
 }
 
+/// Whether the service of `part` is running, and shares the settings directory.
 fn is_present(state: &AppState, part: Part) -> bool {
     part_dir(state, part).is_some_and(|dir| exchange::is_attended(&dir))
 }
@@ -60,7 +65,7 @@ fn parse_part(name: &str) -> ApiResult<Part> {
     })
 }
 
-/// What the service of `part` last published; empty if it never did.
+/// Reads the state that the service of `part` last published; it is empty if the service never did.
 pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing::State> {
     let Some(dir) = part_dir(state, part) else { return Ok(editing::State::default()) };
     let read = tokio::task::spawn_blocking(move || exchange::state(&dir)).await;
@@ -100,6 +105,7 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
     }))
 }
 
+/// Downloads the dashboard's settings of a part as a TOML file, without their secrets.
 pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = parse_part(&part)?;
     let mut table =
@@ -114,6 +120,7 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     Ok((headers, editing::text_of(&table).map_err(edit_error)?).into_response())
 }
 
+/// Returns the change log of a part, newest first, with only the edits that the visitor may see.
 pub(super) async fn changes(
     cx: Context,
     Path(part): Path<String>,
@@ -139,6 +146,7 @@ pub(super) async fn change(
     apply(cx, part, body.parse()?).await.map(Json)
 }
 
+/// Checks the visitor's permissions for a change, and passes it to the service of `part`.
 pub(super) async fn apply(
     cx: Context,
     part: Part,
@@ -181,6 +189,7 @@ fn has_hidden_secret(value: &Value) -> bool {
     }
 }
 
+/// Undoes a change, together with the changes in other parts that belong to the same operation.
 pub(super) async fn undo(
     cx: Context,
     Path((part, id)): Path<(String, String)>,
@@ -204,6 +213,7 @@ pub(super) async fn undo(
     operations::change_with_dependents(cx.state, part, request, to_undo).await.map(Json)
 }
 
+/// Sends a test notification through a channel, optionally with edits that are not saved yet.
 pub(super) async fn trial(
     cx: Context,
     Path(part): Path<String>,
@@ -211,7 +221,7 @@ pub(super) async fn trial(
 ) -> ApiResult<Json<Tried>> {
     let part = parse_part(&part)?;
     let NewTrial { name, edits } = body.parse()?;
-    // With edits a trial calls any address.
+    // With edits, a test can call any address, so it counts as editing.
     if !edits.is_empty() {
         cx.require_editing()?;
     }

@@ -1,7 +1,7 @@
-//! `/api/v1/silences`: times without notifications.
+//! Lists, creates and ends silences (`/api/v1/silences`).
 //!
-//! Alerts have no labels. So a label is silenced by one silence for each host that has the label
-//! then.
+//! Alerts have no labels. So silencing a label creates one silence for each host that has the label
+//! at that time.
 
 mod plan;
 mod subject;
@@ -28,7 +28,7 @@ use resources_model::zone::Zone;
 
 const END_PARAMETERS: &[&str] = &["by"];
 
-/// Silences of a label that wait for their confirms.
+/// The maximum number of a label's silences that wait for the broker's confirm at once.
 const MAX_IN_FLIGHT: usize = 128;
 
 pub(super) async fn silences(cx: Context) -> ApiResult<Json<Silences>> {
@@ -50,8 +50,8 @@ pub(super) async fn begin(
     Ok((StatusCode::CREATED, publish(&cx.state, silence).await?))
 }
 
-/// Begins a silence for each host that has the label now. They share their times, by which the page
-/// shows them as one.
+/// Creates a silence for each host that has the label now. They all have the same times, which lets
+/// the dashboard show them as one.
 pub(super) async fn begin_for_label(
     cx: Context,
     body: Body<NewLabelSilence>,
@@ -112,7 +112,8 @@ fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiRe
     let Silence { host, resource, kind, .. } = silence;
     let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
     let Err(message) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
-    // Other programs publish alerts with resources of their own.
+    // Other programs may publish alerts with resources that the observer does not know. So accept
+    // any silence that covers an active alert.
     let has_alert = |host: &HostName| {
         let filter = Filter { host: Some(host.clone()), ..Filter::default() };
         let active = state.live.alerts(|board| board.active_after(None, &filter, usize::MAX));
@@ -123,6 +124,7 @@ fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiRe
     if hosts.iter().any(has_alert) { Ok(()) } else { Err(ApiError::bad_request(message)) }
 }
 
+/// Fails if `host` is unknown, but a known host differs from it only in letter case.
 fn check_spelling(state: &AppState, host: &HostName) -> Result<(), String> {
     let name = host.as_str();
     let meant = state.live.fleet(|fleet| fleet.in_any_case(name).filter(|_| !fleet.has(name)));
@@ -185,7 +187,7 @@ async fn end_now(
     publish(state, message).await
 }
 
-/// Publishes `silence`, and returns it as pages know it.
+/// Publishes `silence`, and returns it in the form of the API.
 async fn publish(state: &AppState, silence: SilenceMessage) -> ApiResult<Json<protocol::Silence>> {
     silence.validate::<Zone>().map_err(ApiError::bad_request)?;
     let (host, timestamp_ms) = (silence.host.clone(), silence.timestamp_ms);

@@ -1,7 +1,8 @@
-//! `/ws`: which requests get a WebSocket, and its limits.
+//! Upgrades requests for `/ws` to the dashboard's WebSocket, and diagnoses failed upgrades
+//! (`/api/v1/socket-problem`).
 //!
-//! A page cannot see why a handshake was refused. So a refused WebSocket is opened, gets no data,
-//! and is closed with a code of its own.
+//! A browser does not tell a page why a handshake failed. So a visitor who has to sign in still
+//! gets a WebSocket, which is closed with a special code before it carries any data.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -25,20 +26,20 @@ use crate::live::{Resume, without_causes};
 use crate::operation::{Operation, Parameter};
 use crate::protocol::MAX_LOOK_BYTES;
 
-/// The parameters of the address.
 const PARAMETERS: &[&str] = &["resume"];
 
 const PROBLEM_PARAMETERS: &[&str] = &["origin"];
 
-/// Each message is written at once: it is in memory once, and its send waits for the browser.
+/// Messages are written without buffering. So each is in memory only once, and sending it waits for
+/// the browser.
 const WRITE_BUFFER_BYTES: usize = 0;
 
-/// The buffer is cleared whenever a session polls its socket, so it is no larger than most messages
-/// of browsers. Longer ones are read in pieces.
+/// The read buffer is zeroed whenever a session polls its socket, so it is only as large as most
+/// messages from browsers. Longer messages are read in pieces.
 const READ_BUFFER_BYTES: usize = 512;
 
-/// WebSockets that are closed because somebody has to sign in. Each takes at most 2 s; requests for
-/// further ones are refused.
+/// Limits the WebSockets that are opened only to be closed, because their visitor has to sign in.
+/// Each lasts at most 2 s; further requests get 401.
 static UNAUTHENTICATED_SOCKETS: Semaphore = Semaphore::const_new(100);
 
 pub(super) async fn socket(
@@ -50,7 +51,8 @@ pub(super) async fn socket(
         let cause = cause.map_or_else(|| rejection.to_string(), str::to_owned);
         ApiError::new(rejection.status(), format!("a WebSocket is expected: {cause}"))
     })?;
-    // Also before somebody signs in: long messages of strangers would fill the memory.
+    // Set the limits before checking the visitor, or long messages from strangers could fill the
+    // memory.
     let upgrade = upgrade
         .max_message_size(MAX_LOOK_BYTES)
         .max_frame_size(MAX_LOOK_BYTES)
@@ -69,7 +71,7 @@ pub(super) async fn socket(
         let message = "all WebSockets are taken (--max-connections); try again later";
         return Ok(([("retry-after", "10")], ApiError::unavailable(message)).into_response());
     };
-    // Held until the session ends, so that a stop waits for it.
+    // The token is held until the session ends, so that a shutdown waits for it.
     let tracked = state.sockets.token();
     let live = Arc::clone(&state.live);
     let stop = state.closing.clone();

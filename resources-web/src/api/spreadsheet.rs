@@ -1,6 +1,6 @@
-//! The answer of a list route with `format=csv`.
+//! Responds to a request for a list with JSON, or with CSV that is safe to open in a spreadsheet.
 //!
-//! No cell has a line break, so a client can choose and order rows by their first cell.
+//! No cell has a line break, so a client can filter and sort the lines by their first cell.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,8 @@ use crate::protocol::MetricValue;
 
 pub(super) const CSV_CONTENT_TYPE: &str = "text/csv; charset=utf-8; header=present";
 
-/// Most columns for names that hosts choose, such as labels. Further names share the column `more`.
+/// The maximum number of columns whose names come from hosts, such as labels. Further names share
+/// the column `more`.
 const MAX_NAMED_COLUMNS: usize = 100;
 
 /// The parameter `format` of a list.
@@ -64,7 +65,7 @@ impl Format {
 /// Cells by the names of their columns.
 pub(super) type NamedCells = BTreeMap<String, String>;
 
-/// The rows of one file.
+/// The rows of one CSV file.
 #[derive(Debug)]
 pub(super) struct Sheet {
     /// The columns that every row has, with commas between them.
@@ -86,7 +87,7 @@ impl Sheet {
         self.rows.push((cells.into(), named));
     }
 
-    /// The file `resources-NAME.csv`.
+    /// Responds with the download `resources-NAME.csv`.
     pub(super) fn into_response(self, name: &str) -> ApiResult {
         let Some(body) = self.into_csv() else {
             tracing::error!("cannot write the table of {name} as CSV");
@@ -117,24 +118,24 @@ impl Sheet {
     }
 }
 
-/// A text that stays one in a spreadsheet, in one line.
+/// A cell with one line of text, which a spreadsheet will not convert or compute.
 pub(super) fn text(text: impl AsRef<str>) -> String {
     let line = text.as_ref().replace(char::is_control, " ");
     let line = escape_direction_marks(line.trim_start());
     if line.is_empty() { String::new() } else { as_text(&line).into_owned() }
 }
 
-/// The same for a text that may be absent.
+/// Like [`text`], with an empty cell for `None`.
 pub(super) fn optional(value: Option<&str>) -> String {
     value.map(text).unwrap_or_default()
 }
 
-/// An unknown number is an empty cell.
+/// A cell with a number; empty if the number is unknown.
 pub(super) fn number(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
-/// The word that JSON has for a variant of an enum.
+/// A cell with the name that an enum variant has in JSON.
 pub(super) fn variant_name(variant: impl Serialize) -> String {
     let json = serde_json::to_value(variant).unwrap_or_default();
     optional(json.as_str())
@@ -144,7 +145,8 @@ pub(super) fn utc(time_ms: u64) -> String {
     in_table(time_ms / 1_000)
 }
 
-/// The column and the cell of a metric. Values in different units get different columns.
+/// Returns the column name and the cell of a metric. Values in different units get different
+/// columns.
 pub(super) fn metric(name: &str, MetricValue { value, unit }: &MetricValue) -> (String, String) {
     let column = if unit.is_empty() { name.to_owned() } else { format!("{name} ({unit})") };
     (column, value.to_string())
@@ -165,8 +167,8 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
-/// A name, written so that it stays a text in a spreadsheet: `007` would become 7, `mar-1` a date, and
-/// `-a` a formula.
+/// Protects a name that a spreadsheet would convert: `007` would become 7, `mar-1` a date, and `-a`
+/// a formula.
 pub(super) fn as_text(name: &str) -> Cow<'_, str> {
     let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
     let letters = letters.to_ascii_lowercase();
@@ -187,12 +189,12 @@ pub(super) fn as_text(name: &str) -> Cow<'_, str> {
     }
 }
 
-/// A unit, likewise. `%` needs no protection, although it has no letter.
+/// Like [`as_text`], for a unit. `%` needs no protection, although it has no letter.
 pub(super) fn unit_as_text(unit: &str) -> Cow<'_, str> {
     if matches!(unit, "" | "%") { unit.into() } else { as_text(unit) }
 }
 
-/// Appends rows of CSV to `text`.
+/// Returns a writer that appends CSV rows to `text`.
 pub(super) fn csv_writer(text: Vec<u8>) -> csv::Writer<Vec<u8>> {
     csv::WriterBuilder::new().has_headers(false).terminator(csv::Terminator::CRLF).from_writer(text)
 }

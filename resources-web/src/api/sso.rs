@@ -1,4 +1,5 @@
-//! `/api/v1/session/sso`: the way of a browser to the OpenID Connect provider, and back.
+//! Handles single sign-on: sends the browser to the OpenID Connect provider, and signs it in when
+//! it returns (`/api/v1/session/sso`).
 
 use axum::Json;
 use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
@@ -19,7 +20,7 @@ use crate::operation::Operation;
 use crate::state::AppState;
 use resources_accounts::SignInProof;
 
-/// Most groups of a refused person that are logged.
+/// The maximum number of groups that are logged for a person without a role.
 const MAX_LOGGED_GROUPS: usize = 20;
 
 /// A sign-in at the provider that is to begin.
@@ -40,12 +41,13 @@ struct BegunSso {
     address: String,
 }
 
-/// Answers with the provider's address, and with the cookie that binds the sign-in to this browser.
+/// Responds with the URL at the provider, and sets the cookie that binds the sign-in to this
+/// browser.
 pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     let provider = provider(&cx.state)?;
     let NewSso { view } = body.parse_secret("at most `view`")?;
     let page_url = &provider.settings.page_url;
-    // The browser would come back to another host, without its cookie.
+    // From any other origin, the browser would return to a host that does not get its cookie.
     let dashboard_origin = page_url.origin().ascii_serialization();
     if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != dashboard_origin.as_bytes())
     {
@@ -69,10 +71,10 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     Ok(([(SET_COOKIE, cookie)], Json(BegunSso { address: address.into() })).into_response())
 }
 
-/// Signs in the browser that the provider sent back, and leads it to the page.
+/// Signs in the browser that the provider sent back, and redirects it to the dashboard.
 ///
-/// The session's cookie is `Strict`, so the request for the page itself comes without it. That
-/// request needs none, and the page's own requests have it.
+/// The session cookie is `Strict`, so the browser omits it when it follows this redirect. That is
+/// harmless: the dashboard's files need no session, and its later requests have the cookie.
 pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     let provider = provider(&cx.state)?;
     cx.connection.require_private()?;
@@ -98,7 +100,8 @@ pub(super) async fn callback(cx: PublicContext) -> ApiResult {
     Ok((StatusCode::SEE_OTHER, [(LOCATION, String::from(dashboard))], cookies).into_response())
 }
 
-/// Returns the cookie of the new session.
+/// Updates the account to match the person's groups, and starts a session. Returns the session
+/// cookie.
 async fn sign_in(
     cx: &PublicContext,
     provider: &Provider,
@@ -154,7 +157,8 @@ async fn identify(
         return Err(SsoError::from_oauth(&error, &description));
     }
     let code = parameter(cx, "code").ok_or(SsoError::Expired)?;
-    // Invented codes count like wrong passwords, or strangers could flood the provider in our name.
+    // Invented codes are rate-limited like wrong passwords. Otherwise strangers could make this
+    // server flood the provider.
     let counted = cx.state.access.begin_attempt(cx.connection, &pending.state());
     let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
     let issuer = parameter(cx, "iss");
@@ -170,7 +174,8 @@ fn provider(state: &AppState) -> ApiResult<&Provider> {
     state.provider.as_ref().ok_or_else(none)
 }
 
-/// Providers add parameters of their own, so unknown ones are no error here.
+/// Reads one parameter of the callback. Providers add parameters of their own, so unknown ones are
+/// ignored.
 fn parameter(cx: &PublicContext, name: &str) -> Option<String> {
     let mut all = form_urlencoded::parse(cx.raw_query.as_deref()?.as_bytes());
     all.find(|(given, _)| given == name).map(|(_, value)| value.into_owned())
@@ -180,7 +185,8 @@ fn pending_name(headers: &HeaderMap) -> String {
     format!("{}_sso", cookie_name(headers))
 }
 
-/// It is `Lax`, as a browser sends no `Strict` cookie when it comes back from another site.
+/// The cookie of a pending sign-in. It is `Lax`, because a browser sends no `Strict` cookie when it
+/// returns from another site.
 fn pending_cookie(cx: &PublicContext, value: &str, max_age_s: u64) -> String {
     session::set_cookie(cx, &pending_name(&cx.headers), value, max_age_s, "Lax")
 }

@@ -1,4 +1,5 @@
-//! `/status` and what is below it. The handlers read only the cache of the status page.
+//! Serves the public status page, its feed and its badges under `/status`. The handlers read only
+//! the status page's cache.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +25,8 @@ const FEED_WAIT: Duration = Duration::from_secs(10);
 
 type App = State<Arc<AppState>>;
 
-/// The links of the page are relative, and need the slash. So is this one, for proxies.
+/// Redirects `/status` to `/status/`, because the page's relative links need the slash. The
+/// redirect is relative too, to work behind a reverse proxy.
 pub(super) async fn redirect(State(state): App, query: RawQuery) -> ApiResult<Redirect> {
     rendered(&state)?;
     let query = query.0.map(|query| format!("?{query}")).unwrap_or_default();
@@ -45,7 +47,8 @@ pub(super) async fn json(State(state): App, headers: HeaderMap) -> ApiResult {
 }
 
 pub(super) async fn feed(State(state): App, headers: HeaderMap) -> ApiResult {
-    // A feed reader would keep the notes of missing incidents as announcements.
+    // The first rendering has no incidents yet, so their notes would appear as announcements, and a
+    // feed reader would keep those. Wait for the complete rendering.
     let starting = |_| ApiError::unavailable("the status page is starting; try again");
     timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
     respond(&*rendered(&state)?, &Document::Feed, &headers)
@@ -73,11 +76,12 @@ pub(super) async fn uptime_badge(
     respond(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
 }
 
-/// Every other address of `--status-listen`.
+/// Responds with 404 to all other paths on `--status-listen`.
 pub(super) async fn nothing() -> ApiError {
     ApiError::missing("there is nothing at this address")
 }
 
+/// The newest rendering, or 404 while the status page is off.
 fn rendered(state: &AppState) -> ApiResult<Arc<Rendered>> {
     state.status_page.get().ok_or_else(|| ApiError::missing("there is no status page"))
 }
@@ -88,7 +92,8 @@ fn respond(rendered: &Rendered, document: &Document, request: &HeaderMap) -> Api
     })
 }
 
-/// Other parameters are ignored: sites add their own to links that people share.
+/// Reads one parameter. Unknown ones are ignored, because sites add their own to links that people
+/// share.
 fn parameter<'a>(query: &'a RawQuery, name: &str) -> Option<&'a str> {
     query.0.as_deref()?.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }

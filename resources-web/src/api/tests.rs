@@ -1,3 +1,5 @@
+//! Tests the parsing of query parameters.
+
 use axum::response::IntoResponse as _;
 use resources_history::read::Range;
 
@@ -10,7 +12,7 @@ fn query(sent: &str) -> ApiResult<Query> {
     Query::parse(Some(sent), KNOWN)
 }
 
-/// The sentence of an error with status 400.
+/// Asserts that the outcome is an error with status 400, and returns its text.
 fn bad_request<T: std::fmt::Debug>(outcome: ApiResult<T>) -> String {
     let error = outcome.unwrap_err();
     let message = format!("{error:?}");

@@ -1,4 +1,5 @@
-//! `/api/v1/limit-replay`: how often a limit would have raised an alert in the last week.
+//! Calculates how often a threshold would have raised an alert in the last week
+//! (`/api/v1/limit-replay`).
 
 use axum::Json;
 use resources_core::contract::{HostName, Labels};
@@ -21,7 +22,7 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::LimitReplay;
 use crate::replay::{self, Subject};
 
-/// From `raise` on they are short for keys of `rule`.
+/// The parameters from `raise` on are shorthands for the keys of `rule` with the same names.
 const PARAMETERS: &[&str] = &[
     "resource",
     "host",
@@ -37,7 +38,7 @@ const PARAMETERS: &[&str] = &[
     "clear_hold",
 ];
 
-/// Both holds, unless the request names them.
+/// The default of `hold` and `clear_hold`.
 const HOLD: &str = "1m";
 
 pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
@@ -63,6 +64,7 @@ pub(super) async fn replay(cx: Context) -> ApiResult<Json<LimitReplay>> {
     Ok(Json(LimitReplay { hosts: hosts.len() as u64, ..replayed.await? }))
 }
 
+/// Builds the rule to replay from `resource`, `rule` and the shorthand parameters.
 fn draft(query: &Query) -> ApiResult<Draft> {
     let mut keys: Values = query.json("rule")?;
     for key in PARAMETERS.iter().skip_while(|key| **key != "raise") {

@@ -1,4 +1,5 @@
-//! `/api/v1/settings/{part}/thresholds`: the thresholds that apply, as `resources-rules` resolves them.
+//! Shows and changes the effective thresholds (`/api/v1/settings/{part}/thresholds`).
+//! `resources-rules` resolves them from the operator's file and the dashboard's settings.
 
 use axum::Json;
 use axum::extract::Path;
@@ -38,7 +39,8 @@ pub(super) struct ThresholdChange {
     seen: Option<u64>,
     /// Which threshold.
     target: ThresholdTarget,
-    /// The keys to change; `null` removes a key. `null` in place of all removes the dashboard's entry.
+    /// The keys to change; `null` removes a key. `null` in place of all removes the dashboard's
+    /// entry.
     #[serde(deserialize_with = "Option::deserialize")]
     values: Option<Values>,
 }
@@ -88,13 +90,14 @@ fn parse_part(name: &str) -> ApiResult<Part> {
     found.ok_or_else(|| ApiError::missing("only rules and levels have thresholds"))
 }
 
-/// The active tables; empty ones where the service shares none.
+/// Returns the active settings of `part`; they are empty if its service has published none.
 pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
     let found = published(state, part).await?;
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
     Ok(Tables { own: or_empty(found.own), page: or_empty(found.fallback.unwrap_or(found.page)) })
 }
 
+/// Runs `work` with a resolver for the active settings of `part`, on a blocking thread.
 async fn resolve<T: Send + 'static>(
     state: &AppState,
     part: Part,

@@ -1,4 +1,5 @@
-//! The uptime of one check or host, and the tables of uptime and outages.
+//! Serves the uptime of one check or host, and the tables of uptime and outages for many
+//! (`/api/v1/uptime` and `/api/v1/outages`).
 
 mod table;
 
@@ -19,10 +20,10 @@ use table::{OutageRow, Row, Table, UptimeRow};
 
 const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
 
-/// The period of a table without `period`.
+/// The period of a table when the request names none.
 const DEFAULT_PERIOD: Period = Period::Month;
 
-/// The parameter `period`.
+/// Parses the parameter `period`.
 pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     let Some(value) = query.value("period") else { return Ok(None) };
     let period = Period::ALL.into_iter().find(|period| period.name() == value);
@@ -53,6 +54,7 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
     let (format, now_ms) = (Format::from_query(&query)?, now_ms());
+    // The checks and hosts that the request names. Those that remain at the end are unknown.
     let mut named: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
     for host in query.names("host")? {
         named.push(Subject::Host(host_name(&host)?));

@@ -1,4 +1,8 @@
-//! `/api/v1/people`: admins see and change users, links and tokens. The rules are in `users/edit`.
+//! Lets admins list and change users, access links and API tokens, and undo changes
+//! (`/api/v1/people`).
+//!
+//! `resources-accounts` enforces the rules for a change. This module has what the handlers share:
+//! running a change as the visitor, and mapping its errors to status codes.
 
 pub(super) mod accounts;
 pub(super) mod first_admin;
@@ -22,13 +26,13 @@ use resources_accounts::{
     Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
 };
 
-/// Every user, link and token.
+/// Lists every user, link and token.
 pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
     cx.require_no_query()?;
     let Some(file) = &cx.state.access.users else {
         return Ok(Json(People { accounts: Vec::new() }));
     };
-    // In one transaction, so that no revision is newer than its account.
+    // Read in one transaction, so that no revision is newer than the account beside it.
     let read = file.with(|users| users.consistently(list_accounts));
     Ok(Json(People { accounts: read.await? }))
 }
@@ -67,13 +71,13 @@ pub(super) async fn undo(
     as_admin(cx, move |users, by| users.undo(by, id)).await
 }
 
-/// Makes a change in the name of an admin, unless editing is locked.
+/// Runs `work` with the visitor as the editor, unless editing is locked.
 async fn as_admin(
     cx: Context,
     work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, EditError> + Send + 'static,
 ) -> ApiResult<Json<AccountEdited>> {
     cx.require_editing()?;
-    // Without users only the code from the log adds one.
+    // On a server without users, only `first_admin` can add an account.
     let (Some(file), Some(name), false) =
         (&cx.state.access.users, cx.visitor.name, cx.visitor.is_open)
     else {
@@ -82,7 +86,7 @@ async fn as_admin(
     write(file, move |users| work(users, &Editor::account(name, now_ms()))).await
 }
 
-/// Makes a change, and logs it.
+/// Runs `work` on the users file, and logs the change.
 async fn write(
     file: &Arc<UsersFile>,
     work: impl FnOnce(&mut Users) -> Result<AccountChange, EditError> + Send + 'static,
@@ -148,7 +152,7 @@ pub(super) fn describe_undo() -> Operation {
         .path("id", "The `id` of the change.", "7")
 }
 
-/// What all routes share with which an admin changes an account.
+/// The responses that all routes for changing an account share.
 #[cfg(test)]
 fn describe_edit(summary: &'static str) -> Operation {
     Operation::new(summary)

@@ -1,4 +1,4 @@
-//! `/api/v1/hosts/{host}/usual`: the range in which a figure usually is, hour by hour.
+//! Serves the usual range of one metric of a host, hour by hour (`/api/v1/hosts/{host}/usual`).
 
 use axum::Json;
 use resources_core::contract::HostName;

@@ -1,4 +1,4 @@
-//! Rows as text.
+//! Writes the rows of an export as CSV or as JSON lines.
 
 use std::borrow::Cow;
 use std::io;
@@ -14,10 +14,10 @@ use crate::error::{ApiError, ApiResult};
 /// The format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ExportFormat {
-    /// Comma-separated values with a line of names first, as RFC 4180 has it, for spreadsheets: these
-    /// take a text without a byte-order mark for one in an old encoding.
+    /// CSV by RFC 4180 with a header line. It begins with a byte-order mark, because spreadsheets
+    /// otherwise assume a legacy encoding.
     Csv,
-    /// One JSON object a line.
+    /// One JSON object per line.
     JsonLines,
 }
 
@@ -49,7 +49,7 @@ pub(super) struct Line<'a> {
 }
 
 impl ExportFormat {
-    /// The format of this name; CSV when none is given.
+    /// Parses the parameter `format`, which defaults to CSV.
     pub(super) fn from_name(name: Option<&str>) -> ApiResult<Self> {
         match name {
             None | Some("csv") => Ok(Self::Csv),
@@ -67,7 +67,6 @@ impl ExportFormat {
         }
     }
 
-    /// The extension of a file.
     pub(super) const fn extension(self) -> &'static str {
         match self {
             Self::Csv => "csv",
@@ -85,7 +84,7 @@ impl ExportFormat {
         }
     }
 
-    /// Appends rows to `text`.
+    /// Returns a writer that appends rows to `text`.
     pub(super) fn writer(self, text: Vec<u8>) -> RowWriter {
         match self {
             Self::Csv => RowWriter::Csv(Box::new(csv_writer(text))),
@@ -94,7 +93,7 @@ impl ExportFormat {
     }
 }
 
-/// Writes rows as text.
+/// Appends rows to a buffer, in one of the formats.
 pub(super) enum RowWriter {
     Csv(Box<csv::Writer<Vec<u8>>>),
     JsonLines(Vec<u8>),
@@ -128,7 +127,6 @@ impl RowWriter {
         }
     }
 
-    /// The text so far.
     pub(super) fn into_text(self) -> io::Result<Vec<u8>> {
         match self {
             Self::Csv(csv) => csv.into_inner().map_err(|error| io::Error::other(error.to_string())),

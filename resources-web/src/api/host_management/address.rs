@@ -1,4 +1,5 @@
-//! The address by which a browser reached the page, as a way for a machine to reach the hub.
+//! Derives the address at which a new host can reach the hub from the address that the admin's
+//! browser used.
 
 use std::net::Ipv6Addr;
 
@@ -13,6 +14,7 @@ use crate::error::{ApiError, ApiResult};
 use crate::protocol::NewOffer;
 use crate::security::{is_loopback, single_header};
 
+/// The host and port at which the browser reached the dashboard, and the transport that it used.
 #[derive(Debug)]
 pub(in crate::api) struct DashboardAddress {
     authority: Authority,
@@ -26,7 +28,7 @@ impl<S: Send + Sync> FromRequestParts<S> for DashboardAddress {
         let in_header =
             || Authority::try_from(single_header(&parts.headers, &HOST)?.as_bytes()).ok();
         let authority = parts.uri.authority().cloned().or_else(in_header);
-        // The checks before every handler have refused a request without one.
+        // The middleware has already rejected a request without a host.
         let authority = authority.ok_or_else(ApiError::internal)?;
         let transport = parts
             .extensions
@@ -37,12 +39,13 @@ impl<S: Send + Sync> FromRequestParts<S> for DashboardAddress {
 }
 
 impl DashboardAddress {
-    /// The name of this server, if it can mean something to another machine.
+    /// The server's name, unless it is a loopback name, which other hosts cannot use.
     pub(super) fn host(&self) -> Option<&str> {
         Some(self.authority.host()).filter(|host| !is_loopback(host))
     }
 
-    /// The address of the page for a machine that is to use the relay. The hub checks its form.
+    /// Returns the dashboard's URL if the new host is to connect through the relay. The hub
+    /// validates the URL.
     pub(super) fn via(
         &self,
         request: &NewOffer,

@@ -1,4 +1,4 @@
-//! The routes of machines, for the reference.
+//! Describes the routes under `/api/v1/machines` for the reference.
 
 use super::PARAMETERS;
 use crate::operation::{Operation, Parameter};

@@ -1,4 +1,5 @@
-//! Asks `resources hub serve`, through the folder that it shares with this server.
+//! Sends requests to `resources hub serve`, through the directory that it shares with the web
+//! server.
 
 use std::time::Duration;
 
@@ -11,15 +12,16 @@ use crate::error::{ApiError, ApiResult};
 use crate::protocol::{MachineRefusal, MachineRequest};
 use crate::state::AppState;
 
-/// What an answer may take beyond the time that the hub holds it back.
+/// Extra time for a response, on top of the time for which the hub may hold it back.
 const MARGIN: Duration = Duration::from_secs(4);
 
-/// Requests that wait for the next step of an offer, and all others; more are refused. Each needs a
-/// watch of the system. They are counted apart, so that open pages keep nobody from acting.
+/// Limits on concurrent requests, as each needs one of the system's file watches; further requests
+/// get 503. Long polls for the progress of an install command (`WATCHING`) are counted apart, so
+/// that open dashboards cannot block actions.
 static WATCHING: Semaphore = Semaphore::const_new(12);
 static ACTING: Semaphore = Semaphore::const_new(12);
 
-/// The answer of the hub, which must be there.
+/// Returns the hub's response, and fails with 503 if no hub is running.
 pub(super) async fn call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,
@@ -32,7 +34,7 @@ pub(super) async fn call_hub<T: DeserializeOwned>(
     })
 }
 
-/// The answer of the hub; `None` if nobody took the request.
+/// Returns the hub's response; `None` if no hub took the request.
 pub(super) async fn try_call_hub<T: DeserializeOwned>(
     state: &AppState,
     request: &MachineRequest,

@@ -1,8 +1,9 @@
-//! What the page has set for a machine follows it to its new name, and ends with it. The operator's
-//! files stay as they are.
+//! Updates the dashboard's settings after a "move", which is the rename or removal of a host. The
+//! operator's files are never changed.
 //!
-//! This server does that, as `resources hub serve` must not see the secrets of the settings. The hub's log
-//! keeps each rename and removal as open until this server reports it as done, so a restart loses none.
+//! The web server does this because `resources hub serve` must not see the secrets in the settings.
+//! The hub's log keeps a move open until the web server reports it as done, so a restart loses
+//! none.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -22,17 +23,18 @@ use crate::error::{ApiError, ApiResult};
 use crate::protocol::{MachineMove, MachineRequest};
 use crate::state::AppState;
 
-/// The parts that name hosts.
+/// The parts of the settings that can name a host.
 const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 
-/// The wait after a failure doubles from the first time up to the second.
+/// The delay after a failure starts at this value, and doubles up to `MAX_RETRY_DELAY`.
 const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
 
-/// By then the fleet has long lost a name that was removed or renamed.
+/// This long after a move, the former name has certainly left the fleet. A host with that name is
+/// then another host.
 const GONE_AFTER_MS: u64 = 600_000;
 
-/// Carries out the moves that the hub publishes, until the server stops.
+/// Applies the moves that the hub publishes, until the server stops.
 pub(crate) async fn run_host_moves(state: Arc<AppState>) {
     if let Some(dir) = state.settings.args.edit.folder.of(MachineRequest::FOLDER) {
         state.closing.run_until_cancelled(watch_open_moves(&state, &dir)).await;
@@ -40,8 +42,9 @@ pub(crate) async fn run_host_moves(state: Arc<AppState>) {
     state.closing.cancelled().await;
 }
 
+/// Watches the hub's list of open moves in `dir`, applies new ones, and retries those that fail.
 async fn watch_open_moves(state: &AppState, dir: &Path) {
-    // The hub may create the folder later.
+    // The hub may create the directory later, so watch its nearest ancestor that exists.
     let nearest = || dir.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("."));
     let mut seen: Vec<MachineMove> = Vec::new();
     let (mut retry_at, mut wait) = (None, FIRST_RETRY_DELAY);
@@ -64,7 +67,7 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
                 (Some(changes), Some(at)) => {
                     tokio::time::timeout_at(at, changes.next()).await.ok();
                 }
-                // The system has no watch left.
+                // The system's limit of file watches is reached, so poll instead.
                 (None, _) => {
                     sleep_until(retry_at.unwrap_or(Instant::now() + MAX_RETRY_DELAY)).await
                 }
@@ -73,7 +76,7 @@ async fn watch_open_moves(state: &AppState, dir: &Path) {
     }
 }
 
-/// Carries out the open moves of the hub's log. Returns why one is still open.
+/// Applies the open moves in the hub's log. If one stays open, returns the reason.
 pub(super) async fn catch_up(state: &AppState) -> Option<String> {
     let mut done = state.moves.done.lock().await;
     let outcome = move_open(state, &mut done).await;
@@ -85,6 +88,8 @@ pub(super) async fn catch_up(state: &AppState) -> Option<String> {
     problem
 }
 
+/// Applies each open move to each part, and reports the finished moves to the hub. Returns the
+/// first failure.
 async fn move_open(
     state: &AppState,
     done: &mut BTreeMap<u64, Vec<Part>>,
@@ -150,13 +155,14 @@ async fn apply_move(state: &AppState, part: Part, host_move: &MachineMove) -> Ap
     operations::update_references(state, part, by, &operation, moved).await
 }
 
-/// Whether the former name belongs to another machine by now, whose settings must stay.
+/// Whether the former name now belongs to another host, whose settings must stay.
 fn is_name_reused(state: &AppState, MachineMove { at_ms, from, .. }: &MachineMove) -> bool {
     now_ms().saturating_sub(*at_ms) > GONE_AFTER_MS
         && state.live.fleet(|fleet| fleet.has(from.as_str()))
 }
 
-/// Drops the page's settings of `host` where no hub logs its removal. Returns why some are left.
+/// Removes the dashboard's settings for `host` when there is no hub to log the removal. If some
+/// remain, returns the reason.
 pub(super) async fn drop_settings(state: &AppState, by: &str, host: &HostName) -> Option<String> {
     let mut problem = None;
     let operation =

@@ -1,4 +1,5 @@
-//! As CSV: the fleet with the columns of the page's table, and the metrics of one host.
+//! Builds the CSV exports of hosts: all hosts with the columns of the dashboard's table, and the
+//! metrics of one host.
 
 use resources_core::service::now_ms;
 use resources_history::lateness::lateness_allowance_ms;
@@ -10,12 +11,14 @@ use crate::fleet::Current;
 use crate::live::{Live, column_values};
 use crate::protocol::{Detail, Field, RawAnalysis};
 
-/// `usage_level` is the analyzer's level. The page's table also shows alerts and pauses in its level.
+/// The column `usage_level` is the analyzer's level. It differs from the level in the dashboard's
+/// table, which also reflects alerts and pauses.
 const COLUMNS: &str = "host,state,usage_level,cpu_percent,memory_percent,swap_percent,disk_percent,\
                        load_1m,received_bytes_per_second,sent_bytes_per_second,\
                        temperature_celsius,uptime_seconds,last_sample_utc,display_name";
 
-/// The fields of a row in the order of [`COLUMNS`], with their units in one unit of the metric.
+/// The numeric fields in the order of [`COLUMNS`], each with the divisor that converts its stored
+/// integer to the column's unit.
 const FIELDS: [(Field, f64); 8] = [
     (Field::Cpu, 10.0),
     (Field::Memory, 10.0),
@@ -27,7 +30,7 @@ const FIELDS: [(Field, f64); 8] = [
     (Field::Temperature, 1.0),
 ];
 
-/// Every host, sorted by name, with a column for each of `metrics` and each label.
+/// Builds a row for each host, sorted by name, with a column for each of `metrics` and each label.
 pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
     let _permit = live.search_permit().await;
     let (values_of, now_ms) = (column_values(metrics.clone()), now_ms());
@@ -35,7 +38,7 @@ pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
     live.each_host(|host| {
         let mut named = NamedCells::new();
         for (name, value) in host.labels.iter().flat_map(|labels| labels.iter()) {
-            // An empty cell would say that the host lacks the tag.
+            // A tag has no value, but an empty cell would mean that the host lacks the tag.
             named.insert(
                 format!("label:{name}"),
                 text(if value.is_empty() { "yes" } else { value }),
@@ -53,7 +56,8 @@ pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
     sheet
 }
 
-/// The last value of each metric of a host, apart from its lists. A figure has its own time.
+/// Builds a row for each metric of a host, except those of its lists. A custom metric has its own
+/// timestamp.
 pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
     let mut sheet = Sheet::new("metric,value,unit,time_utc");
     for (name, found) in detail.metrics.iter().flatten() {

@@ -1,5 +1,7 @@
-//! The metrics of every host in the text format of Prometheus: one gauge of all hosts, then the
-//! next, a page at a time.
+//! Writes the metrics of every host in the text format of Prometheus.
+//!
+//! The format requires all lines of a gauge to be together, so the output goes gauge by gauge. It
+//! is produced in pages, to bound the memory of a scrape.
 
 use std::collections::HashSet;
 use std::fmt::{self, Display, Write as _};
@@ -14,7 +16,7 @@ use crate::live::Live;
 /// A page ends with the host that brings it to this size.
 const PAGE_BYTES: usize = 50_000;
 
-/// One host in a scrape, and its parsed analysis unless it is silent.
+/// One host in a scrape, with its parsed analysis unless the host is offline.
 pub(super) type Scraped = (Current, Option<Fields>);
 
 /// Every host, sorted by name.
@@ -28,7 +30,7 @@ pub(super) async fn read(live: &Live) -> Vec<Scraped> {
     hosts
 }
 
-/// Every gauge of `hosts`, a page at a time, each written on demand.
+/// Returns the text of all gauges in pages, each of which is written on demand.
 pub(super) fn pages(hosts: Vec<Scraped>) -> impl Iterator<Item = String> {
     let gauges = host_metrics();
     let (mut gauge_at, mut host_at) = (0, 0);
@@ -53,7 +55,7 @@ pub(super) fn pages(hosts: Vec<Scraped>) -> impl Iterator<Item = String> {
     .filter(|text| !text.is_empty())
 }
 
-/// The lines of one gauge and host.
+/// Writes the lines of one gauge for one host.
 struct Lines<'a> {
     gauge: &'a HostMetric,
     host: &'a Current,
@@ -104,7 +106,7 @@ impl Lines<'_> {
     }
 
     fn add_family(&mut self, fields: &Fields, family: &'static Family, mode: Option<&str>) {
-        // Two sensors may have one label, but no two lines.
+        // Two sensors may share a label, but a series must not appear twice.
         let mut seen = HashSet::new();
         fields.sample().each_of(family, |Metric { name, value, unit, .. }| {
             if name.item.is_none_or(|item| seen.insert(item)) {
@@ -130,7 +132,7 @@ impl Lines<'_> {
     }
 }
 
-/// The value of a label.
+/// Displays a label value with the escapes that Prometheus requires.
 pub(super) struct Escaped<'a>(pub(super) &'a str);
 
 impl Display for Escaped<'_> {

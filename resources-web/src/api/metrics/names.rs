@@ -1,15 +1,15 @@
-//! What the metrics of hosts are called in `/metrics`.
+//! Derives the names, labels and help texts of the host gauges in `/metrics`.
 
 use resources_core::metric::Family;
 
-/// The names that do not follow from their family, without `resources_host_`.
+/// The names that cannot be derived from their family, without the prefix `resources_host_`.
 const SPECIAL_NAMES: &[(&str, &str)] = &[
     ("busy:<device>", "device_busy_ratio"),
     ("inodes_total:<mount_point>", "disk_total_inodes"),
     ("inodes_used:<mount_point>", "disk_used_inodes"),
     ("network:<interface>:received", "network_receive_bytes_per_second"),
     ("network:<interface>:transmitted", "network_transmit_bytes_per_second"),
-    // The derived name is that of the single sensors.
+    // The derived name is already taken by the gauge of the individual sensors.
     ("temperature", "temperature_max_celsius"),
 ];
 
@@ -20,13 +20,14 @@ const CPU_MODES: &[&str] = &["user", "system", "iowait", "steal"];
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct HostMetric {
-    /// Its name, such as `resources_host_disk_used_bytes`.
+    /// The gauge's name, such as `resources_host_disk_used_bytes`.
     pub name: String,
-    /// Its labels beside `host`.
+    /// The gauge's labels in addition to `host`.
     pub labels: Vec<&'static str>,
-    /// What it measures.
+    /// The gauge's help text.
     pub help: String,
-    /// The family whose values it has. The four CPU modes are four entries with one name.
+    /// The metric family that provides the values. The four CPU modes are four entries with one
+    /// name.
     pub family: Option<&'static Family>,
     pub(super) source: Source,
 }
@@ -116,7 +117,7 @@ fn family_gauge(family: &'static Family) -> HostMetric {
         Some(_) => ("cpu_mode_ratio".to_owned(), "CPU time by mode"),
         None => (name_of(family), family.help),
     };
-    // Only the figures of scripts bring units of their own.
+    // Only custom metrics have a unit that varies, so only they get it as a label.
     let unit = (family.kind == "figure").then_some("unit");
     HostMetric {
         name: format!("resources_host_{name}"),
@@ -127,7 +128,7 @@ fn family_gauge(family: &'static Family) -> HostMetric {
     }
 }
 
-/// Kind and column, then the unit as Prometheus writes it.
+/// Joins the family's kind, its column and the Prometheus name of its unit.
 fn name_of(family: &Family) -> String {
     let example = family.example();
     if let Some((_, name)) = SPECIAL_NAMES.iter().find(|(known, _)| *known == example) {

@@ -1,4 +1,4 @@
-//! `routes.md`: the same as the OpenAPI document, for people.
+//! Writes `routes.md`, which has the content of the OpenAPI document in a form for people.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -132,7 +132,7 @@ fn definition(page: &mut Page, schema: &Value) {
     page.table([&tag.map_or_else(|| "word".to_owned(), code), "meaning"], words);
 }
 
-/// A type in a few words, with its limits.
+/// Describes a type in a few words, with its limits.
 fn type_of(schema: &Value) -> String {
     let join = |list: &Value, with| each(list).map(type_of).collect::<Vec<_>>().join(with);
     if let Some(name) = referred(schema) {
@@ -171,7 +171,8 @@ fn type_of(schema: &Value) -> String {
     types.collect::<Vec<_>>().join(" or ")
 }
 
-/// `None` if there is no limit but 0, which most numbers have.
+/// Describes the range from `min` to `max`; `None` if the only limit is a minimum of 0, which most
+/// numbers have.
 fn range(min: &Value, max: &Value) -> Option<String> {
     match (min.as_f64(), max.as_f64()) {
         (Some(min), Some(max)) if min < max => Some(format!("{min}–{max}")),

@@ -1,4 +1,4 @@
-//! The OpenAPI document.
+//! Builds the OpenAPI document from the table of routes and their descriptions.
 
 use axum::http::Method;
 use resources_service::test_support::generated::NOTICE;
@@ -12,7 +12,8 @@ use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
 use crate::protocol::{Message, PageMessage};
 
-/// An error that is not raised by a handler, or by many of them.
+/// An error that the middleware or many handlers return, with the test for the routes that can have
+/// it.
 pub(super) struct CommonError {
     pub(super) status: u16,
     pub(super) meaning: &'static str,
@@ -81,7 +82,7 @@ pub(super) fn document(routes: &[Route]) -> Value {
     for route in routes {
         paths[route.path][route.method.as_str().to_lowercase()] = operation(route, &mut generator);
     }
-    // OpenAPI has no place for the messages of a WebSocket but among the schemas.
+    // OpenAPI cannot describe WebSocket messages, so they are only listed among the schemas.
     generator.subschema_for::<Message>();
     generator.subschema_for::<PageMessage>();
     json!({
@@ -183,7 +184,7 @@ fn content(types: &[(&str, Type)], generator: &mut SchemaGenerator) -> Value {
     types.iter().map(|(media, schema)| (*media, json!({"schema": schema(generator)}))).collect()
 }
 
-/// `value` with each short part in one line, which makes the file a third as long.
+/// Formats `value` as JSON with each short part on one line, which makes the file a third as long.
 pub(super) fn text(value: &Value, indent: &str) -> String {
     const LINE: usize = 200;
     let (compact, inner) = (value.to_string(), format!("{indent}  "));
@@ -199,7 +200,7 @@ pub(super) fn text(value: &Value, indent: &str) -> String {
     format!("{open}\n{inner}{}\n{indent}{close}", lines.join(&format!(",\n{inner}")))
 }
 
-/// Such as `get_hosts_by_host_history`. It is as stable as the route.
+/// Derives an id such as `get_hosts_by_host_history`, which changes only when the route does.
 fn operation_id(route: &Route) -> String {
     let path = route
         .path

@@ -1,4 +1,4 @@
-//! The JSON schemas of the types, as the server writes them.
+//! Generates the JSON schemas of the API's types, in the form in which the server serializes them.
 
 use schemars::generate::SchemaSettings;
 use schemars::transform::RecursiveTransform;
@@ -23,7 +23,7 @@ pub(super) fn collected(mut generator: SchemaGenerator) -> Map<String, Value> {
 
 fn tidy(schema: &mut Schema) {
     let Some(schema) = schema.as_object_mut() else { return };
-    // The width of a Rust number, and what serde assumes when it reads, say nothing about an answer.
+    // The width of a Rust number and serde's defaults for reading say nothing about a response.
     schema.remove("format");
     schema.remove("default");
     if let Some(Value::String(text)) = schema.get_mut("description") {
@@ -34,7 +34,7 @@ fn tidy(schema: &mut Schema) {
         let optional = fields.iter_mut().filter(|(name, _)| !required.contains(&json!(name)));
         optional.filter_map(|(_, field)| field.as_object_mut()).for_each(forbid_null);
     }
-    // Generators of clients look for `enum`; `oneOf` stays for the meaning of each word.
+    // Client generators look for `enum`. `oneOf` stays, as it has the description of each value.
     if let Some(Value::Array(variants)) = schema.get("oneOf")
         && let Some(words) = variants.iter().map(|one| one.get("const").cloned()).collect()
     {
@@ -43,7 +43,7 @@ fn tidy(schema: &mut Schema) {
     }
 }
 
-/// A field that may be absent is never `null`.
+/// Removes `null` from the type of an optional field, because the server omits the field instead.
 fn forbid_null(field: &mut Map<String, Value>) {
     if let Some(Value::Array(types)) = field.get("type")
         && let [only, null] = &**types
@@ -60,7 +60,8 @@ fn forbid_null(field: &mut Map<String, Value>) {
     }
 }
 
-/// A doc comment with each paragraph in one line, and its links to Rust items as code.
+/// Converts a doc comment to a description: each paragraph becomes one line, and links to Rust
+/// items become code.
 fn plain(comment: &str) -> String {
     let paragraphs: Vec<String> = comment.split("\n\n").map(|one| one.replace('\n', " ")).collect();
     paragraphs.join("\n\n").replace("[`", "`").replace("`]", "`")

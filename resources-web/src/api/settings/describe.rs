@@ -1,4 +1,4 @@
-//! The routes of settings, for the reference.
+//! Describes the routes under `/api/v1/settings` for the reference.
 
 use resources_core::editing::Change;
 

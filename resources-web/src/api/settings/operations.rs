@@ -1,6 +1,8 @@
-//! Changes that span several parts: a rename or a removal, and its undo.
+//! Makes operations, which are changes that span several parts of the settings: the rename or
+//! removal of a host or check, and their undo.
 //!
-//! Each service stores its own part, so they are no transaction. What fails is named in a warning.
+//! Each service stores its own part, so an operation is not a transaction. A step that fails is
+//! reported in a warning.
 
 use std::sync::Arc;
 
@@ -16,10 +18,10 @@ use crate::checks::Places;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
-/// Checks first, so that an undo brings a check back before what refers to it.
+/// Checks come first, so that an undo restores a check before the settings that refer to it.
 const ORDER: [Part; 5] = [Part::Checks, Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 
-/// The operation that `change` belongs to, or would begin.
+/// Returns the operation that `change` belongs to, or else the operation that it starts.
 fn operation_of(part: Part, change: &Change) -> SettingsOperation {
     change.part_of.clone().unwrap_or_else(|| SettingsOperation {
         id: format!("{}/{}/{}", part.name(), change.id, change.at_ms),
@@ -27,7 +29,8 @@ fn operation_of(part: Part, change: &Change) -> SettingsOperation {
     })
 }
 
-/// The other changes of the operation of `change` that are not undone.
+/// Returns the changes in other parts that belong to the same operation as `change`, and are not
+/// undone yet.
 pub(super) async fn siblings(
     state: &AppState,
     part: Part,
@@ -51,7 +54,8 @@ pub(super) async fn siblings(
     Ok(found)
 }
 
-/// Makes a change, undoes the changes in `also`, and removes what refers to a check that is gone then.
+/// Makes a change, and undoes the changes in `to_undo`. If that removes a check or a job, also
+/// removes the settings and silences that refer to it.
 pub(super) async fn change_with_dependents(
     state: Arc<AppState>,
     part: Part,
@@ -99,7 +103,7 @@ async fn change_all_parts(
     Ok(change)
 }
 
-/// The checks of the jobs that `change` removed.
+/// Returns the check names (`job:NAME`) of the jobs that `change` removed.
 fn gone_jobs(change: &Change) -> Vec<String> {
     let gone = change.edits.iter().flat_map(|edit| match (&*edit.path, edit.before.as_object()) {
         ([key], Some(jobs)) if key == "job" => {
@@ -111,7 +115,8 @@ fn gone_jobs(change: &Change) -> Vec<String> {
     gone.map(|name| [PREFIX, name].concat()).collect()
 }
 
-/// The checks that `change` removed, unless the operator's file or another of the `places` before it has them.
+/// Returns the checks that `change` removed, except those that still exist in the operator's file
+/// or at another location. `locations` is the state before the change.
 async fn gone_checks(
     state: &AppState,
     change: &Change,
@@ -132,7 +137,7 @@ async fn gone_checks(
     Ok(gone.map(|(name, _)| name.clone()).collect())
 }
 
-/// Has one part follow a rename or a removal.
+/// Updates the references in one part after a rename or a removal.
 pub(in crate::api) async fn update_references(
     state: &AppState,
     part: Part,

@@ -1,4 +1,5 @@
-//! Who may see and change which keys. What is not named here needs an admin.
+//! Decides which role may see and change each top-level key of the settings. A key that is not
+//! named here needs an admin.
 
 use axum::http::StatusCode;
 use resources_accounts::Role;
@@ -7,7 +8,7 @@ use serde_json::{Map, Value};
 
 use crate::error::{ApiError, ApiResult};
 
-/// The least role that may change the top-level `key`.
+/// The lowest role that may change the top-level `key`.
 fn role_to_change(part: Part, key: &str) -> Role {
     match (part, key) {
         (Part::Rules, "default" | "group" | "host" | "check")
@@ -17,19 +18,20 @@ fn role_to_change(part: Part, key: &str) -> Role {
     }
 }
 
-/// Only admins see the addresses that the hub calls.
+/// Whether `role` may see `key`. Keys that only admins may change are hidden from others, as they
+/// hold the addresses that the hub calls. The status page has no such addresses.
 pub(super) fn may_see(role: Role, part: Part, key: &str) -> bool {
     role >= Role::Admin || part == Part::Status || role_to_change(part, key) < Role::Admin
 }
 
-/// What `role` may see of `table`.
+/// Returns `table` with only the keys that `role` may see.
 pub(super) fn visible(role: Role, part: Part, table: Value) -> Value {
     let mut table = if let Value::Object(table) = table { table } else { Map::new() };
     table.retain(|key, _| may_see(role, part, key));
     table.into()
 }
 
-/// Checks that `role` may change what is at each of `paths`.
+/// Fails with 403 unless `role` may change the value at each of `paths`.
 pub(super) fn check<'a>(
     role: Role,
     part: Part,

@@ -1,5 +1,5 @@
-//! Every place where the dashboard's settings name a host or a check, and the edits by which they follow its
-//! rename or removal.
+//! Finds every reference to a host or a check in the dashboard's settings, and computes the edits
+//! that update them after a rename or a removal.
 
 use std::collections::BTreeSet;
 
@@ -7,18 +7,18 @@ use resources_core::editing::Edit;
 use resources_status::slug;
 use serde_json::{Map, Value};
 
-/// What happened to a name.
+/// The rename or removal of a host or a check.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::api) struct Moved<'a> {
-    /// `host` or `check`, the key under which settings name it.
+    /// `host` or `check`: the key under which the settings name it.
     pub(in crate::api) kind: &'static str,
     pub(in crate::api) from: &'a str,
-    /// `None` after a removal.
+    /// The new name; `None` after a removal.
     pub(in crate::api) to: Option<&'a str>,
 }
 
 impl Moved<'_> {
-    /// The edits of the table of one part.
+    /// Returns the edits that update the `settings` of one part.
     pub(super) fn edits(self, settings: &Value) -> Vec<Edit> {
         let mut after = settings.clone();
         self.in_named_table(&mut after);
@@ -30,7 +30,8 @@ impl Moved<'_> {
         differences(settings, &after, Vec::new())
     }
 
-    /// Keys that only the new name has stay.
+    /// Moves or removes the table `[host.NAME]` or `[check.NAME]`. If the new name already has a
+    /// table, the moved keys overwrite its keys, and its other keys stay.
     fn in_named_table(self, settings: &mut Value) {
         let Some(Value::Object(tables)) = settings.get_mut(self.kind) else { return };
         if let (Some(Value::Object(moved)), Some(to)) = (tables.remove(self.from), self.to)
@@ -40,6 +41,7 @@ impl Moved<'_> {
         }
     }
 
+    /// Updates the entries of the status page, and the notes about removed entries.
     fn in_status_page(self, settings: &mut Value) {
         let Some(Value::Array(shown)) = settings.get_mut("show") else { return };
         let gone = shown.extract_if(.., |entry| !self.rename_or_drop(entry.get_mut(self.kind)));
@@ -49,7 +51,8 @@ impl Moved<'_> {
         }
     }
 
-    /// The routes of a removed host stay: they also lead the ends of its alerts.
+    /// Updates host groups and the filters of routes. The routes of a removed host stay, because
+    /// they still deliver the notifications that its alerts have cleared.
     fn in_groups_and_routes(self, settings: &mut Value) {
         if let Some(Value::Array(groups)) = settings.get_mut("group") {
             groups.retain_mut(|group| {
@@ -65,7 +68,7 @@ impl Moved<'_> {
         }
     }
 
-    /// `depends_on`, and the thresholds of a check, at any depth.
+    /// Updates `depends_on`, and removes the thresholds of a check, at any depth.
     fn in_rules(self, value: &mut Value) {
         match value {
             Value::Array(list) => list.iter_mut().for_each(|one| self.in_rules(one)),
@@ -82,14 +85,16 @@ impl Moved<'_> {
         }
     }
 
-    /// Renames `name` if it is the moved one. Returns `false` if that was removed.
+    /// Renames `name` if it is the moved name. Returns `false` if the caller must drop it, because
+    /// it was removed.
     fn rename_or_drop(self, name: Option<&mut Value>) -> bool {
         name.filter(|name| **name == self.from)
             .is_none_or(|name| self.to.map(|to| *name = to.into()).is_some())
     }
 }
 
-/// Filters one value or a list. Returns `false` if that took the last one.
+/// Applies the predicate to a single value, or filters a list with it. Returns `false` if nothing
+/// is left.
 fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool) -> bool {
     match values {
         Value::Array(list) if !list.is_empty() => {
@@ -100,6 +105,7 @@ fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool
     }
 }
 
+/// Returns the edits that turn `before` into `after`, which are both at `path`.
 fn differences(before: &Value, after: &Value, path: Vec<String>) -> Vec<Edit> {
     match (before, after) {
         _ if before == after => Vec::new(),
@@ -118,14 +124,16 @@ fn differences(before: &Value, after: &Value, path: Vec<String>) -> Vec<Edit> {
     }
 }
 
-/// Takes the entries that are `gone` out of a note of the status page. Returns whether the note stays.
+/// Removes the entries that are `gone` from the `about` of a status page note. Returns whether the
+/// note stays.
 fn prune_note(note: &mut Value, gone: &[Value]) -> bool {
     let is_gone =
         |name: &Value| gone.iter().any(|one| one.as_str().map(slug) == name.as_str().map(slug));
     note.get_mut("about").is_none_or(|names| retain(names, |name| !is_gone(name)))
 }
 
-/// `filter` with `to` for each value of `host=` and `host!=` that is exactly `from`.
+/// Replaces `from` with `to` in a route's filter, wherever it is a whole value of `host=`, `host!=`
+/// or `host:`.
 fn renamed_in_filter(filter: &str, from: &str, to: &str) -> String {
     let (mut renamed, mut is_host) = (String::new(), false);
     let mut is_new_term = true;
@@ -152,7 +160,7 @@ fn is_separator(character: char) -> bool {
     matches!(character, '|' | ',') || character.is_whitespace()
 }
 
-/// Cuts a filter behind each separator that is not in quotes or braces.
+/// Splits a filter after each separator that is not inside quotes or braces.
 fn pieces(filter: &str) -> Vec<&str> {
     let (mut pieces, mut start) = (Vec::new(), 0);
     let (mut is_quoted, mut is_escaped) = (false, false);

@@ -1,4 +1,5 @@
-//! Turns a request for a silence into its message. Pure.
+//! Validates a request for a silence, and turns it into the message that is published. It does no
+//! I/O.
 
 use resources_core::calendar::{TimeZone as _, time_of_day_ms};
 use resources_core::contract::{AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds};
@@ -8,7 +9,7 @@ use resources_model::zone::Zone;
 use crate::defaults::{MAX_PLANNED_AHEAD_MS, SILENCE_CLOCK_SLACK_MS};
 use crate::protocol::NewSilence;
 
-/// The message for a request that `by` sent at `now_ms`.
+/// Builds the message for a request that the user `by` sent at `now_ms`.
 ///
 /// # Errors
 /// Says what is wrong with the request, and what to send instead.
@@ -49,7 +50,8 @@ pub(super) fn message(
     }
 }
 
-/// No outage becomes maintenance after the fact. Later occurrences keep the time that was asked for.
+/// Moves a silence that would begin in the past to now, so that no outage becomes maintenance after
+/// the fact. Later occurrences keep the requested time of day.
 fn begin_now(message: &mut SilenceMessage, now_ms: u64) {
     let Silence { from_ms, until_ms, .. } = message.silence;
     if let Some(repeat) = &mut message.repeat {

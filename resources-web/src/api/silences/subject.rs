@@ -1,4 +1,5 @@
-//! Whether any alert can have the host, resource and kind of a silence. Pure.
+//! Checks that some alert can have the host, resource and kind of a silence, so that a typo does
+//! not create a silence without effect. It does no I/O.
 
 use resources_core::contract::{Alert, AlertKind, AlertResource, ResourceScope};
 use resources_core::metric::MetricName;
@@ -12,7 +13,7 @@ const HOST_KINDS: [AlertKind; 4] =
 /// Checks that the observer can raise an alert that such a silence covers.
 ///
 /// # Errors
-/// Says why it cannot, and what to write instead.
+/// Says why the silence can never match, and what to write instead.
 pub(super) fn check(
     host: &str,
     resource: Option<&str>,
@@ -60,8 +61,8 @@ pub(super) fn check(
     ))
 }
 
-/// The kinds of the alerts of `resource`, or else a list of the resources that there are. `scope` is
-/// that of a host that is no machine.
+/// Returns the kinds of alerts that `resource` can have. The error lists the valid forms of
+/// resources. `scope` is set for the pseudo-hosts of the hub and the checks.
 fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [AlertKind], String> {
     let forms = AlertResource::ALL.iter();
     let forms = forms.filter(|form| match form.scope {
@@ -73,7 +74,8 @@ fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [Al
     };
     let others =
         if scope.is_some() { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
-    // A metric of a service begins as the service does.
+    // A service's metric has the same prefix as the service itself, so both lookups can match. The
+    // one with more kinds wins.
     let named = forms.clone().find(matches_resource).map(|form| form.kinds);
     let kinds = named.filter(|kinds| kinds.len() >= others.len()).unwrap_or(others);
     if !kinds.is_empty() && is_well_written(resource) {
@@ -88,7 +90,7 @@ fn is_well_written(resource: &str) -> bool {
     let Some(item) = name.item else { return true };
     match (name.kind, name.family().and_then(|family| family.item)) {
         (_, Some("mount_point")) => is_mount_point(item),
-        // systemd names a unit with its type.
+        // The name of a systemd unit always includes its type, as in `nginx.service`.
         ("service", _) => is_name(item) && resource.contains('.'),
         _ => is_name(item),
     }

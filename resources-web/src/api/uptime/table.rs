@@ -1,4 +1,4 @@
-//! Uptime and outages as rows, in JSON and CSV.
+//! Defines the rows of the uptime and outage tables, in JSON and in CSV.
 
 use std::ops::Range;
 
@@ -24,18 +24,18 @@ pub(super) struct Table<R> {
     pub(super) rows: Vec<R>,
 }
 
-/// A row of a table.
+/// A row of the uptime table or of the outage table.
 pub(super) trait Row: Serialize + Send + 'static {
-    /// What it says about its subject.
+    /// The content of the row, without its check or host.
     type Found: Send + 'static;
-    /// Part of the name of the file.
+    /// The table's name, as used in the name of the CSV file.
     const NAME: &str;
-    /// The names of its columns after `kind` and `name`.
+    /// The names of the CSV columns after `kind` and `name`.
     const COLUMNS: &str;
 
     fn read(timeline: &Timeline, period: Period) -> Vec<Self::Found>;
     fn new(subject: &Subject, found: Self::Found) -> Self;
-    /// All of its cells, in a table about `time`.
+    /// Returns the row's CSV cells. `time` is the period of the table.
     fn cells(&self, time: &Range<u64>) -> Vec<String>;
 }
 

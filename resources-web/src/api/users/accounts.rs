@@ -1,4 +1,6 @@
-//! `/api/v1/people/accounts/{name}`: changes to an account that exists.
+//! Adds, changes and removes users, access links and API tokens.
+//!
+//! A request that carries a password or returns a secret is rejected over plain HTTP.
 
 use axum::Json;
 use serde::Deserialize;
@@ -18,7 +20,7 @@ const PARAMETERS: &[&str] = &["seen"];
 const REMOVE_PARAMETERS: &[&str] = &["seen", "keep_tokens"];
 
 /// A user to add.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the password must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -65,7 +67,7 @@ pub(in crate::api) struct NewRole {
 }
 
 /// The new password of a user.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the password must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

@@ -1,4 +1,5 @@
-//! `/api/v1/first-admin`: adds the first admin, with the code from the server's log.
+//! Adds the first admin, for somebody who has the code from the server's log
+//! (`/api/v1/first-admin`).
 
 use axum::Json;
 use axum::http::StatusCode;
@@ -14,11 +15,12 @@ use crate::operation::Operation;
 use crate::protocol::{AccountEdited, FirstAdmin, FirstAdminState};
 use resources_accounts::EditError;
 
-/// Guesses at the code count as attempts at this name, which no account can have.
+/// Guesses at the code are rate-limited as sign-in attempts for this name, which no account can
+/// have.
 const COUNTED_AS: &str = "\0first admin";
 
 /// The first admin.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the password must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -79,7 +81,8 @@ pub(in crate::api) async fn add(
     cx.state.access.attempts().refund(counted);
     let password = new_password(password).await?;
     let added = write(file, move |users| users.add_first_admin(&name, &password, now_ms())).await?;
-    // The gate records the user and forgets the code, even if no request follows.
+    // This call makes the gate record the user and discard the code now, even if no other request
+    // follows.
     cx.state.access.first_admin_code().await?;
     Ok(added)
 }

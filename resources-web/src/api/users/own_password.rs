@@ -1,4 +1,4 @@
-//! `/api/v1/account/password`: users change their own password, also while editing is locked.
+//! Lets users change their own password, even while editing is locked (`/api/v1/account/password`).
 
 use axum::Json;
 use axum::http::StatusCode;
@@ -15,7 +15,7 @@ use crate::operation::Operation;
 use crate::protocol::AccountEdited;
 
 /// The old and the new password of the sender.
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the passwords must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -44,7 +44,7 @@ pub(in crate::api) async fn set(
     let user = name.clone();
     file.with(move |users| users.password(&user)).await?.ok_or_else(no_password)?;
     check_password(&cx.state, file, cx.connection, name, old_password).await.map_err(|error| {
-        // 401 would say that the session has ended.
+        // Respond with 403, because 401 would mean that the session has ended.
         match error.status() {
             StatusCode::UNAUTHORIZED => {
                 ApiError::new(StatusCode::FORBIDDEN, "this is not your current password")

@@ -25,7 +25,7 @@ fn full() -> Value {
         "lists": [containers(&[("db", "warning", 5)]), {"kind": "fan", "every_ms": 9999, "error": "no"}]})
 }
 
-/// The lines of a scrape without comments, and without what they all begin with.
+/// The lines of a scrape, without comments, the prefix `resources_host_` and the label `host`.
 async fn lines(live: &Live) -> Vec<String> {
     let text: String = pages(read(live).await).collect();
     let lines = text.lines().filter_map(|line| line.strip_prefix("resources_host_"));
