@@ -1,5 +1,7 @@
-//! Names the folder with the page that is compiled into the server: `static/dist`, where `make`
-//! builds it, or one that is built here when that is empty, as after `cargo install --git`.
+//! Tells the compiler which directory has the dashboard to embed in the server.
+//!
+//! That is normally `static/dist`, where `make` builds it. If that is empty in a release build, as
+//! after `cargo install --git`, this script builds the dashboard itself.
 
 use std::env;
 use std::error::Error;
@@ -8,18 +10,18 @@ use std::io;
 use std::path::Path;
 use std::process::Command;
 
-/// Folders in `static` that the page is not built from.
+/// The directories in `static` that are not sources of the dashboard.
 const NOT_SOURCES: [&str; 3] = ["dist", "e2e", "node_modules"];
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo:rerun-if-changed=build.rs");
     let sources = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("../static");
     let mut dist = sources.join("dist");
-    // Debug builds read the page when they run, so a change of it needs no new build.
+    // Debug builds read the dashboard at run time, so a change to it needs no rebuild.
     if env::var("PROFILE")? == "release" {
         println!("cargo:rerun-if-changed={}", dist.display());
         if !dist.join("index.html").exists() {
-            // Not in `static`, which may be read-only.
+            // Build outside `static`, which may be read-only.
             let dir = Path::new(&env::var("OUT_DIR")?).join("page");
             dist = dir.join("dist");
             remove(&dir)?;
@@ -37,7 +39,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Copies the sources of the page to `folder` and builds it there, into `dist`.
+/// Copies the dashboard's sources to `dir`, and builds them there into `dist`.
 fn build(sources: &Path, dir: &Path) -> Result<(), String> {
     let cannot_copy = |error| format!("cannot copy {}: {error}", sources.display());
     fs::create_dir_all(dir).map_err(cannot_copy)?;
@@ -48,7 +50,7 @@ fn build(sources: &Path, dir: &Path) -> Result<(), String> {
             copy(&entry.path(), &dir.join(entry.file_name())).map_err(cannot_copy)?;
         }
     }
-    // Few retries, so that a build without a network does not wait for one.
+    // Use few retries, so that a build without a network fails quickly.
     npm(dir, &["ci", "--include=dev", "--fetch-retries=1", "--fetch-retry-mintimeout=1000"])?;
     npm(dir, &["run", "build"])
 }
@@ -69,7 +71,7 @@ fn remove(dir: &Path) -> io::Result<()> {
     if dir.exists() { fs::remove_dir_all(dir) } else { Ok(()) }
 }
 
-/// Runs npm in `folder`. The reason of a failure is one line, as a warning of cargo must be.
+/// Runs npm in `dir`. The error is one line, as a Cargo warning must be.
 fn npm(dir: &Path, arguments: &[&str]) -> Result<(), String> {
     let program = if cfg!(windows) { "npm.cmd" } else { "npm" };
     let output = Command::new(program)

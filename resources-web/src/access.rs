@@ -1,8 +1,13 @@
-//! Who may do what: `server/checks` asks [`Access`] about every request and every WebSocket.
+//! Authenticates the visitor of each request. `server/middleware` calls [`Access`] for every
+//! request and WebSocket, and then compares the visitor's role with the route's.
 //!
-//! `arrival` finds out where a request comes from, `rules` what it needs, and `users_file` who sent
-//! it. `gate` decides whether a server without users is open. `attempts` limits guesses at passwords,
-//! and `hashing` how many are hashed at a time.
+//! - `connection` finds the client's address and whether the transport is private; `forwarded`
+//!   reads the headers of reverse proxies for it.
+//! - `rules` looks up the role that a route requires.
+//! - `users_file` keeps the database of accounts open.
+//! - `gate` decides whether a server without users is open, and `first_admin` has the code that
+//!   adds the first user.
+//! - `attempts` rate-limits password guesses, and `hashing` limits concurrent password hashes.
 
 mod attempts;
 mod connection;
@@ -34,32 +39,32 @@ pub(crate) use hashing::run_hashing;
 pub(crate) use rules::{AccessRules, Requirement, is_read};
 pub(crate) use users_file::UsersFile;
 
-/// Longest sleep of a timer; a later end is waited for in several.
+/// The longest single sleep. A later expiry is awaited in several steps.
 const MAX_SLEEP: Duration = Duration::from_secs(24 * 3_600);
 
-/// How long open pages stay so while the file of users cannot be read, as another process may write
-/// to it.
+/// How long open WebSockets stay connected while the users file cannot be read, as happens when
+/// another process writes to it.
 const UNREADABLE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How soon such a file is read again.
+/// How soon an unreadable users file is tried again.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// Who sends requests, and what they may do.
+/// The authenticated sender of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Visitor {
     /// `None` when nobody has to sign in and no proxy names the user.
     pub(crate) name: Option<Box<str>>,
     pub(crate) role: Role,
-    /// When the session or the token ends.
+    /// When the session or the token expires.
     pub(crate) ends_ms: Option<u64>,
-    /// Whether nobody has to sign in.
+    /// Whether the server is open, so that nobody has to sign in.
     pub(crate) is_open: bool,
-    /// Whether they came by a link, which others may have, too.
+    /// Whether the visitor used an access link, which others may share.
     pub(crate) is_link: bool,
     pub(crate) credential: Credential,
 }
 
-/// Marks a request of root or of the server's own user, which only the Unix socket can tell.
+/// Marks a request on the Unix socket, which only root and the server's own user can send.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct LocalSocketOwner;
 
@@ -67,38 +72,39 @@ pub(crate) struct LocalSocketOwner;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Credential {
     None,
-    /// The name that a proxy sends.
+    /// The user name that a reverse proxy sends in `--user-header`.
     Proxy(Box<str>),
     Session(Digest),
     Token(Digest),
 }
 
-/// Why a request has no visitor.
+/// Why a request could not be authenticated.
 #[derive(Debug)]
 pub(crate) enum AuthError {
-    /// Somebody has to sign in, or sign in again.
+    /// The visitor has to sign in, or to sign in again.
     SignIn,
-    /// Others could read a password or a session on its way from this peer.
+    /// The request from this peer used plain HTTP, so others could read a password or a session.
     NeedsHttps(IpAddr),
-    /// There is no user, and there should be one.
+    /// The server should have users but has none, so it serves nobody.
     NoUsers,
-    /// The file of users cannot be read.
+    /// The users file cannot be read.
     Unknown(ApiError),
 }
 
-/// Knows every visitor.
+/// Authenticates visitors against the users file, and rate-limits sign-in attempts.
 #[derive(Debug)]
 pub(crate) struct Access {
-    /// `None` for a server without one.
+    /// `None` for a server without a users file.
     pub(crate) users: Option<Arc<UsersFile>>,
     gate: Arc<LoginGate>,
-    /// Who was served at the start. Without a file of users that never changes.
+    /// Who was admitted when the server started. Without a users file this never changes.
     pub(crate) audience_at_start: Audience,
     attempts: Mutex<Attempts>,
 }
 
 impl Credential {
-    /// A proxy that names the user counts first, then a token, then the cookie.
+    /// Extracts the credential of a request. A reverse proxy's header takes precedence, then a
+    /// token, then the session cookie.
     pub(crate) fn of(headers: &HeaderMap, user_header: Option<&HeaderName>) -> Self {
         if let Some(name) = user_header.and_then(|header| proxy_user(headers, header)) {
             return Self::Proxy(name.into());
@@ -110,7 +116,7 @@ impl Credential {
     }
 }
 
-/// The name in the header that a proxy sets.
+/// Returns the user name in the header that a reverse proxy sets.
 fn proxy_user<'a>(headers: &'a HeaderMap, header: &HeaderName) -> Option<&'a str> {
     let value = single_header(headers, header)?;
     let name = std::str::from_utf8(value.as_bytes()).ok()?.trim();
@@ -122,8 +128,8 @@ pub(crate) fn bearer_token(headers: &HeaderMap) -> Option<&str> {
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
 }
 
-/// The name of the cookie with the secret of a session. It has the port of the server, as browsers
-/// send cookies to all ports of a host.
+/// The name of the session cookie. It includes the server's port, because browsers send cookies to
+/// all ports of a host.
 pub(crate) fn cookie_name(headers: &HeaderMap) -> String {
     let host =
         single_header(headers, &HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
@@ -137,7 +143,7 @@ fn session_cookie(headers: &HeaderMap) -> Option<&str> {
     cookie_value(headers, &cookie_name(headers))
 }
 
-/// The value of the cookie with the name `own`.
+/// Returns the value of the cookie named `wanted`.
 pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&'a str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = cookies.flat_map(|list| list.split(';')).filter_map(|one| one.split_once('='));
@@ -145,12 +151,13 @@ pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&
 }
 
 impl Visitor {
-    /// Whether they may read why a notification or a settings file failed. That names addresses and answers.
+    /// Whether the visitor may read why a notification or a settings file failed. Such causes quote
+    /// addresses and responses.
     pub(crate) fn sees_causes(&self) -> bool {
         self.is_open || self.role >= Role::Admin
     }
 
-    /// Somebody at a server where nobody has to sign in.
+    /// A visitor of a server on which nobody has to sign in.
     fn without_login(credential: Credential, role: Role) -> Self {
         let name = match &credential {
             Credential::Proxy(name) => Some(name.clone()),
@@ -159,13 +166,14 @@ impl Visitor {
         Self { name, role, ends_ms: None, is_open: true, is_link: false, credential }
     }
 
-    /// The sender of a request that is marked as [`LocalSocketOwner`]. A check only reads.
+    /// The visitor of a request that is marked as [`LocalSocketOwner`]. It is a viewer, because
+    /// `resources doctor` only reads.
     pub(crate) fn owner() -> Self {
         let name = Some("root".into());
         Self { name, is_open: false, ..Self::without_login(Credential::None, Role::Viewer) }
     }
 
-    /// The refusal of a request that needs `role`, which this visitor does not have.
+    /// The 403 for a request that needs `role`, which this visitor does not have.
     pub(crate) fn missing_role(&self, role: Role) -> ApiError {
         let message = if self.is_open {
             "this needs an admin, and this server has no user yet; add the first admin in \
@@ -178,7 +186,7 @@ impl Visitor {
         ApiError::new(StatusCode::FORBIDDEN, message)
     }
 
-    /// Finds out who presents `credential`.
+    /// Looks up who presents `credential`.
     fn find(
         users: &mut Users,
         gate: &LoginGate,
@@ -197,12 +205,13 @@ impl Visitor {
             Audience::Nobody => return Ok(Err(AuthError::NoUsers)),
         }
         let principal = match &credential {
-            // From elsewhere, anybody could name an admin.
+            // Only a trusted proxy may name a user. Otherwise anybody could claim to be an admin.
             Credential::Proxy(name) if connection.is_trusted => {
                 let role = users.role_by_proxy(name)?;
                 Some(Principal { name: name.clone(), role, ends_ms: None, is_link: false })
             }
-            // Its owner decides where a program sends it, such as in a private network.
+            // A token is accepted over plain HTTP too. Its owner decides where to send it, such as
+            // within a private network.
             Credential::Token(secret) => users.token(secret, now_ms)?,
             _ if connection.transport == Transport::Plain => {
                 return Ok(Err(AuthError::NeedsHttps(connection.peer)));
@@ -223,7 +232,8 @@ impl Access {
     pub(crate) async fn new(users: Option<UsersFile>, gate: LoginGate) -> Self {
         let (users, gate) = (users.map(Arc::new), Arc::new(gate));
         let has_user = match &users {
-            // While the file cannot be read, every request is refused.
+            // If the file cannot be read, assume that it has users: every request then fails until
+            // it can be read.
             Some(users) => {
                 let gate = Arc::clone(&gate);
                 let read = users.with(move |users| {
@@ -238,7 +248,8 @@ impl Access {
         Self { users, gate, audience_at_start, attempts: Mutex::default() }
     }
 
-    /// Who sends a request with these headers. A proxy names the user in `user_header`.
+    /// Authenticates a request by its headers. `user_header` is the header in which a reverse proxy
+    /// names the user.
     pub(crate) async fn authenticate(
         &self,
         headers: &HeaderMap,
@@ -247,7 +258,8 @@ impl Access {
     ) -> Result<Visitor, AuthError> {
         let found = self.visitor(Credential::of(headers, user_header), connection).await;
         match found {
-            // Once there are users, the name counts only if it comes from a trusted proxy.
+            // Once there are users, the header of an untrusted proxy is ignored, so try the token
+            // or the cookie instead.
             Err(AuthError::SignIn | AuthError::NeedsHttps(_))
                 if user_header.is_some() && !connection.is_trusted =>
             {
@@ -257,7 +269,7 @@ impl Access {
         }
     }
 
-    /// Who presents `credential`.
+    /// Authenticates one credential.
     pub(crate) async fn visitor(
         &self,
         credential: Credential,
@@ -276,7 +288,7 @@ impl Access {
         found.await.unwrap_or_else(|error| Err(AuthError::Unknown(error)))
     }
 
-    /// Returns when `visitor` is signed out, or may do more or less than before.
+    /// Returns when `visitor` is signed out, or gets another role.
     pub(crate) async fn wait_for_change(&self, visitor: &Visitor, connection: ConnectionInfo) {
         let Some(users) = &self.users else { return std::future::pending().await };
         let mut changes = users.changes();
@@ -300,12 +312,12 @@ impl Access {
         }
     }
 
-    /// Whether the page has to warn `visitor` that strangers can use it.
+    /// Whether the dashboard has to warn `visitor` that strangers can use it.
     pub(crate) fn is_open_to_others(&self, visitor: &Visitor, connection: ConnectionInfo) -> bool {
         visitor.is_open && self.gate.warn_if_open(visitor.name.is_some(), connection.transport)
     }
 
-    /// The code that adds the first admin now.
+    /// The code that adds the first admin; `None` if no admin can be added with a code now.
     pub(crate) async fn first_admin_code(&self) -> ApiResult<Option<FirstAdminCode>> {
         let Some(users) = &self.users else { return Ok(None) };
         let gate = Arc::clone(&self.gate);

@@ -1,4 +1,5 @@
-//! Serves the page: the built-in one, one from a folder, or a note how to build it.
+//! Serves the dashboard's static files: those built into the program, or those in `--page-dir`. If
+//! the dashboard was not built, it serves instructions for building it.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -14,33 +15,28 @@ use tower_http::services::ServeDir;
 
 use crate::error::ApiError;
 
-/// Names of files under this path contain a hash of the content, so they never change.
+/// The names of files under this path contain a hash of their content, so the files never change.
 const HASHED: &str = "/assets/";
 
 const FOR_A_YEAR: &str = "public, max-age=31536000, immutable";
 
-/// Browsers ask again each time; an unchanged file is answered without a body.
+/// Browsers revalidate on each use, and an unchanged file gets a 304.
 const REVALIDATE: &str = "no-cache";
 
-/// Served when no page was built.
+/// The page that is served when the dashboard was not built.
 const NO_DASHBOARD: &str = include_str!("assets/no_dashboard.html");
 
-/// Where the page comes from.
+/// The source of the dashboard's files.
 #[derive(Debug)]
 pub(crate) enum DashboardFiles {
     /// Built into this program.
     Embedded,
-    /// From a folder.
-    Directory {
-        /// The folder.
-        dir: PathBuf,
-        /// Serves its files.
-        files: Box<ServeDir>,
-    },
+    /// Read from the directory of `--page-dir`.
+    Directory { dir: PathBuf, files: Box<ServeDir> },
 }
 
 impl DashboardFiles {
-    /// The page in `folder`, or the one built in.
+    /// Uses the files in `dir`, or else the built-in ones.
     pub(crate) fn new(dir: Option<&Path>) -> Self {
         match dir {
             None => {
@@ -57,7 +53,7 @@ impl DashboardFiles {
         }
     }
 
-    /// Where the page comes from, for the log.
+    /// Names the source of the files, for the log.
     pub(crate) fn describe(&self) -> String {
         match self {
             Self::Embedded if is_embedded() => "built in".to_owned(),
@@ -66,7 +62,7 @@ impl DashboardFiles {
         }
     }
 
-    /// Serves one of its files.
+    /// Serves the file that `request` asks for.
     pub(crate) async fn serve(&self, request: Request) -> Response {
         if !matches!(*request.method(), Method::GET | Method::HEAD) {
             let error =
@@ -74,7 +70,7 @@ impl DashboardFiles {
             return ([(ALLOW, "GET, HEAD")], error).into_response();
         }
         let path = request.uri().path().to_owned();
-        // Hidden files are no part of a page, and `..` leads out of it.
+        // Hidden files are not part of the dashboard, and `..` would lead out of its directory.
         let is_hidden = path.split('/').any(|name| name.starts_with('.'));
         if is_hidden || path == "/api" || path.starts_with("/api/") {
             return ApiError::no_such_path(&path).into_response();
@@ -110,18 +106,18 @@ async fn serve_from_dir(mut files: ServeDir, request: Request) -> Response {
     }
 }
 
-/// The built page: compiled in by release builds, read from its folder by debug builds. `build.rs`
-/// names the folder.
+/// The built dashboard. Release builds embed it, and debug builds read it from its directory, which
+/// `build.rs` names.
 #[derive(RustEmbed)]
 #[folder = "$RESOURCES_PAGE"]
 struct Dist;
 
-/// Whether a page was built.
+/// Whether this program was built with the dashboard.
 fn is_embedded() -> bool {
     Dist::get("index.html").is_some()
 }
 
-/// The file at `path`, or an empty 404.
+/// Serves the built-in file at `path`, or an empty 404.
 fn serve_embedded(path: &str, headers: &HeaderMap) -> Response {
     let name = match path {
         "/" => "index.html",

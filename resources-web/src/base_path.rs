@@ -1,4 +1,4 @@
-//! The path under which everything is served, for a proxy that serves other things beside it.
+//! Serves everything under `--base-path`, for a reverse proxy that serves other sites beside it.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 
 use crate::error::ApiError;
 
-/// Longest base path, in bytes.
+/// The maximum length of a base path.
 const MAX_BYTES: usize = 200;
 
 /// A path such as `/monitor`, without a slash at its end; empty for none.
@@ -21,7 +21,7 @@ impl BasePath {
     /// Reads a path such as `/monitor` or `/tools/monitor/`; `/` is none.
     ///
     /// # Errors
-    /// When it is none; says how to write one.
+    /// If `text` is not a valid path. The error says how to write one.
     pub fn parse(text: &str) -> Result<Self, String> {
         let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.' | '~');
         let is_name = |name: &str| !matches!(name, "" | "." | "..") && name.chars().all(is_allowed);
@@ -48,15 +48,15 @@ impl BasePath {
     }
 }
 
-/// The address of the page: the path with a slash at its end.
+/// Displays the dashboard's path, which ends with a slash.
 impl fmt::Display for BasePath {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/", self.0)
     }
 }
 
-/// Redirects the root, and the path without its slash, to the page. The redirect is temporary, as the
-/// path may change.
+/// Redirects the root, and the base path without its slash, to the dashboard. The redirect is
+/// temporary, because the base path may change.
 async fn redirect(State(base): State<BasePath>, request: Request, next: Next) -> Response {
     let uri = request.uri();
     if uri.path() != "/" && uri.path() != base.0 {

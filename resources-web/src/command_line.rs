@@ -1,4 +1,5 @@
-//! The command line of `resources-web`. It is in the library so that the reference can describe it.
+//! Defines the command line of `resources-web`. It is in the library so that the reference can be
+//! generated from it.
 
 use clap::Parser;
 use resources_core::bus::BusArgs;

@@ -1,4 +1,5 @@
-//! Settings of the dashboard, checked before anything starts.
+//! Defines the web server's flags and environment variables ([`WebArgs`]), and validates them into
+//! [`Settings`] before anything starts.
 
 mod history;
 mod login;
@@ -32,7 +33,7 @@ pub use relay::{INSTALLER_PORT, RelayArgs};
 pub use resources_accounts::oidc::OidcArgs;
 pub(crate) use resources_accounts::oidc::OidcSettings;
 
-/// What the other containers of Docker Compose call the server.
+/// The server's host name within Docker Compose.
 pub(crate) const NAME_IN_COMPOSE: &str = "resources-web";
 
 /// Settings of the dashboard as given on the command line or in the environment.
@@ -41,7 +42,8 @@ pub(crate) const NAME_IN_COMPOSE: &str = "resources-web";
 pub struct WebArgs {
     /// The address and port of the dashboard.
     ///
-    /// Port 0 picks a free port. An address that other hosts can reach also requires `--allow-remote`.
+    /// Port 0 picks a free port. An address that other hosts can reach also requires
+    /// `--allow-remote`.
     #[arg(
         long,
         value_name = "ADDRESS:PORT",
@@ -53,8 +55,8 @@ pub struct WebArgs {
 
     /// Allow connections from other hosts.
     ///
-    /// Until a user exists (`resources user add`), everyone who can reach the address sees every host;
-    /// see `--login`.
+    /// Until a user exists (`resources user add`), everyone who can reach the address sees every
+    /// host; see `--login`.
     #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = parse_switch)]
     pub allow_remote: bool,
 
@@ -63,16 +65,17 @@ pub struct WebArgs {
     #[arg(long, value_name = "ADDRESS", env = "RESOURCES_PUBLISHED_ON")]
     pub published_on: Option<String>,
 
-    /// In a container: the port as it is published. The server then prints the dashboard's URL and the
-    /// code for the first admin on standard output, once the hub is ready.
+    /// In a container: the port as it is published. The server then prints the dashboard's URL and
+    /// the code for the first admin on standard output, once the hub is ready.
     #[arg(long, value_name = "PORT", env = "RESOURCES_PUBLISHED_PORT", requires = "published_on")]
     pub published_port: Option<String>,
 
     /// A hostname under which this server may be reached, in addition to the loopback names.
     ///
-    /// Repeat the flag or separate names with commas. It is required behind a reverse proxy on the same
-    /// host that forwards the `Host` header. Requests for other names are refused, which prevents DNS
-    /// rebinding. A server that other hosts can reach accepts any name until one is set here.
+    /// Repeat the flag or separate names with commas. It is required behind a reverse proxy on the
+    /// same host that forwards the `Host` header. Requests for other names are refused, which
+    /// prevents DNS rebinding. A server that other hosts can reach accepts any name until one is
+    /// set here.
     #[arg(
         long,
         value_name = "NAME",
@@ -93,12 +96,14 @@ pub struct WebArgs {
     )]
     pub allowed_origin: Vec<OriginRule>,
 
-    /// The header in which a reverse proxy passes the authenticated user, such as `X-Forwarded-User`.
+    /// The header in which a reverse proxy passes the authenticated user, such as
+    /// `X-Forwarded-User`.
     ///
     /// That user is signed in with the role of the local user of the same name, or otherwise as an
-    /// operator. Acknowledgements and silences then require and record the name. The header is accepted
-    /// only from this host and from `--trusted-proxy` networks. The name is not verified, so use this
-    /// only if the proxy always sets or removes the header and the server cannot be reached without it.
+    /// operator. Acknowledgements and silences then require and record the name. The header is
+    /// accepted only from this host and from `--trusted-proxy` networks. The name is not verified,
+    /// so use this only if the proxy always sets or removes the header and the server cannot be
+    /// reached without it.
     #[arg(
         long,
         value_name = "NAME",
@@ -109,9 +114,9 @@ pub struct WebArgs {
 
     /// A network whose reverse proxies are trusted, in addition to this host.
     ///
-    /// Their `X-Forwarded-For`, `X-Forwarded-Proto` and `--user-header` headers are accepted. Repeat
-    /// the flag or separate networks with commas. In a container, `local-subnets` means its Docker
-    /// networks, which include its host.
+    /// Their `X-Forwarded-For`, `X-Forwarded-Proto` and `--user-header` headers are accepted.
+    /// Repeat the flag or separate networks with commas. In a container, `local-subnets` means its
+    /// Docker networks, which include its host.
     #[arg(
         long,
         value_name = "NETWORK",
@@ -163,8 +168,8 @@ pub struct WebArgs {
     )]
     pub push_interval: Duration,
 
-    /// The maximum number of WebSocket connections, 1–100000; each uses one file descriptor. Further
-    /// connections get status 503.
+    /// The maximum number of WebSocket connections, 1–100000; each uses one file descriptor.
+    /// Further connections get status 503.
     #[arg(
         long,
         value_name = "COUNT",
@@ -206,7 +211,7 @@ pub struct WebArgs {
     )]
     pub host_metrics: bool,
 
-    /// Settings of the login.
+    /// Settings of signing in and of HTTPS.
     #[command(flatten)]
     pub login: LoginArgs,
 
@@ -232,7 +237,8 @@ pub struct WebArgs {
 }
 
 impl WebArgs {
-    /// Whether other machines can reach the port itself.
+    /// Whether other hosts can reach the port itself. In a container, the published address
+    /// decides.
     pub(crate) fn is_exposed(&self) -> bool {
         match &self.published_on {
             Some(address) => !is_loopback(address) && address != "::1",
@@ -240,7 +246,7 @@ impl WebArgs {
         }
     }
 
-    /// The first allowed name that is meant for other machines.
+    /// The first name in `--allowed-host` that is meant for other hosts.
     pub(crate) fn public_name(&self) -> Option<&HostRule> {
         self.allowed_host.iter().find(|name| {
             let is_for_containers = self.published_on.is_some() && name.allows(NAME_IN_COMPOSE);
@@ -256,10 +262,10 @@ impl WebArgs {
             || self.user_header.is_some()
     }
 
-    /// Checks every setting.
+    /// Validates all settings.
     ///
     /// # Errors
-    /// When a setting is not valid; names it and what is allowed.
+    /// If a setting is invalid. The error names it, and says what is allowed.
     pub fn settings(&self) -> Result<Settings, Failure> {
         let listen = self.listen;
         let loopback = listen.ip().to_canonical().is_loopback();
@@ -319,13 +325,13 @@ impl WebArgs {
 pub struct StatusPageArgs {
     /// A TOML file with the checks and hosts to show on the public status page at `/status/`.
     ///
-    /// The status page is off while neither this file nor the dashboard's settings have an entry. The
-    /// file is reloaded when it changes, and on SIGHUP.
+    /// The status page is off while neither this file nor the dashboard's settings have an entry.
+    /// The file is reloaded when it changes, and on SIGHUP.
     #[arg(long, value_name = "FILE", env = "RESOURCES_STATUS_PAGE", value_parser = file_parser())]
     pub(crate) status_page: Option<PathBuf>,
 
-    /// Also serve the status page and ping URLs, and nothing else, on this address: over plain HTTP,
-    /// under any hostname, and with its own connection limit.
+    /// Also serve the status page and ping URLs, and nothing else, on this address: over plain
+    /// HTTP, under any hostname, and with its own connection limit.
     ///
     /// It may be reachable from other hosts without `--allow-remote`.
     #[arg(
@@ -337,16 +343,16 @@ pub struct StatusPageArgs {
     pub(crate) status_listen: Option<SocketAddr>,
 }
 
-/// Settings of editing on the page.
+/// Settings of editing in the dashboard.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Editing in the dashboard")]
 pub struct EditingArgs {
-    /// Where the page's settings are.
+    /// The directory of the dashboard's settings.
     #[command(flatten)]
     pub folder: SettingsDir,
 
-    /// `off` makes settings, hosts and users read-only in the dashboard and the API. Existing settings
-    /// stay active.
+    /// `off` makes settings, hosts and users read-only in the dashboard and the API. Existing
+    /// settings stay active.
     #[arg(
         long,
         value_name = "on|off",
@@ -358,7 +364,7 @@ pub struct EditingArgs {
     pub editing: bool,
 }
 
-/// Settings of the dashboard, checked.
+/// The validated settings of the web server.
 #[derive(Debug, Clone)]
 pub struct Settings {
     pub(crate) args: WebArgs,
@@ -366,7 +372,7 @@ pub struct Settings {
     /// Where history is stored; `None` when it is off.
     pub(crate) history: Option<Location>,
     pub(crate) retention: Retention,
-    /// The file of users; `None` when nobody can have a login.
+    /// The users file; `None` if the server cannot have users.
     pub(crate) users: Option<PathBuf>,
     pub(crate) users_path: UsersPath,
     pub(crate) login_records: LoginRecords,
@@ -376,37 +382,38 @@ pub struct Settings {
     pub(crate) tls: Option<TlsPaths>,
     /// See [`personal`](Self::personal).
     pub(crate) is_personal: bool,
-    /// The kind of hub that this server belongs to, which decides the remedies that it names.
+    /// How this server's hub is installed, which decides the remedies that it suggests.
     pub(crate) hub_layout: Option<Place>,
     /// See [`with_temporary_settings`](Self::with_temporary_settings).
     pub(crate) has_temporary_settings: bool,
 }
 
 impl Settings {
-    /// For a server that a person started for their own use. While it has no user and serves only
-    /// this machine, a request that comes directly from this machine is that of an admin.
+    /// Marks a server that a person started for their own use. While it has no users and serves
+    /// only this host, a direct request from this host has the admin role.
     #[must_use]
     pub fn personal(self) -> Self {
         Self { is_personal: true, hub_layout: None, ..self }
     }
 
-    /// Says whether the settings directory is deleted when the program ends, which the dashboard warns of.
+    /// Says whether the settings directory is deleted when the program ends, which the dashboard
+    /// warns of.
     #[must_use]
     pub fn with_temporary_settings(self, has_temporary_settings: bool) -> Self {
         Self { has_temporary_settings, ..self }
     }
 
-    /// Whether other machines can reach the server.
+    /// Whether the server listens on an address other than loopback.
     pub(crate) fn is_remote(&self) -> bool {
         !self.args.listen.ip().to_canonical().is_loopback()
     }
 
-    /// Whether the settings are those of a server for other machines, directly or through a proxy.
+    /// Whether the settings are meant for visitors from other hosts, directly or through a proxy.
     pub(crate) fn serves_others(&self) -> bool {
         self.args.serves_others()
     }
 
-    /// Whether the server speaks HTTPS.
+    /// Whether the server serves HTTPS.
     pub(crate) const fn has_tls(&self) -> bool {
         self.tls.is_some()
     }

@@ -1,4 +1,4 @@
-//! Answers to requests that cannot be served.
+//! Defines [`ApiError`], the JSON error response of every route.
 
 use std::time::Duration;
 
@@ -12,14 +12,16 @@ use serde::Serialize;
 /// The result of a handler, or of one of its steps.
 pub(crate) type ApiResult<T = Response> = Result<T, ApiError>;
 
-/// A status and one sentence that says why.
+/// An HTTP status, and a one-sentence message that explains it.
 #[derive(Debug)]
 pub(crate) struct ApiError {
     status: StatusCode,
     message: String,
-    /// When it may be worth trying again.
+    /// The value of the `Retry-After` header.
     retry_after_s: Option<u64>,
+    /// The path of the invalid value in the request; empty if the error concerns no single value.
     field: Vec<String>,
+    /// A change as TOML, for the user to copy into a file.
     text: Option<Box<str>>,
 }
 
@@ -43,7 +45,7 @@ impl ApiError {
         Self { status, message, retry_after_s: None, field: Vec::new(), text: None }
     }
 
-    /// Names the value that is refused, so that a form shows the sentence beside it.
+    /// Names the invalid value, so that a form can show the message beside it.
     pub(crate) fn at_field(self, path: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self { field: path.into_iter().map(Into::into).collect(), ..self }
     }
@@ -61,22 +63,22 @@ impl ApiError {
         &self.message
     }
 
-    /// The request is not valid.
+    /// 400: the request is not valid.
     pub(crate) fn bad_request(message: impl ToString) -> Self {
         Self::new(StatusCode::BAD_REQUEST, message)
     }
 
-    /// The host, alert or silence does not exist.
+    /// 404: the host, alert or other object does not exist.
     pub(crate) fn missing(message: impl ToString) -> Self {
         Self::new(StatusCode::NOT_FOUND, message)
     }
 
-    /// The request cannot be answered now.
+    /// 503: the request cannot be served now.
     pub(crate) fn unavailable(message: impl ToString) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
     }
 
-    /// Too many passwords were tried.
+    /// 429: there were too many sign-in attempts.
     pub(crate) fn too_many_attempts(wait: Duration) -> Self {
         let seconds = wait.as_millis().div_ceil(1_000);
         let seconds = u64::try_from(seconds).unwrap_or(u64::MAX);
@@ -85,18 +87,18 @@ impl ApiError {
         Self { retry_after_s: Some(seconds), ..error }
     }
 
-    /// Nothing is served at this address.
+    /// 404: there is no route or file at `path`.
     pub(crate) fn no_such_path(path: &str) -> Self {
         Self::new(StatusCode::NOT_FOUND, format!("there is nothing at {path}"))
     }
 
-    /// The server failed. The caller has logged why; the answer does not say.
+    /// 500: the server failed. The caller logs the cause, which the response does not reveal.
     pub(crate) fn internal() -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "the server could not build the response")
     }
 }
 
-/// Reads the stored history.
+/// Returns the reader of stored history.
 ///
 /// # Errors
 /// 503 when history is off, or cannot be opened.
@@ -110,7 +112,7 @@ pub(crate) fn reader(history: &History) -> ApiResult<&Reader> {
     history.reader().ok_or_else(off)
 }
 
-/// The database could not be read.
+/// A busy or damaged database gives 503, and any other failure 500.
 impl From<ReadError> for ApiError {
     fn from(error: ReadError) -> Self {
         if let ReadError::Busy = error {
@@ -136,11 +138,11 @@ impl IntoResponse for ApiError {
     }
 }
 
-/// Marks an error that is a page for people, and so must not become JSON.
+/// Marks an error response that is an HTML page for people, and so must not be converted to JSON.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct HtmlError;
 
-/// Replaces the body of an error from a library by one like those of all other errors.
+/// Converts the error responses of axum and tower to the JSON of an [`ApiError`].
 pub(crate) fn unify_error(response: Response) -> Response {
     let status = response.status();
     let is_json = response
@@ -157,7 +159,7 @@ pub(crate) fn unify_error(response: Response) -> Response {
         _ => status.canonical_reason().unwrap_or("the request was not accepted"),
     };
     let mut unified = ApiError::new(status, message).into_response();
-    // The one header of such answers that matters: which methods are allowed.
+    // Keep `Allow`, the only header of such responses that matters.
     if let Some(allow) = response.headers().get(axum::http::header::ALLOW) {
         unified.headers_mut().insert(axum::http::header::ALLOW, allow.clone());
     }

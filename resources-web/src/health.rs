@@ -1,4 +1,4 @@
-//! The health check of a running dashboard: requests `/readyz`.
+//! Implements `--health-check`, which requests `/readyz` from a running web server.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
@@ -10,16 +10,16 @@ use tokio::time::timeout;
 
 use crate::config::Settings;
 
-/// Bound on the whole check.
+/// The timeout of the whole check.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Most bytes of an answer that are read.
+/// The maximum number of bytes that are read from the response.
 const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
 
-/// Whether the dashboard with these settings can receive analyses.
+/// Checks that the web server with these settings can receive analyses.
 ///
 /// # Errors
-/// When nothing serves there, or the link to the broker is not up.
+/// If no web server responds, or its link to the broker is not up.
 pub async fn check(settings: &Settings) -> Result<(), Failure> {
     let address = reachable(settings.args.listen);
     if address.port() == 0 {
@@ -34,7 +34,7 @@ pub async fn check(settings: &Settings) -> Result<(), Failure> {
     response.and_then(|response| evaluate(&response)).map_err(Failure::failed)
 }
 
-/// The address by which this machine reaches a server that listens on `listen`.
+/// The address at which this host reaches a server that listens on `listen`.
 fn reachable(listen: SocketAddr) -> SocketAddr {
     let ip = match listen.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
@@ -46,7 +46,7 @@ fn reachable(listen: SocketAddr) -> SocketAddr {
 
 async fn request_readiness(address: SocketAddr) -> std::io::Result<Vec<u8>> {
     let mut stream = TcpStream::connect(address).await?;
-    // This name is always allowed, whatever the address.
+    // The server always accepts the name `localhost`, whatever address it listens on.
     let request = "GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n";
     stream.write_all(request.as_bytes()).await?;
     let mut response = Vec::new();
@@ -54,7 +54,7 @@ async fn request_readiness(address: SocketAddr) -> std::io::Result<Vec<u8>> {
     Ok(response)
 }
 
-/// Whether the answer is that of a ready dashboard.
+/// Checks that `response` comes from a web server of ours that is ready.
 fn evaluate(response: &[u8]) -> Result<(), String> {
     let response = String::from_utf8_lossy(response);
     let foreign = || "another program responds there, not a dashboard".to_owned();

@@ -1,12 +1,13 @@
-//! `resources-web`: the dashboard. The work is in the library beside it.
+//! The program `resources-web`, which serves the dashboard and the API. The library of this crate
+//! does the work.
 
 use std::process::ExitCode;
 
 use resources_core::service::{self, Failure, HealthArgs, ServiceArgs};
 use resources_web::{CommandLine, WebArgs};
 
-/// A sample is some 40 allocations, made on one thread and freed on another, which the system's
-/// allocator is slow at.
+/// Each sample causes about 40 allocations that are made on one thread and freed on another. The
+/// system's allocator is slow at that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -21,7 +22,7 @@ fn start(args: CommandLine) -> Result<(), Failure> {
     if health_check {
         return check_health(&web);
     }
-    // The dashboard has no health file: it answers HTTP.
+    // The web server needs no health file, because it has `/readyz`.
     let service = ServiceArgs { bus, log, telemetry, health: HealthArgs::default() };
     service.run(PROGRAM, || {
         let settings = web.settings()?;

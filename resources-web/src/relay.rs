@@ -1,5 +1,7 @@
-//! Carries a tracker's connection to the broker over a WebSocket, and passes on the installer
-//! of `resources host add`. No request can choose where it connects.
+//! Relays a tracker's TLS connection to the broker over a WebSocket, for hosts that can only use
+//! HTTPS. It also forwards downloads of the installer to `resources host add`.
+//!
+//! The targets come only from the settings; no request can choose where the relay connects.
 
 mod carry;
 pub(crate) mod installer;
@@ -23,13 +25,13 @@ use crate::config::{RelayArgs, RelayTarget};
 use crate::error::{ApiError, ApiResult};
 use crate::seldom_log::SeldomLog;
 
-/// Time limit for a connection to the broker or the installer, with looking the name up.
+/// The timeout for connecting to the broker or the installer, including the DNS lookup.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Longest message of a client. Those of a tracker have 4 KiB at most.
+/// The maximum size of a client's message. A tracker's messages have at most 4 KiB.
 const MAX_MESSAGE_BYTES: usize = 16 * 1024;
 
-/// Most samples fit into it. Longer messages are read in pieces.
+/// Most samples fit into this buffer. Longer messages are read in pieces.
 const READ_BUFFER_BYTES: usize = 2048;
 
 static METRICS: LazyLock<Metrics> = LazyLock::new(Metrics::register);
@@ -72,7 +74,7 @@ impl Metrics {
     }
 }
 
-/// The state of the relay, also while it is off.
+/// The state of the relay. It exists even while the relay is off.
 #[derive(Debug)]
 pub(crate) struct Relay {
     pub(crate) slots: Arc<Slots>,
@@ -93,6 +95,7 @@ impl Relay {
         }
     }
 
+    /// Counts and logs a connection that exceeds a limit, and returns its error response.
     pub(crate) fn reject(&self, full: Full, connection: ConnectionInfo) -> Response {
         let (counter, status, message) = match full {
             Full::All => (
@@ -115,6 +118,8 @@ impl Relay {
         ([(RETRY_AFTER, "10")], ApiError::new(status, message)).into_response()
     }
 
+    /// Connects to the broker, and then upgrades the request to a WebSocket that carries that
+    /// connection.
     pub(crate) async fn open(
         &self,
         target: &RelayTarget,
@@ -122,7 +127,7 @@ impl Relay {
         slot: Slot,
         stop: CancellationToken,
     ) -> ApiResult {
-        // Before the upgrade, so that the status tells the client.
+        // Connect before the upgrade, so that the client learns of a failure from the HTTP status.
         let broker = connect(target).await.map_err(|reason| {
             METRICS.no_broker.inc();
             let message = format!("{target}: {reason}; start the broker, or correct --relay");
@@ -134,7 +139,7 @@ impl Relay {
             .max_frame_size(MAX_MESSAGE_BYTES)
             .read_buffer_size(READ_BUFFER_BYTES)
             .write_buffer_size(0)
-            // Pongs for a client that does not read would pile up.
+            // Without this bound, pongs would pile up for a client that does not read.
             .max_write_buffer_size(MAX_MESSAGE_BYTES);
         Ok(upgrade.on_upgrade(async move |socket| {
             METRICS.connections.inc();

@@ -1,4 +1,5 @@
-//! What to do when a browser comes under a name or a scheme that the server refuses, for each kind of hub.
+//! Explains to a person why the server rejected the host name or the plain HTTP of their request,
+//! and how to fix that for the way this hub is installed.
 
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_SECURITY_POLICY;
@@ -11,20 +12,21 @@ use crate::error::HtmlError;
 use crate::protocol::Remedy;
 use crate::security::{Network, is_loopback};
 
-/// The page has its style inside, as the server would refuse a request for a style sheet, too.
+/// The remedy page has an inline style, because the server would reject the request for a style
+/// sheet too.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
-/// A request that was refused.
+/// A request that was rejected for its host name or its transport.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RejectedRequest<'a> {
     pub(crate) hub_layout: Option<Place>,
-    /// The name by which it addresses the server.
+    /// The name by which the request addresses the server.
     pub(crate) host: &'a str,
     pub(crate) connection: ConnectionInfo,
 }
 
 impl RejectedRequest<'_> {
-    /// For a name that is not allowed.
+    /// The remedy for a host name that is not allowed.
     pub(crate) fn unknown_name(self) -> Remedy {
         let (host, peer) = (self.host, self.connection.peer);
         let cause = format!(
@@ -39,7 +41,7 @@ impl RejectedRequest<'_> {
         self.remedy(&cause, &flags, &format!("add it to {}", self.setting("allowed-host")))
     }
 
-    /// For a request over plain HTTP, or through an untrusted reverse proxy.
+    /// The remedy for a request over plain HTTP, or through an untrusted reverse proxy.
     pub(crate) fn plain_http(self) -> Remedy {
         let ConnectionInfo { peer, is_forwarded, is_trusted, .. } = self.connection;
         if is_forwarded && is_trusted {
@@ -72,7 +74,8 @@ impl RejectedRequest<'_> {
         self.remedy(&cause, &format!(" --trusted-proxy {proxy}"), &by_hand)
     }
 
-    /// How to name the peer as a trusted proxy. Its address changes with a Docker network.
+    /// The value of `--trusted-proxy` that covers the peer. In a Docker network its address can
+    /// change, so the keyword for the local subnets is used there.
     fn proxy(self) -> String {
         let peer = self.connection.peer;
         let is_in_docker = matches!(self.hub_layout, Some(Place::Compose | Place::Container))
@@ -80,12 +83,15 @@ impl RejectedRequest<'_> {
         if is_in_docker { Network::LOCAL_SUBNETS.to_owned() } else { peer.to_string() }
     }
 
-    /// Continues `cause` with the hub's setup command and these `flags`, or where it has none `by_hand`.
+    /// Builds a remedy from `cause` and the hub's setup command with `flags`. If the hub has no
+    /// setup command, `by_hand` says what to do instead.
     fn remedy(self, cause: &str, flags: &str, by_hand: &str) -> Remedy {
-        // The sender chose the name, and somebody may paste the command into a shell.
+        // The client chose the name, and somebody may paste the command into a shell, so allow only
+        // harmless characters.
         let name = self.host.trim_matches(['[', ']']);
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-:".contains(&byte);
-        // A proxy may send its own name for the server, which must not become the address for hosts.
+        // A proxy may send its own name for the server, which must not become the address for
+        // hosts.
         let is_internal = is_loopback(self.host) || name == NAME_IN_COMPOSE;
         let name = Some(name)
             .filter(|name| name.bytes().all(is_plain) && !name.starts_with('-') && !is_internal);
@@ -102,7 +108,8 @@ impl RejectedRequest<'_> {
         Remedy { text, command: command.map(|command| command + flags) }
     }
 
-    /// The setting of this `flag`, as the operator of a hub without a setup command gives it.
+    /// Names the setting `flag` as this hub's operator knows it: an environment variable in a
+    /// container, and otherwise the flag.
     fn setting(self, flag: &str) -> String {
         if self.hub_layout == Some(Place::Container) {
             let name = flag.to_ascii_uppercase().replace('-', "_");
@@ -113,7 +120,7 @@ impl RejectedRequest<'_> {
     }
 }
 
-/// Shows `remedy` to a person.
+/// Responds with an HTML page that shows `remedy`.
 pub(crate) fn page(status: StatusCode, heading: &str, remedy: &Remedy) -> Response {
     let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;");
     let command =

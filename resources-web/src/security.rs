@@ -1,4 +1,8 @@
-//! Which requests are served: by the name of the server in them, and by the page they come from.
+//! Protects against DNS rebinding and cross-site requests, by checking the `Host` and `Origin`
+//! headers of each request.
+//!
+//! A misconfigured reverse proxy fails the same checks, so the errors and log lines also say how to
+//! fix the proxy.
 
 mod headers;
 mod network;
@@ -18,13 +22,14 @@ pub use network::Network;
 pub(crate) use resources_service::origin::is_loopback;
 pub use resources_service::origin::{HostRule, OriginRule};
 
-/// The first byte of a connection with TLS. That of a request is a letter.
+/// The first byte of a TLS connection. A plain HTTP request begins with a letter.
 pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 
-/// The names and origins that are allowed.
+/// The host names and origins that the server accepts.
 #[derive(Debug, Clone)]
 pub(crate) struct RequestGuard {
-    /// Whether only this machine can reach the server. Then it has loopback names only.
+    /// Whether the server listens on a loopback address. It then accepts only loopback names and
+    /// `hosts`.
     loopback: bool,
     hosts: Vec<HostRule>,
     origins: Vec<OriginRule>,
@@ -37,19 +42,20 @@ impl RequestGuard {
         Self { loopback, hosts, origins, proxy_warnings: Arc::default() }
     }
 
-    /// Checks the name by which a request addresses the server. A foreign page can resolve its own
-    /// name to this server's address to count as the same origin; the `Host` header reveals it.
+    /// Checks the name by which a request addresses the server. In DNS rebinding, a foreign site
+    /// resolves its own name to this server to count as the same origin; only the `Host` header
+    /// reveals that.
     pub(crate) fn allows_host(&self, host: &str) -> bool {
         let any_name = !self.loopback && self.hosts.is_empty();
         any_name || is_loopback(host) || self.hosts.iter().any(|rule| rule.allows(host))
     }
 
-    /// Checks the page that a request comes from. Browsers let any page connect anywhere, and name
-    /// it in the `Origin` header. Programs send no such header, and are served. `is_https` says
-    /// whether the request came over HTTPS.
+    /// Checks the web page that a request comes from. Browsers let any page connect anywhere, but
+    /// name the page in the `Origin` header. Other programs send no such header, and are accepted.
+    /// `is_https` says whether the request came over HTTPS.
     ///
     /// # Errors
-    /// For a foreign page; the sentence is also logged.
+    /// If the origin is invalid or foreign. The message about a foreign origin is also logged.
     pub(crate) fn check_origin(&self, headers: &HeaderMap, is_https: bool) -> Result<(), String> {
         if !headers.contains_key(ORIGIN) {
             return Ok(());
@@ -89,7 +95,7 @@ const NO_UPGRADE: &str = "a reverse proxy between browser and server does not pa
     forward the headers Upgrade and Connection over HTTP/1.1 (nginx: proxy_http_version 1.1; \
     proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade)";
 
-/// Logs why pages cannot connect.
+/// Logs the likely reverse proxy problem when a dashboard cannot connect.
 #[derive(Debug, Default)]
 pub(crate) struct ProxyWarnings {
     origin: SeldomLog,
@@ -101,13 +107,14 @@ impl ProxyWarnings {
         log(&self.origin, message);
     }
 
-    /// For a request to `/ws` that asks for no WebSocket. A proxy drops `Upgrade`, but not the key.
+    /// Diagnoses a request for `/ws` that asks for no upgrade. If it still has a WebSocket key, a
+    /// proxy has dropped `Upgrade`.
     pub(crate) fn no_upgrade(&self, headers: &HeaderMap) -> Option<&'static str> {
         let is_dropped = headers.contains_key(SEC_WEBSOCKET_KEY);
         is_dropped.then(|| self.dropped_upgrade())
     }
 
-    /// Logs that a proxy does not pass WebSockets on, and returns the sentence.
+    /// Logs that a proxy does not forward WebSockets, and returns that message.
     pub(crate) fn dropped_upgrade(&self) -> &'static str {
         log(&self.upgrade, NO_UPGRADE);
         NO_UPGRADE
@@ -121,7 +128,7 @@ fn log(log: &SeldomLog, message: &str) {
 /// The name and port by which a request addresses this server.
 ///
 /// # Errors
-/// 400 when there is none, or more than one.
+/// 400 if the request has no valid `Host` header, or more than one.
 pub(crate) fn authority(request: &Request) -> ApiResult<Authority> {
     if let Some(authority) = request.uri().authority() {
         return Ok(authority.clone());

@@ -1,4 +1,8 @@
-//! The HTTP server: it binds, starts the parts of the service, and stops them.
+//! Runs the web server: binds its ports, opens its files, starts its tasks, and stops them.
+//!
+//! `accept` serves connections, with `tls` for HTTPS and `local` for the Unix socket. Each request
+//! passes `middleware` before it reaches a handler in `api`. `storage` watches the disk, and
+//! `welcome` prints the last lines of `docker compose up`.
 
 mod accept;
 #[cfg(unix)]
@@ -48,14 +52,14 @@ use crate::relay::Relay;
 use crate::state::{AppState, Moves};
 use crate::{api, feed, security, status_page_feed};
 
-/// Connections that may wait to be accepted.
+/// The number of connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;
 
-/// Bytes that the system buffers for each browser that has not read them yet. Without this bound they
-/// would be megabytes for each slow browser.
+/// The size of the kernel's send buffer for each connection. Without this bound, each slow browser
+/// would take megabytes.
 const SEND_BUFFER_BYTES: u32 = 256 * 1024;
 
-/// Every address and the page, without a socket.
+/// Builds the router of `--listen`: all routes and the dashboard's files, inside their middleware.
 fn router(state: Arc<AppState>) -> Router {
     let rules = Arc::new(api::access_rules());
     let everything = api::router()
@@ -73,29 +77,31 @@ fn router(state: Arc<AppState>) -> Router {
         .fallback_service(limited(MAX_BODY_BYTES))
         .layer(from_fn_with_state(Arc::clone(&state), middleware::redirect_to_https))
         .layer(from_fn_with_state(Arc::clone(&state), middleware::check_host));
-    // Outermost, so that errors have them too.
+    // The security headers are the outermost layer, so that errors get them too.
     with_pings(state, guarded).layer(map_response(security::add_headers))
 }
 
-/// Adds the ping URLs. They pass no check: the token is all that a job has, and scripts follow no redirect.
+/// Adds the ping URLs, which bypass the middleware: a job has only its token, and scripts follow no
+/// redirect to HTTPS.
 fn with_pings(state: Arc<AppState>, others: Router) -> Router {
     api::ping_router(&state.settings.args.base_path).with_state(state).fallback_service(others)
 }
 
-/// The routes of `--status-listen`. They need no check: all that they serve is public.
+/// Builds the router of `--status-listen`. It needs no access checks, because all that it serves is
+/// public.
 fn status_router(state: Arc<AppState>) -> Router {
     let routes = api::status_router(&state.settings.args.base_path);
     with_pings(Arc::clone(&state), routes.with_state(state))
         .layer(map_response(security::add_headers))
 }
 
-/// A dashboard that listens, and serves once it runs.
+/// A web server that has bound its ports, and serves requests once it runs.
 #[derive(Debug)]
 pub struct Server {
     listener: TcpListener,
     address: SocketAddr,
     state: Arc<AppState>,
-    /// `None` when history is off.
+    /// The task that writes history; `None` when history is off.
     recording: Option<Recording>,
     unopened: Option<Unopened>,
     alerts_feed: AlertsFeed,
@@ -111,7 +117,8 @@ impl Server {
     /// Binds the address. Requests wait until [`run`](Self::run).
     ///
     /// # Errors
-    /// When the address cannot be bound, or a file cannot be used: history, users or the certificate.
+    /// When the address cannot be bound, or a file cannot be used: history, users or the
+    /// certificate.
     pub fn bind(settings: Settings, bus: Bus) -> BoxFuture<'static, Result<Self, Failure>> {
         Box::pin(async move {
             let status_file = resources_status::watch_settings(
@@ -191,12 +198,12 @@ impl Server {
         })
     }
 
-    /// The address on which it listens, with the port that the system picked for port 0.
+    /// The address of `--listen`, with the port that the system picked for port 0.
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// The same for `--status-listen`.
+    /// The address of `--status-listen`, with the port that the system picked for port 0.
     pub fn status_address(&self) -> Option<SocketAddr> {
         self.status_listener.as_ref().map(|(_, address)| *address)
     }
@@ -206,7 +213,7 @@ impl Server {
         self.status_file.borrow().is_some()
     }
 
-    /// The path of the page.
+    /// The path under which the dashboard is served.
     pub fn base_path(&self) -> &BasePath {
         &self.state.settings.args.base_path
     }
@@ -216,8 +223,8 @@ impl Server {
         &self.state.history
     }
 
-    /// Says from the start that alerting is off, where no observer can join the bus. Otherwise the
-    /// server first waits for a sign of life.
+    /// Reports from the start that alerting is off, for a bus that no observer can join. Otherwise
+    /// the server first waits for a heartbeat.
     pub fn expect_no_observer(&self) {
         let off = Alerting { state: AlertingState::Off, ..Alerting::default() };
         self.state.live.change_alerts(|board| board.set_alerting(off));
@@ -227,12 +234,15 @@ impl Server {
     /// [`GRACE`](resources_core::service::GRACE).
     ///
     /// # Errors
-    /// When a part of the service ends by itself.
+    /// When one of the server's tasks ends by itself.
     pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), Failure>> {
-        // Boxed, so that the service is compiled here once, and not again in each crate that awaits it.
+        // Boxed, so that the service is compiled here once, and not again in each crate that awaits
+        // it.
         Box::pin(self.serve_until(stop))
     }
 
+    /// Serves until `stop`. If history could not be opened and becomes available, restarts on the
+    /// same ports.
     async fn serve_until(mut self, stop: CancellationToken) -> Result<(), Failure> {
         loop {
             let (mut settings, bus) = (self.state.settings.clone(), self.state.bus.clone());
@@ -243,7 +253,8 @@ impl Server {
             if stop.is_cancelled() {
                 return Ok(());
             }
-            // Every part has history from its start. Pages connect again by themselves.
+            // The tasks get history only when they start, hence the restart. Dashboards reconnect
+            // by themselves.
             tracing::info!("history can be opened now, so the dashboard starts again");
             self = Self::bind_with(settings, bus, status_file).await?;
         }
@@ -347,7 +358,7 @@ fn spawn_listeners(
 ) {
     let closing = &state.closing;
     if let Some((listener, _)) = status_listener {
-        // No TLS here: the dashboard's certificate would reveal its internal names.
+        // No TLS here: the dashboard's certificate has the hub's internal names.
         let router = status_router(Arc::clone(state));
         tasks.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
     }
@@ -364,7 +375,7 @@ fn spawn_listeners(
     }
 }
 
-/// Opens the file of users, and warns when others cannot sign in.
+/// Opens the users file, and warns if other hosts cannot sign in for lack of HTTPS.
 async fn open_users(settings: &Settings) -> Result<Access, Failure> {
     let gate = LoginGate::new(settings);
     let users = settings.users.as_deref().map(UsersFile::open).transpose();
@@ -386,7 +397,7 @@ fn cannot_open(error: OpenError) -> Failure {
     error.failure(format_args!("--history {error}"))
 }
 
-/// Binds the address of `flag`. Returns the port that the system picked for port 0.
+/// Binds the address that `flag` gives. Also returns the actual address, which differs for port 0.
 fn listen_as(flag: &str, wanted: SocketAddr) -> Result<(TcpListener, SocketAddr), Failure> {
     let cannot = |error: std::io::Error| {
         let reason = if error.kind() == std::io::ErrorKind::AddrInUse {
@@ -403,10 +414,10 @@ fn listen_as(flag: &str, wanted: SocketAddr) -> Result<(TcpListener, SocketAddr)
 
 fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-    // Elsewhere it would let two servers share the port.
+    // On Windows this option would let two servers share the port.
     #[cfg(unix)]
     socket.set_reuseaddr(true)?;
-    // Accepted connections inherit it.
+    // Accepted connections inherit the buffer size.
     socket.set_send_buffer_size(SEND_BUFFER_BYTES)?;
     socket.bind(address)?;
     socket.listen(BACKLOG)

@@ -1,4 +1,4 @@
-//! The parts of a running server, as the handlers of requests get them.
+//! Defines [`AppState`], which the handlers and the tasks of a running server share.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::live::Live;
 use crate::pings::Pings;
 use crate::relay::Relay;
 
-/// The state that requests need.
+/// The shared state of a running server.
 #[derive(Debug)]
 pub(crate) struct AppState {
     pub(crate) settings: Settings,
@@ -29,7 +29,7 @@ pub(crate) struct AppState {
     pub(crate) alerts: Reader,
     pub(crate) bus: Bus,
     pub(crate) dashboard_files: DashboardFiles,
-    /// Knows who sends requests.
+    /// Authenticates visitors.
     pub(crate) access: Access,
     /// `None` without OpenID Connect.
     pub(crate) provider: Option<Provider>,
@@ -37,18 +37,19 @@ pub(crate) struct AppState {
     pub(crate) pings: Pings,
     pub(crate) status_page: Cache,
     pub(crate) moves: Moves,
-    /// A permit for each WebSocket there may be.
+    /// Has one permit for each WebSocket that `--max-connections` allows.
     pub(crate) socket_permits: Arc<Semaphore>,
-    /// Every open WebSocket.
+    /// Tracks the open WebSockets, so that a shutdown can wait for them.
     pub(crate) sockets: TaskTracker,
     /// Cancelled when the server stops.
     pub(crate) closing: CancellationToken,
 }
 
-/// How far the page's settings have followed renamed and removed machines.
+/// The progress of updating the dashboard's settings after hosts were renamed or removed.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
-    /// The parts that are done, by the id of an open move. A retry must not touch their newer settings.
+    /// The parts of the settings that are already updated, by the id of an open move. A retry skips
+    /// them, as they may have newer settings by then.
     pub(crate) done: Mutex<BTreeMap<u64, Vec<Part>>>,
     /// Why a move is still open.
     pub(crate) problem: watch::Sender<Option<String>>,

@@ -1,11 +1,15 @@
-//! Limits how often passwords can be guessed. Pure.
+//! Rate-limits guesses at passwords and 2FA codes. It does no I/O.
 //!
-//! Attempts are counted by the address they come from, and by the name. Nobody can keep a user out
-//! by guessing from elsewhere: the first attempts from each address do not count for the name. Those
-//! through one proxy have a wide limit of their own, as its clients may invent addresses.
+//! Attempts are counted by the client's address and by the user name. An attacker cannot lock a
+//! user out from elsewhere, because the first attempts from each address do not count against the
+//! name. All attempts through one proxy also share a generous limit, as its clients may forge
+//! addresses.
 //!
-//! Many people may share an address, as behind a proxy that is not trusted. So the tight limit of an
-//! address counts names: the typos of one person use up little of it.
+//! Many people may share an address, for example behind an untrusted proxy. So the strict limit for
+//! an address counts distinct names, and one person's typos use up little of it.
+//!
+//! Each limit allows a burst of attempts, and then one per period (the generic cell rate
+//! algorithm).
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -19,10 +23,11 @@ use crate::defaults::{
     AttemptLimit, CODES_OF_USER, NEW_NAMES_OF_ADDRESS,
 };
 
-/// Most counts, at about 100 bytes each. Above it, the one that ends first is dropped.
+/// The maximum number of counters, at about 100 bytes each. Beyond it, the counter that expires
+/// first is evicted.
 const MAX_COUNTS: usize = 20_000;
 
-/// What attempts are counted by. Names are counted by digest, as somebody may send long ones.
+/// The key of a counter. Names are hashed, because a client may send very long ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum Key {
     /// The other end of the connection.
@@ -32,7 +37,7 @@ enum Key {
     NewName(IpAddr),
     Name(Digest),
     NameFromAddress(Digest, IpAddr),
-    /// The codes of a user's app, from all addresses.
+    /// The 2FA codes for one user, from all addresses.
     Code(Digest),
 }
 
@@ -49,15 +54,15 @@ impl Key {
     }
 }
 
-/// Attempts to sign in, while they count.
+/// The counters of recent sign-in attempts.
 #[derive(Debug, Default)]
 pub(crate) struct Attempts {
-    /// Until when the attempts so far count, if there are no more. Not by the time of day: a clock
-    /// that is set back would keep everybody out.
+    /// When each counter will be back at zero, if there are no more attempts. The clock is
+    /// monotonic, because setting back the wall clock would lock everybody out.
     counted_until: HashMap<Key, Instant>,
 }
 
-/// What an attempt was counted by.
+/// The counters that an attempt has raised, so that it can be refunded.
 #[derive(Debug)]
 pub(crate) struct Counted(Vec<Key>);
 
@@ -65,7 +70,7 @@ impl Attempts {
     /// Counts an attempt of `client`, which came from `peer`.
     ///
     /// # Errors
-    /// When there were too many: how long to wait before the next one.
+    /// If there were too many attempts, how long to wait before the next one.
     pub(crate) fn begin(
         &mut self,
         peer: IpAddr,
@@ -87,8 +92,8 @@ impl Attempts {
         self.count(keys, now)
     }
 
-    /// Counts a code of somebody who knows the password of `name`. Six digits are soon guessed from
-    /// many addresses, so no address has attempts of its own.
+    /// Counts a 2FA code from somebody who knows the password of `name`. Six digits are soon
+    /// guessed from many addresses, so all addresses share one counter.
     ///
     /// # Errors
     /// As [`begin`](Self::begin).
@@ -109,7 +114,7 @@ impl Attempts {
         Ok(Counted(keys))
     }
 
-    /// Takes back an attempt, because the password was right or could not be checked.
+    /// Refunds an attempt, because the password was correct or could not be checked.
     pub(crate) fn refund(&mut self, Counted(keys): Counted) {
         for key in keys {
             if let Some(until) = self.counted_until.get_mut(&key)
@@ -120,6 +125,7 @@ impl Attempts {
         }
     }
 
+    /// How long the counter `key` blocks the next attempt; zero if it allows one now.
     fn wait(&self, key: &Key, now: Instant) -> Duration {
         let (at_once, every) = key.limit();
         let until = self.counted_until.get(key).copied().unwrap_or(now);
@@ -151,7 +157,7 @@ mod tests {
         IpAddr::from([192, 0, 2, last])
     }
 
-    /// How many attempts there may be before one has to wait, and for how many seconds.
+    /// Returns how many attempts succeed before the client has to wait, and the wait in seconds.
     fn until_limit(attempts: &mut Attempts, client: u8, name: &str, now: Instant) -> (u32, u64) {
         let mut count = 0;
         loop {
@@ -227,7 +233,7 @@ mod tests {
     fn counts_are_bounded() {
         let (mut attempts, now) = (Attempts::default(), Instant::now());
         while attempts.begin_code("ada", now).is_ok() {}
-        // Each adds four.
+        // Each attempt adds four counters.
         for number in 0..u32::try_from(MAX_COUNTS / 4).unwrap() + 100 {
             let client = IpAddr::from(number.to_be_bytes());
             attempts.begin(client, client, "ada", now).ok();

@@ -1,4 +1,4 @@
-//! Where a request comes from, and whether others could read it on its way.
+//! Determines the client of a request, and whether others on the network could read the request.
 
 use std::net::{IpAddr, Ipv6Addr};
 
@@ -18,18 +18,18 @@ pub(crate) struct Peer {
     pub(crate) is_tls: bool,
 }
 
-/// The way of a request to this server.
+/// How well a request was protected on its way to this server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Transport {
-    /// It is for `localhost`, so it did not leave the machine of its sender.
+    /// The request is for `localhost`, so it did not leave its sender's host.
     Local,
-    /// It was encrypted.
+    /// The request was encrypted, up to this server or a trusted reverse proxy.
     Https,
-    /// Others on the way could read it.
+    /// Others on the network could read the request.
     Plain,
 }
 
-/// How a request arrived.
+/// Where a request comes from, and how it reached the server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ConnectionInfo {
     pub(crate) transport: Transport,
@@ -37,17 +37,17 @@ pub(crate) struct ConnectionInfo {
     pub(crate) peer: IpAddr,
     /// The address of the client, also behind a proxy that names it.
     pub(crate) client: IpAddr,
-    /// Whether the other end is believed when it speaks for others, as a proxy does.
+    /// Whether the peer is a trusted proxy, whose headers about the client are accepted.
     pub(crate) is_trusted: bool,
-    /// Whether it has the headers of a proxy, trusted or not.
+    /// Whether the request has the headers of a reverse proxy, trusted or not.
     pub(crate) is_forwarded: bool,
-    /// Whether it was sent on this machine, to `localhost`, with no sign of a proxy.
+    /// Whether the request was sent from this host to `localhost`, with no sign of a proxy.
     pub(crate) is_direct: bool,
 }
 
 impl ConnectionInfo {
-    /// `host` is the name by which the request addresses the server. Only proxies on this machine
-    /// and in the `trusted` networks are believed.
+    /// `host` is the name by which the request addresses the server. Only proxies on this host and
+    /// in the `trusted` networks are trusted.
     pub(crate) fn new(peer: Peer, host: &str, headers: &HeaderMap, trusted: &[Network]) -> Self {
         let address = peer.address.to_canonical();
         let is_proxy = |address: IpAddr| {
@@ -56,8 +56,9 @@ impl ConnectionInfo {
         let is_trusted = is_proxy(address);
         let client =
             if is_trusted { forwarded::client(address, headers, is_proxy) } else { address };
-        // A proxy speaks for others. One that sets none of these headers is only noticed when it
-        // passes on their `Host`, or when a browser names its page, as it does with a password.
+        // A request through a proxy is not local, even if it is for `localhost`. A proxy that sets
+        // none of these headers is noticed only if it forwards the client's `Host`, or if the
+        // browser sends `Origin`, as it does with a password.
         let is_forwarded = [FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP]
             .iter()
             .any(|name| headers.contains_key(name));
@@ -85,13 +86,14 @@ impl ConnectionInfo {
     }
 }
 
-/// Whether a page was loaded from `localhost`.
+/// Whether an `Origin` header names `localhost`.
 fn is_local(origin: &HeaderValue) -> bool {
     let origin = origin.to_str().ok().and_then(|origin| Url::parse(origin).ok());
     origin.is_some_and(|origin| origin.host_str().is_some_and(is_loopback))
 }
 
-/// What one customer of a provider has: an IPv4 address, or up to a /48 of IPv6.
+/// The network that counts as one client for rate limits: an IPv4 address, or the /48 of IPv6 that
+/// one customer of an ISP may have.
 pub(crate) fn client_network(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V4(_) => address,
@@ -134,18 +136,18 @@ mod tests {
             ("::ffff:127.0.0.1", false, "127.0.0.1", &[], Transport::Local),
             (REMOTE, true, "dashboard.example.com", &[], Transport::Https),
             (REMOTE, false, "dashboard.example.com", &[], Transport::Plain),
-            // Anybody can write these.
+            // Anybody can forge these headers.
             (REMOTE, false, "localhost", &https, Transport::Plain),
-            // A proxy on this machine.
+            // A proxy on this host.
             (LOOPBACK, false, "dashboard.example.com", &https, Transport::Https),
             (LOOPBACK, false, "dashboard.example.com", &wss, Transport::Https),
             (LOOPBACK, false, "dashboard.example.com", &http, Transport::Plain),
             (LOOPBACK, false, "dashboard.example.com", &[], Transport::Plain),
             (LOOPBACK, false, "localhost", &for_other, Transport::Plain),
-            // One that says nothing of its clients.
+            // A proxy that sets no headers about its clients.
             (LOOPBACK, false, "127.0.0.1", &own_origin, Transport::Local),
             (LOOPBACK, false, "127.0.0.1", &other_origin, Transport::Plain),
-            // The machine around a container, and a proxy that is trusted.
+            // The host of a container, and a trusted proxy.
             (REMOTE, false, "localhost", &[], Transport::Local),
             ("172.18.0.1", false, "dashboard.example.com", &https, Transport::Https),
         ] {

@@ -1,11 +1,11 @@
-//! The code with which the first admin is added on the page. Reading the server's log proves that
-//! somebody runs the server.
+//! The one-time code with which the first admin is added in the dashboard. The server prints it to
+//! its log, so knowing it proves access to the server.
 
 use std::fmt;
 
 use resources_accounts::{Secret, digest};
 
-/// 80 bits, in hexadecimal digits.
+/// The length of the code in hexadecimal digits: 80 bits.
 const DIGITS: usize = 20;
 
 const DIGITS_IN_GROUP: usize = 4;

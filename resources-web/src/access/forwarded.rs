@@ -1,4 +1,4 @@
-//! What proxies say about the client of a request. Pure.
+//! Reads the client's address and scheme from the headers of reverse proxies. It does no I/O.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -12,7 +12,7 @@ pub(super) const REAL_IP: HeaderName = HeaderName::from_static("x-real-ip");
 /// The client of a request that came from the trusted proxy `peer`.
 ///
 /// Each proxy appends the address that it saw. So the list is read from its end, up to the first
-/// address that is no trusted proxy: the client may have invented everything before it.
+/// address that is not a trusted proxy; the client may have forged everything before that.
 pub(crate) fn client(
     peer: IpAddr,
     headers: &HeaderMap,
@@ -25,7 +25,7 @@ pub(crate) fn client(
     ];
     let hops = lists.into_iter().find(|list| !list.is_empty()).unwrap_or_default();
     let mut client = peer;
-    // nginx writes `unix:` for a proxy on its own machine.
+    // nginx writes `unix:` for a proxy that connects through a Unix socket.
     for hop in hops.iter().rev().filter(|hop| *hop != "unix:") {
         let Some(address) = address(hop) else { break };
         client = address;
@@ -36,19 +36,20 @@ pub(crate) fn client(
     client
 }
 
-/// Whether the browser used HTTPS. In a list, the first proxy says that.
+/// Whether the browser used HTTPS. With several proxies, the entry of the first one decides.
 pub(crate) fn is_https(headers: &HeaderMap) -> bool {
     let schemes =
         elements(headers, &FORWARDED_PROTO).into_iter().chain(parameters(headers, "proto"));
-    // Some proxies name the scheme of a WebSocket.
+    // For a WebSocket, some proxies send `wss` instead of `https`.
     schemes
         .take(1)
         .any(|scheme| ["https", "wss"].iter().any(|tls| scheme.eq_ignore_ascii_case(tls)))
 }
 
-/// The elements of all lines of a header.
+/// Returns the comma-separated elements of all lines of a header.
 fn elements(headers: &HeaderMap, name: &HeaderName) -> Vec<String> {
-    // Lossy: a client's odd bytes must not hide what the proxy appended to the same line.
+    // Decode lossily, so that a client's invalid bytes cannot hide what the proxy appended to the
+    // same line.
     let lines = headers.get_all(name).iter().map(|line| String::from_utf8_lossy(line.as_bytes()));
     let list = lines.collect::<Vec<_>>().join(",");
     list.split(',').map(str::trim).filter(|one| !one.is_empty()).map(str::to_owned).collect()
@@ -63,11 +64,11 @@ fn parameters(headers: &HeaderMap, name: &str) -> Vec<String> {
     named.map(|(_, value)| value.trim().trim_matches('"').to_owned()).collect()
 }
 
-/// An address, with or without brackets and a port.
+/// Parses an IP address, with or without brackets and a port.
 fn address(text: &str) -> Option<IpAddr> {
     let bare = text.trim_matches(['[', ']']).parse::<IpAddr>();
     let address = bare.or_else(|_| text.parse::<SocketAddr>().map(|address| address.ip())).ok()?;
-    // A proxy that listens on IPv6 writes all of IPv4 as one network there.
+    // A dual-stack proxy maps IPv4 clients into IPv6, where they would all count as one network.
     Some(address.to_canonical())
 }
 
@@ -115,7 +116,7 @@ mod tests {
         assert!(!is_https(&headers(&[(FORWARDED_PROTO, "http"), (FORWARDED, "proto=https")])));
     }
 
-    /// The syntax of the headers, and bytes that are no UTF-8.
+    /// Fragments of the headers' syntax, and bytes that are not UTF-8.
     const PIECES: &[&[u8]] = &[
         b"for=",
         b"proto=https",

@@ -1,13 +1,16 @@
-//! Whether a server without a user is open to everybody or to nobody.
+//! Decides whether a server without users is open to everybody or to nobody.
 //!
-//! A file without users looks the same after a first start and after an accident. So the server
-//! records that it had users, and opens again only when a person says so.
+//! An empty users file looks the same after a first start and after an accident. So the server
+//! records that it had users, and opens again only when a person removes the last user on purpose.
+//! It uses two kinds of files for this.
 //!
-//! | file | records |
-//! |---|---|
-//! | `users.sqlite.login-required`, `.login-off` | that this file must have a user; that the last one was removed on purpose |
-//! | `login-required` in the folder of the service | where the server had its users |
-//! | without such a folder: `history.sqlite.login-required`, and for a server that others reach `~/.local/state/resources/port-8888.login-required` | the same |
+//! A *marker* is beside the users file: `users.sqlite.login-required` says that the file must have
+//! a user, and `users.sqlite.login-off` that its last user was removed on purpose.
+//!
+//! A *record* holds the path at which the server had its users, and so survives a wrong `--users`.
+//! It is `login-required` in the service's state directory. Without such a directory it is
+//! `history.sqlite.login-required` and, for a server that other hosts can reach, also
+//! `~/.local/state/resources/port-8888.login-required`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -25,7 +28,7 @@ const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 const REQUIRE_LOGIN: &str =
     "set --login required, so that sign-in stays required if the users file is lost";
 
-/// Who is served.
+/// Who the server admits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Audience {
     /// Users, links and tokens.
@@ -36,40 +39,41 @@ pub(crate) enum Audience {
     Nobody,
 }
 
-/// Decides who is served, and logs each change.
+/// Decides who the server admits, and logs each change of that.
 #[derive(Debug, Default)]
 pub(crate) struct LoginGate {
     mode: LoginMode,
-    /// The file of users.
+    /// The path of the users file.
     users: Option<PathBuf>,
     records: LoginRecords,
-    /// Whether the settings let other machines reach the server, directly or through a proxy.
+    /// Whether the settings let other hosts reach the server, directly or through a proxy.
     serves_others: bool,
-    /// Whether they can reach it directly.
+    /// Whether other hosts can reach the server directly.
     is_exposed: bool,
-    /// Whether a proxy is to sign people in.
+    /// Whether a reverse proxy signs people in (`--user-header`).
     has_user_header: bool,
-    /// Whether it serves only the person who started it.
+    /// Whether the server serves only the person who started it, as with `resources up`.
     is_personal: bool,
-    /// Whether an OpenID Connect provider is to sign people in.
+    /// Whether single sign-on is configured.
     has_provider: bool,
-    /// Whether nothing may be changed on the page.
+    /// Whether editing in the dashboard is locked.
     is_locked: bool,
     has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
 
+/// What the gate has observed since the server started.
 #[derive(Debug, Default)]
 struct Seen {
     last: Option<Audience>,
-    /// For a server that cannot write its records.
+    /// Whether a user was seen. This protects a server that cannot write its records.
     had_users: bool,
-    /// The code for the first admin, while there may be one.
+    /// The code for the first admin, while one may be added.
     code: Option<FirstAdminCode>,
 }
 
 impl LoginGate {
-    /// Call this before the file of users is opened, which creates it.
+    /// Call this before opening the users file, because opening creates it.
     pub(crate) fn new(settings: &Settings) -> Self {
         let users = settings.users.as_deref();
         let users = users.map(|path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
@@ -91,14 +95,15 @@ impl LoginGate {
         }
     }
 
-    /// The role of a visitor while there is no user. An admin makes the hub call addresses and adds
-    /// machines, so a stranger must never be one.
+    /// The role of a visitor while there is no user. An admin can make the hub call any address and
+    /// can add hosts, so a stranger must never be one.
     pub(super) const fn role_without_login(&self, connection: ConnectionInfo) -> Role {
         if self.is_personal && connection.is_direct { Role::Admin } else { Role::Operator }
     }
 
-    /// Whether a server that serves everybody has to warn of that, judging by its settings and a
-    /// request. The log warns the first time. `is_named`: a proxy named the sender.
+    /// Whether an open server should warn that strangers can reach it, judging by its settings and
+    /// one request. The first time, it also logs the warning. `is_named` says that a reverse proxy
+    /// named the visitor.
     pub(super) fn warn_if_open(&self, is_named: bool, transport: Transport) -> bool {
         let is_open = if self.has_user_header {
             !is_named && (self.is_exposed || transport != Transport::Local)
@@ -121,10 +126,11 @@ impl LoginGate {
         should_warn
     }
 
-    /// Whether no admin could sign in while the provider is down, which is then logged.
+    /// Logs a warning if no admin could sign in while the single sign-on provider is down. Returns
+    /// whether it did.
     pub(super) fn warn_if_no_local_admin(&self, users: &Users) -> rusqlite::Result<bool> {
         let is_admin = |one: &Account| one.kind == AccountKind::User && one.role == Role::Admin;
-        // Without any user the page is closed, and the log says so.
+        // Without any user the dashboard is closed, which has its own log message.
         let should_warn =
             self.has_provider && users.has_user()? && !users.accounts(0)?.iter().any(is_admin);
         if should_warn {
@@ -136,7 +142,8 @@ impl LoginGate {
         Ok(should_warn)
     }
 
-    /// Who is served now. Reads and writes files.
+    /// Decides who is admitted now. When that changes, it updates the markers, the records and the
+    /// first admin's code. It does blocking file I/O.
     pub(crate) fn audience(&self, has_user: bool) -> Audience {
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         let closed = if has_user { None } else { self.why_closed(seen.had_users) };
@@ -149,7 +156,8 @@ impl LoginGate {
             return audience;
         }
         if let Some(cause) = closed {
-            // A hub that requires sign-in begins in this state, and its code says what to do.
+            // A hub that requires sign-in starts in this state, which is no error: the message with
+            // the code says what to do.
             if self.mode != LoginMode::Required || !self.may_add_first_admin(seen.had_users) {
                 self.log_closed(&cause);
             }
@@ -165,18 +173,20 @@ impl LoginGate {
         audience
     }
 
-    /// The code that adds the first admin now. Reads and writes files.
+    /// The code that adds the first admin, if one may be added now. It does blocking file I/O.
     pub(super) fn first_admin_code(&self, has_user: bool) -> Option<FirstAdminCode> {
         self.audience(has_user);
         let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }
 
-    /// A server that lost its users prints no code: more people can read its log than change its
-    /// files, and a new admin would hide the loss.
+    /// Whether the first admin may be added with a code. A server that lost its users prints none,
+    /// because more people can read its log than change its files, and a new admin would hide the
+    /// loss.
     fn may_add_first_admin(&self, had_users: bool) -> bool {
         let Some(users) = self.users.as_deref().filter(|_| !self.is_locked) else { return false };
-        // A first start for other machines marks its new file, too. The records tell it from a loss.
+        // The first start of a server for other hosts also marks its new file as required. Only the
+        // records distinguish that from a loss.
         let records = &self.records.files;
         let never_had_users =
             !had_users && !records.is_empty() && !records.iter().any(|record| record.exists());
@@ -184,13 +194,14 @@ impl LoginGate {
             || (never_had_users && LoginMarker::of(users) == Some(LoginMarker::Required))
     }
 
-    /// The one secret that is logged on purpose.
+    /// Creates and logs the first admin's code, the only secret that is logged on purpose.
     fn print_code(&self) -> Option<FirstAdminCode> {
         let made = FirstAdminCode::random()
             .inspect_err(|error| tracing::warn!("no code for the first admin: {error}"));
         let code = made.ok()?;
         let line = format!("to add the first admin in the dashboard, use the code {code}");
-        // `resources up` shows only warnings, and `optional` asks for none.
+        // Use a warning, because `resources up` shows only warnings; but `--login optional` asks
+        // for no warnings.
         if self.mode == LoginMode::Optional {
             tracing::info!("{line}");
         } else {
@@ -210,7 +221,7 @@ impl LoginGate {
         self.why_lost(had_users)
     }
 
-    /// The sign that a server without a user should have one.
+    /// Describes the evidence that a server without users has lost them; `None` if there is none.
     fn why_lost(&self, had_users: bool) -> Option<String> {
         let records = self.records.files.iter().filter(|record| record.exists());
         let former: Vec<_> = records
@@ -243,6 +254,7 @@ impl LoginGate {
         }
     }
 
+    /// Writes the marker and the records that say that this server has users.
     fn record(&self) {
         let Some(users) = &self.users else { return };
         LoginMarker::Required.set(users);
@@ -252,7 +264,8 @@ impl LoginGate {
                  STATE_DIRECTORY, or {REQUIRE_LOGIN}"
             );
         }
-        // Writing a record again would empty it on a full disk.
+        // Skip the records that are up to date, because rewriting one on a full disk would empty
+        // it.
         let is_missing = |record: &&PathBuf| {
             !fs::read_to_string(record).is_ok_and(|text| text == users.to_string_lossy())
         };
@@ -265,13 +278,15 @@ impl LoginGate {
         }
     }
 
+    /// Deletes the records, and logs that the server is open.
     fn open(&self) {
         for record in &self.records.files {
-            // One that stays names this file, whose mark counts first.
+            // A record that cannot be deleted is harmless: it names this users file, whose marker
+            // takes precedence.
             let _removed = fs::remove_file(record);
         }
         self.has_warned.store(false, Ordering::Relaxed);
-        // By the settings alone: as for a request that gives no cause.
+        // Pass the values of a harmless request, so that only the settings decide.
         if !self.warn_if_open(true, Transport::Local) {
             tracing::info!("there is no user, so this server asks nobody to sign in");
         }
@@ -298,9 +313,9 @@ impl LoginGate {
 fn require_login_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
     let is_lost = match users_path {
         UsersPath::Mistyped => true,
-        // For others, a missing file is a typo more often than a first start.
+        // On a server for other hosts, a missing file is more often a typo than a first start.
         UsersPath::New => serves_others,
-        // No program leaves an empty file.
+        // None of our programs leaves a file of zero bytes, so it was truncated.
         UsersPath::Expected => {
             serves_others && fs::metadata(path).is_ok_and(|file| file.len() == 0)
         }
@@ -314,7 +329,7 @@ fn require_login_if_lost(path: &Path, users_path: UsersPath, serves_others: bool
         );
     }
     if is_lost {
-        // A failure shows when the mark is written, and when the file is opened.
+        // A failure here is reported when the marker is written, and when the file is opened.
         let _created = path.parent().map(fs::create_dir_all);
         LoginMarker::Required.set(path);
     } else if users_path == UsersPath::New {

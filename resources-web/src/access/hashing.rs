@@ -1,4 +1,4 @@
-//! Hashes passwords away from the threads that serve requests, few at a time.
+//! Hashes passwords on blocking threads, and limits how many are hashed at once.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use tokio::time::timeout;
 
 use crate::error::{ApiError, ApiResult};
 
-/// Passwords that are hashed at the same time. Each takes a core and 19 MiB.
+/// Limits concurrent hashes, as each takes a core and 19 MiB.
 static PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// How long a password waits for its turn.
@@ -17,14 +17,14 @@ const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Runs `work`, which hashes a password.
 ///
 /// # Errors
-/// 503 when too many others are hashed.
+/// 503 if no permit becomes free in time.
 pub(crate) async fn run_hashing<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> ApiResult<T> {
     let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("others are signing in; try again in a moment"));
     };
-    // The work holds the permit, as it goes on when the client is gone.
+    // The thread holds the permit, because it continues when the client disconnects.
     let done = spawn_blocking(move || {
         let result = work();
         drop(permit);

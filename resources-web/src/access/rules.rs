@@ -1,21 +1,21 @@
-//! What each address needs. Pure.
+//! Looks up what a request requires of its visitor, by its method and path. It does no I/O.
 
 use axum::http::Method;
 use resources_accounts::Role;
 
-/// What a request needs.
+/// What a route requires of its visitor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Requirement {
-    /// Nothing: the page itself with its form to sign in, and health checks.
+    /// No authentication, as for the dashboard's files, signing in and health checks.
     Nothing,
     /// A visitor with this role or a higher one.
     Role(Role),
-    /// Any visitor. Others get a WebSocket that closes at once: a page cannot see why a request for
-    /// one was refused.
+    /// Any authenticated visitor. Others get a WebSocket that closes at once, because a browser
+    /// does not tell a page why a handshake failed.
     Socket,
 }
 
-/// Method, path and need of every route.
+/// The method, path and requirement of every route.
 #[derive(Debug)]
 pub(crate) struct AccessRules(Vec<(Method, &'static str, Requirement)>);
 
@@ -26,14 +26,14 @@ impl FromIterator<(Method, &'static str, Requirement)> for AccessRules {
 }
 
 impl AccessRules {
-    /// What a request for `path`, without the base path, needs.
+    /// Returns the requirement of a request. `path` does not include the base path.
     pub(crate) fn requirement(&self, method: &Method, path: &str) -> Requirement {
         let method = if is_read(method) { &Method::GET } else { method };
         let route =
             self.0.iter().find(|(expected, pattern, _)| expected == method && fits(pattern, path));
         match route {
             Some((.., requirement)) => *requirement,
-            // The files of the page.
+            // The dashboard's files.
             None if !path.starts_with("/api/") => Requirement::Nothing,
             None if is_read(method) => Requirement::Role(Role::Viewer),
             None => Requirement::Role(Role::Operator),
@@ -41,7 +41,7 @@ impl AccessRules {
     }
 }
 
-/// Whether `path` is one of those of a route, in whose `pattern` a `{name}` stands for one segment.
+/// Whether `path` matches `pattern`, in which `{name}` stands for one segment.
 fn fits(pattern: &str, path: &str) -> bool {
     let mut segments = path.split('/');
     let is_next = |expected: &str| {

@@ -87,7 +87,7 @@ async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
     tokio::select! {
         biased;
         () = &mut changed => panic!("signed out"),
-        // It waits for the file behind the other.
+        // This lookup queues behind the one in `changed`, so that one has failed by now.
         found = find() => assert!(matches!(found, Err(AuthError::Unknown(_)))),
     }
     std::fs::rename(&away, &path).unwrap();

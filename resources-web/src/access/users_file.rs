@@ -1,4 +1,5 @@
-//! The file of users while the server runs.
+//! Keeps the users file open while the server runs, and copes with a file that is replaced, damaged
+//! or on a full disk.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -16,20 +17,21 @@ use crate::error::{ApiError, ApiResult};
 /// How soon a file that could not be migrated is tried again.
 const MIGRATE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// Reads and changes the file of users. What other processes change is seen at once.
+/// The server's handle to the users file. It sees the changes of other processes at once.
 #[derive(Debug)]
 pub(crate) struct UsersFile {
     path: PathBuf,
-    /// Used by one request after the other, so that at most one thread waits for SQLite.
+    /// Requests take turns with this lock, so that at most one thread waits for SQLite. It holds
     /// `None` while the file cannot be opened.
     opened: Arc<Mutex<Option<Opened>>>,
     changed: watch::Sender<()>,
-    /// Whether the last use failed, which is logged once.
+    /// Whether the last use failed. Only the first of consecutive failures is logged.
     is_failing: AtomicBool,
-    /// Whether sessions or a migration wait for room on the disk.
+    /// Whether pending writes or a migration wait for disk space.
     has_pending_writes: AtomicBool,
 }
 
+/// The open database, and the identity of the file that it came from.
 #[derive(Debug)]
 struct Opened {
     users: Users,
@@ -46,7 +48,8 @@ enum FileError {
     Open(#[from] OpenError),
     #[error("{0}")]
     Sqlite(#[from] rusqlite::Error),
-    /// Without the file nobody would have to sign in, so this lets nobody in.
+    /// The file has disappeared. Nobody is admitted, because an empty replacement would open the
+    /// server.
     #[error(
         "the file cannot be found: {0}; bring it back, or add a user with `resources user add`"
     )]
@@ -72,7 +75,7 @@ impl UsersFile {
                 }
                 Some(opened)
             }
-            // Each request tries again.
+            // Start anyway: each request tries to open the file again.
             Err(error) if matches!(error, OpenError::Damaged { .. }) || error.lacks_room() => {
                 tracing::error!("cannot use the users file, {error}");
                 None
@@ -88,14 +91,14 @@ impl UsersFile {
         })
     }
 
-    /// Writes the sessions that wait in memory, if the disk has room for them.
+    /// Stores the writes that wait in memory, if the disk has space for them.
     pub(crate) async fn flush_pending_writes(self: &Arc<Self>) {
         if self.has_pending_writes.load(Ordering::Relaxed) {
             drop(self.with(|users| Ok(users.flush_pending_writes())).await);
         }
     }
 
-    /// Notified when the file may have changed.
+    /// Returns a receiver that is notified when the file may have changed.
     pub(crate) fn changes(&self) -> watch::Receiver<()> {
         self.changed.subscribe()
     }
@@ -145,14 +148,15 @@ impl UsersFile {
             self.retry_migration(copy)?;
         }
         let Opened { users, .. } = match opened {
-            // Somebody may have put another file in its place, such as a copy.
+            // Reopen the file if somebody has replaced it, for example with a backup.
             Some(opened) if FileId::of(&self.path)? == opened.id => opened,
             _ => match Opened::open(&self.path, &self.changed) {
                 Ok(new) => {
                     self.changed.send_replace(());
                     opened.insert(new)
                 }
-                // A first start on a full disk. The gate knows whether there were users before.
+                // This is a first start on a full disk, so act as if there were no users. The gate
+                // knows whether there were users before.
                 Err(error)
                     if error.lacks_room()
                         && !self.path.metadata().is_ok_and(|file| file.len() > 0) =>
@@ -167,7 +171,7 @@ impl UsersFile {
         let done = work(users);
         let is_waiting = users.pending_write_count() > 0 || users.is_copy();
         self.has_pending_writes.store(is_waiting, Ordering::Relaxed);
-        // No watch on the file sees a session end in memory.
+        // The file watch does not see a session that ends only in memory, so notify here.
         if users.pending_write_count() != before {
             self.changed.send_replace(());
         }
@@ -218,7 +222,7 @@ impl Opened {
     }
 }
 
-/// Identifies a file, as another one may get its name.
+/// The device and inode of a file, which show when another file has taken its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct FileId(u64, u64);
 

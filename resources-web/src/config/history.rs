@@ -1,4 +1,4 @@
-//! Settings of history: where it is stored, and for how long.
+//! Defines the settings of history: where it is stored, its retention and its maximum size.
 
 use std::convert::Infallible;
 use std::ffi::OsString;
@@ -14,7 +14,7 @@ use resources_history::{Location, Retention, Tier};
 
 use crate::defaults::{LEAST_HISTORY_BYTES, MOST_KEPT};
 
-/// Name of the database in the default folder.
+/// The name of the database in the default directory.
 const FILE_NAME: &str = "history.sqlite";
 
 /// Settings of history as given on the command line or in the environment.
@@ -24,8 +24,8 @@ pub struct HistoryArgs {
     /// Where to store history: a file, `memory` (lost on exit) or `off`.
     ///
     /// By default `history.sqlite` in systemd's STATE_DIRECTORY, or otherwise
-    /// `resources/history.sqlite` in XDG_STATE_HOME or ~/.local/state. The file is created if it does
-    /// not exist.
+    /// `resources/history.sqlite` in XDG_STATE_HOME or ~/.local/state. The file is created if it
+    /// does not exist.
     #[arg(long, value_name = "off|memory|PATH", env = "RESOURCES_HISTORY")]
     pub history: Option<HistoryStorage>,
 
@@ -76,10 +76,10 @@ pub struct HistoryArgs {
 pub enum HistoryStorage {
     /// `off`: no history.
     Off,
-    /// `memory`: for as long as the program runs.
+    /// `memory`: history is kept until the program exits.
     Memory,
-    /// Anything else: a file; `./off` is one named `off`. An empty path means the default file, as do
-    /// words such as `on`.
+    /// Any other value is the path of a file; write `./off` for a file named `off`. An empty path
+    /// means the default file, as do words such as `on`.
     File(PathBuf),
 }
 
@@ -102,7 +102,7 @@ impl HistoryArgs {
         Ok(match &self.history {
             Some(HistoryStorage::Off) => None,
             Some(HistoryStorage::Memory) => Some(Location::Memory),
-            // A variable without a value counts as not set.
+            // An empty environment variable counts as not set.
             Some(HistoryStorage::File(path)) if !path.as_os_str().is_empty() => {
                 Some(Location::File(path.clone()))
             }
@@ -110,10 +110,10 @@ impl HistoryArgs {
         })
     }
 
-    /// The file of history; `None` when it is off or in memory.
+    /// The history file; `None` if history is off or in memory.
     ///
     /// # Errors
-    /// When the default file is meant, and there is no folder for it.
+    /// If no file is named, and there is no state directory for the default one.
     pub fn file(&self) -> Result<Option<PathBuf>, Failure> {
         Ok(match self.location()? {
             Some(Location::File(path)) => Some(path),
@@ -121,7 +121,8 @@ impl HistoryArgs {
         })
     }
 
-    /// Each tier by its own setting: a chart reads whichever tier still has its time.
+    /// Returns the retention of each tier. The tiers need no particular order, because a chart
+    /// reads whichever tier still covers its time.
     pub(super) fn retention(&self) -> Result<Retention, Failure> {
         let given = [
             self.history_keep_raw,
@@ -150,10 +151,10 @@ fn parse_max_size(text: &str) -> Result<u64, String> {
     bytes.ok_or_else(|| "history needs at least 10MB; write a size such as 20GB".to_owned())
 }
 
-/// The file of this name when no setting gives another one.
+/// Returns the path of `file` in the default state directory.
 ///
 /// # Errors
-/// When there is no folder for it.
+/// If there is no state directory.
 pub(super) fn in_state_dir(file: &str) -> Result<PathBuf, Failure> {
     let dir = state_dir(|name| std::env::var_os(name));
     dir.map(|dir| dir.join(file)).ok_or_else(|| {
@@ -164,7 +165,8 @@ pub(super) fn in_state_dir(file: &str) -> Result<PathBuf, Failure> {
     })
 }
 
-/// Where a service or a user keeps state, by the `variable`s of the environment.
+/// Returns the state directory of the service, or else of the user. `variable` looks up an
+/// environment variable.
 pub(super) fn state_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let dir = |name| variable(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let user_dir = || {
@@ -175,9 +177,9 @@ pub(super) fn state_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<P
     service_dir(&variable).or_else(user_dir)
 }
 
-/// The folder that systemd gives a service for its state.
+/// Returns the state directory that systemd gives a service.
 pub(super) fn service_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
-    // Several are separated with colons.
+    // The variable may list several directories, separated by colons.
     let dirs = variable("STATE_DIRECTORY")?;
     std::env::split_paths(&dirs).find(|path| path.is_absolute())
 }

@@ -1,4 +1,7 @@
-//! Settings of the login and of HTTPS.
+//! Defines the settings of signing in and of HTTPS, and finds the users file.
+//!
+//! A wrong path to that file must not open the server to everybody. So this module also detects
+//! typos in the path, and locates the records that `access/gate` keeps.
 
 use std::path::{Path, PathBuf};
 
@@ -9,10 +12,10 @@ use resources_history::Location;
 
 use super::history::{in_state_dir, service_dir, state_dir};
 
-/// Where `deploy/resources-web.service` keeps its state.
+/// The state directory of `deploy/resources-web.service`.
 const SERVICE_STATE_DIR: &str = "/var/lib/resources-web";
 
-/// The name of the file in which a server records that it had users. The package keeps it on a purge.
+/// The name of the file in which a server records that it had users. Purging the package keeps it.
 const RECORD: &str = "login-required";
 
 /// What a server does while it has no user.
@@ -27,19 +30,20 @@ pub enum LoginMode {
     Optional,
 }
 
-/// Settings of the login as given on the command line or in the environment.
+/// Settings of signing in as given on the command line or in the environment.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Sign-in")]
 pub struct LoginArgs {
-    /// The database of users, access links and API tokens, which `resources user` manages; created if
-    /// it does not exist.
+    /// The database of users, access links and API tokens, which `resources user` manages; created
+    /// if it does not exist.
     ///
-    /// By default `users.sqlite` in systemd's STATE_DIRECTORY, or otherwise next to the history file.
-    /// Without such a file, nobody has to sign in.
+    /// By default `users.sqlite` in systemd's STATE_DIRECTORY, or otherwise next to the history
+    /// file. Without such a file, nobody has to sign in.
     #[arg(long, value_name = "PATH", env = "RESOURCES_USERS", value_parser = file_parser())]
     pub users: Option<PathBuf>,
 
-    /// Who may open the dashboard while no user exists. Once a user exists, everyone has to sign in.
+    /// Who may open the dashboard while no user exists. Once a user exists, everyone has to sign
+    /// in.
     #[arg(
         long,
         value_name = "MODE",
@@ -61,7 +65,7 @@ pub struct LoginArgs {
     pub tls_key: Option<PathBuf>,
 }
 
-/// The files for HTTPS.
+/// The paths of the certificate and its key.
 #[derive(Debug, Clone)]
 pub(crate) struct TlsPaths {
     pub(crate) certificate: PathBuf,
@@ -71,32 +75,33 @@ pub(crate) struct TlsPaths {
 /// The evidence that a server had users.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LoginRecords {
-    /// The files in which it records where its users were. They outlast a wrong `--users`.
+    /// The files in which the server records where its users were. They survive a wrong `--users`.
     pub(crate) files: Vec<PathBuf>,
-    /// Whether there is no folder for the record of its port.
+    /// Whether the server needs a record for its port, but has no directory for it.
     pub(crate) lacks_dir: bool,
-    /// Where its users would be if a shell had replaced the `~` of `--history`.
+    /// Where the users file would be if a shell had expanded the `~` in `--history`.
     pub(crate) meant_users: Option<PathBuf>,
 }
 
-/// What the path of the file of users looks like at a start.
+/// How plausible the path of the users file is at startup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UsersPath {
     /// The default path, or a file that exists.
     Expected,
     /// `--users` names a file that does not exist: a first start, or a typo.
     New,
-    /// The same with a sign of a typo: its folder is missing too, or a file nearby had users.
+    /// The file does not exist, and there is a sign of a typo: its directory is missing too, or a
+    /// file nearby had users.
     Mistyped,
 }
 
 /// Where a server keeps its state.
 #[derive(Default)]
 pub(super) struct StatePaths {
-    /// The folder that systemd or the container gives it.
+    /// The state directory that systemd or the container provides.
     service: Option<PathBuf>,
     history: Option<PathBuf>,
-    /// The folder for the state of the person who runs it.
+    /// The service's state directory, or else that of the person who runs the server.
     state: Option<PathBuf>,
     home: Option<PathBuf>,
 }
@@ -112,13 +117,14 @@ impl StatePaths {
         Self { service: service_dir(variable), history, state: state_dir(variable), home }
     }
 
-    /// The file of a service stays where it is when its history moves or is turned off.
+    /// The default path of the users file. A service keeps it in its state directory, so that it
+    /// stays there when history is moved or turned off.
     pub(super) fn default_users(&self) -> Option<PathBuf> {
         let service_file = self.service.as_ref().map(|dir| dir.join(FILE_NAME));
         service_file.or_else(|| self.history.as_ref().map(|path| path.with_file_name(FILE_NAME)))
     }
 
-    /// Judges the path of the file of users. Call this before any part creates its folders.
+    /// Classifies the path of the users file. Call this before anything creates directories.
     pub(super) fn classify_users_path(&self, users: Option<&Path>) -> UsersPath {
         let default = self.default_users();
         let missing = users.filter(|path| Some(*path) != default.as_deref() && !path.exists());
@@ -126,7 +132,8 @@ impl StatePaths {
         let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
         let users = absolute(users);
         let dir = users.parent().unwrap_or(&users);
-        // A first start creates the folders of its other state, too.
+        // A missing directory is no sign of a typo if a first start would create it for other state
+        // too.
         let mut state = [&self.history, &self.service, &self.state].into_iter().flatten();
         let lacks_dir = !dir.exists() && !state.any(|given| absolute(given).starts_with(dir));
         let has_users_nearby = LoginMarker::is_required_in(dir)
@@ -139,7 +146,8 @@ impl StatePaths {
         }
     }
 
-    /// Where the server records that it had users. `port` is that of a server for other machines.
+    /// Returns where the server records that it had users. `port` is given for a server that other
+    /// hosts can reach.
     pub(super) fn records(&self, port: Option<u16>) -> LoginRecords {
         if let Some(dir) = &self.service {
             return LoginRecords { files: vec![dir.join(RECORD)], ..LoginRecords::default() };
@@ -159,14 +167,15 @@ impl StatePaths {
     }
 }
 
-/// A file of an earlier version has no mark.
+/// Whether the users file at `path` has or had users. It is also opened, because earlier versions
+/// wrote no marker.
 fn has_or_had_users(path: &Path) -> bool {
     let has_user = || Users::open_or_copy(path).is_ok_and(|users| users.has_user().unwrap_or(true));
     LoginMarker::of(path) == Some(LoginMarker::Required) || (path.exists() && has_user())
 }
 
 impl LoginArgs {
-    /// The file of users.
+    /// Returns the path of the users file, if the server has one.
     pub(super) fn users(&self, paths: &StatePaths) -> Result<Option<PathBuf>, Failure> {
         self.users.as_deref().map(check_users_path).transpose()?;
         let users = self.users.clone().or_else(|| paths.default_users());
@@ -187,7 +196,7 @@ impl LoginArgs {
 /// Checks the value of `--users`.
 ///
 /// # Errors
-/// When it begins with a `~` that no shell replaced, as in a file of variables.
+/// If the path begins with a `~` that no shell has expanded, as happens in an environment file.
 pub fn check_users_path(path: &Path) -> Result<(), Failure> {
     if path.to_string_lossy().starts_with('~') {
         return Err(Failure::settings(format!(
@@ -199,15 +208,15 @@ pub fn check_users_path(path: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The file of users that `resources user` changes unless one is named: that of the service on this
-/// machine, or else of a server that the same person runs with its default settings.
+/// The default users file of `resources user`: that of the service on this host, or else that of a
+/// server which the same person runs with default settings.
 ///
 /// # Errors
-/// When there is no folder for it.
+/// If there is no state directory.
 pub fn default_users() -> Result<PathBuf, Failure> {
     let dir = Path::new(SERVICE_STATE_DIR);
-    // With systemd it is a link that only root can follow. Others must not get a file of their own
-    // instead, which the service would not read.
+    // Under systemd the directory is a symbolic link that only root can follow. Other users must
+    // get an error, and not a file of their own that the service would never read.
     if dir.symlink_metadata().is_ok() {
         return Ok(dir.join(FILE_NAME));
     }

@@ -1,4 +1,4 @@
-//! Settings of the relay.
+//! Defines the settings of the relay, which carries trackers' connections to the broker over HTTPS.
 
 use std::fmt;
 
@@ -18,13 +18,13 @@ pub struct RelayArgs {
     /// Relay trackers that can only use HTTPS to this TLS listener of the broker, such as
     /// `127.0.0.1:5671`, through a WebSocket at `/relay`. Off by default.
     ///
-    /// The path requires no sign-in, because the broker authenticates each client. The broker sees all
-    /// these clients at this server's address, so delete RabbitMQ's `guest` user first.
+    /// The path requires no sign-in, because the broker authenticates each client. The broker sees
+    /// all these clients at this server's address, so delete RabbitMQ's `guest` user first.
     #[arg(long, value_name = "HOST:PORT", env = "RESOURCES_RELAY", value_parser = RelayTarget::parse)]
     pub(crate) relay: Option<RelayTarget>,
 
-    /// The maximum number of relayed connections, 1–100000. Each tracker uses one, which takes two file
-    /// descriptors.
+    /// The maximum number of relayed connections, 1–100000. Each tracker uses one, which takes two
+    /// file descriptors.
     #[arg(
         long,
         value_name = "COUNT",
@@ -56,10 +56,10 @@ pub struct RelayArgs {
     pub(crate) relay_installer_port: u16,
 }
 
-/// The TLS listener of the broker.
+/// The address to which the relay connects: the broker's TLS listener, or the installer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RelayTarget {
-    /// Name or address; one of IPv6 has brackets.
+    /// A name or an IP address. An IPv6 address is in brackets.
     pub(crate) host: String,
     pub(crate) port: u16,
 }

@@ -1,5 +1,5 @@
-//! Carries bytes between one WebSocket and the broker. Each direction holds one message, and reads the
-//! next when the other side has taken it.
+//! Copies bytes between one WebSocket and the broker. Each direction holds one message, and reads
+//! the next only when the other side has taken it.
 
 use std::time::Duration;
 
@@ -12,18 +12,20 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout, timeout_at}
 use super::METRICS;
 use crate::security::TLS_HANDSHAKE;
 
-/// How long a client may take to begin TLS. From then on the broker limits handshake and login.
+/// How long a client may take to begin TLS. After that, the broker's own timeouts cover the
+/// handshake and authentication.
 const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Keeps proxies from closing a quiet connection, and has a living client answer.
+/// Pings keep proxies from closing an idle connection, and make a live client respond.
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
-/// A client that sends nothing for so long, or reads nothing, is gone.
+/// A client that sends nothing, or reads nothing, for this long is disconnected.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Bytes that are read from the broker at once.
+/// The number of bytes that are read from the broker at once.
 const CHUNK_BYTES: usize = 4096;
 
+/// Why a relayed connection ended.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum End {
     ClientLeft,
@@ -32,7 +34,8 @@ pub(super) enum End {
     NoTls,
 }
 
-/// Neither direction waits for the other: a broker under an alarm stops reading, but sends heartbeats.
+/// Copies in both directions until one of them ends. Neither waits for the other, because a broker
+/// with a resource alarm stops reading but still sends heartbeats.
 pub(super) async fn run<E>(
     socket: impl Stream<Item = Result<Message, E>> + Sink<Message>,
     broker: impl AsyncRead + AsyncWrite,
@@ -49,6 +52,7 @@ pub(super) async fn run<E>(
     end
 }
 
+/// Copies from the client to the broker.
 async fn inward<E>(
     mut client: impl Stream<Item = Result<Message, E>> + Unpin,
     mut broker: impl AsyncWrite + Unpin,
@@ -63,18 +67,20 @@ async fn inward<E>(
             Ok(Some(Ok(Message::Close(_)) | Err(_)) | None) => return End::ClientLeft,
             Err(_) => return End::ClientSilent,
         };
-        // NATS takes plain text on the same port. Both brokers decide by the first byte.
+        // Pass only TLS, because NATS also accepts plain text on the same port. Both brokers decide
+        // by the first byte.
         if tls_due.take().is_some() && bytes[0] != TLS_HANDSHAKE {
             return End::NoTls;
         }
         if broker.write_all(&bytes).await.is_err() {
-            // The other direction passes on the broker's last words, and ends.
+            // Let `outward` deliver what the broker sent last, and end the connection.
             return std::future::pending().await;
         }
         METRICS.bytes_to_broker.inc_by(bytes.len() as u64);
     }
 }
 
+/// Copies from the broker to the client, and pings the client.
 async fn outward(
     mut broker: impl AsyncRead + Unpin,
     mut client: impl Sink<Message> + Unpin,
@@ -109,7 +115,8 @@ mod tests {
 
     use super::*;
 
-    /// Why a client is left that sends `messages` and then nothing, and after how long.
+    /// For a client that sends `messages` and then nothing, returns why and when it is
+    /// disconnected, and the bytes that were passed on.
     async fn end_after(messages: Vec<Message>) -> (End, Duration, Vec<u8>) {
         let client = stream::iter(messages).map(Ok::<_, ()>).chain(stream::pending());
         let (begun, mut passed) = (Instant::now(), Vec::new());

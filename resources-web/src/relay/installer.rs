@@ -1,7 +1,7 @@
-//! Passes a machine's request on to the `resources host add` that waits on the hub.
+//! Forwards a host's request for the installer to the `resources host add` that waits on the hub.
 //!
-//! Only the query goes there, and only the body comes back. Neither is secret, and the machine checks
-//! the body, so plain HTTP is enough.
+//! Only the query is forwarded, and only the body is returned. Neither is secret, and the host
+//! verifies the body, so plain HTTP is enough.
 
 use std::time::Duration;
 
@@ -19,12 +19,14 @@ use super::slots::Slot;
 use crate::config::RelayTarget;
 use crate::error::{ApiError, ApiResult};
 
-/// How long `host add` may take to answer: it compresses the tracker, or changes a login.
+/// How long `resources host add` may take to respond. It may have to compress the tracker, or
+/// change credentials at the broker.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(100);
 
 const MAX_HEAD_BYTES: u64 = 1024;
 
-/// Requests at a time; further ones are refused. They must leave connections for the page.
+/// Limits concurrent downloads, so that they leave connections for the dashboard. Further ones get
+/// 503.
 static PERMITS: Semaphore = Semaphore::const_new(16);
 
 pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiResult {
@@ -37,18 +39,20 @@ pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiR
         .ok_or_else(|| {
             ApiError::missing("no `resources host add --via` waits on the hub; run it again there")
         })?;
-    // The server ends a connection whose answer takes too long.
+    // The body needs no timeout, because the server closes every connection after its maximum
+    // lifetime.
     let chunks = try_unfold((body, slot, permit), async |(mut body, slot, permit)| {
         let chunk = Bytes::copy_from_slice(body.fill_buf().await?);
         body.consume(chunk.len());
         Ok::<_, std::io::Error>((!chunk.is_empty()).then_some((chunk, (body, slot, permit))))
     });
-    // Never a page: any user of the hub could listen on that port.
+    // Never serve the body as HTML, because any user of the hub could listen on the installer's
+    // port.
     Ok(([(CONTENT_TYPE, "application/octet-stream")], Body::from_stream(chunks)).into_response())
 }
 
-/// The connection at the beginning of the answer's body. `query` is of a valid URI, so it has no blank
-/// and no line end.
+/// Sends the request, and returns the connection positioned at the body of a 200 response. `query`
+/// comes from a valid URI, so it has no space or line break that could inject headers.
 async fn request_installer(target: &RelayTarget, query: &str) -> Option<BufReader<TcpStream>> {
     let mut tcp = BufReader::new(connect(target).await.ok()?);
     tcp.write_all(format!("GET /?{query} HTTP/1.0\r\n\r\n").as_bytes()).await.ok()?;

@@ -1,4 +1,4 @@
-//! Counts relayed connections, in all and for each address.
+//! Limits the number of relayed connections, in total and for each client address.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -16,11 +16,11 @@ pub(crate) struct Slots {
 #[derive(Debug, Default)]
 struct Taken {
     total: u32,
-    /// Has no address without a connection, so `max_total` bounds it.
+    /// An address without connections is removed, so `max_total` bounds the size of this map.
     by_address: HashMap<IpAddr, u32>,
 }
 
-/// Counts until it is dropped.
+/// One connection's share of the limits. Dropping it frees the slot.
 #[derive(Debug)]
 pub(crate) struct Slot {
     slots: Arc<Slots>,

@@ -1,4 +1,4 @@
-//! The headers that restrict what a browser does with an answer.
+//! Adds the security headers, such as the content security policy, to every response.
 
 use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, X_FRAME_OPTIONS};
 use axum::http::{HeaderName, HeaderValue};
@@ -6,8 +6,8 @@ use axum::response::Response;
 
 use crate::error::unify_error;
 
-/// Everything from this server, nothing inline, no frames. `connect-src 'self'` covers the WebSocket
-/// of the same host and port, `script-src 'self'` the page's worker.
+/// Allows only resources from this server, with no inline code and no framing. `connect-src 'self'`
+/// covers the WebSocket on the same host and port, and `script-src 'self'` the dashboard's worker.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
                       img-src 'self' data:; font-src 'self'; connect-src 'self'; \
                       manifest-src 'self'; base-uri 'none'; form-action 'none'; \
@@ -25,18 +25,20 @@ const HEADERS: [(&str, &str); 6] = [
     ),
 ];
 
-/// Adds them to every response, errors included. Only the status page and remedies set their own.
+/// Adds the headers to a response, including an error. Only the status page and the remedy pages
+/// set some of their own.
 pub(crate) async fn add_headers(response: Response) -> Response {
     let mut response = unify_error(response);
     let headers = response.headers_mut();
-    // This header cannot name the sites that a policy allows.
+    // `X-Frame-Options` cannot list allowed sites, so leave it out when the response has its own
+    // policy.
     if !headers.contains_key(CONTENT_SECURITY_POLICY) {
         headers.insert(X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
     }
     for (name, value) in HEADERS {
         headers.entry(HeaderName::from_static(name)).or_insert(HeaderValue::from_static(value));
     }
-    // All but the files of the page may differ the next time.
+    // Responses that may be cached, such as the dashboard's files, have already set this header.
     headers.entry(CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
     response
 }

@@ -1,11 +1,11 @@
-//! Networks of addresses, such as those of trusted proxies.
+//! Parses and matches IP networks, such as those of `--trusted-proxy`.
 
 use std::net::IpAddr;
 
 use if_addrs::{IfAddr, Interface};
 use resources_core::text::clean;
 
-/// The addresses of a network.
+/// A set of IP addresses: one subnet, or the subnets of this host's interfaces.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Network(Vec<Subnet>);
 
@@ -16,15 +16,15 @@ struct Subnet {
 }
 
 impl Network {
-    /// Stands for the subnets of this host's own interfaces. Those of a container change when Docker
-    /// creates its networks again.
+    /// The keyword for the subnets of this host's own interfaces. It is useful in a container,
+    /// whose subnets change when Docker recreates its networks.
     pub const LOCAL_SUBNETS: &str = "local-subnets";
 
     /// Reads a network such as `172.16.0.0/12` or `fd00::/8`, one address, or
     /// [`LOCAL_SUBNETS`](Self::LOCAL_SUBNETS).
     ///
     /// # Errors
-    /// When it is none; says how to write one.
+    /// If `text` is not a network. The error says how to write one.
     pub fn parse(text: &str) -> Result<Self, String> {
         let text = clean(text);
         if text.eq_ignore_ascii_case(Self::LOCAL_SUBNETS) {

@@ -1,5 +1,8 @@
-//! Accepts connections and serves HTTP/1.1 on them, with a bound on all that a client can do to hold
-//! one. With a certificate, a connection is either encrypted or not: its first byte says so.
+//! Accepts connections and serves HTTP/1.1 on them. Limits and timeouts keep a client from holding
+//! a connection for long.
+//!
+//! With a certificate, one port serves both HTTPS and plain HTTP; the first byte of a connection
+//! decides which.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -23,19 +26,19 @@ use crate::access::Peer;
 use crate::defaults::{CONNECTION_LIFETIME, HEAD_LIMIT, MAX_CONNECTIONS};
 use crate::security::TLS_HANDSHAKE;
 
-/// Size of the head of a request, in bytes.
+/// The maximum size of a request's head.
 const MAX_HEAD_BYTES: usize = 16 * 1024;
 
-/// Headers of a request.
+/// The maximum number of headers in a request.
 const MAX_HEADERS: usize = 64;
 
-/// How long an unfinished answer may take once the connection is to end.
+/// How long an unfinished response may take once its connection is being closed.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Pause after the system could not accept a connection, most likely for want of open files.
+/// The pause after `accept` fails, which most likely means that the limit of open files is reached.
 pub(super) const FAILURE_PAUSE: Duration = Duration::from_millis(100);
 
-/// Serves until `stop`, then finishes open answers. Without `tls`, only HTTP.
+/// Serves until `stop`, then finishes the open responses. Without `tls` it serves only plain HTTP.
 pub(super) async fn run(
     listener: TcpListener,
     router: Router,
@@ -81,7 +84,7 @@ async fn accept(
     tls: Option<Acceptors>,
     stop: CancellationToken,
 ) {
-    // Batches are small, and must leave at once.
+    // WebSocket updates are small, and must be sent at once.
     if let Err(error) = stream.set_nodelay(true) {
         tracing::debug!(%error, "a connection broke as it was accepted");
         return;
@@ -105,6 +108,8 @@ async fn accept(
     }
 }
 
+/// Serves HTTP on one connection, until it closes, reaches its maximum lifetime, or the server
+/// stops.
 pub(super) async fn serve(
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     peer: Peer,

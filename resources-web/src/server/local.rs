@@ -1,7 +1,7 @@
-//! The API on a Unix socket, for `resources doctor`: root reads it without a login.
+//! Serves the API on a Unix socket, where `resources doctor` reads it as root without signing in.
 //!
-//! The kernel names the user at the other end. So no secret is stored or sent, and neither another
-//! local user nor a proxy on a loopback address can pass for root.
+//! The kernel identifies the user at the other end. So no secret is stored or sent, and neither
+//! another local user nor a proxy on a loopback address can pose as root.
 
 use std::net::Ipv4Addr;
 use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _, PermissionsExt as _};
@@ -17,10 +17,11 @@ use tokio_util::sync::CancellationToken;
 use super::accept::{FAILURE_PAUSE, serve};
 use crate::access::{LocalSocketOwner, Peer};
 
-/// Connections at a time; further ones wait to be accepted.
+/// The maximum number of connections; further ones wait to be accepted.
 const MAX_CONNECTIONS: usize = 16;
 
-/// Serves on a socket at `path` until `stop`. Without that socket the page still works.
+/// Serves on a socket at `path` until `stop`. If the socket cannot be bound, the rest of the server
+/// still runs.
 pub(super) async fn run(path: &Path, router: Router, stop: CancellationToken) {
     let (listener, own_user) = match bind(path) {
         Ok(bound) => bound,

@@ -1,5 +1,5 @@
-//! What every request and every WebSocket passes before its handler: the name of the server, HTTPS,
-//! and whether its sender may send it.
+//! The checks that every request and WebSocket passes before its handler, in this order: the
+//! server's name, HTTPS, the origin, authentication and the role.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::remedies::{self, RejectedRequest};
 use crate::security::authority;
 use crate::state::AppState;
 
-/// Serves only requests that name this server.
+/// Rejects a request whose `Host` is not a name of this server.
 pub(super) async fn check_host(
     State(state): State<Arc<AppState>>,
     request: Request,
@@ -53,8 +53,8 @@ fn wants_html(request: &Request) -> bool {
     accepted.is_some_and(|types| types.contains("text/html"))
 }
 
-/// Serves a request if its sender may send it. Handlers get an [`ConnectionInfo`] and, for what needs one,
-/// a [`Visitor`] or an `Option<Visitor>`.
+/// Rejects a request that its sender may not make. Otherwise adds the [`ConnectionInfo`] and, if
+/// the route requires one, the [`Visitor`] to the request.
 pub(super) async fn check_access(
     State((state, rules)): State<(Arc<AppState>, Arc<AccessRules>)>,
     mut request: Request,
@@ -66,7 +66,7 @@ pub(super) async fn check_access(
         Err(error) => error.into_response(),
     };
     if response.status() == StatusCode::UNAUTHORIZED {
-        // Browsers show no dialog of their own for this scheme.
+        // Browsers show no password dialog for the `Bearer` scheme.
         response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
     }
     response
@@ -108,7 +108,7 @@ async fn admit(state: &AppState, requirement: Requirement, request: &mut Request
 }
 
 fn connection_info(state: &AppState, request: &Request) -> ConnectionInfo {
-    // Without one, the request counts as one that others could read.
+    // Without a known peer, assume an untrusted one without TLS.
     let unknown = Peer { address: IpAddr::V4(Ipv4Addr::UNSPECIFIED), is_tls: false };
     let peer = request.extensions().get::<Peer>().copied().unwrap_or(unknown);
     let host = authority(request);
@@ -116,7 +116,7 @@ fn connection_info(state: &AppState, request: &Request) -> ConnectionInfo {
     ConnectionInfo::new(peer, host, request.headers(), &state.settings.args.trusted_proxy)
 }
 
-/// Sends browsers on other machines to HTTPS, if the server speaks it.
+/// Redirects browsers on other hosts to HTTPS, if the server has a certificate.
 pub(super) async fn redirect_to_https(
     State(state): State<Arc<AppState>>,
     request: Request,

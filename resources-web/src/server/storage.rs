@@ -1,4 +1,5 @@
-//! Watches the server's own disk and the file of history, for the page and the log.
+//! Opens history, and watches the server's disk and history file. Their problems appear in the
+//! dashboard and the log.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -18,14 +19,14 @@ use crate::protocol::StorageProblem;
 use crate::protocol::StorageProblemKind::{Damaged, DiskFull, DiskLow};
 use crate::state::AppState;
 
-/// No event says that a disk fills.
+/// The disk is polled, because no event reports that it is filling up.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Why the server runs without its file of history.
+/// Why the history file could not be opened.
 #[derive(Debug)]
 pub(super) enum Unopened {
     DiskFull,
-    /// With the file and the remedy, and when the file was last changed.
+    /// The error message, which names the file and the remedy, and the file's modification time.
     Damaged(String, Option<SystemTime>),
 }
 
@@ -48,7 +49,7 @@ fn changed_at(settings: &Settings) -> Option<SystemTime> {
     history_file(settings)?.metadata().ok()?.modified().ok()
 }
 
-/// History with the alerts in it.
+/// History, and the alerts that are stored in it.
 pub(super) struct Opened {
     /// `None` when history is off or unopened.
     pub(super) recording: Option<Recording>,
@@ -71,7 +72,8 @@ impl Opened {
     }
 }
 
-/// Opens history. A full disk or a damaged file leaves the live view working.
+/// Opens history. With a full disk or a damaged file the server starts without it, so that the live
+/// view works.
 pub(super) fn open_history(settings: &Settings) -> Result<Opened, Failure> {
     let Some(location) = &settings.history else {
         return Opened::new(None, History::off()).map_err(cannot_open);
@@ -100,7 +102,8 @@ pub(super) fn open_history(settings: &Settings) -> Result<Opened, Failure> {
     Ok(Opened { unopened: Some(unopened), ..without })
 }
 
-/// Shows the problems of disk and files. Resolves when history that was `unopened` can be opened.
+/// Reports problems of the disk and the files, and retries the users file's pending writes. Returns
+/// only when history that was `unopened` can be opened.
 pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
     let AppState { settings, history, live, access, bus, .. } = &**state;
     let files = history_file(settings).into_iter().chain(settings.users.as_deref());
@@ -149,7 +152,8 @@ fn log_disk_state(problem: Option<&StorageProblem>) {
     }
 }
 
-/// Whether the disk has room for history. Damage counts: a new start reports it.
+/// Whether a restart would get further with history: it opens, or it turns out to be damaged, which
+/// the restart then reports.
 async fn can_open(state: Arc<AppState>) -> bool {
     let open = move || {
         let opened = Opened::at(state.settings.history.as_ref()?, &state.settings);

@@ -1,4 +1,4 @@
-//! HTTPS with a certificate that is read again when its files change.
+//! Loads the certificate for HTTPS, and reloads it when its files change.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,33 +18,36 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::TlsPaths;
 
-/// Certificate and key are replaced one after the other: they are read this long after a change.
+/// The certificate and the key are replaced one after the other, so they are read only this long
+/// after a change.
 const SETTLED_AFTER: Duration = Duration::from_millis(300);
 
-/// How often the files are read where the system reports no change of them.
+/// How often the files are read when they cannot be watched.
 const POLL_PERIOD: Duration = Duration::from_secs(5);
 
-/// The certificate in use, and what replaces it.
+/// The current certificate, and the watch on its files.
 #[derive(Debug)]
 pub(super) struct Tls {
     paths: TlsPaths,
-    /// Of the files as they were read last.
+    /// The digest of both files as they were last read.
     digest: Digest,
     config: watch::Sender<Arc<ServerConfig>>,
     changes: watch::Receiver<()>,
-    /// `None` when a folder cannot be watched, such as `/etc/ssl/private`, which only root may list.
+    /// `None` if a directory cannot be watched, such as `/etc/ssl/private`, which only root may
+    /// list.
     watch: Option<FileWatch>,
 }
 
 impl Tls {
-    /// Reads the files.
+    /// Loads the certificate and its key, and begins to watch them.
     ///
     /// # Errors
-    /// When they cannot be used; names the file.
+    /// If a file cannot be used. The error names it.
     pub(super) fn open(paths: &TlsPaths) -> Result<Self, Failure> {
         let unusable = |reason: String| Failure::settings(format!("--tls-certificate: {reason}"));
         let (sender, changes) = watch::channel(());
-        // The folders, as files are replaced by others of the same name.
+        // Watch the directories, because a renewal replaces the files with new ones of the same
+        // name.
         let dirs = [parent_dir(&paths.certificate), parent_dir(&paths.key)];
         let watch = FileWatch::new(&dirs, move || {
             sender.send_replace(());
@@ -65,12 +68,12 @@ impl Tls {
         })
     }
 
-    /// Gives each connection the certificate of its time.
+    /// Returns a handle that always yields the current certificate.
     pub(super) fn acceptors(&self) -> Acceptors {
         Acceptors(self.config.subscribe())
     }
 
-    /// Reads the files after each change, until `stop`.
+    /// Reloads the certificate after each change of its files, until `stop`.
     pub(super) async fn run(mut self, stop: CancellationToken) {
         let mut logged = None;
         while stop.run_until_cancelled(self.wait_for_change()).await.is_some() {
@@ -100,7 +103,7 @@ impl Tls {
         }
     }
 
-    /// Returns whether the files changed.
+    /// Reloads the certificate if its files have changed, and returns whether they had.
     fn read_again(&mut self) -> Result<bool, String> {
         let files = Files::read(&self.paths).map_err(|error| error.to_string())?;
         let digest = files.digest();
@@ -125,7 +128,7 @@ pub fn check_certificate(certificate: &Path, key: &Path) -> Result<(), Failure> 
         .map_err(Failure::settings)
 }
 
-/// Makes the acceptor of each connection.
+/// Creates a TLS acceptor with the current certificate for each connection.
 #[derive(Debug, Clone)]
 pub(super) struct Acceptors(watch::Receiver<Arc<ServerConfig>>);
 
@@ -147,7 +150,7 @@ struct ReadError {
     source: std::io::Error,
 }
 
-/// The content of both files, as PEM. No error quotes it.
+/// The PEM content of the certificate and the key. No error may quote it.
 struct Files {
     certificate: Vec<u8>,
     key: Vec<u8>,
@@ -176,7 +179,7 @@ impl Files {
         let private_key = PrivateKeyDer::from_pem_slice(&self.key).map_err(|_| {
             format!("{} is damaged, or has no private key without a passphrase", key.display())
         })?;
-        // The provider that the broker's links have: no other is compiled in.
+        // The connections to the broker use `ring` too, and no other provider is compiled in.
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
@@ -212,7 +215,7 @@ mod tests {
         set_mode(0o100).unwrap();
         let tls = Tls::open(&paths);
         set_mode(0o700).unwrap();
-        // Root may list any folder.
+        // Root may list any directory, so remove the watch that it got.
         let tls = Tls { watch: None, ..tls.unwrap() };
         let mut config = tls.config.subscribe();
         write_certificate(&paths);

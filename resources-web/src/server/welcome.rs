@@ -1,4 +1,5 @@
-//! The lines that end the output of `docker compose up`: the URL to open, and how to create the first admin.
+//! Prints the last lines of `docker compose up`: the URL to open, and how to create the first
+//! admin.
 
 use std::io::Write as _;
 use std::net::IpAddr;
@@ -15,11 +16,11 @@ use crate::state::AppState;
 /// How long the first sample may take. `open-hub.sh` waits a little longer for these lines.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The services log the last lines of their start within this time after the first sample. Their
-/// containers have no event for that.
+/// The other services finish their startup logs within this time after the first sample. No event
+/// signals that across containers.
 const LAST_LOG_LINES: Duration = Duration::from_secs(3);
 
-/// Prints them once a sample has passed all services.
+/// Prints the welcome lines once a sample has passed through all services.
 pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeline>) {
     let Some(url) = published_url(&state.settings) else { return };
     let flowing = pipeline.wait_for(|pipeline| pipeline.state == PipelineState::Flowing);
@@ -39,7 +40,7 @@ pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeli
     if let Some(command) = setup.filter(|_| state.settings.args.public_name().is_none()) {
         text += &format!("To reach it from other devices, and to add hosts, run {command}\n");
     }
-    // A closed output must not end the server.
+    // A closed standard output must not stop the server.
     std::io::stdout().write_all(text.as_bytes()).ok();
 }
 
