@@ -6,7 +6,7 @@ use rusqlite::ToSql;
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
 use serde::{Deserialize, Serialize};
 
-/// How the name of each account of the kind [`AccountKind::Sso`] ends, and no other new name.
+/// The suffix of the name of every [`AccountKind::Sso`] account. No other new account may have it.
 pub(crate) const SSO_SUFFIX: &str = "(SSO)";
 
 /// What somebody may do. Each role may do what those before it may.
@@ -40,20 +40,19 @@ pub enum AccountKind {
 /// A user, a link or a token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Account {
-    /// Its name, which no other account has.
+    /// The unique name.
     pub name: Box<str>,
-    /// How somebody proves to be it.
+    /// How the account authenticates.
     pub kind: AccountKind,
-    /// What it may do.
+    /// The effective role, which for a link or a token is never higher than its creator's.
     pub role: Role,
-    /// When it was made.
     pub created_ms: u64,
-    /// From when on it is not valid; absent when it has no end.
+    /// When the account expires; `None` if it never does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
-    /// How many browsers are signed in as it.
+    /// The number of browsers that are signed in with this account.
     pub browsers: u64,
-    /// Whether the user also needs a code to sign in.
+    /// Whether the user has turned on two-factor authentication.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_second_factor: bool,
 }
@@ -61,7 +60,7 @@ pub struct Account {
 impl Role {
     const ALL: [Self; 3] = [Self::Viewer, Self::Operator, Self::Admin];
 
-    /// Its word, in the command line and the file.
+    /// The name that the command line and the users file use.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
@@ -74,7 +73,7 @@ impl Role {
 impl AccountKind {
     const ALL: [Self; 4] = [Self::User, Self::Link, Self::Token, Self::Sso];
 
-    /// Its word, in the command line and the file.
+    /// The name that the command line and the users file use.
     pub const fn name(self) -> &'static str {
         match self {
             Self::User => "user",
@@ -111,10 +110,11 @@ impl FromSql for AccountKind {
     }
 }
 
-/// Checks the name of a new account. Others see it with acknowledgements, so it follows their rules.
+/// Checks the name of a new account. It appears on acknowledgements, so it must follow their rules
+/// for names.
 ///
 /// # Errors
-/// Says what a name is.
+/// Says what a valid name looks like.
 pub fn check_name(name: &str) -> Result<(), &'static str> {
     if name.to_uppercase().ends_with(SSO_SUFFIX) {
         return Err("only accounts of the sign-in provider end with (SSO); choose another name");
@@ -135,8 +135,8 @@ pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
     folded_name(one) == folded_name(other)
 }
 
-/// The same for names that differ only in case.
+/// Folds the case of a name, so that names that differ only in case become equal.
 pub fn folded_name(name: &str) -> String {
-    // Through upper case, so that `ß` is `ss`. A Turkish `İ` leaves a combining dot behind.
+    // Go through upper case, so that `ß` equals `ss`. A Turkish `İ` leaves a combining dot behind.
     name.to_lowercase().to_uppercase().replace('\u{307}', "")
 }

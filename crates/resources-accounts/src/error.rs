@@ -1,8 +1,8 @@
-//! Why an account was not changed.
+//! Defines [`EditError`], the reasons why a change to an account is rejected.
 
 use super::AccountKind;
 
-/// Why an account was not changed. The page and `resources user` show the same sentences.
+/// Why an account was not changed. The dashboard and `resources user` show the same messages.
 #[derive(Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
 pub enum EditError {
@@ -19,7 +19,7 @@ pub enum EditError {
         name: String,
         /// The kind of the other account.
         kind: AccountKind,
-        /// Its name.
+        /// The name of the other account.
         other: String,
     },
     /// No account has the name.
@@ -28,13 +28,14 @@ pub enum EditError {
     /// Only users have a password, a second factor and a role that can be changed.
     #[error("{0} is a {kind}, which has no password and keeps its role; remove it, then make a new {kind}", kind = .1.name())]
     NoUser(String, AccountKind),
-    /// The provider has the password, the second factor and the role of this account.
+    /// The single sign-on provider manages the password, the second factor and the role of this
+    /// account.
     #[error(
         "{0} signs in at the OpenID Connect provider; change the password, two-factor authentication or \
          the groups there"
     )]
     OfProvider(String),
-    /// A token has no browsers.
+    /// A token has no sessions to end.
     #[error(
         "{0} is a token, which cannot be signed out and still works; revoke it with `resources user remove {0}`"
     )]
@@ -45,7 +46,7 @@ pub enum EditError {
     /// Links, tokens and further users need a first user.
     #[error("there is no user yet: first add an admin in Settings, or with `resources user add`")]
     NoUserYet,
-    /// The code of the first admin came too late.
+    /// The first admin cannot be added, because a user exists by now.
     #[error("this server has a user already; sign in")]
     HasUser,
     /// Nobody would have to sign in without this user.
@@ -56,17 +57,18 @@ pub enum EditError {
     /// No admin could sign in with a password without this user.
     #[error("{0} is the last admin with a password; first make another user an admin")]
     LastAdmin(String),
-    /// A link or token would end after the token that makes it.
+    /// A link or a token would outlive the token that creates it.
     #[error(
         "the token {0} expires at {1}, and cannot create links or tokens that outlive it; choose an earlier expiry"
     )]
     OutlivesCreator(String, String),
-    /// The editor ends with the account, and so cannot take over its links and tokens.
+    /// The editor's own access depends on the removed account, so it cannot take over that
+    /// account's links and tokens.
     #[error(
         "your own access depends on {0}, so you cannot keep its links and tokens; let them be revoked, or ask another admin"
     )]
     CannotKeep(String),
-    /// An undo would end links and tokens that were made after the change.
+    /// An undo would revoke links and tokens that were created after the change.
     #[error(
         "this change cannot be undone, as these links and tokens would be revoked with {0}: {1}; remove {0} in Settings > Users"
     )]

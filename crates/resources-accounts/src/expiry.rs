@@ -1,4 +1,4 @@
-//! When a link or a token ends.
+//! Parses the expiry of an access link or an API token.
 
 use resources_model::contract::MAX_TIME_MS;
 use resources_model::time_text::{is_date, parse_time};
@@ -6,10 +6,10 @@ use resources_service::{now_ms, parse_duration};
 
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
-/// Reads a date, a time, or a duration from now; in milliseconds since the epoch.
+/// Parses a date, a time, or a duration from now. Returns milliseconds since the Unix epoch.
 ///
 /// # Errors
-/// When it is none of these, or not in the future.
+/// If `text` is none of these, or is not in the future.
 pub fn parse_end(text: &str) -> Result<u64, String> {
     let ends_ms = read(text, now_ms()).ok_or_else(|| {
         format!("{text:?} is no time; write 2027-01-31, 2027-01-31T18:00:00Z or 30d")
@@ -24,14 +24,14 @@ pub fn parse_end(text: &str) -> Result<u64, String> {
 }
 
 fn read(text: &str, now_ms: u64) -> Option<u64> {
-    // A bare number is no duration here: it may be a year.
+    // A bare number is not read as a duration, because it may be a year.
     if text.ends_with(char::is_alphabetic)
         && let Ok(duration) = parse_duration(text)
     {
         return now_ms.checked_add(u64::try_from(duration.as_millis()).ok()?);
     }
     let time_ms = parse_time(text)?;
-    // Of a date alone, the day is included.
+    // A date without a time includes that whole day.
     Some(if is_date(text) { time_ms + DAY_MS } else { time_ms })
 }
 

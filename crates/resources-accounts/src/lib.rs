@@ -1,6 +1,8 @@
-//! Who may use the page: users with a password, links that only show, and tokens of programs.
+//! Stores who may use the dashboard and the API: users with a password, single sign-on users,
+//! read-only access links, and API tokens.
 //!
-//! They are in one SQLite file, which the server reads while `resources user` changes it.
+//! They are in one SQLite file, the users file, which the web server reads while `resources user`
+//! may change it. Begin with [`Users`]. [`oidc`] implements single sign-on.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -31,13 +33,13 @@ pub use users::{
     SignInProof, SsoAccounts, SsoIdentity, Users,
 };
 
-/// Name of the file in the folder of a service's state.
+/// The name of the users file in a service's state directory.
 pub const FILE_NAME: &str = "users.sqlite";
 
-/// For fuzzing.
+/// The entry point for fuzzing.
 ///
-/// Reads `text` as a code, a key, a cookie and each answer of a provider. Returns whether it is an
-/// ID token that the set of `keys` accepts.
+/// Parses `text` as a 2FA code, a TOTP key, a cookie and each response of a provider. Returns
+/// whether it is an ID token that the key set `keys` accepts.
 pub fn read_any(keys: &str, text: &str) -> bool {
     let _read = (SecondFactorCode::parse(text), TotpKey::parse(text));
     oidc::read_any(keys, text)

@@ -1,21 +1,23 @@
-//! Empty files beside the file of users that say whether it is meant to have any. They outlast a
-//! file that is emptied, deleted or replaced.
+//! Markers are empty files beside the users file that say whether it is meant to have users. They
+//! survive when that file is emptied, deleted or replaced, so the web server can tell an accident
+//! from a first start.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// What a mark says about its file of users.
+/// What a marker says about its users file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LoginMarker {
     /// The file had a user, or was expected to have one.
     Required,
-    /// A person removed the last user.
+    /// A person removed the last user on purpose.
     Off,
 }
 
 impl LoginMarker {
-    /// The mark of the file `users`. A mark that cannot be looked for counts as `Required`.
+    /// Returns the marker of the users file at `users`. If the markers cannot be read, assumes
+    /// `Required`.
     pub fn of(users: &Path) -> Option<Self> {
         if Self::Required.path(users).try_exists().unwrap_or(true) {
             return Some(Self::Required);
@@ -23,17 +25,19 @@ impl LoginMarker {
         Self::Off.path(users).exists().then_some(Self::Off)
     }
 
-    /// Whether any file in `folder` has the mark `Required`.
+    /// Whether any file in `dir` has the marker `Required`.
     pub fn is_required_in(dir: &Path) -> bool {
         let mut files = fs::read_dir(dir).into_iter().flatten().flatten();
         files.any(|file| file.path().extension() == Some(Self::Required.extension().as_ref()))
     }
 
-    /// Gives the file `users` this mark in place of the other one. A failure is logged.
+    /// Sets this marker for the users file at `users`, and removes the other one. A failure is
+    /// logged.
     pub fn set(self, users: &Path) {
         let other = if self == Self::Off { Self::Required } else { Self::Off };
         let path = self.path(users);
-        // `create_new` follows no link, which the user of the service could lay for root.
+        // `create_new` follows no symbolic link, which the service's user could have planted for
+        // root.
         let created = OpenOptions::new().write(true).create_new(true).open(&path).map(drop);
         let created = unless(ErrorKind::AlreadyExists, created);
         let removed = unless(ErrorKind::NotFound, fs::remove_file(other.path(users)));
@@ -43,7 +47,7 @@ impl LoginMarker {
     }
 
     fn path(self, users: &Path) -> PathBuf {
-        // The server and `resources user` may reach the file by different links.
+        // The server and `resources user` may reach the file through different symbolic links.
         let users = fs::canonicalize(users).unwrap_or_else(|_| users.to_owned());
         users.with_added_extension(self.extension())
     }
@@ -56,6 +60,7 @@ impl LoginMarker {
     }
 }
 
+/// Treats an error of the kind `harmless` as success.
 fn unless(harmless: ErrorKind, outcome: io::Result<()>) -> io::Result<()> {
     outcome.or_else(|error| if error.kind() == harmless { Ok(()) } else { Err(error) })
 }

@@ -1,8 +1,12 @@
-//! Signing in at an OpenID Connect provider: the code flow with discovery and PKCE.
+//! Implements single sign-on with OpenID Connect: the authorization code flow, with discovery and
+//! PKCE.
 //!
-//! `pending` is a sign-in while the browser is at the provider. `client` makes the requests,
-//! `discovery` reads where they go, `token` checks the ID token, and `claims` finds name and groups.
-//! Nothing is requested before somebody signs in, so a provider that is down delays nothing else.
+//! [`Provider::begin`] returns the URL to send the browser to, and [`Provider::finish`] identifies
+//! the person when the browser returns. In between, a cookie holds the [`PendingSignIn`]. `client`
+//! makes the requests, `discovery` finds the endpoints, `token` verifies the ID token, and `claims`
+//! extracts the name and the groups.
+//!
+//! The provider is not called before somebody signs in, so its being down delays nothing else.
 
 mod claims;
 mod client;
@@ -31,10 +35,10 @@ use self::token::{Expected, Keys, TokenError};
 use crate::defaults::{PROVIDER_CACHE, PROVIDER_FAILURE_CACHE};
 use crate::{Role, SsoIdentity};
 
-/// Where the provider sends the browser back to.
+/// The path to which the provider sends the browser back.
 pub const CALLBACK_PATH: &str = "/api/v1/session/sso/callback";
 
-/// The provider of this server.
+/// The client for this server's OpenID Connect provider.
 #[derive(Debug)]
 pub struct Provider {
     pub settings: OidcSettings,
@@ -50,13 +54,13 @@ pub struct Provider {
 #[derive(Debug)]
 pub struct SsoUser {
     pub identity: SsoIdentity,
-    /// Or why the claim with groups cannot be used, with the remedy.
+    /// The person's groups, or why the groups claim cannot be used and how to fix that.
     pub groups: Result<Vec<String>, &'static str>,
     /// The highest role of these groups; `None` when none has a role.
     pub role: Option<Role>,
 }
 
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the tokens must not be logged.
 #[derive(Deserialize)]
 struct Tokens {
     id_token: String,
@@ -64,7 +68,7 @@ struct Tokens {
 }
 
 impl Provider {
-    /// Reads the files of the settings. Does not call the provider.
+    /// Reads the client secret and the CA file. Does not call the provider.
     pub fn new(settings: &OidcSettings) -> Result<Self, Failure> {
         let provider = Self {
             secret: settings.client_secret()?,
@@ -83,12 +87,12 @@ impl Provider {
         Ok(provider)
     }
 
-    /// Built from settings, as a request can name any host.
+    /// The redirect URI comes from the settings, because a request can name any host.
     fn redirect_uri(&self) -> String {
         format!("{}{}", self.settings.page_url, &CALLBACK_PATH[1..])
     }
 
-    /// The address at the provider where the browser signs in.
+    /// Returns the URL at the provider where the browser signs in.
     pub async fn begin(&self, pending: &PendingSignIn) -> Result<Url, SsoError> {
         let discovery = self.discovery().await?;
         let mut address = discovery.authorization.clone();
@@ -105,7 +109,8 @@ impl Provider {
         Ok(address)
     }
 
-    /// Finds out who signed in. The browser brought `code`, and maybe the `issuer` of that code.
+    /// Identifies the person who signed in. The browser returned with `code`, and perhaps with the
+    /// `issuer` of that code.
     pub async fn finish(
         &self,
         pending: &PendingSignIn,
@@ -124,7 +129,8 @@ impl Provider {
             let request = self.client.get(userinfo).bearer_auth(&tokens.access_token);
             match self.client.json(Endpoint::Userinfo, request).await {
                 Ok(more) => claims.add_userinfo(more)?,
-                // AD FS refuses its own access token there.
+                // AD FS rejects its own access token at this endpoint, so use the groups in the ID
+                // token.
                 Err(SsoError::Refused(_)) if claims.groups(claim).is_some() => {}
                 Err(error) => return Err(error),
             }
@@ -196,8 +202,8 @@ impl Provider {
             nonce: &nonce,
         };
         let verified = match self.keys.fresh().map(|keys| keys.verify(id_token, &expected)) {
-            // The provider may have a new key. The token came from the provider itself, so no
-            // stranger can cause these requests.
+            // The provider may have rotated its keys, so fetch them again. The token came from the
+            // provider itself, so a stranger cannot trigger these requests.
             None | Some(Err(TokenError::Signature)) => {
                 let keys =
                     self.client.json(Endpoint::Keys, self.client.get(&discovery.keys)).await?;
@@ -209,7 +215,7 @@ impl Provider {
     }
 }
 
-/// An answer of the provider, which is used for some time.
+/// Caches one response of the provider for `lifetime`.
 #[derive(Debug)]
 struct Cache<T> {
     lifetime: Duration,
@@ -235,8 +241,8 @@ impl<T> Cache<T> {
     }
 }
 
-/// Reads `text` as each thing that a provider or a browser sends. Returns whether it is an ID token
-/// that the set of `keys` accepts.
+/// The entry point for fuzzing. Parses `text` as everything that a provider or a browser sends, and
+/// returns whether it is an ID token that the key set `keys` accepts.
 pub fn read_any(keys: &str, text: &str) -> bool {
     let issuer = "https://id.example.com";
     if let (Ok(document), Ok(issuer)) = (serde_json::from_str(text), Url::parse(issuer)) {

@@ -1,4 +1,4 @@
-//! Passwords, and the hashes that are stored of them.
+//! Hashes and verifies passwords with Argon2id.
 
 use std::fmt;
 use std::io;
@@ -9,12 +9,12 @@ use ring::rand::{SecureRandom as _, SystemRandom};
 
 use crate::defaults::MIN_PASSWORD_CHARACTERS;
 
-/// Longer ones would only take memory.
+/// The maximum length of a password. A longer one would only take memory.
 const MAX_BYTES: usize = 1024;
 
 const SALT_BYTES: usize = 16;
 
-/// The hash of no password. It costs as much to check as any other.
+/// A hash that no password matches. It takes as long to verify as any other.
 const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$\
                          AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
@@ -25,13 +25,11 @@ pub struct HashedPassword(Box<str>);
 /// Why a password cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum PasswordError {
-    /// It is too short.
     #[error("a password has at least {MIN_PASSWORD_CHARACTERS} characters")]
     TooShort,
-    /// It is too long.
     #[error("a password has at most {MAX_BYTES} bytes")]
     TooLong,
-    /// The system cannot hash it.
+    /// The system has no random bytes for the salt, or hashing failed.
     #[error("the password cannot be hashed: {0}")]
     Failed(#[from] io::Error),
 }
@@ -58,12 +56,13 @@ impl HashedPassword {
         Ok(Self(hash.to_string().into()))
     }
 
-    /// The hash for a name that no user has: no password matches it.
+    /// The hash to verify for an unknown user name, so that timing does not reveal which names
+    /// exist. No password matches it.
     pub fn dummy() -> Self {
         Self(DUMMY_HASH.into())
     }
 
-    /// One that is in the file.
+    /// Wraps a hash that was read from the users file.
     pub(super) fn stored(text: Box<str>) -> Self {
         Self(text)
     }
@@ -72,7 +71,7 @@ impl HashedPassword {
         &self.0
     }
 
-    /// Whether it is the hash of `password`. Takes as long as making it.
+    /// Whether this is the hash of `password`. It takes as long as hashing.
     pub fn matches(&self, password: &str) -> bool {
         password.len() <= MAX_BYTES
             && PasswordHash::new(&self.0).is_ok_and(|hash| {
@@ -81,7 +80,7 @@ impl HashedPassword {
     }
 }
 
-/// Without the hash.
+/// Omits the hash.
 impl fmt::Debug for HashedPassword {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("HashedPassword")

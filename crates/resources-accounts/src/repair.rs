@@ -1,4 +1,4 @@
-//! Repairs the file of users.
+//! Tells `resources repair` how to salvage a damaged users file.
 
 use resources_store::Format;
 use resources_store::repair::{Kind, Saved};
@@ -6,7 +6,8 @@ use rusqlite::Connection;
 
 use super::users::FORMAT;
 
-/// How the file of users is repaired. Sessions are left out: one that was ended must not return.
+/// How the users file is repaired. Sessions are not salvaged, because one that was ended must not
+/// come back.
 pub const REPAIR: Kind = Kind {
     name: "users",
     format: &Format {
@@ -22,11 +23,12 @@ pub const REPAIR: Kind = Kind {
     finish,
 };
 
+/// Makes the salvaged rows safe to use, and returns the lines of the report.
 fn finish(new: &Connection, _: &Connection, saved: &[Saved]) -> rusqlite::Result<Vec<String>> {
     // A later change may be lost, and an undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
-    // A token whose maker is lost must not pass to a new user of that name. The maker may have been
-    // demoted, so it keeps only the lowest role.
+    // A token whose creator is lost must not pass to a new user of that name. The creator may have
+    // been demoted, so the token keeps only the lowest role.
     let mut orphans = new.prepare(
         "UPDATE account SET made_by = NULL, role = 'viewer'
          WHERE made_by NOT IN (SELECT name FROM account) RETURNING name",

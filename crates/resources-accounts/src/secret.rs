@@ -1,4 +1,5 @@
-//! Random secrets: of sessions, links and tokens. Only their digests are stored.
+//! Generates the random secrets of sessions, access links and API tokens. Only their digests are
+//! stored.
 
 use std::fmt::{self, Write as _};
 use std::io;
@@ -8,14 +9,14 @@ use ring::rand::{SecureRandom as _, SystemRandom};
 
 const BYTES: usize = 32;
 
-/// What is stored of a secret. It has too many bits to be guessed, so a fast hash protects it.
+/// The SHA-256 of a secret. A secret has too many bits to be guessed, so a fast hash is enough.
 pub type Digest = [u8; 32];
 
 /// A new secret, as text of hexadecimal digits.
 pub struct Secret(String);
 
 impl Secret {
-    /// Makes one.
+    /// Generates a secret.
     ///
     /// # Errors
     /// When the system gives no random bytes.
@@ -39,7 +40,7 @@ impl Secret {
     }
 }
 
-/// Without the secret.
+/// Omits the secret.
 impl fmt::Debug for Secret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Secret")

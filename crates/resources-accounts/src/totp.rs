@@ -1,4 +1,5 @@
-//! Time-based codes (RFC 6238) and recovery codes. No I/O but random bytes, and no clock.
+//! Implements the codes of two-factor authentication: time-based one-time passwords (TOTP, RFC
+//! 6238) and recovery codes. It reads no clock, and its only I/O is getting random bytes.
 
 use std::{fmt, io};
 
@@ -7,12 +8,12 @@ use ring::hmac;
 use super::secret::{Digest, digest, random_bytes};
 use crate::defaults::RECOVERY_CODES;
 
-/// Many apps ignore other settings than these: SHA-1, six digits and 30 s.
+/// Many authenticator apps support only SHA-1, six digits and a step of 30 s.
 const STEP_MS: u64 = 30_000;
 const DIGITS: usize = 6;
 const KEY_BYTES: usize = 20;
 
-/// Too many bits to be guessed, so a fast hash protects a recovery code.
+/// A recovery code has too many bits to be guessed, so a fast hash is enough to store it.
 const RECOVERY_BYTES: usize = 10;
 
 /// Base 32 of RFC 4648.
@@ -22,7 +23,7 @@ const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 #[derive(Clone, PartialEq, Eq)]
 pub struct TotpKey(pub(super) [u8; KEY_BYTES]);
 
-/// What a user types in the second step.
+/// The code that a user enters after the password.
 #[derive(PartialEq, Eq)]
 #[expect(missing_debug_implementations, reason = "it is secret")]
 pub enum SecondFactorCode {
@@ -47,12 +48,12 @@ impl TotpKey {
         random_bytes().map(Self)
     }
 
-    /// Reads what [`reveal`](Self::reveal) returned.
+    /// Parses a key that [`reveal`](Self::reveal) returned.
     pub fn parse(text: &str) -> Option<Self> {
         from_base32(text).map(Self)
     }
 
-    /// The key as apps take it.
+    /// The key in base 32, as authenticator apps expect it.
     pub fn reveal(&self) -> String {
         to_base32(&self.0)
     }
@@ -66,7 +67,7 @@ impl TotpKey {
     }
 }
 
-/// Without the key.
+/// Omits the key.
 impl fmt::Debug for TotpKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("TotpKey")
@@ -85,7 +86,7 @@ impl SecondFactorCode {
 }
 
 impl SecondFactor {
-    /// A second factor with `key`, and its recovery codes as the user gets them.
+    /// Creates a second factor with `key`. Also returns its recovery codes, formatted for the user.
     pub fn new(key: TotpKey) -> io::Result<(Self, Vec<String>)> {
         let codes = (0..RECOVERY_CODES).map(|_| random_bytes::<RECOVERY_BYTES>());
         let codes = codes.collect::<io::Result<Vec<_>>>()?;
@@ -101,11 +102,11 @@ impl SecondFactor {
         self.recovery_codes.len()
     }
 
-    /// Returns whether `code` is right and unused. It is used afterwards.
+    /// Returns whether `code` is correct and unused, and if so marks it as used.
     pub fn spend(&mut self, code: &SecondFactorCode, now_ms: u64) -> bool {
         match code {
             SecondFactorCode::Totp(code) => {
-                // One step to either side, for slow typing and for clocks that differ.
+                // Accept one step to either side, for slow typing and for clocks that differ.
                 let now = now_ms / STEP_MS;
                 let mut steps = (now.saturating_sub(1)..=now + 1).rev();
                 let step =
@@ -122,7 +123,7 @@ impl SecondFactor {
     }
 }
 
-/// The length of `bytes` is a multiple of five, so there is no padding.
+/// Encodes `bytes`, whose length must be a multiple of five, so that no padding is needed.
 fn to_base32(bytes: &[u8]) -> String {
     let groups = bytes.chunks(5).flat_map(|group| {
         let bits = group.iter().fold(0_u64, |bits, &byte| (bits << 8) | u64::from(byte));

@@ -52,25 +52,25 @@ pub struct Users {
     pending_factors: PendingFactors,
 }
 
-/// What became of an account that was to be removed.
+/// The result of [`Users::remove`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RemovalOutcome {
-    /// It was removed, and its browsers are signed out.
+    /// The account was removed, and its browsers are signed out.
     Removed,
-    /// There is none of this name.
+    /// No account has this name.
     Missing,
-    /// It is the last user, without whom nobody would have to sign in.
+    /// The account was kept, because it is the last user; without it nobody would have to sign in.
     LastUser,
 }
 
-/// Who signed in, or whose token it is.
+/// The account that a session or a token authenticates.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Principal {
     pub name: Box<str>,
     pub role: Role,
-    /// When the session or the token ends.
+    /// When the session or the token expires.
     pub ends_ms: Option<u64>,
-    /// Whether they came by a link, which others may have, too.
+    /// Whether the account is an access link, which several people may share.
     pub is_link: bool,
 }
 
@@ -80,6 +80,7 @@ impl Users {
     /// Opens the file, and creates it if it does not exist.
     pub fn open(path: &Path) -> Result<Self, OpenError> {
         let connection = open_shared(path, &FORMAT).map_err(|error| match error {
+            // The marker shows that this was a users file, so it is damaged and not a foreign file.
             OpenError::Foreign { reason, .. }
                 if LoginMarker::of(path) == Some(LoginMarker::Required)
                     && reason == OpenError::NO_DATABASE =>
@@ -108,7 +109,7 @@ impl Users {
     }
 
     fn copy_format_1(path: &Path) -> rusqlite::Result<Self> {
-        // Without the flag to create, as `ATTACH` inherits it.
+        // Leave out the flag to create files, because `ATTACH` inherits it.
         let connection = Connection::open_in_memory_with_flags(OpenFlags::SQLITE_OPEN_READ_WRITE)?;
         let (first, later) = FORMAT.versions.split_at(1);
         connection.execute_batch(&first.concat())?;
@@ -130,7 +131,7 @@ impl Users {
         versions: &[&str],
     ) -> rusqlite::Result<Self> {
         connection.execute_batch(&versions.concat())?;
-        // A change would be reported as made, and then be lost.
+        // Otherwise a change would be reported as made, and then be lost.
         connection.pragma_update(None, "query_only", true)?;
         Ok(Self { is_copy: true, ..Self::new(connection, path) })
     }
@@ -184,7 +185,7 @@ impl Users {
             self.connection.execute_batch("COMMIT")?;
             Ok(value)
         });
-        // After some errors SQLite has rolled back by itself.
+        // After some errors SQLite has already rolled back.
         if !self.connection.is_autocommit() {
             self.connection.execute_batch("ROLLBACK")?;
         }
@@ -302,10 +303,12 @@ impl Users {
         Ok(password.map(HashedPassword::stored))
     }
 
-    /// The role of a person whom a proxy names: that of the user with this name, or else operator.
+    /// Returns the role of a person whom a reverse proxy names: that of the user with this name, or
+    /// else operator.
     ///
-    /// Many proxies accept a name in any case and pass it on as it was typed; others tell `Ada` from
-    /// `ada`. So the lowest role counts among those that the name could stand for.
+    /// Many proxies accept a name in any case and forward it as it was typed, while others
+    /// distinguish `Ada` from `ada`. So the result is the lowest role among the users that the name
+    /// could mean.
     pub fn role_by_proxy(&self, name: &str) -> rusqlite::Result<Role> {
         let mut users =
             self.connection.prepare_cached("SELECT name, role FROM account WHERE kind = 'user'")?;
@@ -402,7 +405,8 @@ impl Users {
         now_ms: u64,
     ) -> Result<AccountChange, EditError> {
         self.atomically(|users| {
-            // A new password from an admin has ended the session, and must not be overwritten.
+            // If an admin has just set a new password, that has ended the session, and this change
+            // must not overwrite it.
             let name =
                 users.sessions().find(session, now_ms)?.ok_or(EditError::EditorChanged)?.name;
             users.user(&name, now_ms)?;
@@ -432,7 +436,7 @@ impl Users {
              VALUES (?1, 'user', ?2, ?3, ?4) ON CONFLICT (name) DO NOTHING",
             (name, role, password.as_str(), now_ms),
         )?;
-        // Inside a transaction the user does not exist yet, and the caller sets the mark.
+        // Inside a transaction the user is not committed yet, so the caller sets the marker.
         if added > 0 && self.connection.is_autocommit() {
             LoginMarker::Required.set(&self.path);
         }
@@ -497,7 +501,8 @@ impl Users {
                 Some(true) if !even_last => RemovalOutcome::LastUser,
                 Some(is_last) => {
                     users.connection.execute("DELETE FROM account WHERE name = ?1", [name])?;
-                    // Before the commit, or a server would take the empty file for an accident.
+                    // Set the marker before the commit. Otherwise a running server would take the
+                    // empty file for an accident.
                     if is_last {
                         LoginMarker::Off.set(&users.path);
                     }

@@ -1,4 +1,4 @@
-//! What the provider says about a person. Pure.
+//! Extracts a person's name and groups from the provider's claims. It does no I/O.
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -14,7 +14,7 @@ impl Claims {
         self.0.get(name)
     }
 
-    /// A claim that is a text; empty when there is none.
+    /// Returns a string claim; empty if it is absent or not a string.
     pub(super) fn text(&self, name: &str) -> &str {
         self.get(name).and_then(Value::as_str).unwrap_or_default()
     }
@@ -37,13 +37,13 @@ impl Claims {
         Ok(())
     }
 
-    /// The name to show. Any claim but the subject can be missing.
+    /// The name to display. Any claim except the subject can be missing.
     pub(super) fn name(&self) -> &str {
         let names = ["preferred_username", "email", "name"].map(|claim| self.text(claim));
         names.into_iter().find(|name| !name.trim().is_empty()).unwrap_or(self.subject())
     }
 
-    /// Why `claim` gives no groups, and the remedy.
+    /// Explains why `claim` yields no groups, and how to fix that.
     pub(super) fn why_no_groups(&self, claim: &str) -> &'static str {
         if claim == "email" && self.get(claim).is_some() {
             "has an address that is not verified; have the provider send email_verified, or use groups"
@@ -56,10 +56,11 @@ impl Claims {
         }
     }
 
-    /// The groups in `claim`: a list of texts, one text, or the keys of an object. `None` when the
-    /// claim is absent or cannot be used.
+    /// Returns the groups in `claim`, which may be a list of strings, one string, or an object with
+    /// the groups as keys. `None` if the claim is absent or cannot be used.
     pub(super) fn groups(&self, claim: &str) -> Option<Vec<String>> {
-        // At some providers people can type any address.
+        // Some providers let people enter any email address, so only a verified one can grant a
+        // role.
         let is_verified = self.get("email_verified").is_some_and(|it| it == true || it == "true");
         if claim == "email" && !is_verified {
             return None;
@@ -75,7 +76,7 @@ impl Claims {
     }
 }
 
-/// The value at a `path` with dots. Names may have dots too, as URLs and the ids of clients do.
+/// Looks up a dotted `path`. A key may contain dots itself, as URLs and client ids do.
 fn at<'a>(object: &'a Map<String, Value>, path: &str) -> Option<&'a Value> {
     let below = |(dot, _): (usize, _)| at(object.get(&path[..dot])?.as_object()?, &path[dot + 1..]);
     object.get(path).or_else(|| path.match_indices('.').find_map(below))

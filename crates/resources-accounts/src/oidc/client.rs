@@ -1,4 +1,4 @@
-//! Requests to the provider, with limits on their time, their size and their number.
+//! Makes the HTTP requests to the provider, with limits on their duration, size and concurrency.
 
 use std::error::Error;
 use std::fmt;
@@ -21,7 +21,7 @@ use crate::defaults::{MAX_PROVIDER_BYTES, MAX_PROVIDER_REQUESTS, PROVIDER_TIMEOU
 #[derive(Debug)]
 pub(super) struct Client {
     http: reqwest::Client,
-    /// One for each request under way. Without one, a sign-in fails at once.
+    /// Limits concurrent requests. A sign-in that gets no permit fails at once.
     permits: Semaphore,
 }
 
@@ -46,7 +46,7 @@ impl fmt::Display for Endpoint {
     }
 }
 
-/// The body of an error of OAuth.
+/// The body of an OAuth error response.
 #[derive(Deserialize)]
 struct OauthError {
     error: String,
@@ -55,8 +55,8 @@ struct OauthError {
 }
 
 impl OauthError {
-    /// The provider's number for the error, such as `AADSTS7000222`. The rest of its description may quote
-    /// the request, with the client's secret.
+    /// Returns the provider's error number, such as `AADSTS7000222`, or an empty string. The rest
+    /// of the description is never used, because it may quote the request with the client secret.
     fn number(&self) -> &str {
         let description = self.error_description.as_deref().unwrap_or_default();
         let (number, _) = description.split_once(':').unwrap_or_default();
@@ -68,7 +68,7 @@ impl OauthError {
 }
 
 impl Client {
-    /// Trusts the authorities in `ca_file`, or else those of the system.
+    /// Trusts the CA certificates in `ca_file`, or else those of the system.
     pub(super) fn new(ca_file: Option<&Path>) -> Result<Self, Failure> {
         let trust = ca_file.map(read_ca_file).transpose()?.unwrap_or_else(Trust::of_system);
         let http = reqwest::Client::builder()
@@ -91,7 +91,8 @@ impl Client {
         self.http.get(address.clone())
     }
 
-    /// A request with a `form`, and with the id and the secret in `login` as its authorization.
+    /// Builds a POST of `form`. `credentials` are the client's id and secret, for basic
+    /// authentication.
     pub(super) fn post(
         &self,
         address: &Url,
@@ -101,7 +102,7 @@ impl Client {
         let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
         let request = self.http.post(address.clone()).body(body);
         let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        // RFC 6749 encodes both before they are joined.
+        // RFC 6749 requires URL-encoding the id and the secret before they are joined.
         let encoded =
             |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
         match credentials {
@@ -110,8 +111,8 @@ impl Client {
         }
     }
 
-    /// Sends the request for `what`, and reads its answer. Of a body, which may have tokens, an error
-    /// quotes only the error code.
+    /// Sends a request to `endpoint`, and parses the JSON response. An error quotes only the error
+    /// code of the body, because the body may contain tokens.
     pub(super) async fn json<T: DeserializeOwned>(
         &self,
         endpoint: Endpoint,

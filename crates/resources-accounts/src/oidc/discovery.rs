@@ -1,4 +1,4 @@
-//! What a provider says about itself. Pure.
+//! Validates the provider's discovery document, and extracts its endpoints. It does no I/O.
 
 use resources_service::origin::is_loopback;
 use serde::Deserialize;
@@ -18,21 +18,22 @@ pub(super) struct Document {
     token_endpoint_auth_methods_supported: Option<Vec<String>>,
 }
 
-/// That document, checked.
+/// The validated discovery document.
 #[derive(Debug)]
 pub(super) struct Discovery {
-    /// Exactly as tokens have it.
+    /// The issuer, spelled exactly as in ID tokens.
     pub(super) issuer: String,
     pub(super) authorization: Url,
     pub(super) token: Url,
     pub(super) keys: Url,
     pub(super) userinfo: Option<Url>,
-    /// Otherwise the client's secret goes into the form.
+    /// Whether the token endpoint accepts basic authentication. Otherwise the client secret goes
+    /// into the form.
     pub(super) takes_basic_auth: bool,
     scopes: Option<Vec<String>>,
 }
 
-/// The address of the document of `issuer`.
+/// The URL of the discovery document of `issuer`.
 pub(super) fn address(issuer: &Url) -> Url {
     let mut address = issuer.clone();
     let path = issuer.path().trim_end_matches('/');
@@ -41,8 +42,8 @@ pub(super) fn address(issuer: &Url) -> Url {
 }
 
 impl Discovery {
-    /// Checks that the document is that of `issuer`, and that nobody can read requests to its
-    /// endpoints.
+    /// Checks that the document belongs to `issuer`, and that its endpoints use HTTPS. Only an
+    /// issuer on localhost may have endpoints with plain HTTP there.
     pub(super) fn check(document: Document, issuer: &Url) -> Result<Self, String> {
         // Some issuers end with a slash, which people leave out.
         if !Url::parse(&document.issuer).is_ok_and(|named| address(&named) == address(issuer)) {
@@ -76,7 +77,8 @@ impl Discovery {
     pub(super) fn scope(&self, chosen: &[String]) -> String {
         let mut scopes = vec!["openid"];
         if chosen.is_empty() {
-            // Several providers refuse a scope that they do not know, and `groups` is no standard.
+            // Several providers reject a scope that they do not know, and `groups` is not a
+            // standard scope.
             scopes.extend(["profile", "email", "groups"].into_iter().filter(|&scope| {
                 match &self.scopes {
                     Some(supported) => supported.iter().any(|supported| supported == scope),

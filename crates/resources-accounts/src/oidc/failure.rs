@@ -1,4 +1,4 @@
-//! Why a sign-in at the provider failed.
+//! Describes why a single sign-on failed, and logs failures without flooding the log.
 
 use std::net::IpAddr;
 
@@ -7,19 +7,20 @@ use resources_service::lock;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// Most characters of a text of the provider that are logged.
+/// The maximum number of characters that are logged of a text from the provider.
 const MAX_QUOTED: usize = 200;
 
-/// The text of each is for the log. The page gets only its [`code`](Self::code).
+/// Why a single sign-on failed. The message is for the log; the dashboard gets only the
+/// [`code`](Self::code).
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SsoError {
-    /// The provider does not answer.
+    /// The provider does not respond.
     #[error("{0}")]
     Unreachable(String),
-    /// Its answer cannot be used, often for a wrong setting.
+    /// The provider's response cannot be used, often because of a wrong setting.
     #[error("{0}")]
     Invalid(String),
-    /// It refuses the request for `userinfo`.
+    /// The provider rejects the request for `userinfo`.
     #[error("{0}")]
     Refused(String),
     #[error("the sign-in took too long, was used before, or began in another browser")]
@@ -35,7 +36,7 @@ pub enum SsoError {
 }
 
 impl SsoError {
-    /// An error code of OAuth, with the provider's description of it.
+    /// Converts an OAuth error code and the provider's description of it.
     pub fn from_oauth(code: &str, description: &str) -> Self {
         let (kind, remedy): (fn(String) -> Self, _) = match code {
             "access_denied" => (Self::Denied, "it denied the sign-in, or the person cancelled it"),
@@ -52,7 +53,8 @@ impl SsoError {
         kind(format!("the provider responds with {said}; {remedy}"))
     }
 
-    /// What the page is told. It has a sentence for each word, so no address can put text on it.
+    /// The code that the dashboard gets in its URL. The dashboard has its own message for each
+    /// code, so a crafted URL cannot make it show arbitrary text.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Unreachable(_) => "unreachable",
@@ -64,12 +66,13 @@ impl SsoError {
     }
 }
 
-/// A text of the provider, for the log.
+/// Quotes and shortens a text from the provider, for the log.
 pub(super) fn quoted(text: &str) -> String {
     format!("{:?}", plain_line(text).chars().take(MAX_QUOTED).collect::<String>())
 }
 
-/// Anybody can cause failures. So within this time each cause is logged once, and at most so many are.
+/// Anybody can cause failures. So within this window each cause is logged once, and at most
+/// `MAX_CAUSES` causes are logged.
 const DEDUPLICATION_WINDOW: Duration = Duration::from_secs(60);
 const MAX_CAUSES: usize = 20;
 
@@ -79,7 +82,8 @@ pub struct FailureLog(Mutex<Vec<(Instant, String)>>);
 
 impl FailureLog {
     pub fn warn(&self, client: IpAddr, error: &SsoError) {
-        // The provider has signed such a person in, and the admin needs the groups of each.
+        // Always log a missing role: the provider has authenticated that person, and the admin
+        // needs to see their groups.
         if matches!(error, SsoError::NoRole(_)) || self.is_new(error.to_string()) {
             tracing::warn!("a sign-in at the provider failed for {client}: {error}");
         }

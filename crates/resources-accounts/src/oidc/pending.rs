@@ -1,8 +1,8 @@
-//! A sign-in while the browser is at the provider.
+//! Holds the state of a sign-in while the browser is at the provider.
 //!
-//! The server keeps nothing of it, so strangers cannot fill a table and a restart loses none. The
-//! browser has a random secret in a cookie. `state`, `nonce` and the verifier of PKCE are hashes of
-//! that secret, so a code is of use only to the browser that began the sign-in.
+//! The server stores nothing, so strangers cannot fill a table, and a restart loses no sign-in. The
+//! browser keeps a random secret in a cookie. `state`, `nonce` and the PKCE verifier are hashes of
+//! that secret, so an authorization code is useful only to the browser that began the sign-in.
 
 use std::io;
 
@@ -14,14 +14,14 @@ use crate::{Secret, digest};
 /// A longer view is dropped, as its cookie would not fit.
 const MAX_VIEW_BYTES: usize = 2_000;
 
-/// Of the text of a [`Secret`].
+/// The length of a [`Secret`] as text.
 const SECRET_CHARACTERS: usize = 64;
 
-// No `Debug`, as it must not be logged.
+// No `Debug`, because the secret must not be logged.
 #[expect(missing_debug_implementations, reason = "it is secret")]
 pub struct PendingSignIn {
     secret: String,
-    /// What follows the `#` in the address that the person had opened.
+    /// The dashboard view to return to: the fragment of the URL that the person had opened.
     view: String,
 }
 
@@ -31,7 +31,7 @@ impl PendingSignIn {
         Ok(Self { secret: Secret::random()?.reveal().to_owned(), view: view.to_owned() })
     }
 
-    /// Reads what [`cookie`](Self::cookie) returned.
+    /// Parses a value that [`cookie`](Self::cookie) returned.
     pub fn from_cookie(value: &str) -> Option<Self> {
         let (secret, view) = value.split_once('.')?;
         let view = String::from_utf8(URL_SAFE_NO_PAD.decode(view).ok()?).ok()?;

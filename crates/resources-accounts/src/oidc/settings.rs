@@ -1,4 +1,4 @@
-//! Settings of signing in with OpenID Connect.
+//! Defines and validates the `--oidc-*` settings of single sign-on.
 
 use std::path::PathBuf;
 
@@ -23,8 +23,8 @@ pub struct OidcArgs {
     #[arg(long, value_name = "ID", env = "RESOURCES_OIDC_CLIENT_ID")]
     pub oidc_client_id: Option<String>,
 
-    /// The client secret; a public client has none. Other users of this host can read the command line,
-    /// so prefer the environment variable or a file.
+    /// The client secret; a public client has none. Other users of this host can read the command
+    /// line, so prefer the environment variable or a file.
     #[arg(
         long,
         value_name = "SECRET",
@@ -97,20 +97,21 @@ pub struct OidcArgs {
     pub oidc_ca_file: Option<PathBuf>,
 }
 
-/// Settings of OpenID Connect, checked.
+/// The validated settings of OpenID Connect.
 #[derive(Debug, Clone)]
 pub struct OidcSettings {
     pub args: OidcArgs,
     pub issuer: Url,
     pub(crate) client_id: String,
-    /// With the base path, and a slash at its end.
+    /// The dashboard's public URL, including the base path and a trailing slash.
     pub page_url: Url,
     /// Each group, with the role of its members.
     pub(crate) roles: Vec<(String, Role)>,
 }
 
 impl OidcArgs {
-    /// `None` without a provider. `base_path` ends with a slash.
+    /// Validates the settings; `None` if single sign-on is not configured. `base_path` ends with a
+    /// slash.
     pub fn settings(
         &self,
         base_path: &str,
@@ -127,7 +128,8 @@ impl OidcArgs {
         });
         let roles: Vec<_> = roles.filter(|(group, _)| !group.is_empty()).collect();
         let Some(issuer) = self.oidc_issuer.clone() else {
-            // A typo in that one variable must not leave the page without its login.
+            // A typo in the name of the issuer's variable must not silently turn off the required
+            // sign-in.
             return match self.oidc_client_id.is_some() || !roles.is_empty() {
                 true => Err(needs("--oidc-issuer (RESOURCES_OIDC_ISSUER), the provider's address")),
                 false => Ok(None),
@@ -166,7 +168,8 @@ impl OidcSettings {
 
 fn with_base_path(mut page_url: Url, base_path: &str) -> Result<Url, Failure> {
     let (path, base) = (format!("{}/", page_url.path().trim_end_matches('/')), base_path);
-    // Without a base path, a proxy may remove a path of its own.
+    // Without a base path the two may differ, because a reverse proxy may strip a prefix of its
+    // own.
     if path != "/" && base != "/" && path != base {
         return Err(Failure::settings(format!(
             "--oidc-page-url has the path {path}, but --base-path is {base}; write the same in both"
@@ -197,7 +200,7 @@ fn parse_secret(text: &str) -> Result<Hidden, serde_json::Error> {
     serde_json::from_value(text.into())
 }
 
-/// Joins the `pieces` of a list again where it had `\,`.
+/// Rejoins the group names that clap has split at an escaped comma, `\,`.
 fn group_names(pieces: &[String]) -> Vec<String> {
     let names = pieces.split_inclusive(|piece| !piece.ends_with('\\'));
     names.map(|name| name.join(",").replace("\\,", ",").trim().to_owned()).collect()

@@ -1,4 +1,5 @@
-//! Lets `jsonwebtoken` verify with `ring`. Its own backends would add a second cryptography library.
+//! Lets `jsonwebtoken` verify signatures with `ring`. Its own backends would add a second
+//! cryptography library.
 
 use jsonwebtoken::crypto::{CryptoProvider, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::ErrorKind;
@@ -20,7 +21,8 @@ pub(super) enum Scheme {
 }
 
 impl Scheme {
-    /// `None` for HS256 and its kin, which would take a public key for a shared secret.
+    /// Returns `None` for HS256 and the other HMAC algorithms, which would treat a public key as a
+    /// shared secret.
     pub(super) fn of(algorithm: Algorithm) -> Option<Self> {
         Some(match algorithm {
             Algorithm::RS256 => Self::Rsa(&signature::RSA_PKCS1_2048_8192_SHA256),
@@ -49,7 +51,7 @@ impl Verifier<Vec<u8>> for PublicKey {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> Result<(), Error> {
         match (Scheme::of(self.0), self.1.kind()) {
             (Some(Scheme::Rsa(scheme)), DecodingKeyKind::RsaModulusExponent { n, e }) => {
-                // Some providers write a zero before a number, which `ring` refuses.
+                // Some providers pad these numbers with a leading zero, which `ring` rejects.
                 let [n, e] = [n, e]
                     .map(|number| &number[number.iter().take_while(|byte| **byte == 0).count()..]);
                 RsaPublicKeyComponents { n, e }.verify(scheme, message, signature)

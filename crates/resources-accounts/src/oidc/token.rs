@@ -1,4 +1,5 @@
-//! Checks an ID token. `jsonwebtoken` verifies it as a JWT; this adds what OpenID Connect demands.
+//! Verifies an ID token. `jsonwebtoken` verifies it as a JWT, and this module adds the checks that
+//! OpenID Connect requires.
 
 use jsonwebtoken::errors::{Error, ErrorKind};
 use jsonwebtoken::{DecodingKey, Validation};
@@ -11,21 +12,21 @@ use super::signatures::{PROVIDER, Scheme};
 /// The longest subject that OpenID Connect allows.
 const MAX_SUBJECT_BYTES: usize = 255;
 
-/// The provider's public keys. Those of other kinds are never used.
+/// The provider's key set. Keys of an unsupported type are ignored.
 #[derive(Debug, Deserialize)]
 pub(super) struct Keys {
     #[serde(default)]
     keys: Vec<Value>,
 }
 
-/// What the token of this sign-in must say.
+/// The claims that the ID token of this sign-in must have.
 pub(super) struct Expected<'a> {
     pub(super) issuer: &'a str,
     pub(super) client_id: &'a str,
     pub(super) nonce: &'a str,
 }
 
-/// Each text follows the words "the ID token".
+/// Why an ID token is invalid. Each message continues the words "the ID token".
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum TokenError {
     #[error(
@@ -61,20 +62,21 @@ impl From<Error> for TokenError {
 }
 
 impl Keys {
-    /// The claims of `token`, if it is signed by one of these keys and says what is `expected`.
+    /// Returns the claims of `token`, if one of these keys has signed it and it has the `expected`
+    /// claims.
     pub(super) fn verify(
         &self,
         token: &str,
         expected: &Expected<'_>,
     ) -> Result<Claims, TokenError> {
-        // Fails only when it is installed already.
+        // This fails only if the crypto provider is already installed.
         PROVIDER.install_default().ok();
         let header = jsonwebtoken::decode_header(token)?;
         let algorithm = format!("{:?}", header.alg);
         if Scheme::of(header.alg).is_none() {
             return Err(TokenError::Algorithm(algorithm));
         }
-        // Extensions that a reader must understand. We know none.
+        // `crit` lists extensions that a verifier must understand, and this one supports none.
         if header.crit.is_some() {
             return Err(TokenError::Malformed);
         }
@@ -114,7 +116,8 @@ impl Expected<'_> {
     }
 }
 
-/// By its components, as some providers pad them, which the library's reader of keys refuses.
+/// Builds a key from its components, because some providers pad them, which the library's JWK
+/// parser rejects.
 fn public_key(key: &Value) -> Option<DecodingKey> {
     let part = |name: &str| Some(key[name].as_str()?.trim_end_matches('='));
     match key["kty"].as_str()? {

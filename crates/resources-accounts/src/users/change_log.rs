@@ -8,7 +8,7 @@ use super::FAMILY;
 use crate::Role;
 use crate::defaults::{MAX_ACCOUNT_CHANGES, UNDO_ACCOUNT_CHANGE_MS};
 
-/// The columns that `removed` keeps of an account.
+/// The columns of an account that the table `removed` keeps for an undo.
 pub(super) const KEPT_COLUMNS: &str = "name, kind, role, password, secret, created_ms, ends_ms, \
                                        totp_key, totp_step, recovery_codes, made_by";
 
@@ -43,7 +43,7 @@ pub struct ChangeLog<'a> {
 }
 
 impl ChangeLog<'_> {
-    /// The log, newest first.
+    /// Returns all changes, newest first.
     pub fn list(&self, now_ms: u64) -> rusqlite::Result<Vec<AccountChange>> {
         let mut all = self.connection.prepare(
             "SELECT id, at_ms, editor, summary, undo IS NOT NULL AND at_ms >= ?1
@@ -56,8 +56,8 @@ impl ChangeLog<'_> {
         all.query_map([oldest_undo_ms(now_ms)], change)?.collect()
     }
 
-    /// The number of the last change to an account, or to a link or token that depends on it; 0 when
-    /// the log has none.
+    /// Returns an account's revision: the id of the last change to it, or to a link or token that
+    /// depends on it. It is 0 if the log has no such change.
     pub fn revision(&self, name: &str) -> rusqlite::Result<u64> {
         let last = format!(
             "{FAMILY} SELECT coalesce(max(id), 0) FROM change
@@ -66,13 +66,14 @@ impl ChangeLog<'_> {
         self.connection.prepare_cached(&last)?.query_row([name], |row| row.get(0))
     }
 
-    /// Who made the change of that revision, and what it was.
+    /// Returns the editor and the summary of the change that made the account's current revision.
     pub(super) fn last_change(&self, name: &str) -> rusqlite::Result<Option<(String, String)>> {
         let last = "SELECT editor, summary FROM change WHERE id = ?1";
         self.connection.query_row(last, [self.revision(name)?], |row| row.try_into()).optional()
     }
 
-    /// The account of a change and how to undo it; `None` when it cannot be undone.
+    /// Returns the account that the change `id` affected, and how to undo it; `None` if it cannot
+    /// be undone.
     pub(super) fn undo_of(&self, id: u64, now_ms: u64) -> rusqlite::Result<Option<(String, Undo)>> {
         let Ok(id) = i64::try_from(id) else { return Ok(None) };
         let undo =
@@ -82,8 +83,8 @@ impl ChangeLog<'_> {
             .optional()
     }
 
-    /// Logs a change, and deletes what is too old. Earlier changes to the account can no longer be
-    /// undone, as that would overwrite this one.
+    /// Logs a change to the account `name`, and prunes old entries. Earlier changes to that account
+    /// can no longer be undone, as that would overwrite this one.
     pub(super) fn append(
         &self,
         (by, now_ms): (&str, u64),
@@ -119,7 +120,8 @@ impl ChangeLog<'_> {
         })
     }
 
-    /// Copies a user, so that the change `id` can be undone. Their links and tokens never return.
+    /// Saves a copy of a user, so that the removal `id` can be undone. The user's links and tokens
+    /// are never restored.
     pub(super) fn keep_for_undo(&self, id: u64, name: &str) -> rusqlite::Result<()> {
         let copy = format!(
             "INSERT INTO removed (change, {KEPT_COLUMNS})
@@ -128,7 +130,7 @@ impl ChangeLog<'_> {
         self.connection.execute(&copy, (name, id)).map(drop)
     }
 
-    /// Adds the user again whom the change `id` removed.
+    /// Restores the user whom the change `id` removed.
     pub(super) fn restore(&self, id: u64) -> rusqlite::Result<()> {
         let copy = format!(
             "INSERT INTO account ({KEPT_COLUMNS}) SELECT {KEPT_COLUMNS} FROM removed WHERE change = ?1"

@@ -7,14 +7,14 @@ use super::change_log::Undo;
 use super::{AccountChange, Users};
 use crate::{Account, AccountKind, EditError, HashedPassword, Role, Secret, check_name};
 
-/// A change to the account of some name.
+/// A change to one account.
 #[derive(Debug, Clone, Copy)]
 pub enum Edit<'a> {
     /// Adds a user.
     AddUser(Role, &'a HashedPassword),
-    /// Adds a link that ends at this time.
+    /// Adds an access link that expires at this time.
     AddLink(&'a Secret, u64),
-    /// Adds a token, which may have an end.
+    /// Adds an API token, with an optional expiry.
     AddToken(Role, &'a Secret, Option<u64>),
     /// Gives a user another role.
     SetRole(Role),
@@ -24,11 +24,11 @@ pub enum Edit<'a> {
     ResetSecondFactor,
     /// Signs out every browser.
     SignOut,
-    /// Removes the account, with the links and tokens that it made.
+    /// Removes the account, and revokes the links and tokens that it created.
     Remove {
-        /// Whether the last user is removed, too.
+        /// Whether even the last user may be removed.
         even_last: bool,
-        /// Whether the editor takes over those links and tokens, so that they go on working.
+        /// Whether the editor takes over those links and tokens instead, so that they keep working.
         keep_made: bool,
     },
 }
@@ -38,18 +38,19 @@ pub enum Edit<'a> {
 pub struct Editor {
     /// The name in the log.
     name: Box<str>,
-    /// Whether `name` is that of an account. Otherwise the editor has the file itself.
+    /// Whether `name` is an account. Otherwise the editor is a command with direct access to the
+    /// file.
     is_account: bool,
     now_ms: u64,
 }
 
 impl Editor {
-    /// Somebody who runs a command on the machine of the file.
+    /// Somebody who runs a command on the host that has the file.
     pub fn at_terminal(name: &str, now_ms: u64) -> Self {
         Self { name: name.into(), is_account: false, now_ms }
     }
 
-    /// An admin on the page, or a token.
+    /// An admin in the dashboard, or an API token.
     pub const fn account(name: Box<str>, now_ms: u64) -> Self {
         Self { name, is_account: true, now_ms }
     }
@@ -111,7 +112,7 @@ impl EditTransaction<'_> {
         let (summary, undo) = match edit {
             Edit::AddUser(role, password) => {
                 self.check_new(name)?;
-                // Undoing the first user would turn the login off.
+                // Adding the first user cannot be undone, as that would turn sign-in off.
                 let undo = self.users.has_user()?.then_some(Undo::Remove);
                 self.users.add_user(name, role, password, now_ms)?;
                 (format!("Added the user {name} as {}", role.name()), undo)
@@ -205,7 +206,8 @@ impl EditTransaction<'_> {
         let user_count = accounts.iter().filter(|one| one.kind == AccountKind::User).count();
         let is_last = is_user && user_count == 1;
         if !even_last {
-            // `LastUser` suggests a command. In the dashboard, `LastAdmin` is the more useful error.
+            // `LastUser` suggests a command. In the dashboard, `LastAdmin` is the more useful
+            // error.
             if is_last && !(self.by.is_account && account.role == Role::Admin) {
                 return Err(EditError::LastUser(name.to_owned()));
             }
@@ -278,7 +280,7 @@ impl EditTransaction<'_> {
     fn check_new(&self, name: &str) -> Result<(), EditError> {
         check_name(name).map_err(EditError::BadName)?;
         if matches!(name, "." | "..") {
-            // Browsers remove them from the path of a request.
+            // Browsers remove these segments from the path of a request.
             return Err(EditError::BadName("a name cannot be `.` or `..`; take another one"));
         }
         self.users.check_free(name)
@@ -312,7 +314,8 @@ impl EditTransaction<'_> {
     }
 }
 
-/// The end of a summary that names the links and tokens which share the fate of their maker.
+/// The end of a removal's summary, which names the links and tokens that were revoked with their
+/// creator.
 fn along_with(names: &[String]) -> String {
     match names {
         [] => String::new(),

@@ -32,9 +32,6 @@ impl PendingFactors {
 impl SecondFactors<'_> {
     /// Removes the second factor of a user who lost it, and signs the user out everywhere. Returns
     /// whether the user had one.
-    ///
-    /// # Errors
-    /// When the file cannot be written.
     pub fn reset(&mut self, name: &str) -> rusqlite::Result<bool> {
         self.users.atomically(|users| {
             let had_one = delete(&users.connection, name)?;
@@ -45,7 +42,7 @@ impl SecondFactors<'_> {
         })
     }
 
-    /// Removes the second factor at the wish of its user, who stays signed in.
+    /// Removes the second factor at its user's request. The user stays signed in.
     pub fn remove(&mut self, name: &str, now_ms: u64) -> rusqlite::Result<()> {
         self.users.atomically(|users| {
             if delete(&users.connection, name)? {
@@ -56,8 +53,8 @@ impl SecondFactors<'_> {
         })
     }
 
-    /// Gives a user a second factor. Browsers other than that of `session` never showed it, so they
-    /// are signed out. Returns `false` if the user has one already.
+    /// Adds a second factor. All sessions except `session` are ended, because they began without
+    /// it. Returns `false` if the user already has one.
     pub fn add(
         &mut self,
         name: &str,
@@ -90,8 +87,8 @@ impl SecondFactors<'_> {
             .map(|stored| self.users.pending_factors.newest(name, stored)))
     }
 
-    /// Returns whether `code` is right for the user and unused. It is used afterwards, also while the
-    /// disk is full.
+    /// Returns whether `code` is correct for the user and unused, and if so marks it as used, even
+    /// while the disk is full.
     pub fn spend_code(
         &mut self,
         name: &str,
@@ -144,7 +141,7 @@ fn read(connection: &Connection, name: &str) -> rusqlite::Result<Option<SecondFa
     connection.query_row(select, [name], factor).optional()
 }
 
-/// Writes which codes are used, unless the user has another key by now.
+/// Stores which codes are used, unless the user has another key by now.
 fn write_spent(connection: &Connection, name: &str, factor: &SecondFactor) -> rusqlite::Result<()> {
     let update = "UPDATE account SET totp_step = ?3, recovery_codes = ?4
                   WHERE name = ?1 AND totp_key = ?2";
@@ -165,7 +162,7 @@ mod tests {
         users.add_user("ada", Role::Admin, &HashedPassword::dummy(), 1).unwrap();
         let (factor, codes) = SecondFactor::new(TotpKey::random().unwrap()).unwrap();
         assert!(users.second_factors().add("ada", &factor, &[0; 32], 1).unwrap());
-        // Each change of an account then needs further pages, which the file cannot get.
+        // With this trigger, each change to an account needs more pages, which the file cannot get.
         let fill = "CREATE TABLE filler (bytes BLOB);
                     CREATE TRIGGER fill AFTER UPDATE ON account
                     BEGIN INSERT INTO filler VALUES (zeroblob(100000)); END;

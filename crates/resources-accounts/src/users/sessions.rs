@@ -14,12 +14,12 @@ use crate::{Digest, HashedPassword};
 /// dropped; when `ended` is full, signing out fails.
 const MAX_PENDING: usize = 1_000;
 
-/// What a browser signs in with.
+/// The verified credential with which a browser starts a session.
 #[derive(Debug, Clone)]
 pub enum SignInProof {
     /// The name of a user, and the hash that their password matched.
     Password(Box<str>, HashedPassword),
-    /// The secret of a link.
+    /// The digest of an access link's secret.
     Link(Digest),
     /// The account of a person whom the provider has just signed in.
     Sso(Box<str>),
@@ -39,7 +39,8 @@ pub(super) struct PendingSessions {
     ended: Vec<Digest>,
 }
 
-/// It keeps its proof, so that it ends with a changed password or a removed account, as others do.
+/// A session that is not stored yet. It keeps its proof, so that a new password or the removal of
+/// the account ends it, like a stored session.
 #[derive(Debug, Clone)]
 struct PendingSession {
     id: Digest,
@@ -53,7 +54,7 @@ impl PendingSessions {
         self.begun.len() + self.ended.len()
     }
 
-    /// Ends the sessions of a person that began in memory, other than `kept`.
+    /// Ends the pending sessions of the account `name`, except `kept`.
     pub(super) fn discard_begun(&mut self, name: &str, kept: Option<&Digest>) {
         self.begun.retain(|begun| match &begun.proof {
             SignInProof::Password(user, _) | SignInProof::Sso(user) => {
@@ -65,8 +66,8 @@ impl PendingSessions {
 }
 
 impl Sessions<'_> {
-    /// Signs a browser in until `ends_ms`, or until the end of its link. Returns `None` when the
-    /// account was removed or its password changed meanwhile.
+    /// Starts a session that lasts until `ends_ms`, or until its access link expires. Returns
+    /// `None` if the proof is no longer valid, such as after a removal or a new password.
     pub fn start(
         &mut self,
         proof: &SignInProof,
@@ -82,7 +83,7 @@ impl Sessions<'_> {
                     begun_ms: now_ms,
                     ends_ms,
                 };
-                // A wrong link must not push out the session of somebody else.
+                // Check the proof first, so that a wrong link cannot evict somebody else's session.
                 if self.principal_of(&begun, now_ms)?.is_some() {
                     self.users.pending_sessions.begun.push_front(begun);
                     self.users.pending_sessions.begun.truncate(MAX_PENDING);
@@ -93,7 +94,7 @@ impl Sessions<'_> {
         self.find(session, now_ms)
     }
 
-    /// Who is signed in with this session; `None` after its end.
+    /// Returns who is signed in with this session; `None` if it is unknown, ended or expired.
     pub fn find(&self, id: &Digest, now_ms: u64) -> rusqlite::Result<Option<Principal>> {
         match self.users.pending_sessions.begun.iter().find(|begun| begun.id == *id) {
             Some(begun) => self.principal_of(begun, now_ms),
@@ -187,7 +188,7 @@ impl Sessions<'_> {
         ends_ms: u64,
     ) -> rusqlite::Result<()> {
         let transaction = begin_write(&mut self.users.connection)?;
-        // Nobody uses a session after its end, so they would pile up.
+        // Delete expired sessions here, as nothing else would.
         transaction.execute("DELETE FROM session WHERE ends_ms <= ?1", [now_ms])?;
         let begun = match proof {
             SignInProof::Password(name, password) => transaction.execute(

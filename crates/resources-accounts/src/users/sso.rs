@@ -1,7 +1,7 @@
-//! The accounts of people who sign in at an OpenID Connect provider.
+//! Stores the accounts of people who sign in through an OpenID Connect provider.
 //!
-//! Issuer and subject identify such a person. The name is only shown: people can often choose it at
-//! the provider, so it has a suffix that no local account can get.
+//! The issuer and the subject identify such a person. The name is only for display, because people
+//! can often choose it at the provider. It gets a suffix that no local account can have.
 
 use resources_model::contract::Acknowledgement;
 use resources_model::text::plain_line;
@@ -11,15 +11,15 @@ use super::Users;
 use crate::Role;
 use crate::account::{SSO_SUFFIX, is_same_name};
 
-/// Who makes these changes, in the log of changes.
+/// The editor that the change log shows for these changes.
 const EDITOR: &str = "the sign-in provider";
 
-/// A person whom the provider has signed in.
+/// The identity of a person whom the provider has signed in.
 #[derive(Debug, Clone)]
 pub struct SsoIdentity {
     pub issuer: String,
     pub subject: String,
-    /// What the provider calls the person.
+    /// The person's name at the provider.
     pub name: String,
 }
 
@@ -30,7 +30,8 @@ pub struct SsoAccounts<'a> {
 }
 
 impl SsoAccounts<'_> {
-    /// Gives the person's account this role, and creates it at the first sign-in. Returns its name.
+    /// Gives the person's account this role, and creates the account at the first sign-in. Returns
+    /// its name.
     pub fn create_or_update(
         &mut self,
         person: &SsoIdentity,
@@ -41,7 +42,8 @@ impl SsoAccounts<'_> {
             let file = &users.connection;
             let (name, summary) = match name_of(file, person)? {
                 Some(name) => {
-                    // Usually nothing is written, so a full disk keeps nobody out.
+                    // Usually the role is unchanged and nothing is written, so a full disk locks
+                    // nobody out.
                     let update = "UPDATE account SET role = ?2 WHERE name = ?1 AND role != ?2";
                     if file.execute(update, (&name, role))? == 0 {
                         return Ok(name);
@@ -65,8 +67,8 @@ impl SsoAccounts<'_> {
         })
     }
 
-    /// Signs out a person whose groups did not arrive, and makes the account a viewer. The cause
-    /// may be a wrong setting, so the account keeps its links and tokens.
+    /// Signs out a person whose groups claim is missing, and demotes the account to viewer. The
+    /// cause may be a wrong setting, so the account keeps its links and tokens.
     pub fn suspend(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         self.users.sessions().end_all(&name)?;
@@ -76,11 +78,11 @@ impl SsoAccounts<'_> {
         }
     }
 
-    /// Signs out a person who has no role any more, and removes the account. The links and tokens
-    /// that the person made end with it, or they would keep the access open.
+    /// Signs out a person who no longer has a role, and removes the account. The links and tokens
+    /// that the person created are revoked too, as they would still give access.
     pub fn remove(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
-        // First by itself, as this also works on a full disk.
+        // End the sessions first and separately, because that also works on a full disk.
         self.users.sessions().end_all(&name)?;
         let removed = self.users.atomically(|users| {
             let ended = users.dependents(&name)?.join(", ");
@@ -101,7 +103,7 @@ fn name_of(connection: &Connection, person: &SsoIdentity) -> rusqlite::Result<Op
     connection.query_row(select, (&person.issuer, &person.subject), |row| row.get(0)).optional()
 }
 
-/// `ada (SSO)`, or `ada 2 (SSO)` if that is taken.
+/// Returns an unused account name: `ada (SSO)`, or `ada 2 (SSO)` if that is taken.
 fn free_name(connection: &Connection, wanted: &str) -> rusqlite::Result<Box<str>> {
     let mut names = connection.prepare("SELECT name FROM account")?;
     let taken: Vec<String> = names.query_map([], |row| row.get(0))?.collect::<Result<_, _>>()?;

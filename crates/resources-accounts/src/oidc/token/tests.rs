@@ -125,7 +125,7 @@ fn es384_and_eddsa_are_verified() {
     }
 }
 
-/// `ring` makes no RSA keys, so these were signed with OpenSSL.
+/// `ring` cannot generate RSA keys, so the tokens in `rsa.json` were signed with OpenSSL.
 #[test]
 fn each_rsa_scheme_is_verified() {
     let signed: Value = serde_json::from_str(include_str!("rsa.json")).unwrap();
