@@ -1,4 +1,5 @@
-//! The answers of the status page, rendered and compressed ahead. A request only picks one.
+//! Holds the status page's responses, rendered and compressed in advance. A request only picks one
+//! of them.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -26,13 +27,14 @@ use super::render::{badge, feed, html};
 use crate::defaults::STATUS_OUTDATED_AFTER;
 use crate::etag::{entity_tag, is_unchanged};
 
-/// Short, so that a cache in front of the server takes the load and adds little delay.
+/// The lifetime is short, so that a cache in front of the server takes the load but adds little
+/// delay.
 const CACHING: &str = "public, max-age=10, must-revalidate";
 
 static STYLE_HASH: LazyLock<String> =
     LazyLock::new(|| BASE64_STANDARD.encode(digest(&SHA256, html::STYLE.as_bytes())));
 
-/// One answer. A text is the slug of an entry.
+/// One of the documents that the status page serves. The string is the slug of an entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Document {
     Page(Period),
@@ -54,6 +56,7 @@ impl Document {
     }
 }
 
+/// One document, uncompressed and compressed, with its entity tag.
 #[derive(Debug)]
 struct Body {
     plain: Bytes,
@@ -89,21 +92,22 @@ fn bodies(page: &StatusPage, feed: String) -> Bodies {
     all.into_iter().map(|(document, text)| (document, Body::new(text))).collect()
 }
 
-/// All answers of one moment.
+/// One rendering of all documents.
 #[derive(Debug)]
 pub struct Rendered {
     fresh: Bodies,
-    /// Served when no newer rendering came in time. They are made ahead too, as the renderer is the
-    /// part that fails then.
+    /// The documents without states, which are served if no newer rendering arrives in time. They
+    /// are rendered in advance too, because the renderer is what has failed by then.
     outdated: Bodies,
     outdated_at: Instant,
     policy: HeaderValue,
-    /// Whether it was made before history was read.
+    /// Whether this rendering was made before history was read.
     is_provisional: bool,
 }
 
 impl Rendered {
-    /// `observed` has one element for each entry of `file`.
+    /// Renders all documents, and updates `published`. `observed` has one element for each entry of
+    /// `file`.
     pub fn new(
         published: &mut Published,
         file: &StatusFile,
@@ -129,14 +133,16 @@ impl Rendered {
         }
     }
 
-    /// The page of a hub that knows nothing yet.
+    /// Renders the page for a server that has just started: every state is unknown, and there are
+    /// no incidents.
     pub fn provisional(file: &StatusFile, now_ms: u64) -> Self {
         let observed = vec![Observed::UNKNOWN; file.entries.len()];
         let rendered = Self::new(&mut Published::default(), file, &observed, News::Away, now_ms);
         Self { is_provisional: true, ..rendered }
     }
 
-    /// The answer to a request with these headers; `None` for a badge of no entry.
+    /// Returns the response to a request with these headers; `None` for the badge of an unknown
+    /// entry.
     pub fn respond(&self, document: &Document, request: &HeaderMap) -> Option<Response> {
         let bodies = if Instant::now() < self.outdated_at { &self.fresh } else { &self.outdated };
         let body = bodies.get(document)?;
@@ -153,7 +159,8 @@ impl Rendered {
             (CACHE_CONTROL, CACHING),
             (VARY, "accept-encoding"),
             (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
-            // A visitor needs one request. An idle connection would hold the place of another visitor.
+            // A visitor needs only one request, and an idle connection would take up another
+            // visitor's slot.
             (CONNECTION, "close"),
         ];
         let embedding = [("cross-origin-resource-policy", "cross-origin")];
@@ -171,7 +178,7 @@ fn accepts_gzip(request: &HeaderMap) -> bool {
     })
 }
 
-/// The newest rendering; none while the page is off.
+/// Holds the newest rendering; `None` while the status page is off.
 #[derive(Debug, Default)]
 pub struct Cache(watch::Sender<Option<Arc<Rendered>>>);
 
@@ -184,7 +191,7 @@ impl Cache {
         self.0.send_replace(rendered.map(Arc::new));
     }
 
-    /// Waits until the rendering of a start, which lacks all incidents, is replaced.
+    /// Waits until the provisional rendering, which has no incidents, is replaced.
     pub async fn settled(&self) {
         let is_settled =
             |it: &Option<Arc<Rendered>>| it.as_ref().is_none_or(|it| !it.is_provisional);

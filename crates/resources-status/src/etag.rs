@@ -1,15 +1,16 @@
-//! Entity tags of HTTP.
+//! Creates and compares HTTP entity tags, so that unchanged content gets a 304.
 
 use axum::http::HeaderMap;
 use axum::http::header::IF_NONE_MATCH;
 
-/// A weak tag, because compression changes the bytes but not the content.
+/// Makes an entity tag from a hash. The tag is weak, because compression changes the bytes but not
+/// the content.
 pub fn entity_tag(hash: &[u8]) -> String {
     let hash: String = hash.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     format!("W/\"{hash}\"")
 }
 
-/// Whether the sender of `request` has the content with this `tag`.
+/// Whether the client already has the content with this `tag`.
 pub fn is_unchanged(request: &HeaderMap, tag: &str) -> bool {
     request.get_all(IF_NONE_MATCH).iter().any(|known| contains(known.as_bytes(), tag))
 }

@@ -1,4 +1,5 @@
-//! The file of the status page: what is shown, under which names, and the operator's notes.
+//! Parses and validates the status page's settings: which checks and hosts it shows, their public
+//! names, and the operator's notes.
 
 mod format;
 mod logo;
@@ -19,26 +20,26 @@ pub use format::watch_settings;
 pub use logo::logo_file;
 pub use values::slug;
 
-/// Most characters of a title, a name or a group.
+/// The maximum number of characters in a title, a name or a group.
 const MAX_NAME: usize = 100;
 
-/// Most characters of the description or of a note.
+/// The maximum number of characters in the description or a note.
 const MAX_TEXT: usize = 4_000;
 
-/// The settings in force; `None` while the page is off.
+/// Receives the active settings; `None` while the status page is off.
 pub type Followed = watch::Receiver<Option<Arc<StatusFile>>>;
 
-/// A file with at least one entry.
+/// The validated settings of a status page, which have at least one entry.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StatusFile {
     pub(super) title: String,
     pub(super) description: Option<String>,
-    /// A data URL.
+    /// The logo, as a data URL.
     pub(super) logo: Option<String>,
     /// The public address of the page, with a slash at its end.
     pub(super) url: Option<String>,
     pub(super) zone: Zone,
-    /// Origins as a content security policy names them.
+    /// The origins that may embed the page in a frame, in the syntax of a content security policy.
     pub(super) frame_sites: Vec<String>,
     pub(super) entries: Vec<Entry>,
     pub(super) notes: Vec<Note>,
@@ -46,7 +47,7 @@ pub struct StatusFile {
     pub(super) withdrawn: Vec<String>,
 }
 
-/// The check or host behind an entry. Its name is never shown.
+/// The check or host behind an entry. Its internal name is never shown to visitors.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shown {
     Check(Box<str>),
@@ -66,12 +67,13 @@ pub(super) struct Note {
     pub(super) at_ms: u64,
     pub(super) until_ms: Option<u64>,
     pub(super) text: String,
-    /// Names of entries; none for a note about all.
+    /// The names of the entries that the note is about; empty if it is about all.
     pub(super) about: Vec<String>,
 }
 
 type Text = Spanned<String>;
 
+/// The file as it was written. Values keep their positions, so that an error can name its line.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawFile {
@@ -114,7 +116,7 @@ struct RawNote {
 }
 
 impl StatusFile {
-    /// Reads the `text` of the file `path`; `None` when it shows nothing.
+    /// Parses the `text` of the file at `path`; `None` if it has no entries.
     pub fn parse(path: &str, text: &str) -> Result<Option<Self>, SettingsFileError> {
         let directory = Path::new(path).parent().unwrap_or(Path::new(""));
         settings_file::parse(path, text, |text| toml::from_str::<RawFile>(text)?.check(directory))

@@ -1,4 +1,4 @@
-//! Incidents and notes, as visitors see them.
+//! Defines the incidents and the operator's notes that the status page shows.
 
 use serde::Serialize;
 
@@ -21,7 +21,8 @@ pub(crate) struct StatusIncident {
     pub(crate) about: Vec<String>,
     /// The operator's notes, the newest first.
     pub(crate) notes: Vec<StatusNote>,
-    /// All the time that it was ever shown to cover, so that a correction does not detach its notes.
+    /// The whole span that the incident has ever covered, so that a correction does not detach its
+    /// notes.
     #[serde(skip)]
     pub(crate) covered_ms: (u64, u64),
 }
@@ -44,14 +45,15 @@ pub(crate) struct StatusNote {
 }
 
 impl StatusNote {
-    /// Whether an announcement stands above the entries.
+    /// Whether this note, as an announcement, is still shown above the entries.
     pub(crate) fn is_current(&self, now_ms: u64) -> bool {
         now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
     }
 }
 
 impl StatusIncident {
-    /// The page shows whole minutes, and people copy their times from it.
+    /// Whether `note` belongs to this incident, by its time and its entries. Times are compared in
+    /// whole minutes, because the page shows minutes and people copy their times from it.
     pub(crate) fn covers_note(&self, note: &StatusNote) -> bool {
         let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
         minutes.contains(&(note.at_ms / MINUTE_MS))

@@ -1,9 +1,10 @@
-//! The public status page, from its file to the bytes that visitors get.
+//! Renders the public status page, from its settings to the bytes that visitors get.
 //!
-//! `file` says what is shown. `model` joins that with the state of the hub into a page that holds only
-//! chosen texts and numbers. `render` sees nothing but that model, so no internal name can reach a
-//! visitor. `cache` holds the result, and is all that a request touches. The web server decides
-//! when to render, and stores what was `published`.
+//! `file` parses the settings, which say what is shown. `model` combines them with the hub's state
+//! into a page that holds only public texts and numbers. `render` sees only that model, so no
+//! internal name can reach a visitor. `cache` holds the rendered responses, and is all that a
+//! request touches. `published` keeps incident ids and feed dates stable. The web server decides
+//! when to render, and stores the `published` record.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -25,7 +26,8 @@ pub use model::{News, Observed, Window};
 pub use published::Published;
 pub use render::DEFAULT_PERIOD;
 
-/// Reads the file of a status page, and renders the page if the file has one. Returns whether it has.
+/// Parses the settings of a status page and renders it, for fuzzing and tests. Returns whether they
+/// are valid and have an entry.
 pub fn render_any(text: &str) -> bool {
     let Ok(Some(file)) = StatusFile::parse("status.toml", text) else {
         return false;

@@ -1,6 +1,8 @@
-//! All that visitors may learn: chosen texts, and numbers. Pure.
+//! Builds the model of the status page, which holds everything that visitors may learn: public
+//! texts, and numbers. It does no I/O.
 //!
-//! No type here has a field for the name of a host or check, a cause or a reason.
+//! No type here has a field for the internal name of a host or check, for the cause of an outage,
+//! or for the reason of a silence.
 
 mod events;
 
@@ -14,12 +16,12 @@ pub(super) use super::incident::{StatusIncident, StatusNote};
 use super::published::Published;
 pub(super) use events::StatusMaintenance;
 
-/// Whether results reach the hub.
+/// Whether the results of checks and hosts currently reach the web server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum News {
-    /// Nothing is known to keep them away.
+    /// Nothing is known to interrupt them.
     Arriving,
-    /// Broker or analyzers are away.
+    /// The broker or the analyzers are down.
     Away,
 }
 
@@ -27,15 +29,16 @@ pub enum News {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Observed {
     pub verdict: Verdict,
-    /// Whether it is down, but not yet for as long as its alert waits.
+    /// Whether the entry is down, but still within the hold time of its alert.
     pub is_held: bool,
     /// Running and planned maintenance.
     pub maintenance: Vec<Window>,
-    /// Empty without history.
+    /// The uptime in each period; empty without history.
     pub periods: Vec<PeriodUptime>,
-    /// The uptime since its first result. The page shows it instead of a longer period.
+    /// The uptime since the entry's first result. The page shows it instead of any longer period.
     pub since_first: Option<PeriodUptime>,
-    /// The start of each outage that is long enough for an incident, and its end unless it lasts.
+    /// The start and the end of each outage that is long enough for an incident. An ongoing outage
+    /// has no end.
     pub outages: Vec<(u64, Option<u64>)>,
 }
 
@@ -56,7 +59,7 @@ pub struct Window {
     pub from_ms: u64,
     pub until_ms: u64,
     pub notice: Option<String>,
-    /// Whether it is one of a series.
+    /// Whether the maintenance repeats.
     pub repeats: bool,
 }
 
@@ -69,7 +72,7 @@ pub struct StatusPage {
     /// The text below the title.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) description: Option<String>,
-    /// A data URL.
+    /// The logo, as a data URL.
     #[serde(skip)]
     pub(super) logo: Option<String>,
     /// Its public address.
@@ -126,7 +129,7 @@ pub(super) struct StatusEntry {
     pub(super) uptime: Vec<StatusUptime>,
     #[serde(skip)]
     since_first: Option<StatusUptime>,
-    /// A host that is down is called offline.
+    /// Whether the entry is a host, which the page calls offline instead of down.
     #[serde(skip)]
     pub(super) is_host: bool,
 }
@@ -141,7 +144,7 @@ pub(super) struct StatusUptime {
     pub(super) total: Times,
     #[serde(skip)]
     pub(super) length_ms: u64,
-    /// The start of each bar, and how the bar divides.
+    /// The start of each bar, and its times in each state.
     #[serde(skip)]
     pub(super) bars: Vec<(u64, Times)>,
 }
@@ -152,7 +155,8 @@ impl StatusPage {
         Self::build(&mut Published::default(), file, observed, flow, now_ms)
     }
 
-    /// The page that follows what was `published`. `observed` has one element for each entry of `file`.
+    /// Builds the page, with the incident ids in `published`, and records its incidents there.
+    /// `observed` has one element for each entry of `file`.
     pub(super) fn build(
         published: &mut Published,
         file: &StatusFile,
@@ -172,7 +176,7 @@ impl StatusPage {
             state: if has_results && is_maintained(observed, now_ms) {
                 StatusState::Maintenance
             } else if observed.is_held && observed.outages.iter().all(|(_, end)| end.is_some()) {
-                // No outage yet, and not healthy either.
+                // Within the hold time this is not an outage yet, but it is not healthy either.
                 StatusState::Unknown
             } else {
                 state_of(observed.verdict, flow)
@@ -200,7 +204,7 @@ impl StatusPage {
         }
     }
 
-    /// The page for the time when this one is too old: without states and uptime.
+    /// Returns the page without states and uptime, to be served once this rendering is too old.
     pub(super) fn outdated(mut self) -> Self {
         for entry in &mut self.entries {
             (entry.state, entry.uptime) = (StatusState::Unknown, Vec::new());
@@ -214,7 +218,8 @@ impl StatusEntry {
         self.uptime.iter().find(|uptime| uptime.period == period)
     }
 
-    /// The part of `period` since its first result; `None` before that result.
+    /// The uptime in `period`, or since the entry's first result if that is shorter; `None` before
+    /// the first result.
     pub(super) fn recorded_in(&self, period: Period) -> Option<&StatusUptime> {
         let whole = self.uptime_in(period)?;
         match &self.since_first {

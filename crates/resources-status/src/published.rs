@@ -1,7 +1,9 @@
-//! What visitors and feed readers were already told. Pure.
+//! Remembers what the status page has already published, to keep ids and dates stable. It does no
+//! I/O.
 //!
-//! Incidents are computed from uptime, which late results correct. This record gives a corrected incident
-//! its former id, and dates each change of the feed. It has no names.
+//! Incidents are computed from uptime, which late results can correct. This record gives a
+//! corrected incident its former id, and dates each change of the feed. It holds fingerprints
+//! instead of names.
 
 use std::collections::BTreeMap;
 
@@ -11,29 +13,31 @@ use serde::{Deserialize, Serialize};
 use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_PAST_MS};
 use crate::incident::StatusIncident;
 
+/// The record of published incidents and feed entries, which the web server stores between runs.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Published {
-    /// In the order of their publication. They stay when late results refute them, as further results may
-    /// bring them back.
+    /// The incidents in the order of their publication. One stays here when late results refute it,
+    /// as further results may bring it back.
     incidents: Vec<PublishedIncident>,
-    /// By the ids of the feed's entries.
+    /// The dates of the feed's entries, by id.
     entries: BTreeMap<String, Dates>,
     feed: Option<Dates>,
-    /// The last known hold of each check, by the fingerprint of its name.
+    /// The last known hold time of each check, by the fingerprint of its name.
     holds_ms: BTreeMap<u64, u64>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct PublishedIncident {
     id: String,
-    /// Its start as last shown.
+    /// The incident's start, as it was last shown.
     from_ms: u64,
-    /// All the time that it was ever shown to cover.
+    /// The whole span that the incident has ever covered.
     covered_ms: (u64, u64),
-    /// Fingerprints of the names of its entries.
+    /// The fingerprints of the names of the affected entries.
     about: Vec<u64>,
-    /// When it was first seen to be withdrawn. Outages that begin later are no part of it.
+    /// When the incident was first seen to be withdrawn. Outages that begin later are not part of
+    /// it.
     withdrawn_ms: Option<u64>,
 }
 
@@ -45,11 +49,11 @@ pub(crate) struct Dates {
     text: u64,
 }
 
-/// An entry of the feed.
+/// An entry of the feed that has no dates yet.
 pub(crate) struct Draft<'a> {
     pub(crate) id: &'a str,
     pub(crate) text: String,
-    /// When its event began and last changed, which may be in the future.
+    /// When the entry's event began and last changed, which may be in the future.
     pub(crate) times_ms: (u64, u64),
 }
 
@@ -63,14 +67,15 @@ impl PublishedIncident {
 }
 
 impl Published {
-    /// Changes whenever there is something new to store.
+    /// A value that changes whenever this record needs to be stored again.
     pub fn revision(&self) -> Option<u64> {
         let holds = self.holds_ms.iter().flat_map(|(key, ms)| [key, ms].map(|it| it.to_le_bytes()));
         Some(self.feed?.text ^ fingerprint(&holds.flatten().collect::<Vec<u8>>()))
     }
 
-    /// The hold of each of `checks`. One that no location lists keeps its last hold, or its short outages
-    /// would become incidents whenever its checker stops.
+    /// Records and returns the hold time of each of `checks`. A check that no location lists keeps
+    /// its last hold time. Otherwise its short outages would become incidents whenever its checker
+    /// stops.
     pub fn follow_holds<'a>(
         &mut self,
         checks: impl Iterator<Item = (&'a str, Option<u64>)>,
@@ -85,7 +90,7 @@ impl Published {
         checks.filter_map(remember_hold).collect()
     }
 
-    /// Notes which incidents are withdrawn now.
+    /// Records which incidents are withdrawn now.
     pub(crate) fn update_withdrawals(&mut self, is_withdrawn: impl Fn(&str) -> bool, now_ms: u64) {
         for known in &mut self.incidents {
             known.withdrawn_ms =
@@ -100,9 +105,10 @@ impl Published {
         self.incidents.iter().filter(is_earlier).any(|known| known.overlaps(incident))
     }
 
-    /// Gives `incidents`, the newest first, the ids under which they were published. All parts of one that
-    /// was split get its id if it is withdrawn.
+    /// Gives `incidents`, which are sorted newest first, the ids under which they were published.
+    /// If a withdrawn incident was split, all its parts get its id.
     pub(crate) fn assign_ids(&self, incidents: &mut [StatusIncident]) {
+        // First match incidents by their start. Then match those whose start has moved by overlap.
         let mut found: Vec<Option<&PublishedIncident>> = vec![None; incidents.len()];
         let mut moved = Vec::new();
         for known in &self.incidents {
@@ -129,7 +135,7 @@ impl Published {
                     (from_ms.min(known.covered_ms.0), until_ms.max(known.covered_ms.1));
                 incident.id.clone_from(&known.id);
             } else {
-                // Another incident may once have begun at the same time.
+                // The id comes from the start time, which a former incident may have had too.
                 while self.incidents.iter().any(|known| known.id == incident.id) {
                     incident.id += "-2";
                 }
@@ -137,7 +143,7 @@ impl Published {
         }
     }
 
-    /// Notes the incidents that are shown, the newest first.
+    /// Records `incidents`, which are sorted newest first, and forgets old ones.
     pub(crate) fn remember(&mut self, incidents: &[StatusIncident], now_ms: u64) {
         for StatusIncident { id, from_ms, covered_ms, about, .. } in incidents.iter().rev() {
             let about = about.iter().map(|name| fingerprint(name.as_bytes())).collect();
@@ -159,7 +165,8 @@ impl Published {
         self.incidents.drain(..self.incidents.len().saturating_sub(MAX_REMEMBERED_INCIDENTS));
     }
 
-    /// The dates of each of the feed's `entries`, and when the feed last changed. `head` is its other text.
+    /// Returns the dates of each of the feed's `entries`, and when the feed last changed. `head` is
+    /// the feed's text outside its entries.
     pub(crate) fn date(
         &mut self,
         head: &str,
@@ -169,7 +176,8 @@ impl Published {
         let is_first = self.feed.is_none();
         let date = |entry: &Draft<'_>| {
             let (began_ms, changed_ms) = entry.times_ms;
-            // Without a record, as after an upgrade, past events are no news.
+            // Without a record, as after an upgrade, past events keep their own dates, so that feed
+            // readers do not show them as new.
             let updated_ms = if is_first { changed_ms.min(now_ms) } else { now_ms };
             Dates::of(&entry.text, self.entries.get(entry.id), (began_ms, updated_ms), now_ms)
         };
@@ -188,7 +196,8 @@ impl Published {
 }
 
 impl Dates {
-    /// No date is after `now_ms`, also when the clock was set back.
+    /// Keeps the `known` dates while the text is unchanged. No date is after `now_ms`, even if the
+    /// clock was set back.
     fn of(
         text: &str,
         known: Option<&Self>,

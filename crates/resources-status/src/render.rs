@@ -1,5 +1,5 @@
-//! Writes the model as a page, a feed and badges. Every text of the model passes through
-//! [`Escaped`].
+//! Renders the model as an HTML page, an Atom feed and SVG badges. Every text of the model passes
+//! through [`Escaped`].
 
 pub(super) mod badge;
 mod bars;
@@ -12,10 +12,10 @@ use std::fmt::{self, Write as _};
 use resources_model::text::is_direction_mark;
 use resources_model::uptime::Period;
 
-/// The period of bars and badges in an address that names none.
+/// The period of bars and badges when the URL names none.
 pub const DEFAULT_PERIOD: Period = Period::Month;
 
-/// A text in HTML, XML or SVG, as content or in a quoted attribute.
+/// Displays a text escaped for HTML, XML or SVG, as content or in a quoted attribute.
 struct Escaped<'a>(&'a str);
 
 impl fmt::Display for Escaped<'_> {
@@ -27,7 +27,7 @@ impl fmt::Display for Escaped<'_> {
             '"' => f.write_str("&quot;"),
             '\'' => f.write_str("&#39;"),
             '\n' => f.write_char('\n'),
-            // One of these makes a whole XML document unreadable, even as a reference.
+            // These characters make a whole XML document invalid, even as character references.
             '\u{fffe}' | '\u{ffff}' => f.write_char(' '),
             other if other.is_control() => f.write_char(' '),
             other if is_direction_mark(other) => Ok(()),

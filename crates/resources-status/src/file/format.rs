@@ -1,4 +1,5 @@
-//! Follows the operator's file of the status page, joined with what was chosen on the dashboard.
+//! Watches the status page's settings, and merges the operator's file with the settings from the
+//! dashboard.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use toml::{Table, Value};
 
 use super::{Followed, StatusFile, logo_file, slug};
 
+/// Tells `resources-service` how to parse, reload and edit the status page's settings.
 pub(super) struct StatusFormat;
 
 impl Format for StatusFormat {
@@ -26,6 +28,8 @@ impl Format for StatusFormat {
         logo_file(text).into_iter().collect()
     }
 
+    /// Falls back to the settings without the logo, so that a broken logo does not turn the page
+    /// off.
     fn parse_part(&self, path: &str, text: &str) -> Option<(Self::Settings, &'static str)> {
         let mut file: Table = text.parse().ok()?;
         file.remove("logo")?;
@@ -46,8 +50,8 @@ impl Editable for StatusFormat {
         Ok(operator)
     }
 
-    /// Leaves out the entries whose names the operator has taken, and the notes about entries that the
-    /// operator has removed.
+    /// Resolves conflicts in the operator's favour. It drops the dashboard's entries whose names
+    /// the operator's file uses too, and its notes about entries that no longer exist.
     fn give_way(operator: &Table, dashboard: &mut Table) {
         let mut shown = slugs(operator);
         if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
@@ -72,10 +76,11 @@ fn slugs(file: &Table) -> Vec<String> {
     file.get("show").and_then(Value::as_array).into_iter().flatten().filter_map(slug_of).collect()
 }
 
-/// Reads both files now and after each change. Needs a runtime.
+/// Reads the operator's file and the dashboard's settings, now and after each change. It needs a
+/// Tokio runtime.
 ///
-/// An operator's file that is missing or wrong at the start does not stop the dashboard. It then counts as
-/// empty, unless the last good file is stored in the folder that systemd names in `STATE_DIRECTORY`.
+/// An operator's file that is missing or invalid at startup does not stop the web server. It then
+/// counts as empty, unless the last good copy is in systemd's `STATE_DIRECTORY`.
 pub fn watch_settings(path: Option<&Path>, dir: &SettingsDir) -> Result<Followed, Failure> {
     editing::follow(StatusFormat, path.map(source), dir)
 }

@@ -1,4 +1,4 @@
-//! The logo of the status page. SVG is not accepted, as it can hold script.
+//! Loads and validates the status page's logo. SVG is not accepted, because it can contain scripts.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -9,7 +9,7 @@ use toml::{Table, Value};
 
 use crate::defaults::MAX_LOGO_BYTES;
 
-/// The file that the `text` of a status file names as its logo, relative to that file.
+/// Returns the logo file that the settings in `text` name, relative to the settings file.
 pub fn logo_file(text: &str) -> Option<PathBuf> {
     file_of(text.parse::<Table>().ok()?.get("logo")?).map(PathBuf::from)
 }
@@ -18,7 +18,8 @@ fn file_of(logo: &Value) -> Option<&str> {
     logo.as_table().filter(|table| table.len() == 1)?.get("file")?.as_str()
 }
 
-/// The logo as a data URL that is built here, so that nothing of `written` reaches the page as it is.
+/// Returns the logo as a data URL. The URL is rebuilt from the image's bytes, so that no part of
+/// `raw` reaches the page unchecked.
 pub(super) fn data_url(raw: &Value, directory: &Path) -> Result<String, String> {
     let image = match file_of(raw).map(|file| directory.join(file)) {
         Some(path) => read(&path)

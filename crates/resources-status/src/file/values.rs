@@ -1,4 +1,4 @@
-//! Reads the single values of the file.
+//! Parses and validates individual values of the status page's settings.
 
 use jiff::Timestamp;
 use jiff::civil::DateTime;
@@ -12,19 +12,20 @@ use url::Url;
 
 use super::{MAX_NAME, MAX_TEXT, Text};
 
-/// The letters and digits of `name` in lower case, with a hyphen between its words.
+/// Returns the slug of `name`: its letters and digits in lower case, with hyphens between the
+/// words.
 pub fn slug(name: &str) -> String {
     let name = name.to_lowercase();
     let words = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
     words.collect::<Vec<_>>().join("-")
 }
 
-/// A short text of one line.
+/// Parses a short text of one line.
 pub(super) fn line(key: &str, raw: &Text) -> Result<String, Mistake> {
     bounded(key, raw, &plain_line(raw.get_ref()), MAX_NAME)
 }
 
-/// A text that keeps its line ends.
+/// Parses a longer text, which may have several lines.
 pub(super) fn lines(key: &str, raw: &Text) -> Result<String, Mistake> {
     let text = without_direction_marks(raw.get_ref()).replace("\r\n", "\n");
     bounded(key, raw, &text, MAX_TEXT)
@@ -39,7 +40,7 @@ fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, Mist
     Err(Mistake::of(raw, reason))
 }
 
-/// One text, or a list of texts.
+/// Parses one string, or a list of strings.
 pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>, Mistake> {
     let Some(raw) = raw else { return Ok(Vec::new()) };
     let value = raw.get_ref();
@@ -77,7 +78,7 @@ pub(super) fn zone(raw: &Text) -> Result<Zone, Mistake> {
     Zone::try_from(raw.get_ref().trim().to_owned()).map_err(|reason| Mistake::of(raw, reason))
 }
 
-/// The public address of the page, with a slash at its end.
+/// Parses the page's public URL, and adds a trailing slash.
 pub(super) fn address(raw: &Text) -> Result<String, Mistake> {
     let is_plain = |url: &Url| {
         matches!(url.scheme(), "http" | "https")
@@ -94,20 +95,21 @@ pub(super) fn address(raw: &Text) -> Result<String, Mistake> {
     Ok(format!("{}/", url.as_str().trim_end_matches('/')))
 }
 
-/// A site that may show the page in a frame.
+/// Parses the origin of a site that may embed the page in a frame.
 pub(super) fn site(raw: &Text) -> Result<String, Mistake> {
     let invalid = |remedy: &str| {
         Mistake::of(raw, format!("{:?} is no site for frames; {remedy}", raw.get_ref()))
     };
     let origin = OriginRule::parse(raw.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
-    // The host of a URL may hold `;`, `,` and `*`, which mean something in a policy.
+    // The host of a URL may contain `;`, `,` and `*`, which have a meaning in a content security
+    // policy.
     if origin.chars().all(|c| c.is_ascii_alphanumeric() || "-.:/".contains(c)) {
         return Ok(origin);
     }
     Err(invalid("write each site by its whole name, such as https://www.example.com"))
 }
 
-/// A time of TOML, also in quotes. Without an offset it is in `zone`.
+/// Parses a TOML date-time, with or without quotes. A time without an offset is in `zone`.
 pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, Mistake> {
     let time = match raw.get_ref() {
         Value::Datetime(time) => Some(*time),

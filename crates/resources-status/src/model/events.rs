@@ -1,4 +1,4 @@
-//! Finds the incidents, notes and maintenance that visitors see.
+//! Derives the incidents, announcements and maintenance that the status page shows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,8 +10,8 @@ use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
 
-/// Outages that overlap and begin within this time are one incident. Without the bound, one long
-/// outage would swallow all later ones, and the feed would announce none of them.
+/// Outages that overlap and begin within this time of each other are one incident. Without the
+/// bound, one long outage would absorb all later ones, and the feed would announce none of them.
 const TOGETHER_MS: u64 = 5 * 60_000;
 
 /// Running or planned maintenance.
@@ -31,7 +31,8 @@ pub(crate) struct StatusMaintenance {
     pub(crate) about: Vec<String>,
 }
 
-/// The incidents with their notes, and the other notes.
+/// Returns the incidents with their notes, and the announcements, which are the notes outside any
+/// incident.
 pub(super) fn incidents<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     file: &StatusFile,
@@ -59,7 +60,7 @@ pub(super) fn incidents<'a>(
     (incidents, announcements)
 }
 
-/// Keeps all events that have no `end`, and the first ones of those that ended recently.
+/// Keeps all ongoing events, and the first `MAX_STATUS_EVENTS` of those that ended recently.
 fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u64>) {
     let mut ended = 0;
     events.retain(|event| {
@@ -71,7 +72,7 @@ fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u
     });
 }
 
-/// The newest first.
+/// Groups the outages of all entries into incidents, and returns the newest first.
 fn join_outages<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     published: &Published,
@@ -128,8 +129,8 @@ fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
     notes
 }
 
-/// Joins the entries that have the same maintenance. Of maintenance that repeats, only the running or
-/// the next occurrence is shown.
+/// Returns the current and planned maintenance, with one item for all entries that share a window.
+/// For maintenance that repeats, only the current or the next occurrence is shown.
 pub(super) fn maintenance<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     now_ms: u64,

@@ -7,13 +7,13 @@ const DAY: u64 = 24 * 60 * MINUTE;
 /// 2026-01-31 18:00 UTC.
 pub(crate) const NOW: u64 = 1_769_882_400_000;
 
-/// Shows Shop and Mail.
+/// Settings with the entries Shop and Mail, followed by `notes`.
 pub(crate) fn file(notes: &str) -> StatusFile {
     let entries = "[[show]]\ncheck = 'a'\nname = 'Shop'\n[[show]]\nhost = 'b'\nname = 'Mail'\n";
     StatusFile::parse("s.toml", &format!("{entries}{notes}")).unwrap().unwrap()
 }
 
-/// With a day of 99.999 % in one bar.
+/// An entry with one day of 99.999 % uptime, in one bar.
 pub(crate) fn observed(verdict: Verdict) -> Observed {
     let total = Times { up_ms: DAY - 1, down_ms: 1, percent: Some(99.999), ..Times::default() };
     let bars = vec![total];
@@ -21,7 +21,7 @@ pub(crate) fn observed(verdict: Verdict) -> Observed {
     Observed { verdict, periods: vec![day], ..Observed::UNKNOWN }
 }
 
-/// Outages by the minutes before now.
+/// An entry with these outages, whose times are in minutes before now.
 pub(crate) fn down(outages: &[(u64, Option<u64>)]) -> Observed {
     let ago = |minutes| NOW - minutes * MINUTE;
     let outages = outages.iter().map(|&(from, until)| (ago(from), until.map(ago))).collect();

@@ -10,13 +10,14 @@ use crate::render::feed;
 #[derive(Default)]
 struct Hub {
     stored: String,
-    /// The end of the status page's file.
+    /// The settings that follow the two entries.
     settings: String,
     minutes: u64,
 }
 
 impl Hub {
-    /// The page a minute later, and the dates in its feed: that of the feed, then two for each entry.
+    /// Renders the page a minute later. Also returns the dates in its feed: that of the feed, then
+    /// two for each entry.
     fn show(&mut self, shop: Observed) -> (StatusPage, String) {
         let mut published: Published = serde_json::from_str(&self.stored).unwrap_or_default();
         let (observed, now_ms) = ([shop, observed(Verdict::Up)], NOW + self.minutes * MINUTE);

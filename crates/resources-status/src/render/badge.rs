@@ -1,4 +1,4 @@
-//! Badges: small pictures for other sites.
+//! Renders the SVG badges that other sites can embed.
 
 use resources_model::uptime::Period;
 
@@ -7,10 +7,10 @@ use crate::model::{StatusEntry, StatusPage, StatusState};
 
 const NO_RESULTS: &str = "no news";
 
-/// Space on each side of a text.
+/// The space on each side of a text, in pixels.
 const PADDING: usize = 7;
 
-/// The state of the whole page.
+/// Renders the badge with the state of the whole page.
 pub(crate) fn overall(page: &StatusPage) -> String {
     let is_partial = page.entries.iter().any(|entry| entry.state != page.state);
     match page.state {
@@ -34,7 +34,7 @@ pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> 
     match entry.uptime_in(period).and_then(|uptime| describe::percent(&uptime.total)) {
         _ if !page.has_results => draw(&label, NO_RESULTS, StatusState::Unknown),
         None => draw(&label, "unknown", StatusState::Unknown),
-        // The colour is that of the state now, so that a good month does not hide an outage.
+        // The colour shows the current state, so that a good month does not hide an outage.
         Some(percent) => draw(&label, &percent, entry.state),
     }
 }
@@ -55,7 +55,7 @@ fn draw(label: &str, text: &str, state: StatusState) -> String {
     )
 }
 
-/// An estimate in pixels, to which the browser fits the text.
+/// Estimates the width of `text` in pixels. The browser stretches the text to fit it.
 fn width(text: &str) -> usize {
     let of = |character| match character {
         'i' | 'j' | 'l' => 3,

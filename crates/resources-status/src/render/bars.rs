@@ -1,4 +1,4 @@
-//! The bars of an entry, as a drawing inside the page.
+//! Renders the uptime bars of an entry as inline SVG.
 
 use resources_model::uptime::Times;
 use resources_model::zone::Zone;
@@ -8,7 +8,7 @@ use crate::model::StatusUptime;
 
 const HEIGHT: u64 = 32;
 
-/// From one bar to the next; a bar is two less wide.
+/// The distance from one bar to the next, including a gap of 2.
 const PITCH: usize = 10;
 
 pub(super) fn drawing(uptime: &StatusUptime, zone: &Zone) -> String {
@@ -31,7 +31,8 @@ pub(super) fn drawing(uptime: &StatusUptime, zone: &Zone) -> String {
     svg + "</svg>"
 }
 
-/// The parts of a bar from the top. Each part that is not zero can be seen, an outage best.
+/// Returns the CSS class and the height of each segment of a bar, from the top. Each state with any
+/// time gets a minimum height, which is largest for an outage.
 pub(super) fn heights(times: &Times) -> [(&'static str, u64); 4] {
     let parts = [
         ("unknown", times.unknown_ms, 1),
@@ -44,7 +45,8 @@ pub(super) fn heights(times: &Times) -> [(&'static str, u64); 4] {
         (class, if ms == 0 { 0 } else { (ms * HEIGHT / whole_ms).max(min) })
     });
     let sum: u64 = heights.iter().map(|(_, height)| height).sum();
-    // Of equal parts the first is taken, so a bar without any time is unknown.
+    // The largest segment absorbs the rounding. On a tie the first one does, so a bar without any
+    // time is unknown.
     if let Some((_, largest)) = heights.iter_mut().rev().max_by_key(|(_, height)| *height) {
         *largest = *largest + HEIGHT - sum;
     }

@@ -1,4 +1,5 @@
-//! The words and numbers that page, feed and badges share. None of them is escaped yet.
+//! Describes states, names, times and durations for the page, the feed and the badges. The results
+//! are not escaped yet.
 
 use jiff::Timestamp;
 use resources_model::uptime::Times;
@@ -6,7 +7,7 @@ use resources_model::zone::Zone;
 
 use crate::model::{StatusIncident, StatusPage, StatusState};
 
-/// Most names in a heading.
+/// The maximum number of names in a heading.
 const NAMES_IN_HEADING: usize = 3;
 
 pub(super) const fn state(state: StatusState) -> &'static str {
@@ -18,7 +19,7 @@ pub(super) const fn state(state: StatusState) -> &'static str {
     }
 }
 
-/// A period, or the time since a first result, in its largest whole unit: `24 hours`, `12 minutes`.
+/// Describes a period, or the time since a first result, in one unit: `24 hours`, `12 minutes`.
 pub(super) fn length(ms: u64) -> String {
     let (count, unit) = match ms / 60_000 {
         0 => ((ms / 1_000).max(1), "second"),
@@ -29,7 +30,7 @@ pub(super) fn length(ms: u64) -> String {
     format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
 }
 
-/// The state of the whole page.
+/// Describes the state of the whole page.
 pub(super) fn headline(page: &StatusPage) -> String {
     let worst = page.entries.iter().filter(|entry| entry.state == page.state);
     let worst: Vec<&str> = worst.map(|entry| entry.name.as_str()).collect();
@@ -43,7 +44,7 @@ pub(super) fn headline(page: &StatusPage) -> String {
     }
 }
 
-/// `Shop, Mail and 4 more`.
+/// Lists names for a heading: `Shop, Mail and 4 more`.
 pub(super) fn names(names: &[impl AsRef<str>]) -> String {
     let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
     match &*names {
@@ -59,12 +60,13 @@ pub(super) fn names(names: &[impl AsRef<str>]) -> String {
     }
 }
 
-/// All names, if a heading leaves some out.
+/// Lists all names if the heading leaves some out.
 pub(super) fn all_names(names: &[String]) -> Option<String> {
     (names.len() > NAMES_IN_HEADING).then(|| format!("Affects {}.", names.join(", ")))
 }
 
-/// Says nothing of a recovery: an outage also ends when its state becomes unknown.
+/// Describes the time of an incident. It claims no recovery, because an outage also ends when the
+/// state becomes unknown.
 pub(super) fn incident_time(incident: &StatusIncident, zone: &Zone) -> String {
     match incident.until_ms {
         None => format!("Since {}", time(incident.from_ms, zone)),
@@ -79,12 +81,12 @@ pub(super) fn announcement_title(about: &[String]) -> String {
     }
 }
 
-/// The percentage is rounded down already, and is written with all its digits.
+/// Formats the uptime percentage with all its digits, as it is already rounded down.
 pub(super) fn percent(times: &Times) -> Option<String> {
     times.percent.map(|percent| format!("{percent}\u{a0}%"))
 }
 
-/// The parts of a time that are not zero: `up 5 h, down 3 min`.
+/// Lists the states that have any time: `up 5 h, down 3 min`.
 pub(super) fn parts(times: &Times) -> String {
     let Times { up_ms, down_ms, unknown_ms, maintenance_ms, .. } = *times;
     let all = [
@@ -97,7 +99,7 @@ pub(super) fn parts(times: &Times) -> String {
     some.map(|(word, ms)| format!("{word} {}", duration(ms))).collect::<Vec<_>>().join(", ")
 }
 
-/// The two largest units, rounded down, and at least a second.
+/// Describes a duration in its two largest units, rounded down, and as at least one second.
 pub(super) fn duration(ms: u64) -> String {
     let seconds = (ms / 1_000).max(1);
     let (days, hours, minutes) = (seconds / 86_400, seconds / 3_600 % 24, seconds / 60 % 60);
@@ -111,7 +113,7 @@ pub(super) fn duration(ms: u64) -> String {
     }
 }
 
-/// Shows as RFC 3339 in UTC.
+/// Converts to a timestamp, which displays as RFC 3339 in UTC.
 pub(super) fn timestamp(time_ms: u64) -> Timestamp {
     let seconds = i64::try_from(time_ms / 1_000).unwrap_or(i64::MAX);
     Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX)
@@ -121,12 +123,12 @@ pub(super) fn formatted(time_ms: u64, zone: &Zone, format: &str) -> String {
     zone.at(time_ms).strftime(format).to_string()
 }
 
-/// `31 Jan 2026, 18:00 CET`.
+/// Formats a time: `31 Jan 2026, 18:00 CET`.
 pub(super) fn time(time_ms: u64, zone: &Zone) -> String {
     formatted(time_ms, zone, "%-d %b %Y, %H:%M %Z")
 }
 
-/// `31 Jan 2026, 18:00 to 18:30 CET (30 min)`.
+/// Formats a span of time: `31 Jan 2026, 18:00 to 18:30 CET (30 min)`.
 pub(super) fn span(from_ms: u64, until_ms: u64, zone: &Zone) -> String {
     let day = |time_ms| formatted(time_ms, zone, "%F %Z");
     let length = duration(until_ms.saturating_sub(from_ms));

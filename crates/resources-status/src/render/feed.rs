@@ -1,4 +1,4 @@
-//! The Atom feed: an entry for each incident, maintenance and announcement.
+//! Renders the Atom feed, which has an entry for each incident, maintenance and announcement.
 
 use std::cmp::Reverse;
 
@@ -10,12 +10,13 @@ use crate::published::{Draft, Published};
 struct Item<'a> {
     id: &'a str,
     title: String,
-    /// When its event began, and when that last changed.
+    /// When the item's event began, and when it last changed.
     times_ms: (u64, u64),
     paragraphs: Vec<String>,
 }
 
-/// Has no time of rendering in it, so readers get 304 until something happens.
+/// Renders the feed. It does not contain the time of rendering, so feed readers get a 304 until
+/// something happens.
 pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let mut items: Vec<Item<'_>> = page.incidents.iter().map(|one| incident(page, one)).collect();
     items.extend(page.maintenance.iter().map(|one| maintenance(page, one)));
@@ -33,7 +34,8 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let updated = describe::timestamp(updated_ms);
     let id =
         page.url.clone().unwrap_or_else(|| format!("urn:resources:status:{}", slug(&page.title)));
-    // Without a public address, a reader resolves links against that of the feed.
+    // Without a public URL the links are relative, and a feed reader resolves them against the
+    // feed's URL.
     let (id, url) = (Escaped(&id), Escaped(page.url.as_deref().unwrap_or("./")));
     let title = Escaped(&page.title);
     let mut feed = format!(

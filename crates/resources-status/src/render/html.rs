@@ -1,5 +1,7 @@
-//! The page. It is one request: style and pictures are inside it. Its links are relative, so the same
-//! bytes work under every path.
+//! Renders the status page as HTML.
+//!
+//! The style and the images are inline, so the page takes one request. Its links are relative, so
+//! the same bytes work under every path.
 
 use std::cmp::Reverse;
 
@@ -18,7 +20,7 @@ pub(crate) const STYLE: &str = include_str!("page.css");
 const NO_RESULTS: &str =
     "Monitoring has no current results, so the state of all services is unknown.";
 
-/// The page with the bars of `period`.
+/// Renders the page with the bars of `period`.
 pub(crate) fn page(page: &StatusPage, period: Period) -> String {
     let (title, headline) = (Escaped(&page.title), describe::headline(page));
     let headline = Escaped(&headline);
@@ -93,7 +95,7 @@ fn paragraph(text: &str) -> String {
     format!(r#"<p class="text" dir="auto">{}</p>"#, Escaped(text))
 }
 
-/// Nothing, if `content` is empty.
+/// Renders a section, or nothing if `content` is empty.
 fn section(heading: &str, content: &str) -> String {
     if content.is_empty() {
         return String::new();
@@ -128,7 +130,8 @@ fn past(page: &StatusPage) -> String {
     let mut content: String = all.into_iter().map(|(_, html)| html).collect();
     let recorded = page.entries.iter().filter_map(|entry| entry.recorded_in(Period::Year));
     let recorded_ms = recorded.map(|uptime| uptime.length_ms.min(STATUS_PAST_MS)).max();
-    // The first hours say nothing about reliability.
+    // Claim that there were no incidents only after a day of results. The first hours say nothing
+    // about reliability.
     if let Some(ms) = recorded_ms.filter(|ms| content.is_empty() && *ms >= Period::Day.length_ms())
     {
         content = format!(r#"<p class="none">None in the last {}.</p>"#, describe::length(ms));
@@ -136,7 +139,7 @@ fn past(page: &StatusPage) -> String {
     section("Past incidents", &content)
 }
 
-/// An incident, maintenance or an announcement. `body` is HTML.
+/// Renders an incident, maintenance or an announcement. `body` is HTML.
 fn event(id: &str, class: &str, title: &str, time: &str, about: &[String], body: &str) -> String {
     let names = describe::all_names(about).as_deref().map(paragraph).unwrap_or_default();
     let title = Escaped(title);
@@ -174,7 +177,7 @@ fn announcement(page: &StatusPage, note: &StatusNote) -> String {
     event(&note.id, "plain", &title, &time, &note.about, &paragraph(&note.text))
 }
 
-/// The entries without a group, then each group in the order of the file.
+/// Renders the entries without a group, and then each group in the order of the settings.
 fn entries(page: &StatusPage, period: Period) -> String {
     let has_uptime = page.entries.iter().any(|entry| entry.recorded_in(period).is_some());
     let periods = periods(page, period);
@@ -201,7 +204,8 @@ fn entries(page: &StatusPage, period: Period) -> String {
     html + "</section>\n"
 }
 
-/// Links to the periods that show more than the one before. The last may be named by the time with data.
+/// Renders links to the periods that show more than the previous one. If a period is longer than
+/// the recorded time, its link shows that time instead.
 fn periods(page: &StatusPage, chosen: Period) -> String {
     let length_ms = |period| {
         let recorded = page.entries.iter().filter_map(|entry| entry.recorded_in(period));
@@ -247,7 +251,8 @@ fn entry(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
 fn percentage(uptime: &StatusUptime, is_alone: bool) -> String {
     let Times { up_ms, down_ms, unknown_ms, maintenance_ms, .. } = uptime.total;
     let counted_ms = up_ms + down_ms;
-    // 100 % of a year means little after a day.
+    // If much of the period is unknown or maintenance, say how much time counts: 100 % of a year
+    // means little after one day.
     let has_gaps = counted_ms > 0 && (unknown_ms + maintenance_ms) * 20 > counted_ms;
     let basis = has_gaps.then(|| format!(" <small>of {}</small>", describe::duration(counted_ms)));
     format!(
