@@ -1,4 +1,4 @@
-//! Alerts as pages and the API show them, acknowledgements and silences.
+//! Tests alerts, acknowledgements and silences, in the API and on the WebSocket.
 
 pub(crate) mod alerting;
 mod broker;
@@ -130,7 +130,8 @@ async fn dashboards_are_sent_the_end_of_a_silence() {
     raise(&dashboard.bus, "a", "web").await;
     let mut browser = dashboard.connect().await;
     browser.until_alerts(|alerts| alerts.count == 1).await;
-    // Long enough that its beginning is sent before its end, also on a machine that stalls.
+    // The silence is long enough for its start to be sent before its end, even on a host that
+    // stalls.
     let asked = json!({"host": "web", "for_ms": 8_000, "by": "Ada"});
     assert_eq!(dashboard.post("silences", &asked).await.status, 201);
     let begun = browser.until_alerts(|alerts| alerts.count == 0).await;
@@ -185,7 +186,7 @@ async fn an_invalid_request_gets_its_reason() {
     }
     assert_eq!(dashboard.request("DELETE", "/api/v1/silences/a", &[]).await.status, 404);
     assert_eq!(dashboard.request("PUT", "/api/v1/silences", &[]).await.status, 405);
-    // Foreign pages are refused before anything else is checked.
+    // Foreign origins are rejected before anything else is checked.
     let foreign = [("origin", "https://evil.example.com")];
     for (method, path) in [("POST", acknowledge), ("POST", "silences"), ("DELETE", "silences/a")] {
         let path = format!("/api/v1/{path}");
@@ -204,7 +205,7 @@ async fn an_invalid_request_gets_its_reason() {
 async fn malformed_events_are_rejected_with_a_reason_and_the_others_count() {
     let dashboard = Dashboard::start(&[]).await;
     let bus = dashboard.bus.clone();
-    // Once it shows this alert, it has read the past.
+    // Once the server shows this alert, it has read the earlier messages.
     raise(&bus, "a", "web").await;
     let mut browser = dashboard.connect().await;
     browser.until_alerts(|alerts| alerts.total == 1).await;
@@ -274,7 +275,7 @@ async fn the_user_that_the_proxy_names_counts() {
     dashboard.stop().await;
 }
 
-/// So a server without a stored position reads them again from the stream.
+/// They are in the stream so that a server without a stored position can read them again.
 #[tokio::test]
 async fn acknowledgements_and_silences_are_in_the_stream_of_alerts() {
     let dashboard = Dashboard::start(&[]).await;

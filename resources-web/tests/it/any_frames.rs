@@ -1,5 +1,5 @@
-//! Whatever frames a browser sends, the server ends its connection and serves the others.
-//! `fuzz/` does the same with far more cases.
+//! Tests that no WebSocket frame from one browser keeps the server from serving the others. `fuzz/`
+//! does the same with far more cases.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -11,10 +11,10 @@ use tokio::net::TcpStream;
 
 use crate::dashboard::Dashboard;
 
-/// The answer to an upgrade. A browser that closes its side too early gets none.
+/// The start of the response to an upgrade. A browser that closes its side too early gets none.
 const UPGRADED: &[u8] = b"HTTP/1.1 101";
 
-/// Browsers tried.
+/// The number of connections that are tried.
 const CASES: usize = 100;
 
 /// A frame of any kind, with a right or wrong length, masked or not.

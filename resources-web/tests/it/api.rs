@@ -1,3 +1,5 @@
+//! Tests the basics of the API: the list of hosts, the health probes and the form of errors.
+
 use resources_core::test_support::{eventually, free_port, in_time, open_bus, unique_exchange};
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! A database of history that a test has filled.
+//! A fixture: a history database that a test fills directly.
 
 use std::path::PathBuf;
 
@@ -7,17 +7,16 @@ use resources_history::{Limits, Location, Recorder};
 use rusqlite::Connection;
 use tempfile::TempDir;
 
-/// Seconds of a day.
 const DAY_S: u64 = 86_400;
 
-/// A database in a folder of its own.
+/// A history database in a temporary directory.
 pub(crate) struct Archive {
     dir: TempDir,
 }
 
 impl Archive {
-    /// One with hosts `web-1` (id 1) and `web-2` (id 2), resources `cpu` (id 1) and
-    /// `disk:/a,b` (id 2), and nothing about them.
+    /// Creates a database with the hosts `web-1` (id 1) and `web-2` (id 2), the resources `cpu` (id
+    /// 1) and `disk:/a,b` (id 2), and no values.
     pub(crate) fn new() -> Self {
         let archive = Self { dir: tempfile::tempdir().unwrap() };
         let limits = Limits { max_hosts: 100, ..Limits::default() };
@@ -26,7 +25,7 @@ impl Archive {
             "INSERT INTO host VALUES (1, 'web-1'), (2, 'web-2');
              INSERT INTO resource VALUES (1, 'cpu'), (2, 'disk:/a,b');",
         );
-        // A host of which there is nothing at all would be forgotten soon.
+        // History would soon forget a host that has no data at all.
         let now_s = now_ms() / 1000;
         archive.execute(&format!(
             "INSERT INTO rollup_1h SELECT id, 3, {now_s} - 86400, 0, 0, 0, 1 FROM host;
@@ -39,7 +38,7 @@ impl Archive {
         self.dir.path().join("history.sqlite")
     }
 
-    /// Its path, for `--history`.
+    /// The database's path, for `--history`.
     pub(crate) fn path(&self) -> String {
         self.file().into_os_string().into_string().unwrap()
     }
@@ -69,7 +68,7 @@ impl Archive {
     }
 }
 
-/// Start of an hour that no tier deletes yet and that is over, in seconds.
+/// The start, in seconds, of a past hour that every tier still retains.
 pub(crate) fn past_hour_s() -> u64 {
     let now_s = now_ms() / 1000;
     now_s - now_s % 3_600 - DAY_S / 2

@@ -1,6 +1,8 @@
+//! Tests how the dashboard's static files are served.
+
 use crate::dashboard::Dashboard;
 
-/// A folder with a page in it.
+/// A directory with the files of a dashboard.
 fn dashboard_dir() -> tempfile::TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("assets")).unwrap();
@@ -74,7 +76,7 @@ async fn an_unchanged_embedded_file_is_not_sent_again() {
     let index = dashboard.get("/").await;
     assert_eq!(index.status, 200);
     assert_eq!(index.header("content-type"), Some("text/html; charset=utf-8"));
-    // Without a built page there is only the plain one, which has no tag.
+    // Without a built dashboard there is only the page with instructions, which has no entity tag.
     if let Some(tag) = index.header("etag") {
         let again = dashboard.request("GET", "/", &[("if-none-match", tag)]).await;
         assert_eq!((again.status, again.body.len(), again.header("etag")), (304, 0, Some(tag)));
@@ -103,7 +105,7 @@ async fn the_dashboard_can_be_installed_as_an_app() {
     assert!(policy.contains("manifest-src 'self'") && policy.contains("img-src 'self'"));
 
     let manifest = manifest.json();
-    // Relative to the manifest, so that it holds under any base path.
+    // The URL is relative to the manifest, so that it works under any base path.
     assert_eq!((&manifest["start_url"], &manifest["scope"]), (&"./".into(), &"./".into()));
     let icons = manifest["icons"].as_array().unwrap();
     assert!(icons.iter().any(|icon| icon["purpose"] == "maskable"));
@@ -117,7 +119,7 @@ async fn the_dashboard_can_be_installed_as_an_app() {
         );
     }
     let index = include_str!("../../../static/index.html");
-    // Without credentials, a proxy that asks for a password refuses it.
+    // Without credentials, a proxy that asks for a password rejects the request for the manifest.
     let link =
         r#"<link rel="manifest" crossorigin="use-credentials" href="./manifest.webmanifest" />"#;
     assert!(index.contains(link), "{index}");

@@ -1,4 +1,4 @@
-//! The dashboard over a real RabbitMQ.
+//! Tests the live view over a real RabbitMQ.
 
 use std::num::NonZeroU16;
 use std::time::{Duration, Instant};
@@ -120,7 +120,7 @@ async fn after_a_break_the_newest_analyses_come_first_and_the_missed_ones_follow
         }
     })
     .await;
-    // On a stalled machine no new analysis arrives in time, and the missed ones rightly go ahead.
+    // On a stalled host no new analysis arrives in time, and the missed ones rightly come first.
     let has_waited = restored.elapsed() >= LIVE_FIRST;
     assert!(first > MISSED || has_waited, "{first}: the newest one waits for the missed ones");
     eventually("the missed ones follow", async || shown("dies").await.is_object()).await;

@@ -1,4 +1,4 @@
-//! `POST /api/v1/check-import`. A browser test covers roles, and saving the result.
+//! Tests `POST /api/v1/check-import`. A browser test covers roles, and saving the result.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Figures of users' scripts, and the range in which a figure usually is.
+//! Tests the custom metrics of users' scripts, and the usual range of a metric.
 
 use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::dashboard::{Dashboard, analysis};
 
-/// What an analyzer makes of a measure with one figure and nothing else.
+/// The analysis of a measure that has only one custom metric.
 fn custom_metric(host: &str, timestamp_ms: u64, value: f64) -> Analysis {
     let body = json!({
         "host": host, "timestamp_ms": timestamp_ms, "cpu_result": "LOW", "level": "LOW",

@@ -1,4 +1,5 @@
-//! A dashboard on a free port, and its clients.
+//! Fixtures: a web server on a free port, an HTTP client, and a WebSocket client that acts as a
+//! browser.
 
 use std::net::SocketAddr;
 
@@ -29,7 +30,7 @@ pub(crate) fn settings(args: &[&str]) -> Result<Settings, Failure> {
         #[command(flatten)]
         web: WebArgs,
     }
-    // Of two values the last one counts: a test that needs history gives its own.
+    // The last value of a flag wins, so a test that needs history gives its own.
     let defaults = ["test", "--history", "off"];
     Args::try_parse_from([&defaults, args].concat()).unwrap().web.settings()
 }
@@ -63,7 +64,8 @@ impl Dashboard {
             loop {
                 match Server::bind(settings.clone(), bus.clone()).await {
                     Ok(server) => break server,
-                    // A read that was under way when it stopped still has the file.
+                    // A read that was running when the previous server stopped still holds the
+                    // file.
                     Err(error) if error.to_string().contains("another server uses it") => {
                         tokio::task::yield_now().await;
                     }
@@ -93,7 +95,7 @@ impl Dashboard {
         self.request("GET", path, &[]).await
     }
 
-    /// One request on a connection of its own.
+    /// Sends one request on a new connection.
     pub(crate) async fn request(
         &self,
         method: &str,
@@ -103,7 +105,7 @@ impl Dashboard {
         self.send(method, path, headers, "").await
     }
 
-    /// One request with a body on a connection of its own.
+    /// Sends one request with a body on a new connection.
     pub(crate) async fn send(
         &self,
         method: &str,
@@ -151,7 +153,7 @@ impl Dashboard {
     }
 }
 
-/// One request on a connection of its own.
+/// Sends one request on a new connection.
 pub(crate) async fn send_to(
     address: SocketAddr,
     method: &str,
@@ -207,7 +209,6 @@ pub(crate) fn analysis(host: &str, sequence: u64, cpu_percentage: f64) -> Analys
     serde_json::from_value(body).unwrap()
 }
 
-/// An HTTP answer.
 #[derive(Debug)]
 pub(crate) struct HttpResponse {
     pub(crate) status: u16,

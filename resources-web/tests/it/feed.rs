@@ -1,3 +1,6 @@
+//! Tests how analyses from the bus reach the live view, including malformed, late and replayed
+//! ones.
+
 use std::num::NonZeroU16;
 use std::time::{Duration, Instant};
 
@@ -80,7 +83,7 @@ async fn an_older_sample_never_replaces_a_newer_one() {
 async fn during_a_backlog_the_newest_sample_is_shown_within_two_seconds_and_never_replaced() {
     const ROUNDS: u64 = 10;
     const BACKLOG: u64 = 300;
-    // With ten seconds for a busy machine.
+    // Allow ten more seconds for a busy host.
     const LIMIT: Duration = Duration::from_secs(2 + 10);
     let dashboard = Dashboard::start(&[]).await;
     let mut browser = dashboard.connect().await;
@@ -126,7 +129,7 @@ async fn a_restarted_dashboard_shows_the_hosts_of_the_last_minutes() {
     let second = Dashboard::start_over(bus, &[]).await;
     let mut browser = second.connect().await;
     browser.until("b", sampled_ms(3)).await;
-    // Depending on the machine `a` is in the live view or follows with the replay.
+    // Depending on timing, `a` is in the live view already or follows with the replay.
     if browser.view.host("a").is_none() {
         browser.until("a", sampled_ms(2)).await;
     }
@@ -188,7 +191,7 @@ async fn the_replay_completes_the_minutes_before_the_start() {
         |host, sequence, cpu| Analysis { timestamp_ms: now_ms(), ..analysis(host, sequence, cpu) };
     publish(&bus, &at_now("a", 1, 41.0)).await;
     publish(&bus, &at_now("a", 2, 42.0)).await;
-    // Until they are older than the start of the live view, by the clock of the stream.
+    // Wait until the messages are older than the start of the live view, by the stream's clock.
     tokio::time::sleep(Duration::from_millis(2_500)).await;
 
     // Without history, only the replay can bring the host.

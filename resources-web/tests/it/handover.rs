@@ -1,4 +1,4 @@
-//! History shares the subscription of the live view, over real brokers.
+//! Tests, over real brokers, that history shares the live view's subscription.
 
 use std::num::NonZeroU16;
 use std::path::PathBuf;
@@ -18,7 +18,8 @@ use tokio::time::sleep;
 use crate::dashboard::{Dashboard, analysis, publish, publish_raw};
 use crate::recording::counted;
 
-/// A history, and a host whose samples have no numbers: each would count as often as it is read.
+/// A history file, and a host whose samples have no sequence numbers, so that a sample that is read
+/// twice counts twice.
 struct Hub {
     file: PathBuf,
     _dir: TempDir,

@@ -1,3 +1,5 @@
+//! Tests the routes that read history: charts, processes and the export.
+
 use std::time::{Duration, UNIX_EPOCH};
 
 use futures_util::future::join_all;
@@ -275,7 +277,7 @@ async fn responses_are_compressed_for_clients_that_accept_gzip() {
     dashboard.stop().await;
 }
 
-/// A client that asks for an export of everything and has read only the head of the answer.
+/// A client that requests an export of everything, and has read only the head of the response.
 async fn slow_export(dashboard: &Dashboard) -> TcpStream {
     let socket = TcpSocket::new_v4().unwrap();
     socket.set_recv_buffer_size(16 * 1024).unwrap();
@@ -296,7 +298,7 @@ async fn slow_exports_block_neither_other_requests_nor_the_database() {
     let archive = Archive::new();
     archive.fill(SERIES, past_hour_s(), BUCKETS);
     let dashboard = start(&archive).await;
-    // More of them than there are connections to the database.
+    // Start more exports than there are database connections.
     let mut slow = join_all((0..8).map(|_| slow_export(&dashboard))).await;
     let query = "/api/v1/hosts/web-1/history?points=10";
     assert_eq!(dashboard.get(query).await.status, 200);

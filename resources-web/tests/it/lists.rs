@@ -1,4 +1,4 @@
-//! Lists, from the bus to the API, the page and history.
+//! Tests how lists of items get from the bus to the API, the WebSocket and history.
 
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};

@@ -1,3 +1,5 @@
+//! Tests the WebSocket: snapshots, updates, slow and resuming browsers, and its limits.
+
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -60,7 +62,7 @@ async fn many_changes_come_in_few_batches_and_every_sample_once() {
         batches += u64::from(!batch.samples.is_empty());
         samples.extend(batch.samples);
     }
-    // One a second, however many seconds a busy machine takes for all of this.
+    // There is one batch per second, however long a busy host takes for all of this.
     let took = begun.elapsed();
     assert!(batches <= 2 + took.as_secs(), "{batches} batches within {took:?}");
     samples.sort();
@@ -85,7 +87,7 @@ async fn a_slow_browser_delays_no_other_and_skips_to_the_newest() {
     tokio::task::spawn_blocking(move || released.recv_timeout(Duration::from_secs(300)));
     tokio::time::pause();
     for sequence in 0..=LAST {
-        // Large, so that the buffers of the system are soon full.
+        // The samples are large, so that the kernel's buffers soon fill up.
         let mut large = analysis("a", sequence, 1.0);
         large.resources[0].level = Level::High;
         large.level = Level::High;
@@ -106,7 +108,7 @@ async fn a_slow_browser_delays_no_other_and_skips_to_the_newest() {
         messages.iter().map(|(message, _)| message["type"].as_str().unwrap()).collect();
     assert_eq!(kinds[0], "snapshot");
     let snapshots = kinds.iter().filter(|kind| **kind == "snapshot").count();
-    // More than two where the machine stalls and it falls behind again.
+    // There are more than two if the host stalls and the browser falls behind again.
     assert!(snapshots >= 2, "{snapshots}: one at first, one to catch up");
     assert!(messages.len() < seen, "{} messages", messages.len());
     same_hosts(&slow.view, &fast.view);

@@ -1,4 +1,4 @@
-//! The dashboard as a whole: a real socket, a bus inside the process, and clients.
+//! Integration tests of the web server, with a real socket, an in-process bus and real clients.
 #![expect(clippy::unwrap_used, reason = "a test whose setup fails has failed")]
 
 mod alerts;
@@ -8,8 +8,8 @@ mod archive;
 mod assets;
 mod broker;
 mod check_import;
-// Included by its path: to turn on the feature `test-support`, this crate would have to depend on
-// itself, and Cargo would build it a second time for the unit tests.
+// This module is included by its path. To turn on the feature `test-support`, this crate would have
+// to depend on itself, and Cargo would build it a second time for the unit tests.
 #[path = "../../src/client.rs"]
 pub mod client;
 mod custom_metrics;

@@ -1,4 +1,4 @@
-//! `/metrics`, by the rules of the API.
+//! Tests `/metrics`, to which the access rules of the API apply too.
 
 use resources_core::test_support::eventually;
 
@@ -11,7 +11,7 @@ async fn scrape(dashboard: &Dashboard) -> prometheus_parse::Scrape {
     prometheus_parse::Scrape::parse(body.lines().map(|line| Ok(line.to_owned()))).unwrap()
 }
 
-/// The hosts whose CPU is in the answer.
+/// The hosts whose CPU usage is in the scrape.
 async fn hosts(dashboard: &Dashboard) -> Vec<String> {
     let scrape = scrape(dashboard).await;
     let cpu = scrape.samples.iter().filter(|one| one.metric == "resources_host_cpu_ratio");
@@ -21,7 +21,7 @@ async fn hosts(dashboard: &Dashboard) -> Vec<String> {
 #[tokio::test]
 async fn every_host_is_exported_sorted_by_name() {
     let dashboard = Dashboard::start(&[]).await;
-    // More than are read at a time.
+    // More hosts than are read at a time.
     let names: Vec<String> = (0..200).map(|number| format!("web-{number:03}")).collect();
     for name in names.iter().rev() {
         dashboard.publish(&analysis(name, 1, 50.0)).await;
@@ -58,7 +58,7 @@ async fn the_rules_of_the_api_hold_for_metrics() {
     dashboard.stop().await;
 }
 
-/// The names of the gauges of `host`, without their common beginning.
+/// The names of the gauges of `host`, without their common prefix.
 async fn names(dashboard: &Dashboard, host: &str) -> String {
     let mut samples = scrape(dashboard).await.samples;
     samples.retain(|sample| sample.labels.get("host") == Some(host));
@@ -66,7 +66,7 @@ async fn names(dashboard: &Dashboard, host: &str) -> String {
     names.collect::<Vec<_>>().join(" ")
 }
 
-/// Whether all that is known of `host` is its time, and that it is `silent` or not.
+/// Whether the scrape has nothing about `host` but its last-seen time and this value of `silent`.
 async fn has_no_values(dashboard: &Dashboard, host: &str, silent: f64) -> bool {
     let mut samples = scrape(dashboard).await.samples;
     samples.retain(|sample| sample.labels.get("host") == Some(host));

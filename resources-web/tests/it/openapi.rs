@@ -1,4 +1,4 @@
-//! The real answers of the server against docs/reference/openapi.json.
+//! Checks the server's real responses against docs/reference/openapi.json.
 
 mod schemas;
 
@@ -17,7 +17,7 @@ use crate::dashboard::{Dashboard, analysis};
 use crate::status_page::{SHOP, StatusPageFile};
 use schemas::Schemas;
 
-/// The address with the examples of its parameters in it.
+/// Builds a URL from `path` and the examples of its parameters.
 fn example(path: &str, description: &Value) -> String {
     let mut path = path.to_owned();
     let mut separator = '?';

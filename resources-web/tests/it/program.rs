@@ -1,4 +1,4 @@
-//! The program itself: its errors and exit codes.
+//! Tests the errors, logs and exit codes of the program itself.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
@@ -13,7 +13,7 @@ use crate::dashboard::Dashboard;
 pub(crate) struct Program(Child);
 
 impl Program {
-    /// Starts it with the broker at `url` and history in `file`.
+    /// Starts the program with the broker at `url` and history in `file`.
     pub(crate) fn start(url: &str, exchange: &str, file: &Path) -> Self {
         let child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
             .args(["--listen", "127.0.0.1:0", "--log", "warn", "--broker-url", url])
@@ -23,7 +23,7 @@ impl Program {
         Self(child.unwrap())
     }
 
-    /// Starts it without broker and history.
+    /// Starts the program without a broker and without history.
     pub(crate) fn alone(args: &[&str], log: Stdio) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_resources-web"));
         command.args(["--broker-url", "memory:", "--history", "off", "--log", "warn"]);
@@ -153,7 +153,7 @@ fn the_log_warns_of_an_open_dashboard_and_of_a_proxy_that_drops_websockets() {
         Some(line.split_once("dashboard on http://")?.1.split_once('/')?.0.to_owned())
     });
     let mut stream = std::net::TcpStream::connect(address.unwrap()).unwrap();
-    // As nginx passes it on by default.
+    // This is the request as nginx forwards it by default.
     stream
         .write_all(b"GET /ws HTTP/1.0\r\nhost: localhost\r\nsec-websocket-key: a\r\n\r\n")
         .unwrap();

@@ -1,4 +1,5 @@
-//! The dashboard under a base path, behind nginx and Caddy with the configurations of `deploy/`.
+//! Tests the dashboard under a base path, behind nginx and Caddy with the configurations in
+//! `deploy/`.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
@@ -16,7 +17,7 @@ use crate::relay;
 
 const NAME: &str = "dashboard.example.com";
 
-/// The login that both proxies know: `anna`, `secret`.
+/// The credentials that both proxies accept: `anna`, `secret`.
 const ANNA: (&str, &str) = ("authorization", "Basic YW5uYTpzZWNyZXQ=");
 
 /// A quick hash of that password, of 16 rounds.
@@ -25,8 +26,8 @@ const ANNAS_HASH: &str = "$2b$04$oy3YB7F5O/dCFQ9KP1pu9O/k0PpFFrlci883AZ8D0VrBzxY
 const NGINX: &str = include_str!("../../../deploy/nginx.conf");
 const CADDY: &str = include_str!("../../../deploy/Caddyfile");
 
-/// The read timeout of nginx in these tests: above the 5 s between heartbeats, also on a machine that
-/// stalls, and far below the time that tests wait.
+/// The read timeout of nginx in these tests: above the 5 s between heartbeats, also on a machine
+/// that stalls, and far below the time that tests wait.
 const SHORT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How many ports a proxy tries, as another program may take one first.
@@ -47,8 +48,8 @@ impl Drop for Proxy {
 }
 
 impl Proxy {
-    /// Starts `program` with the configuration that `configuration` makes of a port and a folder,
-    /// and waits until it listens.
+    /// Starts `program` with the configuration that `configuration` returns for a port and a
+    /// directory, and waits until it listens.
     async fn start(
         program: &Path,
         configuration: impl Fn(u16, &Path) -> String,
@@ -56,7 +57,7 @@ impl Proxy {
     ) -> Self {
         for _ in 0..ATTEMPTS {
             let dir = tempfile::tempdir().unwrap();
-            // Another program may take it before the proxy does.
+            // Another program may take the port before the proxy does.
             let address = SocketAddr::from((Ipv4Addr::LOCALHOST, free_port()));
             let file = dir.path().join("configuration");
             std::fs::write(&file, configuration(address.port(), dir.path())).unwrap();
@@ -135,7 +136,7 @@ fn without_lines(text: &str, word: &str) -> String {
     rest
 }
 
-/// A page to serve.
+/// A directory with the files of a dashboard.
 fn dashboard_dir() -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("assets")).unwrap();
@@ -187,7 +188,7 @@ async fn is_served(dashboard: &Dashboard) {
     assert_eq!(browser.next().await["type"], "snapshot");
 }
 
-/// Without a login, or with a wrong one, nothing is served.
+/// Checks that nothing is served without credentials, or with wrong ones.
 async fn a_login_is_needed(dashboard: &Dashboard) {
     // `anna`, `guess`.
     let wrong = ("authorization", "Basic YW5uYTpndWVzcw==");
@@ -200,7 +201,7 @@ async fn a_login_is_needed(dashboard: &Dashboard) {
     }
 }
 
-/// The relay alone needs no login at the proxy.
+/// Checks that the proxy requires no credentials for the relay, and only for the relay.
 async fn the_relay_is_open(dashboard: &Dashboard) {
     let mut socket = relay::open(dashboard, "/monitor/relay", &[("host", NAME)]).await.unwrap();
     assert!(relay::is_carried(&mut socket, b"\x16\x03").await);
@@ -214,21 +215,21 @@ async fn the_relay_is_open(dashboard: &Dashboard) {
     assert_ne!(dashboard.request("GET", path, &[("host", NAME)]).await.status, 200);
 }
 
-/// The name in a silence is that of the login, whatever the request claims.
+/// Checks that a silence gets the name of the proxy's user, whatever the request claims.
 async fn the_login_is_the_name(dashboard: &Dashboard) {
     let origin = format!("https://{NAME}");
     let headers = [("host", NAME), ("origin", &*origin), ANNA, ("x-forwarded-user", "Eve")];
     for headers in [&headers[..], &headers[..3]] {
         let body = r#"{"host":"web","for_ms":60000,"by":"Eve"}"#;
         let response = dashboard.send("POST", "/monitor/api/v1/silences", headers, body).await;
-        // A proxy may send it in chunks: as text, then.
+        // A proxy may send the body in chunks, so it is compared as text.
         let text = response.text();
         assert_eq!(response.status, 201, "{text}");
         assert!(text.contains(r#""by":"anna""#), "{text}");
     }
 }
 
-/// A quiet WebSocket lasts for twice the timeout of the proxy.
+/// Checks that an idle WebSocket lasts for twice the proxy's timeout.
 async fn a_quiet_socket_stays(dashboard: &Dashboard) {
     let mut browser = connect(dashboard).await;
     let begun = Instant::now();
@@ -238,7 +239,7 @@ async fn a_quiet_socket_stays(dashboard: &Dashboard) {
     }
 }
 
-/// Everything works through the proxy that `start` starts.
+/// Checks that everything works through the proxy that `start` starts.
 async fn passes_everything_on(start: impl AsyncFnOnce(SocketAddr) -> Proxy) {
     let dashboard_dir = dashboard_dir();
     let mut dashboard = under_monitor(&dashboard_dir).await;

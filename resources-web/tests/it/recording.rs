@@ -1,4 +1,4 @@
-//! Analyses are stored while the live view shows them.
+//! Tests that analyses are stored in history while the live view shows them.
 
 use std::path::Path;
 
@@ -64,7 +64,7 @@ async fn a_restarted_dashboard_shows_hosts_that_were_offline_before() {
     .await;
     first.stop().await;
 
-    // Over another bus, as after a day: its stream has nothing of them.
+    // Use another bus, whose stream lacks these hosts, as it would after a day.
     let second = Dashboard::start(&history).await;
     let hosts = async || second.get("/api/v1/hosts").await.json()["hosts"].take();
     eventually("it is shown", async || hosts().await[0].is_object()).await;

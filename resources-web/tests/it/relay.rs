@@ -1,4 +1,4 @@
-//! `/relay`: a bus through it to both brokers, its limits, and the installer.
+//! Tests `/relay`: a bus that connects through it to each broker, its limits, and the installer.
 
 use std::net::SocketAddr;
 use std::num::NonZeroU16;
@@ -25,7 +25,7 @@ use url::Url;
 
 use crate::dashboard::Dashboard;
 
-/// An authority, and its certificate for `127.0.0.1` and `broker.invalid`.
+/// A CA, and the certificate that it issued for `127.0.0.1` and `broker.invalid`.
 struct Certificates {
     ca: String,
     dir: TempDir,
@@ -106,7 +106,7 @@ pub(crate) async fn echo() -> String {
     serve(repeat).await.to_string()
 }
 
-/// The WebSocket at `path`, or the status of its refusal.
+/// Opens the WebSocket at `path`, or returns the status of the error response.
 pub(crate) async fn open(
     dashboard: &Dashboard,
     path: &str,
@@ -138,8 +138,8 @@ pub(crate) async fn is_carried(socket: &mut WebSocketStream<TcpStream>, bytes: &
     in_time("an answer or the end", response).await
 }
 
-/// Sends a measure through a relay to `broker`, and receives it. The host of `url` has no address, so
-/// there is no direct way.
+/// Sends a measure through a relay to `broker`, and receives it. The host of `url` has no address,
+/// so there is no direct way.
 async fn carries_a_measure(certificates: &Certificates, broker: &str, url: &str) {
     let dashboard = certificates.dashboard(&["--relay", broker]).await;
     let config = certificates.config(url, &dashboard);

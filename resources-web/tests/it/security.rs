@@ -1,3 +1,5 @@
+//! Tests the security headers, the checks of `Host` and `Origin`, and the limits on connections.
+
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite;
@@ -116,7 +118,7 @@ async fn a_head_that_is_too_large_gets_431() {
 #[tokio::test]
 async fn idle_connections_do_not_keep_others_out() {
     let dashboard = Dashboard::start(&[]).await;
-    // More than are served at a time, each with half a request.
+    // Open more connections than are served at a time, each with half a request.
     let mut waiting = Vec::new();
     for _ in 0..300 {
         let mut stream = TcpStream::connect(dashboard.address).await.unwrap();

@@ -1,4 +1,4 @@
-//! Lists as CSV.
+//! Tests the CSV form of the routes that return lists.
 
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};

@@ -1,4 +1,4 @@
-//! The public status page: what it shows, and when.
+//! Tests what the public status page shows, and when.
 
 mod privacy;
 
@@ -176,7 +176,7 @@ async fn the_page_is_off_while_its_file_shows_nothing() {
     dashboard.stop().await;
 }
 
-/// In a process of its own, as the mistakes of a process are seen by all its dashboards.
+/// This test runs a separate process, because all servers in a process share its settings errors.
 #[tokio::test]
 async fn a_settings_error_changes_nothing_and_an_unknown_name_is_logged() {
     let file = StatusPageFile::new(SHOP);
@@ -251,7 +251,7 @@ async fn visitors_get_cached_bytes_and_hold_no_connection_of_the_dashboard() {
         idle.push(TcpStream::connect(dashboard.status_address.unwrap()).await.unwrap());
     }
     assert_eq!(dashboard.get("/healthz").await.status, 200);
-    // The dashboard did not have to wait until the first of them ran out of time.
+    // The request for the dashboard did not have to wait for the first idle connection to time out.
     let first = idle[0].try_read(&mut [0]).map_err(|error| error.kind());
     assert_eq!(first, Err(std::io::ErrorKind::WouldBlock));
     drop(idle);

@@ -1,4 +1,4 @@
-//! How often a limit would have raised an alert.
+//! Tests the calculation of how often a threshold would have raised an alert.
 
 use resources_core::bus::Message;
 use resources_core::contract::{Topic, TraceParent};

@@ -1,4 +1,4 @@
-//! HTTPS with a certificate of the operator.
+//! Tests HTTPS with the operator's certificate.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ const NAME: &str = "dashboard.example.com";
 fn write_certificate(dir: &Path) -> CertificateDer<'static> {
     let CertifiedKey { cert, signing_key } =
         generate_simple_self_signed([NAME.to_owned()]).unwrap();
-    // As tools do it: each file replaces the one before.
+    // Replace each file by renaming a new one, as renewal tools do.
     for (name, text) in [("cert.pem", cert.pem()), ("key.pem", signing_key.serialize_pem())] {
         let written = dir.join("new");
         std::fs::write(&written, text).unwrap();
@@ -56,7 +56,7 @@ async fn get(
     let request = format!("GET {path} HTTP/1.1\r\nhost: {NAME}\r\nconnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await?;
     let mut bytes = Vec::new();
-    // A server may end the connection without an end of TLS.
+    // A server may close the connection without a TLS close notification.
     in_time("an answer", stream.read_to_end(&mut bytes)).await.ok();
     Ok(HttpResponse::read(&bytes))
 }

@@ -1,4 +1,4 @@
-//! Checks and uptime, from the bus to the API, the WebSocket and `/metrics`.
+//! Tests how checks and uptime get from the bus to the API, the WebSocket and `/metrics`.
 
 use resources_core::bus::Message;
 use resources_core::contract::{Report, Topic, TraceParent};
@@ -16,7 +16,8 @@ async fn publish(dashboard: &Dashboard, topic: &str, body: Value) {
     dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();
 }
 
-/// Publishes a sample of a host that is late after three minutes. `list` has fields of its checks.
+/// Publishes a sample of a location that counts as late after three minutes. `list` has the fields
+/// of its list of checks.
 async fn publish_checks(dashboard: &Dashboard, host: &str, timestamp_ms: u64, mut list: Value) {
     (list["kind"], list["every_ms"]) = ("check".into(), MINUTE_MS.into());
     let body = json!({

@@ -1,4 +1,4 @@
-//! The login: what each role may do, what is refused, and what ends it.
+//! Tests signing in: what each role may do, which requests are rejected, and what ends a session.
 
 mod lost;
 mod management;
@@ -25,14 +25,14 @@ const SESSION: &str = "/api/v1/session";
 /// The code of a WebSocket that is closed because somebody has to sign in.
 const SIGN_IN: u16 = 4401;
 
-/// Hashed once, as that takes time.
+/// The password is hashed only once, as that takes time.
 static HASHED: LazyLock<HashedPassword> =
     LazyLock::new(|| HashedPassword::new(PASSWORD).expect("a password"));
 
-/// Headers of a proxy on this machine that speaks HTTPS.
+/// The headers of a reverse proxy on this host that serves HTTPS.
 const PROXY: [(&str, &str); 2] = [("x-forwarded-proto", "https"), ("x-forwarded-for", "192.0.2.7")];
 
-/// A file of users, which tests change as `resources user` does.
+/// A users file, which tests change as `resources user` does.
 struct Team {
     path: PathBuf,
     _dir: TempDir,
@@ -104,7 +104,7 @@ async fn connect(dashboard: &Dashboard, cookie: &str) -> Browser {
     dashboard.open("ws", View::default(), &[("cookie", cookie)]).await.unwrap()
 }
 
-/// Reads until the server closes the WebSocket; its code.
+/// Reads until the server closes the WebSocket, and returns the close code.
 async fn close_code(browser: &mut Browser) -> Option<u16> {
     in_time("the WebSocket closes", async {
         loop {
@@ -351,7 +351,8 @@ async fn a_websocket_without_a_login_is_closed_without_any_data() {
 
 #[tokio::test]
 async fn a_long_message_without_a_login_is_not_read() {
-    // More than the system buffers, and less than a WebSocket reads unless it has a limit.
+    // The message is larger than the kernel's buffers, and smaller than a WebSocket's default
+    // limit.
     const BYTES: usize = 15 * 1024 * 1024;
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
@@ -364,7 +365,7 @@ async fn a_long_message_without_a_login_is_not_read() {
 async fn a_link_shows_the_dashboard_until_it_expires() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
-    // Long enough to store the link and its session on a disk that stalls.
+    // The link lasts long enough to store it and its session on a disk that stalls.
     let ends_ms = now_ms() + 20_000;
     let secret = team.secret("lobby", AccountKind::Link, Role::Viewer, Some(ends_ms));
     let body = json!({"link": secret}).to_string();
@@ -416,7 +417,7 @@ async fn metrics_need_a_token() {
     let dashboard = team.dashboard(&[]).await;
     let token = team.secret("prometheus", AccountKind::Token, Role::Viewer, None);
     let token = format!("Bearer {token}");
-    // As a proxy on this machine sends it for a stranger.
+    // This is how a proxy on this host forwards a stranger's request.
     assert_eq!(status(&dashboard, "/metrics", &[]).await, 401);
     assert_eq!(status(&dashboard, "/metrics", &[("authorization", &token)]).await, 200);
     dashboard.stop().await;
@@ -438,7 +439,7 @@ async fn guesses_are_limited_but_keep_nobody_out_elsewhere() {
         }
         count += 1;
     };
-    // One more than at once for each 30 s that this takes.
+    // The limit allows its burst, and one more attempt for each 30 s that this takes.
     assert!((15..20).contains(&count), "{count}");
     assert_eq!(refused.status, 429);
     assert!((1..=30).contains(&refused.header("retry-after").unwrap().parse::<u64>().unwrap()));
@@ -521,7 +522,7 @@ async fn the_local_socket_lets_its_owner_read_and_opens_nothing_else() {
 
     let team = Team::new();
     let socket = team.path.with_file_name("api");
-    // As a server that was killed leaves it.
+    // Leave a stale socket, as a killed server does.
     drop(std::os::unix::net::UnixDatagram::bind(&socket).unwrap());
     let dashboard = team.dashboard(&["--local-socket", socket.to_str().unwrap()]).await;
     eventually("it listens", async || UnixStream::connect(&socket).await.is_ok()).await;

@@ -1,14 +1,14 @@
-//! Whether the observer runs, and how its notifications fare.
+//! Tests how the server reports whether the observer runs, and whether its notifications fail.
 
 use resources_core::contract::{EndReason, Report};
 use resources_web::protocol::AlertingState;
 
 use super::*;
 
-/// The cause for which the target `phone` fails.
+/// Why the notification channel `phone` fails.
 pub(crate) const CAUSE: &str = "push.internal answered 401";
 
-/// Publishes a sign of life whose target fails, and the alert about that target.
+/// Publishes a heartbeat with a failing channel, and the alert about that channel.
 pub(crate) async fn fail_target(bus: &Bus, every_ms: u64) -> Value {
     let target = json!({
         "name": "phone", "kind": "ntfy", "last_success_ms": 1, "last_failure_ms": 3,
@@ -74,7 +74,7 @@ async fn the_note_and_the_reason_of_an_end_are_stored() {
     assert_eq!(ended["reasons"], json!([["failing", "rule_removed"]]));
     dashboard.stop().await;
 
-    // Over another bus, so that only the file has the alert.
+    // Use another bus, so that only the file has the alert.
     let dashboard = Dashboard::start(&arguments).await;
     let stored = dashboard.alerts("state=cleared").await.alerts.remove(0);
     assert_eq!(

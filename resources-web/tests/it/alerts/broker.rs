@@ -1,4 +1,4 @@
-//! Alerts over a real RabbitMQ.
+//! Tests alerts over a real RabbitMQ.
 
 use std::num::NonZeroU16;
 use std::path::Path;
@@ -15,7 +15,8 @@ use super::{clear, publish, raise};
 use crate::dashboard::Dashboard;
 use crate::program::Program;
 
-/// Else the first request has to connect and declare within the time that it has for its confirm.
+/// Connects the publisher in advance. Otherwise the first request would have to connect and declare
+/// within its confirm timeout.
 async fn connect_publisher(dashboard: &Dashboard) {
     let mut link = dashboard.bus.publisher().link();
     in_time("the link is up", link.wait_for(|link| link.state.is_up())).await.unwrap();
@@ -100,7 +101,7 @@ async fn without_a_broker_an_acknowledgement_gets_503() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_documented_broker_permissions_are_enough_and_allow_no_forged_alert() {
-    // Those of docs/internals/brokers.md.
+    // The permissions that docs/internals/brokers.md gives.
     let permissions =
         r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";
     let topics = r"'\.(acknowledgement|silence)$|^resources\.checks\.ping$' '^$'";
@@ -163,7 +164,7 @@ async fn a_program_killed_repeatedly_stores_every_alert_once() {
         }
         eventually("some are written", async || written(&file) >= round * 20 + 5).await;
         drop(program);
-        // While no server runs.
+        // These are published while no server runs.
         raise(&bus, &format!("{round}-away"), &format!("away-{round}")).await;
         open.push(format!("{round}-away"));
     }

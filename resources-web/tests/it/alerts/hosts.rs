@@ -1,4 +1,4 @@
-//! What its alerts mean for a host in the list of hosts.
+//! Tests how a host's alerts affect its entry in the list of hosts.
 
 use resources_core::contract::{Analysis, Level};
 
@@ -36,7 +36,7 @@ async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_offlin
     .await;
     dashboard.stop().await;
 
-    // Over another bus, so that only the file has the hosts.
+    // Use another bus, so that only the file has the hosts.
     let dashboard = Dashboard::start(&arguments).await;
     eventually("it is shown", async || hosts(&dashboard, "host").await == ["dead"]).await;
     assert_eq!(hosts(&dashboard, "silent").await, [true]);

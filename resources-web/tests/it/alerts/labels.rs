@@ -1,4 +1,4 @@
-//! Silences for all hosts with a label.
+//! Tests silences for all hosts with a label.
 
 use resources_core::contract::{Analysis, Labels, System};
 use resources_core::test_support::eventually;

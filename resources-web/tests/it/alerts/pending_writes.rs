@@ -1,4 +1,4 @@
-//! Pages and `/readyz` show when alerts cannot be written to the database.
+//! Tests that dashboards and `/readyz` show when alerts cannot be written to the database.
 
 use resources_web::protocol::{Alerts, AlertsStatus};
 use rusqlite::Connection;
@@ -6,7 +6,7 @@ use rusqlite::Connection;
 use super::raise;
 use crate::dashboard::Dashboard;
 
-/// More than may wait to be written.
+/// More alerts than may wait to be written.
 const MANY: usize = 10_300;
 
 fn is_halted(alerts: &Alerts) -> bool {
@@ -45,7 +45,7 @@ async fn dashboards_see_that_alerts_cannot_be_written_and_which_are_missing() {
     assert!(after_ms <= last["timestamp_ms"].as_u64().unwrap());
     assert!(browser.view.alerts().total < MANY as u64);
     assert_eq!(state().await["state"], "halted");
-    // Also for a page that connects now.
+    // A dashboard that connects now sees it too.
     dashboard.connect().await.until_alerts(is_halted).await;
 
     other.execute_batch("DROP TRIGGER refuse").unwrap();

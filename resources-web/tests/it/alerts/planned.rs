@@ -1,4 +1,4 @@
-//! Silences that are planned ahead or repeat.
+//! Tests silences that are planned ahead or repeat.
 
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;

@@ -1,4 +1,4 @@
-//! The cause of an alert, and the rules of each host, as the observer reports them.
+//! Tests the cause of an alert and the rules of each host, as the observer reports them.
 
 use resources_core::contract::Report;
 

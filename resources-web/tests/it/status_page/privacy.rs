@@ -1,4 +1,5 @@
-//! Over all routes and both listeners: a visitor without a login gets the status page, and no more.
+//! Tests, on all routes and both listeners, that an anonymous visitor gets the status page and
+//! nothing else.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,7 @@ use serde_json::{Value, json};
 use super::{StatusPageFile, check, publish, sample, until};
 use crate::dashboard::{Dashboard, HttpResponse, send_to};
 
-/// In every text that was not chosen for visitors.
+/// A word that is in every text that visitors must not see.
 const MARKER: &str = "zzsecret";
 
 const FILE: &str = "frame_sites = ['https://acme.example']
@@ -42,7 +43,8 @@ fn routes() -> Vec<(String, String)> {
     routes
 }
 
-/// Gives the hub an outage, maintenance and an ordinary silence, with the marker in all their texts.
+/// Gives the hub an outage, maintenance and an ordinary silence, with the marker in all their
+/// texts.
 async fn fill(dashboard: &Dashboard, login: &[(&str, &str)]) {
     let mut failed = check("zzsecret-check", "failed", now_ms() - 60_000);
     failed["text"] = "zzsecret-cause".into();
@@ -161,7 +163,7 @@ async fn no_route_shows_a_visitor_what_was_not_chosen() {
     assert_eq!(others["GET /api/v1/hosts"], 401);
     visit_all_of_own_listener(&dashboard, &[("host", "status.example.com")]).await;
     visit_all_of_own_listener(&dashboard, &login).await;
-    // The page looks at no login, so a wrong one is no attempt to sign in.
+    // The status page ignores credentials, so wrong ones do not count as a sign-in attempt.
     let wrong = [("authorization", "Bearer wrong"), ("origin", "https://other.example")];
     assert_eq!(dashboard.request("GET", "/status/", &wrong).await.status, 200);
     dashboard.stop().await;

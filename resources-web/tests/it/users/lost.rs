@@ -1,4 +1,4 @@
-//! A server without a user: when it is open, when it warns, and when it serves nobody.
+//! Tests a server without users: when it is open, when it warns, and when it serves nobody.
 
 use std::fs;
 
@@ -37,7 +37,7 @@ async fn a_mistyped_path_does_not_open_a_server_for_other_hosts() {
 #[tokio::test]
 async fn a_mistyped_path_does_not_open_the_server_after_an_upgrade() {
     let team = Team::new();
-    // Earlier versions wrote no marks.
+    // Earlier versions wrote no markers.
     let dir = tempfile::tempdir().unwrap();
     fs::copy(&team.path, dir.path().join("users.sqlite")).unwrap();
     let typo = dir.path().join("user.sqlite");
@@ -75,7 +75,7 @@ async fn an_optional_login_opens_a_new_server_until_it_has_had_a_user() {
 async fn a_lost_file_closes_the_dashboard_until_a_person_opens_it() {
     let team = Team::new();
     let dashboard = team.dashboard(&[]).await;
-    // Its last user was removed on purpose, but not for this server.
+    // The other file's last user was removed on purpose, but that file was not this server's.
     let other = Team::empty();
     other.users().add_user("eve", Role::Admin, &HASHED, now_ms()).unwrap();
     other.users().remove("eve", true).unwrap();
@@ -97,7 +97,7 @@ async fn a_lost_file_closes_the_dashboard_until_a_person_opens_it() {
 #[tokio::test]
 async fn a_server_for_other_hosts_that_never_had_a_user_works_and_warns() {
     let team = Team::empty();
-    // As an earlier version left it.
+    // An earlier version left an empty users file without a marker.
     drop(team.users());
     let in_container = ["--published-on", "127.0.0.1", "--allowed-host", "localhost,resources-web"];
     let with_name = [&in_container[..], &FOR_OTHERS].concat();

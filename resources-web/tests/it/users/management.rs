@@ -1,8 +1,9 @@
-//! Admins change people by the API; users change their own password; the first admin needs a code.
+//! Tests how admins change accounts through the API, how users change their own password, and how
+//! the first admin is added.
 
 use super::*;
 
-/// The status and the body of the answer to a request for `path` of the API.
+/// Returns the status and the body of the response to a request for `path` of the API.
 async fn call(
     dashboard: &Dashboard,
     headers: &[(&str, &str)],
@@ -14,7 +15,8 @@ async fn call(
     (response.status, response.json())
 }
 
-/// Every request with which an admin changes people, in an order in which each but the last works.
+/// Every request with which an admin changes accounts, in an order in which all but the last
+/// succeed.
 fn edits() -> Vec<((&'static str, &'static str), Value)> {
     vec![
         (("POST", "people/users"), json!({"name": "zoe", "role": "admin", "password": PASSWORD})),
@@ -29,7 +31,7 @@ fn edits() -> Vec<((&'static str, &'static str), Value)> {
     ]
 }
 
-/// Checks that each of them gets `status`.
+/// Checks that each of those requests gets `status`.
 async fn assert_all_rejected(dashboard: &Dashboard, headers: &[(&str, &str)], status: u16) {
     for (route, body) in edits() {
         let (found, response) = call(dashboard, headers, route, body).await;

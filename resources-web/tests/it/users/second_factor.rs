@@ -1,4 +1,4 @@
-//! The second factor of local users.
+//! Tests two-factor authentication for users with a password.
 
 use ring::hmac;
 

@@ -1,4 +1,4 @@
-//! Signing in with OpenID Connect, at a provider that also answers wrongly.
+//! Tests single sign-on, with a provider that can also respond incorrectly.
 
 mod provider;
 
@@ -46,7 +46,7 @@ impl Company {
         (cookie, responses.asked["state"].clone())
     }
 
-    /// Comes back. Returns the cookie of the session, or the word for the failure.
+    /// Returns from the provider. The result is the session cookie, or the code of the failure.
     async fn finish(&self, cookie: &str, query: &str) -> Result<String, String> {
         let path = format!("{BEGIN}/callback?{query}");
         let response = self.dashboard.request("GET", &path, &[PROXY[0], ("cookie", cookie)]).await;
@@ -149,7 +149,7 @@ async fn a_code_is_of_use_only_to_the_browser_that_began() {
         ("a=b", format!("code=1&state={state}"), "expired"),
         (&*own, format!("code=1&state={other_state}"), "expired"),
         (&*own, "code=1".to_owned(), "expired"),
-        // The provider notices this one, by PKCE.
+        // The provider detects this case, through PKCE.
         (&*other, format!("code=1&state={other_state}"), "expired"),
         (&*own, format!("code=1&state={state}&iss=https://other.example.com"), "failed"),
         (&*own, format!("error=access_denied&state={state}"), "denied"),

@@ -1,4 +1,4 @@
-//! An OpenID Connect provider on loopback, whose answers a test can spoil.
+//! A fixture: an OpenID Connect provider on loopback, whose responses a test can corrupt.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use url::form_urlencoded;
 
-/// It has characters that must be encoded.
+/// The client secret. It has characters that must be URL-encoded.
 pub(super) const SECRET: &str = "a+b:c";
 
 pub(super) struct Provider(Arc<Mutex<Responses>>);
