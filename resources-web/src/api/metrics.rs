@@ -24,6 +24,7 @@ use crate::fleet::Fleet;
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{Alerting, AlertingState};
+use crate::state::AppState;
 pub use names::{HostMetric, host_metrics};
 
 /// Limits concurrent scrapes, because each holds the parsed analysis of every host until it is
@@ -76,17 +77,8 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("other scrapes are running; try again in a moment"));
     };
-    let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-    HOSTS.set(count(cx.state.live.fleet(Fleet::len)));
-    SOCKETS.set(count(cx.state.sockets.len()));
-    PENDING_ALERTS.set(count(cx.state.live.alerts(|board| board.unwritten_count())));
-    let Alerting { state: alerting, targets, .. } =
-        cx.state.live.alerts(|board| board.alerting().clone());
-    ALERTING_ON.set((alerting == AlertingState::On).into());
-    FAILING_TARGETS.set(count(targets.iter().filter(|one| one.failing_since_ms.is_some()).count()));
     let now_ms = now_ms();
-    let behind_ms = cx.state.history.behind_ms(now_ms).unwrap_or_default();
-    BEHIND.set(metrics::seconds_between(now_ms.saturating_sub(behind_ms), now_ms));
+    update_gauges(&cx.state, now_ms);
     let process_metrics = metrics::render();
     let hosts = if cx.state.settings.args.host_metrics {
         hosts::read(&cx.state.live).await
@@ -97,6 +89,20 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
         .chain(check_verdicts(&cx.state.live.places(now_ms)))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
+}
+
+/// Sets the gauges that are read from the server's state at each scrape.
+fn update_gauges(state: &AppState, now_ms: u64) {
+    let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+    HOSTS.set(count(state.live.fleet(Fleet::len)));
+    SOCKETS.set(count(state.sockets.len()));
+    PENDING_ALERTS.set(count(state.live.alerts(|board| board.unwritten_count())));
+    let Alerting { state: alerting, targets, .. } =
+        state.live.alerts(|board| board.alerting().clone());
+    ALERTING_ON.set((alerting == AlertingState::On).into());
+    FAILING_TARGETS.set(count(targets.iter().filter(|one| one.failing_since_ms.is_some()).count()));
+    let behind_ms = state.history.behind_ms(now_ms).unwrap_or_default();
+    BEHIND.set(metrics::seconds_between(now_ms.saturating_sub(behind_ms), now_ms));
 }
 
 /// Returns a line with the verdict of each check; `None` if there are no checks.

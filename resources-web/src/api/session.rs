@@ -20,7 +20,7 @@ use crate::defaults::LOGIN_LENGTH;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::protocol::{Lack, Login, LoginState};
+use crate::protocol::{Lack, Login, LoginState, Remedy};
 use crate::remedies::RejectedRequest;
 use crate::security::single_header;
 use crate::state::AppState;
@@ -79,18 +79,19 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
         Err(AuthError::NoUsers) => Login::without_visitor(LoginState::NoUsers),
         Err(AuthError::Unknown(error)) => return Err(error),
     };
-    let https_remedy = (cx.connection.transport == Transport::Plain).then(|| {
-        let host = single_header(&cx.headers, &HOST)
-            .and_then(|it| Authority::try_from(it.as_bytes()).ok());
-        let host = host.as_ref().map_or("ADDRESS", Authority::host);
-        RejectedRequest {
-            hub_layout: cx.state.settings.hub_layout,
-            host,
-            connection: cx.connection,
-        }
-        .plain_http()
-    });
-    Ok(Json(Login { https_remedy, ..login }))
+    Ok(Json(Login { https_remedy: https_remedy(&cx), ..login }))
+}
+
+/// Explains how to get HTTPS, if the request came over plain HTTP.
+fn https_remedy(cx: &PublicContext) -> Option<Remedy> {
+    let host = single_header(&cx.headers, &HOST);
+    let host = host.and_then(|value| Authority::try_from(value.as_bytes()).ok());
+    let request = RejectedRequest {
+        hub_layout: cx.state.settings.hub_layout,
+        host: host.as_ref().map_or("ADDRESS", Authority::host),
+        connection: cx.connection,
+    };
+    (cx.connection.transport == Transport::Plain).then(|| request.plain_http())
 }
 
 /// Lists the features that this server runs without, so that the dashboard does not offer them.
