@@ -65,7 +65,7 @@ async fn request_command(
     cx.require_editing()?;
     if address.transport == Transport::Plain {
         let message = "the command contains a secret, and others could read this connection; \
-                        use HTTPS, or localhost on the hub";
+                       use HTTPS, or localhost on the hub";
         return Err(ApiError::new(StatusCode::FORBIDDEN, message));
     }
     let args = &cx.state.settings.args;
@@ -127,7 +127,7 @@ pub(super) async fn undo(
     })?;
     if !change.can_undo {
         let message = "only a rename can be undone, until one of its names is changed again; add, \
-                        rename or remove the host instead";
+                       rename or remove the host instead";
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
     let (host, former_host) = (change.former_host, Some(change.host));

@@ -6,6 +6,7 @@
 use axum::Json;
 use axum::http::StatusCode;
 use axum::http::header::HOST;
+use resources_accounts::{Digest, SecondFactor, SecondFactorCode, TotpKey};
 use resources_core::service::now_ms;
 use serde::Deserialize;
 use url::form_urlencoded;
@@ -17,7 +18,6 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
-use resources_accounts::{Digest, SecondFactor, SecondFactorCode, TotpKey};
 
 /// A second factor that is to be turned on.
 // No `Debug`, because the password and the key must not be logged.

@@ -8,7 +8,9 @@ use axum::http::StatusCode;
 use axum::http::header::{HOST, SET_COOKIE};
 use axum::http::uri::Authority;
 use axum::response::IntoResponse;
-use resources_accounts::folded_name;
+use resources_accounts::{
+    HashedPassword, Principal, SecondFactorCode, Secret, SignInProof, digest, folded_name,
+};
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
@@ -24,9 +26,6 @@ use crate::protocol::{Lack, Login, LoginState, Remedy};
 use crate::remedies::RejectedRequest;
 use crate::security::single_header;
 use crate::state::AppState;
-use resources_accounts::{
-    HashedPassword, Principal, SecondFactorCode, Secret, SignInProof, digest,
-};
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
 
@@ -190,7 +189,7 @@ pub(super) async fn end(cx: PublicContext) -> ApiResult {
     };
     if everywhere && visitor.is_link {
         let message = "others may use the same link, so only this browser can sign out; leave out \
-                        `everywhere`";
+                       `everywhere`";
         return Err(ApiError::new(StatusCode::FORBIDDEN, message));
     }
     if everywhere {

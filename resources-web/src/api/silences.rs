@@ -16,6 +16,7 @@ use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
 use resources_history::alerts::Filter;
 use resources_model::alert_subject::AlertSubject;
+use resources_model::zone::Zone;
 
 use super::events;
 use super::request::{Body, Context};
@@ -24,7 +25,6 @@ use crate::error::{ApiError, ApiResult};
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::state::AppState;
-use resources_model::zone::Zone;
 
 const END_PARAMETERS: &[&str] = &["by"];
 

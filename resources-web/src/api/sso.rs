@@ -5,6 +5,7 @@ use axum::Json;
 use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse};
+use resources_accounts::SignInProof;
 use resources_accounts::oidc::{PendingSignIn, Provider, SsoError, SsoUser};
 use resources_core::service::now_ms;
 use serde::{Deserialize, Serialize};
@@ -18,7 +19,6 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::state::AppState;
-use resources_accounts::SignInProof;
 
 /// The maximum number of groups that are logged for a person without a role.
 const MAX_LOGGED_GROUPS: usize = 20;

@@ -8,6 +8,7 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::header::REFRESH;
 use axum::http::{HeaderMap, HeaderValue};
 use axum::response::Redirect;
+use resources_status::{DEFAULT_PERIOD, Document, Rendered};
 use tokio::time::timeout;
 
 use crate::error::{ApiError, ApiResult};
@@ -15,7 +16,6 @@ use crate::error::{ApiError, ApiResult};
 use crate::operation::{Operation, Parameter};
 use crate::protocol::Period;
 use crate::state::AppState;
-use resources_status::{DEFAULT_PERIOD, Document, Rendered};
 
 /// The path that all routes of the status page begin with.
 pub(super) const PATH: &str = "/status";

@@ -14,6 +14,9 @@ use axum::Json;
 use axum::extract::Path;
 use axum::extract::rejection::PathRejection;
 use axum::http::StatusCode;
+use resources_accounts::{
+    Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
+};
 use resources_core::service::now_ms;
 
 use super::request::Context;
@@ -22,9 +25,6 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AccountChanges, AccountEdited, People, Person};
-use resources_accounts::{
-    Account, AccountChange, EditError, Editor, HashedPassword, PasswordError, Users,
-};
 
 /// Lists every user, link and token.
 pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {

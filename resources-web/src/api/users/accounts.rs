@@ -3,6 +3,7 @@
 //! A request that carries a password or returns a secret is rejected over plain HTTP.
 
 use axum::Json;
+use resources_accounts::{Edit, Role, Secret, parse_end};
 use serde::Deserialize;
 
 use super::{as_admin, new_password};
@@ -13,7 +14,6 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::AccountEdited;
-use resources_accounts::{Edit, Role, Secret, parse_end};
 
 const PARAMETERS: &[&str] = &["seen"];
 

@@ -3,6 +3,7 @@
 
 use axum::Json;
 use axum::http::StatusCode;
+use resources_accounts::EditError;
 use resources_core::service::now_ms;
 use serde::Deserialize;
 
@@ -13,7 +14,6 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::Operation;
 use crate::protocol::{AccountEdited, FirstAdmin, FirstAdminState};
-use resources_accounts::EditError;
 
 /// Guesses at the code are rate-limited as sign-in attempts for this name, which no account can
 /// have.
@@ -75,7 +75,7 @@ pub(in crate::api) async fn add(
     if !printed.matches(&code) {
         tracing::warn!(client = %cx.connection.client, "somebody tried a wrong code for the first admin");
         let message = "this is not the code; take the last one in the server's log, as each start \
-                        prints a new one";
+                       prints a new one";
         return Err(ApiError::new(StatusCode::FORBIDDEN, message).at_field(["code"]));
     }
     cx.state.access.attempts().refund(counted);
