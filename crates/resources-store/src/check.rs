@@ -1,4 +1,5 @@
-//! What is checked before a file is opened for writing. Nothing here changes the file.
+//! Checks a file before it is opened for writing: its header, its schema and its pages. Nothing in
+//! this module changes the file.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -10,17 +11,18 @@ use rusqlite::{Connection, OpenFlags};
 
 use crate::{Format, Location, OpenError, lacks_room};
 
-/// Files up to this size are checked as a whole, which takes less than a second.
+/// Every page is checked in files up to this size, which takes less than a second.
 const FULL_CHECK_BYTES: u64 = 64 << 20;
 
 pub(crate) const MAGIC: &[u8] = b"SQLite format 3\0";
 
-/// How long a connection waits while another one writes.
+/// How long a connection waits while another connection writes.
 pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(1);
 
 const HEADER_BYTES: usize = 100;
 
-/// Refuses a file of another program or of a newer version. Returns whether the file has content.
+/// Fails for a file that another program or a newer version wrote. Otherwise returns whether the
+/// file has content.
 pub(crate) fn check_header(path: &Path, format: &Format) -> Result<bool, OpenError> {
     let io_error = |source| OpenError::Io { path: path.to_owned(), source };
     let foreign = |reason| OpenError::Foreign { path: path.to_owned(), reason };
@@ -58,8 +60,8 @@ pub(crate) fn check_header(path: &Path, format: &Format) -> Result<bool, OpenErr
     Ok(true)
 }
 
-/// Compares the tables with those of `format`, and reads a row of each, or the whole of a small
-/// file.
+/// Compares the schema with that of `format`, and reads one row of each table. A small file is read
+/// completely.
 pub(crate) fn check_content(path: &Path, format: &Format) -> Result<(), OpenError> {
     let damage = open_unchanged(path).and_then(|connection| find_damage(&connection, format));
     match damage {
@@ -83,7 +85,8 @@ pub(crate) fn find_damage(
     let version: usize = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let scripts = &format.versions[..version.min(format.versions.len())];
     let found = columns(connection)?;
-    // The tables of a version without a script are replaced, whatever they are.
+    // A version with an empty script is obsolete. The next migration drops its tables, so they are
+    // not compared.
     if scripts.last().is_some_and(|script| !script.is_empty()) {
         let model = Connection::open_in_memory()?;
         model.execute_batch(&scripts.concat())?;
@@ -106,7 +109,8 @@ pub(crate) fn find_damage(
     check_pages(connection, "quick_check")
 }
 
-/// The first damage that the pragma `check` finds.
+/// Runs the pragma named `check`, such as `quick_check`, and returns the first damage that it
+/// finds.
 pub(crate) fn check_pages(
     connection: &Connection,
     check: &str,
@@ -116,7 +120,7 @@ pub(crate) fn check_pages(
     Ok((verdict != "ok").then(|| verdict.replace('\n', " ")))
 }
 
-/// Every column, with its table.
+/// The name of every column, as pairs of table and column.
 fn columns(connection: &Connection) -> rusqlite::Result<Vec<(String, String)>> {
     let mut all = connection.prepare(
         "SELECT t.name, c.name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c
@@ -131,8 +135,8 @@ pub(crate) fn open_unchanged(path: &Path) -> rusqlite::Result<Connection> {
         log.is_ok_and(|log| log.len() > 0)
     };
     if has_log("-wal") || has_log("-journal") {
-        // The log of a process that was killed belongs to the database: it is read, too, and not
-        // written back. With a journal, SQLite undoes what was half written.
+        // The write-ahead log of a killed process is part of the database, so it is read too, but
+        // not checkpointed. With a rollback journal, SQLite undoes the unfinished transaction.
         let connection = Connection::open_with_flags(
             path,
             OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX,
@@ -142,7 +146,7 @@ pub(crate) fn open_unchanged(path: &Path) -> rusqlite::Result<Connection> {
         connection.busy_timeout(BUSY_TIMEOUT)?;
         return Ok(connection);
     }
-    // `immutable` keeps SQLite from creating files beside it.
+    // `immutable` keeps SQLite from creating files beside the database.
     let uri = url::Url::from_file_path(std::path::absolute(path).unwrap_or(path.to_owned()))
         .map_err(|()| rusqlite::Error::InvalidPath(path.to_owned()))?;
     Connection::open_with_flags(

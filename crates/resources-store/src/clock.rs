@@ -1,38 +1,42 @@
-//! The time by which old data is deleted.
+//! A clock for retention, which protects stored data from a system clock that is set far ahead.
 //!
-//! It follows no step of the machine's clock of more than a day, and catches up at twice the speed.
+//! It ignores any jump of the system clock of more than a day, and then catches up at twice the
+//! speed.
 
 use serde::{Deserialize, Serialize};
 
-/// A longer step between two readings of the clock is a jump, or a time in which nothing ran.
+/// A longer step between two readings means that the system clock jumped, or that the service was
+/// down.
 const LONGEST_STEP_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Follows the machine's clock, but not its jumps: a clock that is set years ahead makes nothing old.
+/// Follows the system clock, but not its jumps, so a clock that is set years ahead expires no data.
 ///
-/// A long downtime looks like a jump. So a steady clock that is behind runs at twice the speed until
-/// it has caught up. Store it with the data, and it also holds over a restart. It reads no clock.
+/// A long downtime looks like a jump. A steady clock that is behind therefore runs at twice the
+/// speed until it has caught up. Store it with the data, so that the protection survives a restart.
+/// The caller passes in the system time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SteadyClock {
-    /// Its own time; 0 before the first reading.
+    /// The steady time; 0 before the first reading.
     steady_ms: u64,
-    /// The last reading of the machine's clock.
+    /// The last reading of the system clock.
     read_ms: u64,
 }
 
 impl SteadyClock {
-    /// A clock that agrees with the machine's at `now_ms`.
+    /// A clock that agrees with the system clock at `now_ms`.
     #[must_use]
     pub const fn at(now_ms: u64) -> Self {
         Self { steady_ms: now_ms, read_ms: now_ms }
     }
 
-    /// Takes a reading of the machine's clock, and returns the steady time.
+    /// Takes a reading of the system clock, and returns the steady time.
     pub fn follow(&mut self, now_ms: u64) -> u64 {
         let step_ms = now_ms.saturating_sub(std::mem::replace(&mut self.read_ms, now_ms));
         if self.steady_ms == 0 {
             self.steady_ms = now_ms;
         } else if step_ms <= LONGEST_STEP_MS {
-            // Never back: a machine without a battery starts in 1970.
+            // The steady time never goes back, because a host without a clock battery boots
+            // in 1970.
             self.steady_ms = self.steady_ms.max(now_ms.min(self.steady_ms + 2 * step_ms));
         }
         self.limit(now_ms)

@@ -1,8 +1,8 @@
-//! How long a service may put off a commit, and how another process asks for one.
+//! Defines how long a service may delay a commit, and lets another process ask for one.
 //!
-//! The request travels through the database's lock file, which also reaches a service in another
-//! container and needs no room on a full disk: only the file's length changes. The lock file of a
-//! service that puts off no commit stays empty.
+//! The request is the length of the database's lock file. That also reaches a service in another
+//! container, and needs no free space on a full disk. A service that never delays commits leaves
+//! its lock file empty.
 
 use std::fs::{File, TryLockError};
 use std::io;
@@ -19,7 +19,7 @@ use crate::database::lock_path;
 /// commits would only wear out the disk.
 pub const COMMIT_INTERVAL: Duration = Duration::from_secs(30);
 
-/// The lengths of the lock file of a service that takes requests.
+/// The lengths of the lock file of a service that accepts requests.
 const IDLE: u64 = 1;
 const REQUESTED: u64 = 2;
 
@@ -30,7 +30,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Asks the service that has this database open to commit, and waits until it has. Returns at once
-/// when no service has it open, or the service puts off no commit.
+/// when no service has it open, or when the service never delays commits.
 ///
 /// # Errors
 /// When the lock file cannot be written, or the service does not commit within 10 s.
@@ -56,7 +56,8 @@ pub(crate) fn request_commit(database: &Path) -> io::Result<()> {
 
 fn open(lock: &Path) -> io::Result<File> {
     let mut options = File::options();
-    // Root opens this file in a directory that the service can write.
+    // Root opens this file in a directory that the service can write, so it must not follow a link
+    // or block on a pipe.
     #[cfg(unix)]
     {
         use rustix::fs::OFlags;
@@ -74,7 +75,7 @@ fn is_held(lock: &File) -> io::Result<bool> {
     }
 }
 
-/// Requests of other processes, such as a backup, that a service commit now.
+/// Receives the requests of other processes, such as a backup, for an immediate commit.
 #[derive(Debug)]
 pub struct CommitRequests {
     watched: Option<(PathBuf, FileWatch)>,
@@ -82,7 +83,7 @@ pub struct CommitRequests {
 }
 
 impl CommitRequests {
-    /// Watches the file of an open database. A database in memory gets no requests.
+    /// Watches the lock file of an open database. An in-memory database gets no requests.
     #[must_use]
     pub fn watch(database: Option<&Path>) -> Self {
         let changed = Arc::new(Notify::new());
@@ -103,7 +104,7 @@ impl CommitRequests {
         requests
     }
 
-    /// Resolves when a commit is requested. Safe to drop and call again.
+    /// Resolves when a commit is requested. Cancel-safe.
     pub async fn next(&self) {
         loop {
             self.changed.notified().await;

@@ -1,4 +1,4 @@
-//! Reads a database that a service writes meanwhile, from another process.
+//! Reads and copies a database from another process, while its service keeps writing to it.
 
 use std::fs::File;
 use std::io::Read as _;
@@ -14,30 +14,31 @@ use crate::commit::{COMMIT_INTERVAL, request_commit};
 /// A reader waits only while the service opens or closes the file.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Whether the file begins as a database does. No connection of this process may have it open.
+/// Whether the file begins with SQLite's header. No connection of this process may have the file
+/// open, because closing the file would release that connection's locks.
 #[must_use]
 pub fn is_database(path: &Path) -> bool {
     let mut head = [0; MAGIC.len()];
     File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC
 }
 
-/// Opens the database of a running service, to read it.
+/// Opens the database of a running service for reading.
 ///
 /// # Errors
-/// When SQLite refuses.
+/// When SQLite cannot open the file.
 pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
-    // A connection that only reads could not use the log that a killed service left.
+    // A read-only connection could not use the write-ahead log that a killed service left.
     let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     connection.busy_timeout(BUSY_TIMEOUT)?;
     Ok(connection)
 }
 
-/// Writes the database at `path`, as it is at this moment, to the new file `copy`. Its service is
+/// Writes a snapshot of the database at `path` to the new file `copy`. The database's service is
 /// asked to commit first.
 ///
-/// It reads in one transaction, so it ends however much is written meanwhile. SQLite's own backup would
-/// start again at each write.
+/// The snapshot is read in one transaction, so the copy finishes however much is written meanwhile.
+/// SQLite's backup API would start again after each write.
 ///
 /// # Errors
 /// When the database is damaged, or the copy cannot be written.

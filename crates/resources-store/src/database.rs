@@ -1,4 +1,5 @@
-//! A database that one process uses, with the tables of its format.
+//! Opens a database for exclusive use by one process: checks the file, locks it, and migrates its
+//! schema.
 
 use std::fs::TryLockError;
 use std::path::{Path, PathBuf};
@@ -12,11 +13,12 @@ use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 use crate::check::{BUSY_TIMEOUT, check_content, check_header, damaged, with_suffix};
 use crate::{Format, Location, OpenError, is_damage};
 
-/// How long a connection to a database in memory waits: there readers wait for a writer, too, and it for them. Only
-/// this process can hold it, and each of its transactions ends.
+/// How long a connection to an in-memory database waits. There, readers and the writer block each
+/// other. A long wait is safe, because only this process can lock the database and each of its
+/// transactions ends.
 const MEMORY_BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Most a database in memory may take.
+/// The maximum size of an in-memory database.
 const MEMORY_BYTES: u32 = 512 << 20;
 
 /// Statements that each connection keeps prepared.
@@ -27,19 +29,19 @@ const PREPARED_STATEMENTS: usize = 64;
 pub struct Database {
     format: &'static Format,
     location: Location,
-    /// What SQLite opens: the file, or a name that only this process knows.
+    /// The path that SQLite opens: the file, or the URI of an in-memory database.
     path: PathBuf,
-    /// The first damage that was met since it was opened, with the remedy.
+    /// The message about the first damage found since the database was opened, with the remedy.
     damage: OnceLock<String>,
     /// Locked for as long as the database is in use.
     _lock: Option<FileLock>,
 }
 
 impl Database {
-    /// Opens a database and the connection that writes to it. Creates what does not exist, and
-    /// brings older tables to the newest version.
+    /// Opens a database and a connection that writes to it. Creates the file and its directory if
+    /// they are missing, and migrates an older schema.
     ///
-    /// The connection has to be closed before the database is dropped, which unlocks it.
+    /// Close the connection before dropping the database, as the drop releases the lock.
     ///
     /// # Errors
     /// See [`OpenError`].
@@ -60,8 +62,9 @@ impl Database {
                     std::fs::create_dir_all(folder)
                         .map_err(|source| OpenError::Io { path: folder.to_owned(), source })?;
                 }
-                // Nothing appears beside a foreign file. One with a lock beside it is ours, but its
-                // header is not complete while another process creates it.
+                // Check the header before locking, so that no lock file is created beside a foreign
+                // file. If a lock file exists, the database is ours, but its header may be
+                // incomplete because another process is creating it.
                 if let Err(error) = check_header(path, format)
                     && !lock_path(path).exists()
                 {
@@ -89,7 +92,7 @@ impl Database {
     /// Opens another connection that writes.
     ///
     /// # Errors
-    /// When SQLite refuses.
+    /// When SQLite cannot open or configure it.
     pub fn open_writer(&self) -> rusqlite::Result<Connection> {
         let Format { page_bytes, cache_bytes, log_bytes, .. } = self.format;
         let connection = self.connect(OpenFlags::SQLITE_OPEN_CREATE)?;
@@ -102,17 +105,17 @@ impl Database {
             connection.pragma_update(None, "journal_mode", "WAL")?;
             connection.pragma_update(None, "journal_size_limit", log_bytes)?;
             connection.pragma_update(None, "wal_autocheckpoint", log_bytes / page_bytes)?;
-            // A power cut may undo the last transactions, each as a whole with its position. The
-            // stream is then read again from there.
+            // A power cut may undo the last transactions. Each is undone as a whole, with its
+            // stream position, so the lost messages are read again.
             connection.pragma_update(None, "synchronous", "NORMAL")?;
         }
         Ok(connection)
     }
 
-    /// Opens a connection that only reads, beside those that write.
+    /// Opens a read-only connection.
     ///
     /// # Errors
-    /// When SQLite refuses.
+    /// When SQLite cannot open it.
     pub fn open_reader(&self) -> rusqlite::Result<Connection> {
         let connection = self.connect(OpenFlags::empty())?;
         connection.pragma_update(None, "query_only", true)?;
@@ -129,26 +132,27 @@ impl Database {
         Ok(connection)
     }
 
-    /// Whether its data ends with this process.
+    /// Whether the data is lost when this process ends.
     #[must_use]
     pub const fn is_in_memory(&self) -> bool {
         matches!(self.location, Location::Memory)
     }
 
-    /// Names this database in an error that came when its content was read. A value that cannot be
-    /// decoded means that it is damaged.
+    /// Turns an error from reading the stored data into an [`OpenError`] that names this database.
+    /// A value that cannot be decoded counts as damage.
     #[must_use]
     pub fn read_error(&self, source: rusqlite::Error) -> OpenError {
         OpenError::of(self.location.clone(), source)
     }
 
-    /// Its file; `None` in memory.
+    /// The database's file; `None` for an in-memory database.
     #[must_use]
     pub fn file(&self) -> Option<&Path> {
         (!self.is_in_memory()).then_some(&self.path)
     }
 
-    /// Notes an error of one of its connections. The first one that shows damage is logged.
+    /// Call this with every error of a connection. The first error that shows damage is logged and
+    /// remembered.
     pub fn note(&self, error: &rusqlite::Error) {
         if is_damage(error) {
             self.damage.get_or_init(|| {
@@ -159,14 +163,15 @@ impl Database {
         }
     }
 
-    /// The damage that was [noted](Self::note), with the file and the remedy.
+    /// The message about [recorded](Self::record_damage) damage, which names the file and the
+    /// remedy.
     #[must_use]
     pub fn damage(&self) -> Option<&str> {
         self.damage.get().map(String::as_str)
     }
 }
 
-/// Creates the tables, or brings those of an older version to the newest.
+/// Creates the tables, or migrates an older schema to the newest version.
 pub(crate) fn update_tables(connection: &Connection, format: &Format) -> rusqlite::Result<()> {
     let version: usize = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let missing = format.versions.get(version..).unwrap_or_default();
@@ -194,8 +199,8 @@ pub(crate) fn lock_path(database: &Path) -> PathBuf {
     with_suffix(database, ".lock")
 }
 
-/// Locks a file beside the database. SQLite would lose its own locks if the database itself was
-/// opened and closed once more.
+/// Locks a separate file beside the database. Opening and closing the database file itself would
+/// release SQLite's own POSIX locks.
 pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
     let lock_path = lock_path(path);
     FileLock::take(&lock_path).map_err(|error| match error {
@@ -206,11 +211,12 @@ pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> 
     })
 }
 
-/// Begins a transaction that writes, once no other connection does. One that began by reading could
-/// not write after another connection did.
+/// Begins a write transaction, waiting until no other connection writes. A deferred transaction
+/// that began by reading could not write once another connection had.
 ///
 /// # Errors
-/// When another connection writes for longer than a second, or than a minute in memory.
+/// When another connection writes for longer than a second, or than a minute in an in-memory
+/// database.
 pub fn begin_write(connection: &mut Connection) -> rusqlite::Result<Transaction<'_>> {
     #[cfg(feature = "test-support")]
     crate::test_support::check_disk(connection)?;
@@ -252,7 +258,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("new.sqlite");
         let location = Location::File(path.clone());
-        // A database without the mark of its program, as it is at first.
+        // A database that is still being created has no application id yet.
         Connection::open(&path).unwrap().execute_batch("CREATE TABLE a (b INTEGER)").unwrap();
         let open = || Database::open(&location, &FORMAT).unwrap_err();
         assert!(matches!(open(), OpenError::Foreign { .. }));

@@ -1,4 +1,4 @@
-//! How full the disk of a database is.
+//! Measures the free space on a database's disk, and defines when it is low and when it is full.
 
 use std::fmt;
 use std::path::Path;
@@ -10,15 +10,16 @@ use rusqlite::ErrorCode;
 const MB: u64 = 1_000_000;
 const GB: u64 = 1_000 * MB;
 
-/// The free bytes at which the broker of `bus` stops accepting messages, as our setups configure it.
+/// The free bytes below which the broker of `bus` stops accepting messages, as our installations
+/// configure it.
 #[must_use]
 pub fn broker_limit(bus: &Bus) -> u64 {
     let protocol = bus.inspectable().and_then(|config| config.url.protocol());
     if protocol == Some(Protocol::Amqp) { GB } else { 0 }
 }
 
-/// Whether `error` came because the disk of `path` is full. For a file that it cannot create or map,
-/// SQLite does not say so.
+/// Whether `error` occurred because the disk of `path` is full. SQLite reports other error codes
+/// when it cannot create or map a file, so the disk is examined for those.
 #[must_use]
 pub fn lacks_room(error: &rusqlite::Error, path: &Path) -> bool {
     match error.sqlite_error_code() {
@@ -30,19 +31,19 @@ pub fn lacks_room(error: &rusqlite::Error, path: &Path) -> bool {
     }
 }
 
-/// The room on a file system, with a broker that may share it.
+/// The free space of a file system, which a broker may share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Disk {
-    /// Its size.
+    /// The size of the file system.
     pub total_bytes: u64,
-    /// What a user other than root may still write; 0 when no file can be created.
+    /// The bytes that a user other than root may still write; 0 when no inode is left.
     pub free_bytes: u64,
     /// See [`broker_limit`].
     pub broker_limit: u64,
 }
 
 impl Disk {
-    /// The disk that has `path`, or would have it; `None` when the system does not say.
+    /// The disk on which `path` is, or would be created; `None` when the system reports no size.
     #[cfg(unix)]
     #[must_use]
     pub fn of(path: &Path, broker_limit: u64) -> Option<Self> {
@@ -57,27 +58,27 @@ impl Disk {
         (total_bytes > 0).then_some(Self { total_bytes, free_bytes, broker_limit })
     }
 
-    /// The disk that has `path`; only Unix says.
+    /// Always `None`: free space is measured only on Unix.
     #[cfg(not(unix))]
     #[must_use]
     pub fn of(_path: &Path, _broker_limit: u64) -> Option<Self> {
         None
     }
 
-    /// People are warned while fewer bytes are free.
+    /// The operator is warned while fewer bytes are free.
     #[must_use]
     pub fn low_bytes(&self) -> u64 {
         self.broker_limit + GB.min(self.total_bytes / 5)
     }
 
-    /// Old history is deleted while fewer bytes are free: later than the warning, and on a disk of
-    /// a usual size before the broker blocks.
+    /// History is evicted while fewer bytes are free. That happens after the warning and, on a disk
+    /// of a usual size, before the broker blocks publishers.
     #[must_use]
     pub fn scarce_bytes(&self) -> u64 {
         (self.broker_limit + 250 * MB).min(self.total_bytes / 8)
     }
 
-    /// Whether people should be warned.
+    /// Whether the operator should be warned.
     #[must_use]
     pub fn is_low(&self) -> bool {
         self.free_bytes < self.low_bytes()
@@ -102,7 +103,7 @@ impl fmt::Display for Disk {
     }
 }
 
-/// Coarse, so that a text with it seldom changes.
+/// Formats a size, rounded down to whole MiB so that a message with it seldom changes.
 pub(crate) fn size(bytes: u64) -> String {
     quantity::size(bytes >> 20 << 20)
 }

@@ -1,4 +1,5 @@
-//! Why a database cannot be opened, and what to do about it.
+//! Classifies SQLite's errors, and describes why a database cannot be opened and what to do about
+//! it.
 
 use std::io;
 use std::path::PathBuf;
@@ -14,24 +15,25 @@ pub fn is_damage(error: &rusqlite::Error) -> bool {
     matches!(error.sqlite_error_code(), Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase))
 }
 
-/// Whether a write failed because of its disk. After an I/O error, the kernel remounts that read-only.
+/// Whether a write failed because of its disk. That includes a read-only disk, because the kernel
+/// remounts a disk read-only after an I/O error.
 pub(crate) fn is_disk_failure(error: &rusqlite::Error) -> bool {
     use ErrorCode::{CannotOpen, ReadOnly, SystemIoFailure};
     matches!(error.sqlite_error_code(), Some(SystemIoFailure | ReadOnly | CannotOpen))
 }
 
-/// Why a database cannot be used. It was not changed.
+/// Why a database cannot be used. The file was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// The folder or the file cannot be created, read or written.
+    /// The directory or the file cannot be created, read or written.
     #[error("{}: {source}", path.display())]
     Io {
-        /// The file or folder.
+        /// The file or directory.
         path: PathBuf,
-        /// The error of the system.
+        /// The operating system's error.
         source: io::Error,
     },
-    /// Another process uses it.
+    /// Another process has the database open.
     #[error("{}: another {program} uses it; give each one a file of its own", path.display())]
     InUse {
         /// The file.
@@ -39,15 +41,15 @@ pub enum OpenError {
         /// The kind of program that uses such files.
         program: &'static str,
     },
-    /// The file is not one of this program.
+    /// The file is not a database of this program.
     #[error("{}: {reason}; give another file, or move this one away", path.display())]
     Foreign {
         /// The file.
         path: PathBuf,
-        /// What it is instead.
+        /// What the file is instead.
         reason: &'static str,
     },
-    /// A later version of this program wrote it.
+    /// A newer version of this program wrote the file.
     #[error(
         "{}: a newer version of this program wrote it (tables {found}, known {known}); start \
          that version, or give another file",
@@ -56,12 +58,12 @@ pub enum OpenError {
     Newer {
         /// The file.
         path: PathBuf,
-        /// Version of its tables.
+        /// The file's schema version.
         found: u32,
-        /// Newest version this program knows.
+        /// The newest schema version that this program knows.
         known: u32,
     },
-    /// Its content cannot be read.
+    /// The file's content cannot be read.
     #[error(
         "{location}: the database is damaged ({reason}); run `resources repair {location}` \
          (on a hub with sudo), or restore a backup"
@@ -69,7 +71,7 @@ pub enum OpenError {
     Damaged {
         /// The database.
         location: Location,
-        /// What was found.
+        /// The damage that was found.
         reason: String,
     },
     /// SQLite failed for another reason.
@@ -77,7 +79,7 @@ pub enum OpenError {
     Sqlite {
         /// The database.
         location: Location,
-        /// The error of SQLite.
+        /// SQLite's error.
         source: rusqlite::Error,
     },
 }
@@ -86,8 +88,8 @@ impl OpenError {
     /// The reason of [`Foreign`](Self::Foreign) for a file without the header of SQLite.
     pub const NO_DATABASE: &str = "it is not a database";
 
-    /// The end of a service that cannot open this database, with `words`. systemd starts it again
-    /// where waiting may help.
+    /// The failure with which a service exits when it cannot open this database. Where waiting may
+    /// help, its exit code lets systemd restart the service.
     #[must_use]
     pub fn failure(&self, words: impl std::fmt::Display) -> Failure {
         match self {
@@ -97,7 +99,7 @@ impl OpenError {
         }
     }
 
-    /// Whether the disk is full, so that the database can be opened once there is room.
+    /// Whether the disk is full, so that the database can be opened once space is freed.
     #[must_use]
     pub fn lacks_room(&self) -> bool {
         match self {
@@ -109,9 +111,9 @@ impl OpenError {
         }
     }
 
-    /// Whether the disk is read-only or fails. Missing permissions are no such failure.
+    /// Whether the disk is read-only or failing. Missing permissions do not count.
     pub(crate) fn is_disk_failure(&self) -> bool {
-        /// Its number is the same on every Unix, and it has no `ErrorKind`.
+        /// `EIO` has the same number on every Unix, and no `ErrorKind`.
         const EIO: i32 = 5;
         match self {
             Self::Io { source, .. } => {
@@ -125,8 +127,8 @@ impl OpenError {
         }
     }
 
-    /// Names `location` in an error that came when it was opened or read. A value that cannot be
-    /// decoded is damage, too.
+    /// Classifies an error from opening or reading the database at `location`. A value that cannot
+    /// be decoded counts as damage.
     pub(crate) fn of(location: Location, source: rusqlite::Error) -> Self {
         match source {
             rusqlite::Error::FromSqlConversionFailure(_, _, reason) => {

@@ -1,25 +1,25 @@
-//! The tables of one kind of database.
+//! Describes one kind of database: its schema, with all migrations, and its SQLite settings.
 
-/// The tables of one kind of database, and how it is written.
+/// The schema and the SQLite settings of one kind of database.
 #[derive(Debug)]
 pub struct Format {
     /// The kind of program that uses such files, as in "another observer uses it".
     pub program: &'static str,
-    /// Identifies such files, in their header.
+    /// SQLite's `application_id`, which identifies such files in their header.
     pub application_id: u32,
-    /// SQL that makes each version of the tables of the one before it; the first is version 1. One
-    /// that is empty was replaced: the next script drops its tables.
+    /// The migration script of each schema version, beginning with version 1. An empty script marks
+    /// an obsolete version, whose tables the next script drops.
     pub versions: &'static [&'static str],
-    /// Size of a page.
+    /// The size of a page.
     pub page_bytes: u32,
-    /// Memory for the pages of a connection that writes.
+    /// The size of the page cache of a connection that writes.
     pub cache_bytes: u32,
-    /// The write-ahead log is written back at this size, and cut to it.
+    /// The write-ahead log is checkpointed at this size, and truncated to it.
     pub log_bytes: u32,
 }
 
 impl Format {
-    /// The newest version of the tables.
+    /// The newest schema version.
     pub(crate) fn version(&self) -> u32 {
         u32::try_from(self.versions.len()).unwrap_or(u32::MAX)
     }

@@ -1,10 +1,10 @@
-//! Values stored as JSON.
+//! Stores any serialisable value in a column as JSON.
 
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSql, ToSqlOutput, ValueRef};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// A value in a column of JSON.
+/// A value that is stored as a blob of JSON.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Json<T>(pub T);
 

@@ -1,17 +1,17 @@
-//! Streams into SQLite, for every service that stores what it receives.
+//! Stores what a service reads from a stream in SQLite, without gaps or duplicates.
 //!
-//! - [`Database`] opens a file for one process: checked, locked, with the tables of its [`Format`].
-//!   [`open_shared`] opens one that several processes use.
-//! - [`StreamReader`] reads a stream from the stored position and hands it to a worker on a thread
-//!   of its own, where SQLite may block.
+//! - [`Database`] opens a file for one process: it checks and locks the file, and migrates it to
+//!   the newest schema of its [`Format`]. [`open_shared`] opens a file that several processes use.
+//! - [`StreamReader`] reads a stream from the stored position, and passes it to a worker on a
+//!   thread of its own, where SQLite may block.
 //! - The worker writes a batch and the [position](position_from_columns) of its last message in one
 //!   transaction. So a service that is killed continues without a gap and counts nothing twice.
 //! - Routine batches are committed every [`COMMIT_INTERVAL`], or on [request](CommitRequests).
 //! - [`retry`] repeats a write that failed. Meanwhile the stream is not read, and the broker keeps
 //!   the messages.
-//! - A [`State`] goes on in memory while its disk is full or fails, or its file is damaged. [`Disk`] says how
-//!   full a disk is, and [`repair`] saves what a damaged file still has.
-//! - A [`SteadyClock`] decides what is old enough to be deleted.
+//! - A [`State`] falls back to memory while its disk is full or failing, or its file is damaged.
+//!   [`Disk`] measures free space, and [`repair`] saves the readable rows of a damaged file.
+//! - A [`SteadyClock`] decides which data is old enough to be deleted.
 
 mod check;
 mod clock;

@@ -1,4 +1,4 @@
-//! Where a database is.
+//! Names where a database is stored: in a file or in memory.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -6,14 +6,14 @@ use std::path::PathBuf;
 /// Where a service stores its data.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Location {
-    /// In this file. The file and its folder are created when they do not exist.
+    /// In this file. The file and its directory are created if they are missing.
     File(PathBuf),
-    /// In the memory of this process, up to 512 MiB. It is lost when the process ends.
+    /// In the memory of this process, up to 512 MiB. The data is lost when the process ends.
     Memory,
 }
 
 impl Location {
-    /// Its file; `None` in memory.
+    /// The file; `None` for memory.
     #[must_use]
     pub fn file(&self) -> Option<&std::path::Path> {
         match self {

@@ -1,15 +1,16 @@
-//! Positions in a stream as columns.
+//! Converts stream positions to and from database columns, and detects a recreated stream.
 
 use resources_core::bus::Position;
 
-/// Whether the broker has lost the stream between the `last` message and the one at `offset`.
+/// Whether the broker lost the stream and created it again between the `last` message and the
+/// message at `offset`.
 #[must_use]
 pub fn is_new_stream(last: Option<Position>, offset: Option<u64>) -> bool {
     last.zip(offset).is_some_and(|(last, offset)| offset <= last.offset)
 }
 
-/// The columns `offset` and `fingerprint` of a position. SQLite has signed integers only, so each
-/// holds the same bits as a signed number.
+/// The columns `offset` and `fingerprint` of a position. SQLite has only signed integers, so the
+/// bits of both are stored as signed numbers.
 #[must_use]
 pub fn position_to_columns(position: Option<Position>) -> (Option<i64>, Option<i64>) {
     (
@@ -18,7 +19,7 @@ pub fn position_to_columns(position: Option<Position>) -> (Option<i64>, Option<i
     )
 }
 
-/// The position that [`position_to_columns`] made these columns of.
+/// The inverse of [`position_to_columns`].
 #[must_use]
 pub fn position_from_columns(
     (offset, fingerprint): (Option<i64>, Option<i64>),

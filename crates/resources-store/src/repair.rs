@@ -1,4 +1,5 @@
-//! Finds damage in a file, and replaces the file by one with the rows that can still be read.
+//! Finds damage in a database file, and replaces the file by a new one with the rows that can still
+//! be read. `resources repair` uses this module.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
@@ -15,25 +16,27 @@ use crate::disk::size;
 pub use crate::salvage::{Gap, Key, Saved};
 use crate::{Disk, Format, Location, OpenError, salvage};
 
-/// Files that belong to a database, by the endings of their names.
+/// The suffixes of the other files that belong to a database.
 const COMPANIONS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
-/// How long a look waits for a service that writes.
+/// How long reading a file waits for a service that writes to it.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How one kind of database is repaired.
 #[derive(Debug)]
 pub struct Kind {
-    /// What it holds, such as `history`.
+    /// What the database holds, such as `history`.
     pub name: &'static str,
-    /// Its tables.
+    /// The database's schema.
     pub format: &'static Format,
-    /// The tables to save; `None` for all. Others are only right as a whole, and begin empty.
+    /// The tables to save; `None` for all. The other tables are useless when rows are missing, so
+    /// they begin empty.
     pub tables: Option<&'static [&'static str]>,
-    /// Reads what the service reads at its start.
+    /// Reads everything that the service reads when it starts, to find values that cannot be
+    /// decoded.
     pub read: fn(&Connection) -> rusqlite::Result<()>,
-    /// Makes the saved rows of the first, new database fit together, and says what was saved and
-    /// what is lost. The second one is the damaged database.
+    /// Makes the saved rows consistent, and returns the report of what was saved and lost. It gets
+    /// the new database first, and the damaged one second.
     pub finish: fn(&Connection, &Connection, &[Saved]) -> rusqlite::Result<Vec<String>>,
 }
 
@@ -47,7 +50,7 @@ pub struct Repaired {
 }
 
 impl Kind {
-    /// Whether the header of the file at `path` is of this kind.
+    /// Whether the header of the file at `path` has the application id of this kind.
     #[must_use]
     pub fn is_kind_of(&self, path: &Path) -> bool {
         let mut header = [0; 72];
@@ -55,10 +58,11 @@ impl Kind {
         read.is_ok() && header[68..] == self.format.application_id.to_be_bytes()
     }
 
-    /// Reads the whole file, also while its service runs. Returns the first damage in it.
+    /// Reads the whole file, also while its service runs, and returns the first damage in it.
     ///
     /// # Errors
-    /// When the file cannot be examined: for want of rights or room, or as a newer version wrote it.
+    /// When the file cannot be examined, because permissions or disk space are lacking, or because
+    /// a newer version wrote it.
     pub fn examine(&self, path: &Path) -> Result<Option<String>, OpenError> {
         let failed = |error| OpenError::of(Location::File(path.to_owned()), error);
         let found = open(path).map_err(failed).and_then(|connection| {
@@ -78,7 +82,8 @@ impl Kind {
         });
         match found {
             Err(OpenError::Damaged { reason, .. }) => Ok(Some(reason)),
-            // A plain error of SQLite is about the tables, which it cannot make sense of.
+            // A generic SQLite error means that it cannot make sense of the schema, which is damage
+            // too.
             Err(OpenError::Sqlite { source, .. })
                 if matches!(
                     source.sqlite_error_code(),
@@ -91,10 +96,12 @@ impl Kind {
         }
     }
 
-    /// Replaces the file by a new one with its readable rows, and keeps it as `<path>.damaged-<label>`.
+    /// Replaces the file by a new one with its readable rows, and keeps the damaged file as
+    /// `<path>.damaged-<label>`.
     ///
     /// # Errors
-    /// When its service runs, or there is no room for the new file. The file is not changed then.
+    /// When its service is running, or there is no space for the new file. The file is then
+    /// unchanged.
     pub fn repair(&self, path: &Path, label: &str) -> Result<Repaired, OpenError> {
         let io_error = |source| OpenError::Io { path: path.to_owned(), source };
         let _lock = lock_path(path).exists().then(|| lock(path, self.format)).transpose()?;
@@ -119,10 +126,11 @@ impl Kind {
 
     fn save(&self, path: &Path, new: &Path) -> rusqlite::Result<Vec<String>> {
         let old = open(path)?;
-        // SQLite then reads a file that is cut off, or whose list of tables is damaged in part.
+        // With this flag SQLite also reads a file that is truncated, or whose schema is partly
+        // damaged.
         old.set_db_config(DbConfig::SQLITE_DBCONFIG_WRITABLE_SCHEMA, true)?;
         let mut new = Connection::open(new)?;
-        // Nobody uses the new file before it is complete.
+        // No journal is needed, as nobody uses the new file before it is complete.
         new.execute_batch("PRAGMA journal_mode = OFF; PRAGMA foreign_keys = OFF")?;
         update_tables(&new, self.format)?;
         let transaction = new.transaction()?;
@@ -140,7 +148,7 @@ fn version(connection: &Connection) -> rusqlite::Result<u32> {
     connection.pragma_query_value(None, "user_version", |row| row.get(0))
 }
 
-/// Opens a file with its log, and changes neither.
+/// Opens a file with its write-ahead log, and changes neither.
 fn open(path: &Path) -> rusqlite::Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(path, flags)?;
@@ -159,7 +167,7 @@ fn unless_missing(outcome: io::Result<()>) -> io::Result<()> {
         .or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }
 
-/// Creates an empty file with the owner and the rights of `model`.
+/// Creates an empty file with the owner and the permissions of `model`.
 fn create_like(path: &Path, model: &fs::Metadata) -> io::Result<()> {
     let file = File::create_new(path)?;
     #[cfg(unix)]
@@ -170,13 +178,14 @@ fn create_like(path: &Path, model: &fs::Metadata) -> io::Result<()> {
     file.set_permissions(model.permissions())
 }
 
-/// Puts `new` at `path`, and the file that was there at `kept`. `path` always exists meanwhile.
+/// Moves `new` to `path`, and the file that was there to `kept`. At every moment a file exists at
+/// `path`.
 fn replace(path: &Path, new: &Path, kept: &Path) -> io::Result<()> {
     fs::hard_link(path, kept).or_else(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => Err(error),
         _ => fs::copy(path, kept).map(drop),
     })?;
-    // The log of the old file would damage the new one.
+    // The old file's write-ahead log would damage the new file.
     for ending in COMPANIONS {
         unless_missing(fs::rename(with_suffix(path, ending), with_suffix(kept, ending)))?;
     }

@@ -1,4 +1,4 @@
-//! Writes that are repeated until the database accepts them.
+//! Repeats a write until the database accepts it, and decides how long to collect the next batch.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 /// A batch stays open for this many times as long as the last one took to write.
 const OPEN_PER_WRITE: u32 = 10;
 
-/// The service was stopped before the database accepted a write. What is missing is read from the
+/// The service was stopped before the database accepted a write. The missing data is read from the
 /// stream at the next start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stopped;
@@ -32,8 +32,8 @@ pub async fn retry<T>(
     }
 }
 
-/// How long to collect the next batch when the last one took `last_write`: so long that writing
-/// leaves most of the time to other work.
+/// How long to collect the next batch, given that writing the last one took `last_write`. The
+/// result leaves most of the time to other work.
 #[must_use]
 pub fn batch_time(last_write: Duration, bounds: &RangeInclusive<Duration>) -> Duration {
     (last_write * OPEN_PER_WRITE).clamp(*bounds.start(), *bounds.end())

@@ -3,29 +3,29 @@
 use rusqlite::types::Value;
 use rusqlite::{Connection, ErrorCode, Statement, params_from_iter};
 
-/// Most damaged places of one table that are searched for their end. The rest of it is lost.
+/// The copy resumes after at most this many gaps in one table. The rest of the table is lost.
 const MAX_GAPS: usize = 10_000;
 
 /// The key of a row: the columns of its primary key, or its `rowid`.
 pub type Key = Vec<Value>;
 
-/// What was copied of one table.
+/// The result of copying one table.
 #[derive(Debug, Default)]
 pub struct Saved {
     /// The name of the table.
     pub table: String,
-    /// The rows that were copied.
+    /// How many rows were copied.
     pub rows: u64,
-    /// Where rows are lost.
+    /// The ranges of rows that are lost.
     pub gaps: Vec<Gap>,
 }
 
-/// Rows that cannot be read. How many they were is not known.
+/// A range of rows that cannot be read. Their number is unknown.
 #[derive(Debug, PartialEq)]
 pub struct Gap {
-    /// The last row before them; `None` at the beginning of the table.
+    /// The last readable row before the gap; `None` at the beginning of the table.
     pub after: Option<Key>,
-    /// The first row behind them; `None` at its end.
+    /// The first readable row after the gap; `None` at the end of the table.
     pub before: Option<Key>,
 }
 
@@ -36,8 +36,8 @@ pub(crate) fn tables(connection: &Connection) -> rusqlite::Result<Vec<String>> {
     connection.prepare(names)?.query_map([], |row| row.get(0))?.collect()
 }
 
-/// Copies the readable rows of `table`; they replace those with the same key. Only an error of `to`
-/// is one of this function.
+/// Copies the readable rows of `table`, replacing rows with the same key. Errors of `from` become
+/// gaps; only an error of `to` makes this function fail.
 pub(crate) fn copy(from: &Connection, to: &Connection, table: &str) -> rusqlite::Result<Saved> {
     let names = |connection: &Connection, which: &str| -> rusqlite::Result<Vec<String>> {
         let sql = format!(r#"SELECT '"' || name || '"' FROM pragma_table_info(?1) {which}"#);
@@ -74,7 +74,8 @@ struct Copier<'a> {
 }
 
 impl Copier<'_> {
-    /// Reads forward until damage, jumps to a readable row behind it, and reads back from there.
+    /// Reads forward until it meets damage, jumps to a readable row after the damage, and reads
+    /// backwards from there to the other edge of the gap. Then it continues forward.
     fn run(mut self) -> rusqlite::Result<Saved> {
         let mut last: Option<Key> = None;
         loop {
@@ -83,7 +84,7 @@ impl Copier<'_> {
             if self.scan(&bounds, "ASC", &mut last)? {
                 return Ok(self.saved);
             }
-            // Damaged keys can lead in a circle.
+            // Damaged keys can lead back to a gap that is already known.
             if self.saved.gaps.iter().any(|gap| gap.after == last) {
                 return Ok(self.saved);
             }
@@ -101,8 +102,8 @@ impl Copier<'_> {
         }
     }
 
-    /// Copies the rows within `bounds`, and notes the key of each in `last`. Returns whether it came
-    /// to their end.
+    /// Copies the rows within `bounds`, and stores the key of each in `last`. Returns whether it
+    /// read all of them without meeting damage.
     fn scan(
         &mut self,
         bounds: &[(&str, &Key)],
@@ -134,7 +135,7 @@ impl Copier<'_> {
             match self.insert.execute(params_from_iter(&values[length..])) {
                 Ok(_) => self.saved.rows += 1,
                 Err(error) => match error.sqlite_error_code() {
-                    // The damage is in its values.
+                    // The row is readable, but its values are damaged.
                     Some(ErrorCode::ConstraintViolation | ErrorCode::TypeMismatch) => {
                         return Ok(false);
                     }
@@ -146,7 +147,7 @@ impl Copier<'_> {
         }
     }
 
-    /// The key of a readable row behind the damage that follows `last`.
+    /// The key of a readable row after the damage that follows `last`.
     fn find_behind(&self, last: Option<&Key>) -> Option<Key> {
         let start = [Value::Null];
         let last = last.map_or(&start[..], Vec::as_slice);
@@ -169,7 +170,7 @@ impl Copier<'_> {
     }
 }
 
-/// Values above `value`, in growing steps. Null stands before the first row.
+/// Candidate keys above `value`, in growing steps. `Null` stands for the beginning of the table.
 fn larger_values(value: &Value) -> Vec<Value> {
     let numbers =
         |from: i64| (0..48).map(move |bits| Value::Integer(from.saturating_add(1 << bits)));

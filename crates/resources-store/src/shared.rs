@@ -1,4 +1,5 @@
-//! Databases that several processes use at the same time. SQLite keeps their changes apart.
+//! Opens a database that several processes use at the same time, such as the users file. SQLite's
+//! own locks serialise their changes.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind};
@@ -11,26 +12,26 @@ use crate::check::{check_pages, damaged};
 use crate::database::begin_write;
 use crate::{Location, OpenError};
 
-/// How long to wait for another process. It keeps all others out while it syncs its change to disk,
-/// which takes seconds on a busy machine.
+/// How long to wait for another process. A writer blocks all others while it syncs its change to
+/// disk, which takes seconds on a busy host.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The tables of a database that several processes use.
+/// The schema of a database that several processes use.
 #[derive(Debug)]
 pub struct SharedFormat {
-    /// Identifies such files, in their header.
+    /// SQLite's `application_id`, which identifies such files in their header.
     pub application_id: u32,
-    /// SQL that makes each version of the tables of the one before it; the first is version 1.
+    /// The migration script of each schema version, beginning with version 1.
     pub versions: &'static [&'static str],
 }
 
-/// Opens a database without locking others out. Creates what does not exist, and brings older
-/// tables to the newest version. Only the owner of a new file may read it; when root creates it,
-/// that is the owner of its folder.
+/// Opens a database without locking other processes out. Creates the file and its directory if they
+/// are missing, and migrates an older schema. Only the owner of a new file may read it. When root
+/// creates the file, it is given to the owner of its directory.
 ///
-/// Each change is in the file itself once it is committed, so that a watch on the file sees it.
-/// Until every connection is closed, do not open the file by other means: closing it again would
-/// end SQLite's locks.
+/// There is no write-ahead log: each commit changes the file itself, so a watch on the file sees
+/// it. Do not open the file by other means until every connection is closed, because closing it
+/// again would release SQLite's locks.
 ///
 /// # Errors
 /// See [`OpenError`].
@@ -55,7 +56,7 @@ pub fn open_shared(path: &Path, format: &SharedFormat) -> Result<Connection, Ope
     Ok(connection)
 }
 
-/// What a file says of itself.
+/// The fields of a file's header that identify its format.
 struct Header {
     application_id: u32,
     version: u32,
@@ -64,7 +65,7 @@ struct Header {
 
 impl Header {
     fn read(connection: &Connection) -> rusqlite::Result<Self> {
-        // In one transaction: another process may make the tables meanwhile.
+        // Read in one transaction, because another process may create the tables meanwhile.
         let transaction = connection.unchecked_transaction()?;
         let number = |name| transaction.pragma_query_value(None, name, |row| row.get(0));
         let tables = "SELECT count(*) FROM sqlite_schema";
@@ -100,7 +101,7 @@ fn update_tables(connection: &mut Connection, format: &SharedFormat) -> rusqlite
         return Ok(());
     }
     let transaction = begin_write(connection)?;
-    // Read again: another process may have made the tables meanwhile.
+    // Read the version again: another process may have migrated the file meanwhile.
     let missing = format.versions.get(version(&transaction)?..).unwrap_or_default();
     if !missing.is_empty() {
         transaction.execute_batch(&missing.concat())?;
@@ -110,7 +111,7 @@ fn update_tables(connection: &mut Connection, format: &SharedFormat) -> rusqlite
     transaction.commit()
 }
 
-/// Creates an empty file, and its folder, unless it exists.
+/// Creates an empty file and its directory, unless the file exists.
 fn create(path: &Path) -> io::Result<()> {
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         fs::create_dir_all(folder)?;
@@ -126,8 +127,9 @@ fn create(path: &Path) -> io::Result<()> {
     }
 }
 
-/// A file that root creates for a service must belong to the user of the service. Not by its path:
-/// that user could put a link to another file there meanwhile.
+/// A file that root creates for a service must belong to the service's user. The owner is changed
+/// through the open file and not by path, because that user could replace the path by a link
+/// meanwhile.
 #[cfg(unix)]
 fn give_to_owner_of_folder(file: &File, path: &Path) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt as _, fchown};

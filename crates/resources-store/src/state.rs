@@ -1,4 +1,5 @@
-//! A small database whose work goes on in memory while its file cannot be used.
+//! A small database that falls back to memory while its file cannot be used, so that its service
+//! keeps working on a full or failing disk.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -12,18 +13,19 @@ use crate::{
     Database, Disk, Format, Location, OpenError, begin_write, is_damage, lacks_room, salvage,
 };
 
-/// The pause after the file could not be written back. Each attempt reads it, from a disk that may be dying.
+/// The pause after a failed attempt to write the state back. Each attempt reads the file, from a
+/// disk that may be dying.
 const RETRY_EVERY: Duration = Duration::from_secs(20);
 
 /// Why a [`State`] is in memory instead of its file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Displaced {
-    /// The disk is full. The state is written back once there is room.
+    /// The disk is full. The state is written back once there is free space.
     DiskFull,
-    /// The disk is read-only, or fails. The state is written back once it works, if all of it could be
-    /// read. Has the file, the error and the remedy, for people.
+    /// The disk is read-only or failing. The state is written back once the disk works, provided
+    /// that all of it could be read. The message names the file, the error and the remedy.
     Unwritable(String),
-    /// The file is damaged, and is not written any more. Has the file and the remedy, for people.
+    /// The file is damaged, and is not written any more. The message names the file and the remedy.
     Damaged(String),
 }
 
@@ -35,11 +37,12 @@ impl Displaced {
     }
 }
 
-/// The state of a service that must go on whatever happens to its disk.
+/// The state of a service that must keep working whatever happens to its disk.
 #[derive(Debug)]
 pub struct State {
     connection: Connection,
-    /// After the connection, which is closed first. `None` while the file could never be opened.
+    /// Declared after the connection, which must be dropped first. `None` until the file has been
+    /// opened once.
     database: Option<Database>,
     location: Location,
     format: &'static Format,
@@ -47,18 +50,20 @@ pub struct State {
     /// the file later.
     large: &'static [&'static str],
     displaced: Option<Displaced>,
-    /// Whether memory has all rows of the file. Otherwise it must not replace them.
+    /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written
+    /// back.
     is_whole: bool,
-    /// When the file is tried again; `None` before the first attempt.
+    /// When to try the file again; `None` before the first attempt.
     retry_at: Option<Instant>,
 }
 
 impl State {
     /// Opens the database and reads it with `restore`. When its content is damaged, `restore` is
-    /// called again with an empty one.
+    /// called again with an empty database.
     ///
     /// # Errors
-    /// See [`OpenError`]; a full or failing disk and damage are none.
+    /// See [`OpenError`]. Damage and a full or failing disk are not errors: the state is then kept
+    /// in memory.
     pub fn open<T>(
         location: &Location,
         format: &'static Format,
@@ -81,7 +86,7 @@ impl State {
         };
         let opened = match (Database::open(location, format), location) {
             (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
-            // A read-only directory without the file is a wrong setting.
+            // A read-only directory without the file is a configuration error, not a failing disk.
             (Err(error), Location::File(path))
                 if error.lacks_room() || (error.is_disk_failure() && path.is_file()) =>
             {
@@ -115,17 +120,17 @@ impl State {
         &self.connection
     }
 
-    /// Why it is in memory although it has a file.
+    /// Why the state is in memory although it has a file.
     #[must_use]
     pub const fn displaced(&self) -> Option<&Displaced> {
         self.displaced.as_ref()
     }
 
-    /// Calls `work`, which writes one transaction. When the disk is full or fails, or the file is
+    /// Calls `work`, which writes one transaction. When the disk is full or failing, or the file is
     /// damaged, moves the state into memory and calls `work` again.
     ///
     /// # Errors
-    /// Those of `work` that have another cause.
+    /// Any other error of `work`.
     pub fn write<T>(
         &mut self,
         mut work: impl FnMut(&mut Connection) -> rusqlite::Result<T>,
@@ -213,18 +218,19 @@ impl State {
     }
 }
 
-/// Opens a file of a known version for reading, on a disk that cannot take the index of its log.
+/// Opens a file of a known version for reading, on a disk where SQLite cannot create the index of
+/// the write-ahead log.
 fn open_without_writing(path: &Path, format: &Format) -> Option<Connection> {
     let connection = open_unchanged(path).ok()?;
-    // SQLite then keeps that index in memory.
+    // In this mode SQLite keeps that index in memory.
     connection.pragma_update(None, "locking_mode", "EXCLUSIVE").ok()?;
     let version: u32 =
         connection.pragma_query_value(None, "user_version", |row| row.get(0)).ok()?;
     (version <= format.version()).then_some(connection)
 }
 
-/// A database in memory with the readable rows of `file`, except those of the `large` tables, and
-/// whether all rows were readable.
+/// Copies the readable rows of `file` into an in-memory database, except those of the `large`
+/// tables. Also returns whether all rows were readable.
 fn in_memory(
     file: Option<&Connection>,
     format: &Format,

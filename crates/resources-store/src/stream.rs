@@ -1,4 +1,5 @@
-//! A stream, read into a worker on a thread of its own.
+//! Reads a stream and passes its messages to a worker on a thread of its own, where SQLite may
+//! block.
 
 use std::future::Future;
 use std::num::NonZeroU16;
@@ -12,14 +13,14 @@ use tokio_util::sync::CancellationToken;
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// Chunks that wait for the worker. When there are as many the stream is not read, and the broker
-/// keeps the messages.
+/// How many chunks may wait for the worker. When the queue is full the stream is not read, and the
+/// broker keeps the messages.
 const MAX_CHUNKS: usize = 4;
 
 /// How long the last acknowledgements may take.
 const FLUSH_LIMIT: Duration = Duration::from_secs(3);
 
-/// What a worker receives.
+/// The messages that a worker receives at one time.
 #[derive(Debug)]
 pub struct Chunk {
     /// The next messages of the stream; none when only the link changed.
@@ -28,10 +29,10 @@ pub struct Chunk {
     pub link_is_up: bool,
 }
 
-/// Reads a stream for a worker that stores what follows from it.
+/// Reads a stream for a worker that stores the results.
 ///
-/// Acknowledging only makes room for more messages. The position to continue from is the worker's
-/// to store, with the data of the same messages.
+/// On a stream, an acknowledgement only asks the broker for more messages. The worker must store
+/// the position to continue from, in one transaction with the data of the same messages.
 #[derive(Debug)]
 pub struct StreamReader {
     subscription: Subscription,
@@ -44,7 +45,7 @@ impl StreamReader {
         Self { subscription: bus.subscribe(source, PREFETCH) }
     }
 
-    /// Gives the stream to `work` until `stop`; see [`run_worker`].
+    /// Passes the stream to `work` until `stop`; see [`run_worker`].
     ///
     /// # Errors
     /// When the bus is closed before `stop`, or when the worker panics.
@@ -64,7 +65,8 @@ impl StreamReader {
         chunks: mpsc::Sender<Chunk>,
         stop: &CancellationToken,
     ) -> Result<(), Failure> {
-        // Not that of the whole bus: a publisher whose link is down says nothing about this stream.
+        // Watch the subscription's link and not that of the whole bus: a publisher whose link is
+        // down says nothing about this stream.
         let mut link = self.subscription.link();
         link.mark_changed();
         loop {
@@ -92,13 +94,14 @@ impl StreamReader {
     }
 }
 
-/// Runs `work` on a thread called `name`, where it may block, and `read` to send it chunks. Its chunks
-/// end with `read`, and this returns once the worker stored the rest and ended.
+/// Runs `work` on a thread called `name`, where it may block, and runs `read` to send it chunks.
+/// When `read` ends, the channel closes, and this function returns once the worker has stored the
+/// rest and ended.
 ///
 /// Cancels `stop` when `read` ends, so that no worker keeps waiting for a full disk.
 ///
 /// # Errors
-/// That of `read`, or when the worker panics.
+/// The error of `read`, or a failure when the worker panics.
 pub async fn run_worker<T, W, R>(
     name: &'static str,
     work: impl FnOnce(mpsc::Receiver<T>) -> W + Send + 'static,
@@ -120,7 +123,8 @@ where
     outcome
 }
 
-/// Runs `work` on a thread. The receiver resolves when it ended: with an error when it panicked.
+/// Runs `work` on a new thread. The receiver resolves when the work has ended, with an error if it
+/// panicked.
 fn spawn<F: Future<Output = ()>>(
     name: &str,
     work: impl FnOnce() -> F + Send + 'static,

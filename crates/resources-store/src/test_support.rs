@@ -1,4 +1,4 @@
-//! A disk that fails, for tests that need no root.
+//! Simulates a failing disk, so that tests need no root.
 
 use std::cell::Cell;
 use std::path::Path;
@@ -8,9 +8,9 @@ use rusqlite::{Connection, ffi};
 /// Why a disk accepts no writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DiskFault {
-    /// It has no free space.
+    /// The disk has no free space.
     Full,
-    /// The kernel has remounted it after an error.
+    /// The kernel has remounted the disk read-only after an error.
     ReadOnly,
 }
 

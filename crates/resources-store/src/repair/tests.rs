@@ -54,7 +54,7 @@ fn a_lost_page_costs_only_its_own_rows() {
     let path = filled(folder.path());
     assert_eq!(KIND.examine(&path).unwrap(), None);
     let whole = fs::read(&path).unwrap();
-    // Leaves of all three tables, by the type in their first byte.
+    // The leaf pages of all three tables, recognised by the page type in their first byte.
     let leaves = (5..whole.len() / 1_024).filter(|page| matches!(whole[page * 1_024], 10 | 13));
     for page in leaves.step_by(23) {
         let mut bytes = whole.clone();
