@@ -1,7 +1,8 @@
-//! The single samples around the start of an alert outlive their tier, for as long as the alert does.
+//! Keeps the raw samples around the start of an alert after the raw tier has expired, for as long
+//! as the alert itself is stored.
 //!
-//! An alert keeps only the series that concern it, and a problem that keeps returning keeps them only
-//! for its first alerts of each day.
+//! An alert keeps only the series that concern it. A recurring problem keeps samples only for its
+//! first few alerts of each day.
 
 use std::ops::Range;
 
@@ -23,7 +24,7 @@ struct Window {
     resource: Option<String>,
     /// Whether the alert is about a check that this host runs, and not about the host.
     is_of_check: bool,
-    /// Counts the alerts about its resource on that day (UTC), from 1.
+    /// Which alert about this resource it is on that day (UTC), counted from 1.
     number: u32,
 }
 
@@ -44,7 +45,8 @@ impl Window {
     }
 }
 
-/// The windows that touch `range_ms`, of the alerts of a host and of the checks that it runs.
+/// The windows that overlap `range_ms`, for the alerts about a host and about the checks that it
+/// runs.
 fn windows(
     connection: &Connection,
     host_id: i64,
@@ -89,14 +91,14 @@ pub fn are_kept(
     if !series.iter().all(|name| windows.iter().any(|window| window.keeps(name))) {
         return Ok(false);
     }
-    // Not if the alert is older than this format, or the room was needed.
+    // The samples are missing if the alert is older than this file format, or if they were evicted.
     let first = (Shelf::AlertMinutes.start_s(range_ms.start), host_id);
     let has = |shelf: Shelf| shelf.next(connection, first).map(|next| next == Some(first));
     Ok(has(Shelf::AlertMinutes)? || has(Shelf::Of(Tier::Raw))?)
 }
 
-/// Deletes up to `most` blocks of single samples of one hour and host, except what alerts keep.
-/// Returns how many there were.
+/// Deletes up to `limit` raw blocks of one hour and host, after moving the samples that alerts keep
+/// to their own partition. Returns how many blocks it deleted.
 pub(super) fn expire(
     connection: &Connection,
     at @ (start_s, host_id): (u64, i64),

@@ -1,4 +1,8 @@
-//! Alerts in the database, beside history.
+//! Stores alerts, silences and the observer's reports, in the same file as the time series.
+//!
+//! The web server's board collects changes in [`PendingWrites`], and [`AlertStore`] writes them in
+//! one transaction with their position in the stream of alerts. This file has the table `alert`,
+//! and each submodule has the tables of its subject.
 
 mod batch;
 mod entry;
@@ -32,18 +36,18 @@ use super::recorder::current_name;
 use super::{History, Reader};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 
-/// Old silences are forgotten by this machine's clock, unless it is further ahead of the newest
-/// event than this, in milliseconds: then the clock may be wrong.
+/// Old silences expire by this host's clock, but that clock counts as at most this far ahead of the
+/// newest event, because it may be wrong.
 pub const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// How long an ended silence stays known, so that its first message does not begin it again when it
-/// comes twice.
+/// How long an ended silence is remembered, so that a duplicate of its first message does not start
+/// it again.
 pub const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Cleared alerts whose ids are read at the start.
+/// How many ids of cleared alerts are read at startup.
 const RESTORED_CLEARED: u32 = 10_000;
 
-/// Later than every alert.
+/// A time after every alert, which SQLite can still store.
 const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
 const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
@@ -58,17 +62,17 @@ pub struct Store {
     clock: SteadyClock,
 }
 
-/// A page of cleared alerts.
+/// A request for one page of cleared alerts.
 #[derive(Debug, Clone)]
 pub struct Page {
     pub filter: Filter,
-    /// It begins after the alert that cleared at this time and has this id.
+    /// The cursor: the clearing time and the id of the last alert on the previous page.
     pub after: Option<(u64, Box<str>)>,
     pub limit: usize,
 }
 
 impl Store {
-    /// Opens the file of `history`, or a database in memory when history has no file.
+    /// Opens the file of `history`, or an in-memory database when history has no file.
     pub fn open(history: &History) -> Result<(Self, Reader), OpenError> {
         let shared = history.reader().filter(|reader| !reader.database().is_in_memory());
         if let Some(reader) = shared {
@@ -95,7 +99,8 @@ impl Store {
         unwritten: &Unwritten,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
-        // A broker that keeps its streams in memory cannot repeat these after a power cut.
+        // Events are synced to disk, because a broker that keeps its streams in memory cannot
+        // repeat them after a power cut.
         let synchronous = if unwritten.has_events() { "FULL" } else { "NORMAL" };
         self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
@@ -193,7 +198,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<Restored> {
     })
 }
 
-/// Reads what a server reads at its start.
+/// Reads everything that a server reads at startup, to find values that cannot be decoded.
 pub(super) fn read_stored(connection: &Connection) -> rusqlite::Result<()> {
     restore(connection, 0).map(drop)
 }
@@ -222,10 +227,11 @@ fn write_episode(connection: &Connection, host: &str, entry: &AlertEntry) -> rus
 
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
     let host = match entry.cleared_ms {
-        // As its messages name it, until the last one.
+        // An active alert keeps the host name that its messages use, until it clears.
         None => Some(entry.host.as_str().to_owned()),
         Some(cleared_ms) => {
-            // It may have begun under another name, while a host that is now removed had this one.
+            // The alert may have begun under another name, while a host that has since been removed
+            // had this name. So only removals after that rename count.
             let renamed_ms: Option<u64> = transaction
                 .prepare_cached("SELECT max(until_ms) FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3")?
                 .query_row((entry.host.as_str(), entry.since_ms, cleared_ms), |row| row.get(0))?;
@@ -289,7 +295,7 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
 pub fn read_cleared(connection: &Connection, page: &Page) -> rusqlite::Result<Vec<AlertEntry>> {
     let Page { filter, after, limit } = page;
     let (after_ms, after_id) = after.as_ref().map_or((LATEST_MS, ""), |(ms, id)| (*ms, id));
-    // SQLite uses the index of hosts only when the host is a condition of its own.
+    // SQLite uses the index on `host` only when the comparison is not part of an `OR`.
     let of_host = if filter.host.is_some() { "host = :host" } else { ":host IS NULL" };
     connection
         .prepare_cached(&format!(
@@ -353,7 +359,8 @@ fn entry(row: &Row<'_>) -> rusqlite::Result<AlertEntry> {
     .worded())
 }
 
-/// The text of a value that is one in JSON.
+/// The string that `value` serialises to, such as the name of an enum variant; `None` for any other
+/// JSON.
 fn word(value: impl Serialize) -> Option<String> {
     match serde_json::to_value(value) {
         Ok(serde_json::Value::String(word)) => Some(word),
@@ -454,7 +461,7 @@ mod tests {
 
         write(&mut store, cleared("before"));
         write(&mut store, AlertEntry { cleared_ms: None, ..cleared("active") });
-        // Of another machine that has the old name now.
+        // The alert of another host, which has the old name now.
         write(&mut store, ended("other", removed_ms + 2));
         remove("web", Some("shop"), removed_ms);
         let hosts = |store: &Store| ["before", "active", "other"].map(|id| host_of(store, id));

@@ -1,4 +1,5 @@
-//! The bytes of a block: the buckets of one series in one span of time. Pure.
+//! Encodes and decodes a block, which holds the buckets of one series in one span of time. It does
+//! no I/O.
 //!
 //! ```text
 //! count, number of the first bucket in the span
@@ -8,8 +9,9 @@
 //! CRC-32
 //! ```
 //!
-//! All numbers get one exponent where their digits allow it. So most columns are constant and take two
-//! bytes; a block of single samples has one that is not. The crate `pco` compresses those.
+//! All numbers get the same exponent where their digits allow it. So most columns are constant and
+//! take two bytes; in a block of raw samples only one column varies. The crate `pco` compresses the
+//! columns that vary.
 
 mod column;
 
@@ -21,7 +23,8 @@ use super::encoding::{Damaged, Input, put, sealed, unsealed};
 use super::rollup::{Bucket, Rollup, Steps};
 use super::tier::Tier;
 
-/// `buckets` are of `tier`, in order, each once, in the span that begins at `start_s`, and not none.
+/// Encodes a block. `buckets` must be non-empty, sorted and unique, and belong to `tier` and to the
+/// span that begins at `start_s`.
 pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
     let number = |(time_ms, _): &Bucket| (time_ms - start_s * 1_000) / tier.width_ms();
     let mut bytes = Vec::new();
@@ -88,8 +91,8 @@ impl Block {
         self.times_ms.iter().enumerate().map(|(at, time_ms)| (*time_ms, self.rollup(at))).collect()
     }
 
-    /// The buckets that start in the range of `steps`, oldest first. Those of one step are merged, and have
-    /// the time of the first.
+    /// The buckets that start in the range of `steps`, oldest first. The buckets of one step are
+    /// merged into one, which has the time of the first.
     pub(super) fn merged(&self, steps: &Steps) -> impl Iterator<Item = Bucket> {
         let index = |of_ms: u64| self.times_ms.partition_point(|time_ms| *time_ms < of_ms);
         let mut rest = index(steps.range_ms.start)..index(steps.range_ms.end);
@@ -109,8 +112,8 @@ impl Block {
         })
     }
 
-    /// Merges buckets as integers, which is quicker than [`Rollup::merge`]; `None` when their exponents
-    /// differ or their sum is too large.
+    /// Merges buckets as integers, which is faster than [`Rollup::merge`]. Returns `None` when
+    /// their exponents differ or their sum overflows.
     fn merge_digits(&self, run: Range<usize>) -> Option<Rollup> {
         if !self.exponents.iter().all(|column| matches!(column, Column::Constant(_))) {
             return None;
@@ -126,7 +129,7 @@ impl Block {
         Some(all)
     }
 
-    /// Those of minimum, maximum and total of one bucket, and its samples.
+    /// The digits of one bucket's minimum, maximum and total, and its number of samples.
     #[inline]
     fn digits(&self, at: usize) -> ([i64; 3], u64) {
         let [minimum, above, rest] = &self.digits;
@@ -146,7 +149,7 @@ impl Block {
     }
 }
 
-/// How many buckets a block has. Checks its bytes, and is much quicker than decoding them.
+/// How many buckets a block has. This verifies the checksum, and is much faster than decoding.
 pub(super) fn count(bytes: &[u8]) -> Result<u64, Damaged> {
     Input(unsealed(bytes)?).number()
 }

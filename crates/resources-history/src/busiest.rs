@@ -1,4 +1,5 @@
-//! The busiest processes of a host, one list for every five minutes. Pure.
+//! Selects the processes to store for a host: for every five minutes, those of the sample with the
+//! highest CPU usage. It does no I/O.
 
 use std::collections::BTreeMap;
 
@@ -8,28 +9,30 @@ use serde_json::json;
 /// Width of a bucket, in seconds.
 pub(super) const WIDTH_S: u64 = 300;
 
-/// Longest list, in bytes. A tracker that lists as many processes as it can needs about half.
+/// The maximum size of an encoded list. A tracker that lists as many processes as it can needs
+/// about half.
 const MAX_LIST_BYTES: usize = 16 * 1_024;
 
 /// A sample that may be the busiest one of its bucket.
 #[derive(Debug)]
 pub(super) struct BusySample {
     pub(super) timestamp_ms: u64,
-    /// CPU of the host.
+    /// The host's CPU usage.
     pub(super) cpu_percentage: f64,
-    /// Its processes as in the table `processes`.
+    /// The sample's processes, encoded as in the table `processes`.
     pub(super) list: String,
 }
 
-/// The lists of a batch by the start of their bucket, each of the sample with most CPU in use.
+/// The busiest sample of each bucket in the open batch, by the start of the bucket.
 #[derive(Debug, Default)]
 pub(super) struct BusiestOfBatch(BTreeMap<u64, BusySample>);
 
 impl BusiestOfBatch {
-    /// Notes the processes of a sample. Returns by how many bytes the lists grew.
+    /// Keeps the processes of a sample if it is the busiest of its bucket. Returns by how many
+    /// bytes the lists grew.
     pub(super) fn note(&mut self, analysis: &Analysis) -> usize {
         let timestamp_ms = analysis.timestamp_ms;
-        // An unknown use of the CPU counts as none.
+        // An unknown CPU usage, which is NaN, counts as 0.
         let cpu_percentage = analysis.cpu_percentage.max(0.0);
         let time_s = timestamp_ms / 1_000;
         let bucket_s = time_s - time_s % WIDTH_S;
@@ -53,7 +56,7 @@ impl BusiestOfBatch {
     }
 }
 
-/// The processes as in the table. Leaves out those that the list has no room for.
+/// Encodes processes as in the table, leaving out those that would make the list too large.
 fn encoded(processes: &[Process]) -> String {
     let mut list = String::from("[");
     for Process { pid, name, cpu_percentage, memory_bytes } in processes {
@@ -67,7 +70,7 @@ fn encoded(processes: &[Process]) -> String {
     list
 }
 
-/// Reads a list of the table.
+/// Decodes a list from the table.
 pub(super) fn decoded(list: &str) -> serde_json::Result<Vec<Process>> {
     let list: Vec<(u64, Box<str>, f64, u64)> = serde_json::from_str(list)?;
     let process = |(pid, name, cpu_percentage, memory_bytes)| Process {

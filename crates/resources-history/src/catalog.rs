@@ -1,14 +1,14 @@
-//! Which series each host has: the table `host_series`.
+//! Records which series each host has, in the table `host_series`.
 
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::packed::SeriesId;
 
-/// The first resource of a host (1) after another (2).
+/// The first resource id of a host (1) after another id (2).
 pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \
      WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1";
 
-/// Notes that a series has a value in the hour that begins at `hour_s`.
+/// Records that a series has a value in the hour that begins at `hour_s`.
 pub(super) fn note(
     connection: &Connection,
     (host_id, resource_id): SeriesId,
@@ -27,12 +27,12 @@ pub(super) fn last_hour_ms(connection: &Connection, id: SeriesId) -> rusqlite::R
     connection.prepare_cached(query)?.query_row(id, |row| row.get(0)).optional()
 }
 
-/// The resource of the host that follows this one.
+/// The id of the host's next resource after the one in `after`.
 pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result<Option<i64>> {
     connection.prepare_cached(NEXT)?.query_row(after, |row| row.get(0)).optional()
 }
 
-/// Up to `most` resources of a host, those with the newest values first.
+/// The ids of up to `limit` resources of a host, beginning with those that have the newest values.
 pub(super) fn newest(
     connection: &Connection,
     host_id: i64,

@@ -1,10 +1,11 @@
-//! Which samples of a run are in history, as ranges of their sequences. Pure.
+//! Tracks which samples of a tracker's run are in history, as ranges of sequence numbers, so that a
+//! duplicate is counted only once. It does no I/O.
 
-/// Most ranges of a run. Each outage in which a tracker drops samples leaves a gap; no tracker
-/// makes so many.
+/// The maximum number of ranges of one run. Each outage in which a tracker drops samples leaves a
+/// gap, and no real tracker has this many.
 pub(super) const MAX_RANGES: usize = 1024;
 
-/// Sequences without a gap.
+/// Consecutive sequence numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Range {
     pub(super) first: u64,
@@ -12,17 +13,18 @@ pub(super) struct Range {
     pub(super) last: u64,
 }
 
-/// The sequences of a run that are counted, each once.
+/// The sequence numbers of the samples of one run that history has counted.
 ///
-/// Above [`MAX_RANGES`] the lowest gap is closed: its samples are skipped if they still arrive.
+/// With more than [`MAX_RANGES`] ranges the lowest gap is closed, and its samples are skipped if
+/// they still arrive.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Counted(
-    /// In order; neither overlapping nor next to each other.
+    /// Sorted; the ranges neither overlap nor touch.
     Vec<Range>,
 );
 
 impl Counted {
-    /// From ranges in order, as [`ranges`](Self::ranges) gave them.
+    /// Takes sorted ranges, as [`ranges`](Self::ranges) returns them.
     pub(super) fn from_ranges(ranges: Vec<Range>) -> Self {
         Self(ranges)
     }
@@ -36,10 +38,10 @@ impl Counted {
         self.0[..behind].last().is_some_and(|range| sequence <= range.last)
     }
 
-    /// Counts `sequence`. Returns `None` when it was counted before, else how many missing
-    /// sequences were lost because their gap had to be closed. Sequences are below 2^53.
+    /// Adds `sequence`, which is below 2^53. Returns `None` if it was already counted. Otherwise
+    /// returns how many missing sequence numbers were given up because their gap had to be closed.
     pub(super) fn insert(&mut self, sequence: u64) -> Option<u64> {
-        // The first range that begins after it.
+        // The index of the first range that begins after `sequence`.
         let behind = self.0.partition_point(|range| range.first <= sequence);
         let before = behind.checked_sub(1);
         if before.is_some_and(|before| sequence <= self.0[before].last) {
@@ -62,7 +64,7 @@ impl Counted {
         Some(0)
     }
 
-    /// Counts what `other` counts, too.
+    /// Adds all sequence numbers of `other`.
     pub(super) fn merge(&mut self, other: &Self) {
         let mut all = std::mem::take(&mut self.0);
         all.extend_from_slice(&other.0);
@@ -90,8 +92,8 @@ impl Counted {
     }
 }
 
-/// How to turn the rows of `before` into those of `after`: the firsts of the rows to delete, and
-/// the ranges to insert, each replacing a row with the same first.
+/// The changes that turn the stored rows of `before` into those of `after`: the `first` of each row
+/// to delete, and the ranges to insert, each of which replaces a row with the same `first`.
 pub(super) fn changes<'a>(
     before: &'a Counted,
     after: &'a Counted,

@@ -1,10 +1,11 @@
-//! The database of history and alerts.
+//! Defines the format of the database file, and has the small queries that several modules share:
+//! ids, stream positions and the retention clock.
 
 use resources_core::bus::Position;
 use resources_store::{Format, Json, SteadyClock, position_from_columns, position_to_columns};
 use rusqlite::{Connection, OptionalExtension as _};
 
-/// History and alerts share a file.
+/// The format of the file, which history and alerts share.
 pub(crate) const FORMAT: &Format = &Format {
     program: "server",
     // "Rsrc"
@@ -26,12 +27,13 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_10.sql"),
         include_str!("version_11.sql"),
     ],
-    // A batch changes a few pages for each host, and a block fills its last page only in part. Small
-    // pages waste little on both.
+    // A batch changes a few pages for each host, and a block fills its last page only in part.
+    // Small pages waste little space in both cases.
     page_bytes: 1_024,
-    // A batch of a large fleet changes more pages than any cache holds, each of them once.
+    // A larger cache would not help: a large fleet's batch changes more pages than any cache holds,
+    // and each of them only once.
     cache_bytes: 4 << 20,
-    // Large, so that a page that several batches changed is written back once.
+    // A large log lets a page that several batches changed be checkpointed only once.
     log_bytes: 64 << 20,
 };
 
@@ -65,7 +67,7 @@ pub(super) fn resource_id(
     find.query_row([resource], |row| row.get(0)).optional()
 }
 
-/// Reads the position that `table` holds.
+/// Reads the stream position stored in `table`.
 pub(crate) fn read_position(
     connection: &Connection,
     table: &str,
@@ -75,7 +77,7 @@ pub(crate) fn read_position(
     Ok(columns.and_then(position_from_columns))
 }
 
-/// Writes the position that `table` holds.
+/// Stores a stream position in `table`.
 pub(crate) fn write_position(
     connection: &Connection,
     table: &str,
@@ -89,7 +91,8 @@ pub(crate) fn write_position(
         .map(drop)
 }
 
-/// Reads the clock that decides what is old. In an older file it stands at the last write.
+/// Reads the clock that decides which data has expired. An older file has none, and its clock
+/// starts at the last write.
 pub(crate) fn read_clock(connection: &Connection) -> rusqlite::Result<SteadyClock> {
     let stored =
         connection.query_row("SELECT state FROM clock", [], |row| row.get(0)).optional()?;

@@ -1,17 +1,18 @@
-//! The numbers of history. Pure.
+//! Decimal numbers, in which history stores all values.
 //!
-//! A value keeps its hundredths, and below 10 four significant digits. Sums of such decimals are exact
-//! up to 18 digits, so they do not depend on the order of the samples, as sums of floats would.
+//! A value is rounded to hundredths, or below 10 to four significant digits. Sums of such decimals
+//! are exact up to 18 digits, so unlike sums of floats they do not depend on the order of the
+//! samples.
 
 use std::cmp::Ordering;
 
-/// Most digits by which an `i64` can be shifted inside an `i128`.
+/// The maximum number of decimal digits by which an `i64` can be shifted inside an `i128`.
 const MAX_SHIFT: u32 = 19;
 
 /// The powers of ten up to this one are exact as floats.
 const MAX_EXACT_POWER: u16 = 22;
 
-/// `digits` × 10^`exponent`. Equal numbers may differ in both.
+/// `digits` × 10^`exponent`. Two equal numbers may differ in both fields.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Decimal {
     pub(super) digits: i64,
@@ -25,7 +26,7 @@ impl Decimal {
         let scaled = if exponent.unsigned_abs() <= MAX_EXACT_POWER {
             scale(value, -exponent)
         } else {
-            // One power could leave the range of floats.
+            // Scale in two steps, because a single power of ten could overflow a float.
             scale(scale(value, -exponent / 2), exponent / 2 - exponent)
         };
         #[expect(clippy::cast_possible_truncation, reason = "it has at most 18 digits")]
@@ -47,7 +48,7 @@ impl Decimal {
         parsed.clamp(f64::MIN, f64::MAX)
     }
 
-    /// Quicker than [`to_f64`](Self::to_f64), and may differ from it in the last bits.
+    /// Faster than [`to_f64`](Self::to_f64), from which it may differ in the last bits.
     #[expect(clippy::cast_precision_loss, reason = "it is an approximation")]
     pub(super) fn approximate(self) -> f64 {
         scale(self.digits as f64, self.exponent)
@@ -92,7 +93,7 @@ impl Decimal {
         }
     }
 
-    /// The quotient, rounded as a value is. `count` is above 0.
+    /// The quotient, rounded like a stored value. `count` must be above 0.
     pub(super) fn divided_by(self, count: u64) -> Self {
         #[expect(clippy::cast_precision_loss, reason = "only its size matters")]
         let about = Self::of(self.to_f64() / count as f64);
@@ -109,7 +110,8 @@ impl Decimal {
         exact().unwrap_or(about)
     }
 
-    /// The digits of both for one exponent. Of a number that is far smaller, the last ones are lost.
+    /// The digits of both numbers at a common exponent, and that exponent. If one number is far
+    /// smaller, it loses its last digits.
     fn beside(self, other: Self) -> (i128, i128, i16) {
         if self.exponent < other.exponent {
             let (other, one, exponent) = other.beside(self);
@@ -154,7 +156,7 @@ impl PartialEq for Decimal {
 
 impl Eq for Decimal {}
 
-/// The place of the last digit that a value of this size keeps.
+/// The exponent of the last digit that a value of this magnitude keeps.
 fn exponent_for(size: f64) -> i16 {
     if size == 0.0 || (10.0..1e13).contains(&size) {
         return -2;
@@ -164,7 +166,8 @@ fn exponent_for(size: f64) -> i16 {
     if size < 10.0 { first - 3 } else { (first - 17).max(0) }
 }
 
-/// `value` × 10^`exponent`. It divides, as negative powers are not exact.
+/// `value` × 10^`exponent`. A negative exponent divides, because negative powers of ten are not
+/// exact as floats.
 fn scale(value: f64, exponent: i16) -> f64 {
     let power = 10_f64.powi(exponent.unsigned_abs().into());
     if exponent < 0 { value / power } else { value * power }

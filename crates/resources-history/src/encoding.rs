@@ -1,5 +1,8 @@
-//! What the bytes of blocks and of fresh samples share: integers of variable length, and a checksum.
-//! SQLite notices damage to its own structure, but none inside a value.
+//! The binary encoding that blocks and fresh samples share: variable-length integers and a
+//! checksum.
+//!
+//! The checksum is needed because SQLite detects damage to its own structure, but not inside a
+//! value.
 
 use resources_store::is_damage;
 use rusqlite::ffi;
@@ -15,10 +18,10 @@ impl From<Damaged> for rusqlite::Error {
     }
 }
 
-/// Is called with damage that work went around.
+/// A callback for damage that an operation skipped instead of failing.
 pub(super) type OnDamage<'a> = &'a dyn Fn(&rusqlite::Error);
 
-/// Reports damage and goes on without the value, so that it costs no others.
+/// Turns damage into `None` after reporting it, so that one damaged value does not cost the others.
 pub(super) fn unless_damaged<T>(
     result: rusqlite::Result<T>,
     on_damage: OnDamage<'_>,
@@ -41,7 +44,7 @@ pub(super) fn put(bytes: &mut Vec<u8>, mut number: u64) {
     bytes.push(number.to_le_bytes()[0]);
 }
 
-/// Appends a number with its sign in the lowest bit.
+/// Appends a number in zigzag encoding, which has the sign in the lowest bit.
 pub(super) fn put_signed(bytes: &mut Vec<u8>, number: i64) {
     put(bytes, ((number << 1) ^ (number >> 63)).cast_unsigned());
 }
@@ -52,13 +55,13 @@ pub(super) fn sealed(mut bytes: Vec<u8>) -> Vec<u8> {
     bytes
 }
 
-/// The bytes before their checksum.
+/// Verifies the checksum, and returns the bytes before it.
 pub(super) fn unsealed(bytes: &[u8]) -> Result<&[u8], Damaged> {
     let (content, checksum) = bytes.split_last_chunk().ok_or(Damaged)?;
     (crc32fast::hash(content).to_le_bytes() == *checksum).then_some(content).ok_or(Damaged)
 }
 
-/// The bytes that are not read yet.
+/// A cursor over the bytes that are not decoded yet.
 #[derive(Debug)]
 pub(super) struct Input<'a>(pub(super) &'a [u8]);
 

@@ -1,4 +1,5 @@
-//! How far history reaches, and what it lacks.
+//! The types in which the API reports the state of history: how far back it reaches, and what it
+//! did not store.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,12 +12,13 @@ pub struct HistoryExtent {
     /// The limit of its size; absent without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
-    /// Whether it is larger than that, and the rest is too new to delete.
+    /// Whether history is larger than that, and its remaining data is too new to delete.
     pub is_above_limit: bool,
     /// How much of a file of an older format is migrated; absent when there is nothing to migrate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub migrated_percentage: Option<u8>,
-    /// What it did not store in the last hour: of up to 20 hosts whole samples, of up to 20 single values.
+    /// What history did not store in the last hour: whole samples of up to 20 hosts, and single
+    /// values of up to 20 hosts.
     pub left_out: Vec<LeftOut>,
 }
 
@@ -28,21 +30,21 @@ pub struct TierExtent {
     pub tier: Box<str>,
     /// For how long it is to be kept.
     pub kept_ms: u64,
-    /// Where it begins, if that is later: older values were deleted to make room, or are from a format
-    /// without this tier.
+    /// Where the tier begins, if that is later than its retention implies: older values were
+    /// deleted to free space, or come from a file format without this tier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
 }
 
-/// Something of one host that history did not store.
+/// Samples or values of one host that history did not store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct LeftOut {
     /// The name of the host.
     pub host: Box<str>,
-    /// Why.
+    /// Why they were not stored.
     pub reason: LeftOutReason,
-    /// Of single values, the name of the first.
+    /// For single values, the name of the first one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
     /// How many whole samples, or how many values of the last sample.

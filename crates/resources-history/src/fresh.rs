@@ -1,7 +1,7 @@
-//! Samples that are not in blocks yet, and their table.
+//! Encodes and stores fresh samples: those that are committed, but not yet packed into blocks.
 //!
-//! A batch adds one row for each host, where it would change a block of each series and tier. A row
-//! holds samples of one hour, in the order of their arrival:
+//! This lets a batch add one row for each host, instead of changing a block of each series and
+//! tier. A row holds samples of one hour, in the order of their arrival:
 //!
 //! ```text
 //! each sample: milliseconds since the start of the hour
@@ -34,7 +34,8 @@ pub(super) struct Value {
     pub(super) value: Decimal,
 }
 
-/// Appends a sample to those of its hour. The ids of resources are above 0.
+/// Appends a sample to the encoded `samples` of its hour. Resource ids are above 0, as 0 ends the
+/// sample.
 pub(super) fn append(samples: &mut Vec<u8>, time_ms: u64, values: &[(i64, Decimal)]) {
     put(samples, time_ms % HOUR_MS);
     for (resource_id, value) in values {

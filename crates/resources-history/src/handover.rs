@@ -1,13 +1,13 @@
-//! The messages that the live view has read, on their way to history.
+//! Passes the messages that the live view has read on to history.
 //!
-//! Each reader of the stream costs the broker as much as it costs us. So history takes its messages
-//! from here, already decoded, for as long as it keeps up. The live view never waits for it: when
-//! too much has gathered, the oldest messages are dropped, and history has to [`join`](Handover::join)
-//! again.
+//! Each subscription to the stream costs the broker as much as it costs this server. So history
+//! takes its messages from this queue, already decoded, for as long as it keeps up. The live view
+//! never waits for history: when the queue is full, the oldest messages are dropped, and history
+//! must [`join`](Handover::join) again.
 //!
-//! The queue is always an unbroken part of the stream. History joins at a message that both have, known
-//! by offset and fingerprint. Offsets are never counted on: NATS may skip some, and a stream that was
-//! created again repeats them.
+//! The queue always holds a contiguous part of the stream. History joins at a message that both
+//! sides have, identified by offset and fingerprint. Offsets alone are not enough: NATS may skip
+//! some, and a recreated stream repeats them.
 
 use std::collections::VecDeque;
 use std::sync::{LazyLock, Mutex, PoisonError};
@@ -18,13 +18,14 @@ use resources_core::contract::{AnalysedSample, AnalysisMessage};
 use resources_core::telemetry::metrics::{self, Gauge};
 use tokio::sync::Notify;
 
-/// Memory for the messages that wait: about four seconds of 10,000 hosts.
+/// The memory for waiting messages: about four seconds of 10,000 hosts.
 const MAX_BYTES: usize = 128 << 20;
 
-/// How long a message may wait, in milliseconds. A small hub never needs [`MAX_BYTES`].
+/// How long a message may wait. This bounds the queue on a small hub, which never reaches
+/// [`MAX_BYTES`].
 const MAX_WAIT_MS: u64 = 10_000;
 
-/// Memory after which a chunk is complete.
+/// A chunk is complete once its messages take this much memory.
 const CHUNK_BYTES: usize = 1 << 20;
 
 /// Messages that wait for the thread of history: here, or in a chunk.
@@ -41,7 +42,7 @@ pub struct Received {
     pub topic: Box<str>,
     pub body: Bytes,
     pub offset: Option<u64>,
-    /// Its samples, when the live view has decoded them from `body`.
+    /// The message's samples, if the live view has decoded them from `body`.
     pub decoded: Option<Box<AnalysisMessage>>,
 }
 
@@ -56,7 +57,7 @@ impl Received {
         self.offset.map(|offset| Position::of(offset, &self.body))
     }
 
-    /// About what it takes in memory. Decoded, its texts and lists take twice as much as their JSON.
+    /// Estimates the message's memory. Decoded texts and lists take twice as much as their JSON.
     fn bytes(&self) -> usize {
         let samples = self.decoded.as_ref().map_or(1, |message| message.earlier.len() + 1);
         3 * self.body.len() + samples * size_of::<AnalysedSample>()
@@ -72,10 +73,10 @@ pub struct Handover {
 
 #[derive(Debug, Default)]
 struct Queue {
-    /// With the time at which each was read, in milliseconds.
+    /// Each message with the time at which it was read, in milliseconds.
     messages: VecDeque<(u64, Received)>,
     bytes: usize,
-    /// Whether history has every message before these.
+    /// Whether history has every message that precedes the queue.
     is_joined: bool,
 }
 
@@ -93,16 +94,18 @@ impl Handover {
         self.changed.notify_one();
     }
 
-    /// Notes that the next message will not follow the last one.
+    /// Empties the queue, because the next message will not directly follow the last one.
     pub fn interrupt(&self) {
         self.change(|queue| *queue = Queue::default());
         self.changed.notify_one();
     }
 
-    /// Lets history continue here behind `last`, if the queue has that message.
+    /// Lets history continue from this queue after the message at `last`. Returns `false` if the
+    /// queue does not have that message.
     pub fn join(&self, last: Position) -> bool {
         self.change(|queue| {
-            // Unsorted for some seconds after the stream was created again, which only delays a join.
+            // The queue is unsorted for a few seconds after the stream was recreated, which only
+            // delays a join.
             let found = queue.messages.binary_search_by_key(&Some(last.offset), |(_, m)| m.offset);
             let is_last = |at: &usize| queue.messages[*at].1.position() == Some(last);
             let Some(at) = found.ok().filter(is_last) else { return false };
@@ -114,7 +117,8 @@ impl Handover {
         })
     }
 
-    /// The next chunk, which may be empty. `None` when messages before it are missing.
+    /// The next chunk, which may be empty. Returns `None` when history lacks messages that precede
+    /// it.
     pub fn take(&self) -> Option<Vec<Received>> {
         self.change(|queue| {
             let (mut chunk, before) = (queue.is_joined.then(Vec::new)?, queue.bytes);
@@ -133,7 +137,7 @@ impl Handover {
     }
 
     fn change<T>(&self, change: impl FnOnce(&mut Queue) -> T) -> T {
-        // No holder panics half-way through a change.
+        // No code panics halfway through a change, so a poisoned lock is safe to use.
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         let before = queue.waiting();
         let outcome = change(&mut queue);

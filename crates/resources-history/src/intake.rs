@@ -1,5 +1,5 @@
-//! Brings the stream of analyses to the writer: from the live view while history keeps up, and over a
-//! subscription of its own while it is behind.
+//! Delivers the stream of analyses to the writer: through the live view's handover while history
+//! keeps up, and through a subscription of its own while history is behind.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -14,10 +14,11 @@ use crate::handover::{Handover, Received, WAITING};
 /// Messages that the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// How long messages of the live view gather, so that they share one wake-up of the writer.
+/// How long messages of the live view are collected, so that they share one wake-up of the writer.
 const LINGER: Duration = Duration::from_millis(50);
 
-/// Sends the writer every message after `last` once, in order, until `stop` or the writer's end.
+/// Sends the writer every message after `last` once and in order, until `stop` or until the writer
+/// ends.
 ///
 /// # Errors
 /// When the bus is closed before that.
@@ -35,7 +36,8 @@ pub(super) async fn run(
         () = chunks.closed() => {}
         failure = intake.alternate(bus) => return Err(failure),
     }
-    // A stream in memory ends with this process, so the next start could not read these again.
+    // Drain the handover: an in-memory stream ends with this process, so the next start could not
+    // read these messages again.
     while let Some(chunk) = handover.take().filter(|chunk| !chunk.is_empty())
         && let Ok(room) = chunks.reserve().await
     {
@@ -47,7 +49,7 @@ pub(super) async fn run(
 struct Intake<'a> {
     handover: &'a Handover,
     chunks: &'a Sender<Vec<Received>>,
-    /// The last message that the writer was sent, or that history had at the start.
+    /// The last message that was sent to the writer, or that history had at startup.
     last: Option<Position>,
 }
 
@@ -63,7 +65,7 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Reads the stream until the live view has the last message that was read.
+    /// Reads the stream until the handover has the last message that was read.
     async fn catch_up(&mut self, bus: &Bus) -> Result<(), Failure> {
         let start = self.last.map_or(Start::First, Start::After);
         let mut analyses = bus.subscribe(Source::Analyses(start), PREFETCH);
@@ -84,13 +86,13 @@ impl<'a> Intake<'a> {
             let receipt = deliveries.last().map(|delivery| delivery.receipt);
             self.send(room, deliveries.into_iter().map(Received::from).collect());
             if let Some(receipt) = receipt {
-                // On a stream this only asks for more.
+                // On a stream, an acknowledgement only asks for more messages.
                 analyses.acknowledge_through(receipt).await;
             }
         }
     }
 
-    /// Takes the messages of the live view until some are missing.
+    /// Forwards the messages of the handover until it has dropped some.
     async fn follow(&mut self) {
         loop {
             let room = self.room().await;
@@ -104,11 +106,12 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Room for one chunk. It is reserved before messages are taken, so that a stop loses none.
+    /// Reserves a slot in the writer's channel. This happens before messages are taken, so that a
+    /// stop loses none.
     async fn room(&self) -> Permit<'a, Vec<Received>> {
         match self.chunks.reserve().await {
             Ok(room) => room,
-            // `run` ends with the writer.
+            // The writer has ended, which `run` notices and handles.
             Err(_) => std::future::pending().await,
         }
     }

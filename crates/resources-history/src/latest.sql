@@ -1,5 +1,5 @@
--- The last analysis of each host as it arrived. A server that starts shows the hosts that were silent
--- before with it.
+-- The last analysis of each host, as it arrived. At startup the server uses it to show hosts that
+-- are offline.
 
 CREATE TABLE latest (
     host_id INTEGER PRIMARY KEY,
@@ -7,7 +7,8 @@ CREATE TABLE latest (
     body BLOB NOT NULL
 ) STRICT;
 
--- The last one of each host that has labels and the like: a tracker sends them about once a minute.
+-- The last analysis of each host that has its labels and system facts, which a tracker sends about
+-- once a minute.
 CREATE TABLE facts (
     host_id INTEGER PRIMARY KEY,
     timestamp_ms INTEGER NOT NULL,

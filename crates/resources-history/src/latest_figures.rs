@@ -1,11 +1,11 @@
-//! The last value of each figure that the scripts of a host send.
+//! Keeps the last value of each custom metric that the scripts of a host send.
 
 use resources_core::contract::{Analysis, Figure};
 
 use crate::defaults::FIGURE_SHOWN_MS;
 use serde::{Deserialize, Serialize};
 
-/// The last value of a figure of a script.
+/// The last value of a custom metric from a script.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct LatestFigure {
@@ -20,15 +20,16 @@ pub struct LatestFigure {
     pub timestamp_ms: u64,
 }
 
-/// A value that is older than the last one by less than this came late; by more, a clock was set back.
+/// A value that is older than the known one by less than this arrived late, and is ignored. If it
+/// is older by more, the clock was set back, and it replaces the known value.
 const LATE_MS: u64 = 3_600_000;
 
-/// At most [`Figure::MOST`], by name; the oldest makes room for another.
+/// At most [`Figure::MOST`] custom metrics, sorted by name. The oldest is evicted.
 #[derive(Debug, Clone, Default)]
 pub struct LatestFigures(Vec<LatestFigure>);
 
 impl LatestFigures {
-    /// Takes the figures of `analysis` that are newer than those known.
+    /// Takes the custom metrics of `analysis` that are newer than the known values.
     pub fn update(&mut self, analysis: &Analysis) {
         let timestamp_ms = analysis.timestamp_ms;
         for Figure { name, value, unit } in analysis.figures.iter().cloned() {
@@ -36,7 +37,7 @@ impl LatestFigures {
         }
     }
 
-    /// Takes a figure from history, unless a newer one is known.
+    /// Takes a value from history, unless a newer one is known.
     pub fn restore(&mut self, figure: LatestFigure) {
         self.put(figure, u64::MAX);
     }
@@ -61,7 +62,7 @@ impl LatestFigures {
         &self.0
     }
 
-    /// Those to show beside a sample of `sampled_ms`; `None` without any.
+    /// The values to show with a sample taken at `sampled_ms`; `None` if there are none.
     pub fn shown(&self, sampled_ms: u64) -> Option<Vec<LatestFigure>> {
         let is_shown = |figure: &&LatestFigure| {
             sampled_ms.saturating_sub(figure.timestamp_ms) < FIGURE_SHOWN_MS

@@ -1,20 +1,21 @@
-//! What every host reported, stored in SQLite.
+//! The time-series database of Resources, which stores in SQLite what every host reported.
 //!
-//! The `intake` brings the stream of analyses from where history ends to the `writer`, which has a
-//! thread of its own: a backlog never holds up the live view. Its `recorder`
-//! skips samples that arrived before (`counted`), and writes each batch in one transaction with its
-//! position in the stream. So a server that is killed continues without a gap and counts nothing twice.
+//! The `intake` reads the stream of analyses from the stored position, and passes it to the
+//! `writer`. The writer has its own thread, so a backlog never delays the live view. Its `recorder`
+//! skips duplicate samples (`sequences`), and writes each batch in one transaction with its stream
+//! position. So a server that is killed continues without a gap and counts nothing twice.
 //!
-//! A value moves through three places, and `values` reads them as one:
+//! A value moves through three stages, which `values` reads as one:
 //!
-//! 1. `unwritten`: the open batch, in memory.
+//! 1. `pending`: the open batch, in memory.
 //! 2. `fresh`: one row for each batch and host.
-//! 3. `packed`: a compressed `block` for each series, `tier` and span of time, which the `packer` makes
-//!    when an hour is over.
+//! 3. `partition`: a compressed `block` for each series, `tier` and span of time, which the
+//!    `packer` writes when an hour is over.
 //!
-//! `rows` migrates older formats. `retention` deletes what is old, except the `alert_minutes`, and `room`
-//! newer blocks when the disk is full or history too large. `alerts` has the tables of alerts and
-//! silences, which are in the same file, and `spans` those of uptime.
+//! `legacy` migrates older file formats. `retention` deletes expired data, except for the samples
+//! that `alert_minutes` keeps. `eviction` deletes newer blocks when the disk is full or history is
+//! too large. The same file also has the tables of `alerts`, and the `spans` from which uptime is
+//! computed.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -86,7 +87,7 @@ use reserve::Reserve;
 use room::Cuts;
 use writer::Writer;
 
-/// The offset of the last analysis that the history in this file has, while its server runs.
+/// The stream offset of the last analysis in this history file. Its server may be running.
 ///
 /// # Errors
 /// When the file cannot be read.
@@ -100,7 +101,7 @@ pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
     Ok(position.map(|position| position.offset))
 }
 
-/// How many samples of a host the history in this file counts, while its server runs.
+/// How many samples of `host` this history file has counted. Its server may be running.
 ///
 /// # Errors
 /// When the file cannot be read.
@@ -110,8 +111,8 @@ pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u6
     Ok(read::Runs::of(view, host)?.map_or(0, |runs| runs.counted))
 }
 
-/// Decodes bytes as a block and as fresh samples, whatever their checksum. Returns how many buckets and
-/// values they have.
+/// Decodes arbitrary bytes as a block and as fresh samples, ignoring the checksum, for fuzzing.
+/// Returns how many buckets and values they hold.
 pub fn decode_any(bytes: &[u8]) -> usize {
     let block = block::Block::decode(Tier::Raw, 0, &encoding::sealed(bytes.to_vec()));
     let steps = rollup::Steps { range_ms: 0..u64::MAX / 2, step_ms: 1_000 };
@@ -121,7 +122,7 @@ pub fn decode_any(bytes: &[u8]) -> usize {
     count
 }
 
-/// History as the rest of the server sees it. Cloning is cheap.
+/// The handle through which the rest of the server reads history and its state. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub struct History {
     state: watch::Receiver<HistoryState>,
@@ -137,13 +138,13 @@ struct Stored {
 }
 
 impl History {
-    /// No history.
+    /// A history that is turned off.
     #[must_use]
     pub fn off() -> Self {
         Self { state: watch::channel(HistoryState::Off).1, stored: None }
     }
 
-    /// History whose file cannot be opened now, for this reason.
+    /// A history whose file cannot be opened now, for this reason.
     pub fn unavailable(reason: &str) -> Self {
         Self {
             state: watch::channel(HistoryState::Lagging { reason: reason.into() }).1,
@@ -151,13 +152,14 @@ impl History {
         }
     }
 
-    /// What was deleted to make room on the disk, for people.
+    /// Describes the data that was evicted to free disk space; `None` if there is none.
     pub fn deleted(&self) -> Option<String> {
         let progress = self.progress()?;
         progress.cuts.describe(progress.retention, now_ms())
     }
 
-    /// Its limits, how far back its tiers reach, and what it lacks; `None` when it is off.
+    /// The limits of history, how far back its tiers reach, and what it lacks; `None` when it is
+    /// off.
     pub async fn extent(&self) -> Option<HistoryExtent> {
         let (Stored { reader, left_out, max_bytes, .. }, now_ms) =
             (self.stored.as_ref()?, now_ms());
@@ -171,7 +173,7 @@ impl History {
             since_ms: (limited.of(tier) < retention.of(tier))
                 .then(|| now_ms / 1_000 * 1_000 - ms(limited.of(tier))),
         };
-        // A file that cannot be read is reported as such.
+        // An error is ignored here, because an unreadable file is reported elsewhere.
         let values = reader.read(move |connection| read::left_out_values(connection, now_ms)).await;
         Some(HistoryExtent {
             tiers: Tier::ALL.map(tier).into(),
@@ -182,13 +184,13 @@ impl History {
         })
     }
 
-    /// Whether it is written, now and whenever that changes.
+    /// Watches whether history is being written.
     #[must_use]
     pub fn state(&self) -> watch::Receiver<HistoryState> {
         self.state.clone()
     }
 
-    /// Reads it; `None` when it is off.
+    /// The reader of the database; `None` when history is off.
     #[must_use]
     pub fn reader(&self) -> Option<&Reader> {
         self.stored.as_ref().map(|stored| &stored.reader)
@@ -198,24 +200,23 @@ impl History {
         self.stored.as_ref().map(|stored| *stored.progress.borrow())
     }
 
-    /// How long each tier is kept: as configured, or shorter when its disk or memory was full.
-    /// `None` when it is off.
+    /// How long each tier is kept: as configured, or less if the disk or memory was full. `None`
+    /// when history is off.
     #[must_use]
     pub fn retention(&self) -> Option<Retention> {
         self.progress().map(|progress| progress.cuts.limit(progress.retention, now_ms()))
     }
 
-    /// Resolves once a sample or removal later than `time_ms` was written since the start, with the
-    /// time of the newest one; `None` when none will be.
+    /// Waits until this process has written a sample or removal that is later than `time_ms`, and
+    /// returns the time of the newest one. Returns `None` when no more will be written.
     pub async fn written_after(&self, time_ms: Option<u64>) -> Option<u64> {
         let mut progress = self.stored.as_ref()?.progress.clone();
         let written = progress.wait_for(|progress| progress.newest_ms > time_ms).await;
         written.ok()?.newest_ms
     }
 
-    /// How far it is behind, in milliseconds: the age of the newest sample that can be read while
-    /// some wait to be written, else 0. `None` when it is off, or when nothing was written since the
-    /// start.
+    /// How far history is behind: while samples wait to be written, the age of the newest readable
+    /// sample, and otherwise 0. `None` when history is off, or has written nothing since startup.
     #[must_use]
     pub fn behind_ms(&self, now_ms: u64) -> Option<u64> {
         match self.progress()? {
@@ -228,24 +229,24 @@ impl History {
     }
 }
 
-/// How far writing is.
+/// The writer's progress, which it shares with [`History`].
 #[derive(Debug, Default, Clone, Copy)]
 struct Progress {
-    /// Time of the newest sample or removal written since the start.
+    /// The time of the newest sample or removal written since startup.
     newest_ms: Option<u64>,
-    /// The same of the open batch.
+    /// The time of the newest sample or removal in the open batch.
     newest_in_batch_ms: Option<u64>,
     /// Whether samples were received that are not written.
     is_waiting: bool,
     retention: Retention,
     cuts: Cuts,
-    /// How far the migration of an older format is, while there is one.
+    /// The progress of the migration from an older format, while it runs.
     migrated_percentage: Option<u8>,
-    /// Whether history is too large, and nothing more may be deleted.
+    /// Whether history is too large, and nothing more may be evicted.
     is_above_limit: bool,
 }
 
-/// An open history, before [`run`](Self::run) writes it.
+/// A history that is open, but not written until [`run`](Self::run) is called.
 #[derive(Debug)]
 pub struct Recording {
     recorder: Recorder,
@@ -280,15 +281,15 @@ impl Recording {
         Ok((Self { recorder, state, progress, reader, waiting_readers }, history))
     }
 
-    /// For a caller that gives it the messages itself.
+    /// Returns the recorder, for a caller that feeds it messages directly.
     pub fn into_recorder(self) -> Recorder {
         self.recorder
     }
 
-    /// Writes what the stream holds after the stored position, and what arrives, until `stop`.
+    /// Writes the stream's messages from the stored position on, until `stop`.
     ///
     /// # Errors
-    /// When the bus is closed before that, or the thread ends by itself.
+    /// When the bus is closed before that, or the writer's thread panics.
     pub async fn run(
         self,
         bus: Bus,
@@ -296,7 +297,7 @@ impl Recording {
         stop: CancellationToken,
     ) -> Result<(), Failure> {
         let Self { recorder, state, progress, reader, waiting_readers } = self;
-        // Ends with the server, and may end before it.
+        // A child token, because history may end before the server and must not stop it.
         let stop = stop.child_token();
         let last = recorder.position();
         let mut writer = Writer::new(recorder, state, progress, stop.clone());
@@ -305,7 +306,8 @@ impl Recording {
         WAITING.set(0);
         let work = move |chunks| async move {
             let recorder = writer.run(chunks).await;
-            // The last connection deletes the write-ahead log, which one that only reads cannot.
+            // The last connection to close deletes the write-ahead log, which a read-only
+            // connection cannot do. So the readers close first.
             reader.close_idle();
             drop(recorder);
         };

@@ -1,4 +1,5 @@
-//! The table of blocks.
+//! Reads, merges and deletes the rows of the table `block`, which is divided into one partition for
+//! each tier and one for the samples that alerts keep.
 
 use std::ops::ControlFlow;
 
@@ -12,24 +13,24 @@ use super::tier::Tier;
 /// The ids of a host and of a resource.
 pub(super) type SeriesId = (i64, i64);
 
-/// The first start from (2) on of any block on a shelf (1), with the first host that has one there.
+/// The start and host of the first block in a partition (1), from a start (2) and host (3) on.
 pub(super) const NEXT_START: &str = "SELECT start_s, host_id FROM block \
      WHERE width_s = ?1 AND (start_s, host_id) >= (?2, ?3) ORDER BY start_s, host_id LIMIT 1";
 
-/// The block on a shelf (1) with a start (2), of a host (3) and resource (4).
+/// The block in a partition (1) with a start (2), host (3) and resource (4).
 pub(super) const BLOCK: &str = "SELECT data FROM block \
      WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 AND resource_id = ?4";
 
-/// Blocks that are read and deleted together.
+/// A set of blocks that are read and expire together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shelf {
     Of(Tier),
-    /// Single samples that their tier no longer has, from around the starts of alerts.
+    /// Raw samples from around the starts of alerts, which the raw tier no longer has.
     AlertMinutes,
 }
 
 impl Shelf {
-    /// All, in the order in which they give up their room.
+    /// All partitions, in the order in which they are evicted.
     pub(super) const ALL: [Self; 5] = [
         Self::Of(Tier::Raw),
         Self::Of(Tier::TenSeconds),
@@ -45,7 +46,7 @@ impl Shelf {
         }
     }
 
-    /// Its value in the columns `width_s`.
+    /// The partition's value in the column `width_s`.
     pub(super) const fn key(self) -> i64 {
         match self {
             Self::Of(tier) => (tier.width_ms() / 1_000).cast_signed(),
@@ -53,7 +54,7 @@ impl Shelf {
         }
     }
 
-    /// Its content, for people.
+    /// The partition's content, as messages name it.
     pub(super) const fn words(self) -> &'static str {
         match self {
             Self::Of(tier) => tier.words(),
@@ -66,7 +67,7 @@ impl Shelf {
         time_ms / 1_000 - time_ms / 1_000 % self.tier().span_s()
     }
 
-    /// The first start and host, from these on, that have a block.
+    /// The start and host of the first block from the given pair on.
     pub(super) fn next(
         self,
         connection: &Connection,
@@ -76,7 +77,7 @@ impl Shelf {
         next.query_row((self.key(), start_s, host_id), |row| row.try_into()).optional()
     }
 
-    /// The first start from `from_s` on that has a block.
+    /// The start of the first block from `from_s` on.
     pub(super) fn next_start_s(
         self,
         connection: &Connection,
@@ -137,7 +138,7 @@ impl Shelf {
         Ok(())
     }
 
-    /// Whether it has a block of a series.
+    /// Whether the partition has a block of a series that starts no later than `until_s`.
     pub(super) fn has(
         self,
         connection: &Connection,
@@ -157,7 +158,7 @@ impl Shelf {
         Ok(false)
     }
 
-    /// Merges buckets of its tier, which are in order, into the blocks of a series. A damaged block
+    /// Merges sorted buckets of the partition's tier into the blocks of a series. A damaged block
     /// is replaced.
     pub(super) fn merge(
         self,
@@ -181,8 +182,8 @@ impl Shelf {
         Ok(())
     }
 
-    /// Deletes up to `most` blocks of a host that have one start, and calls `before` with the resource
-    /// of each. Returns how many there were.
+    /// Deletes up to `limit` blocks with the given start and host, and first calls `before` with
+    /// the resource id of each. Returns how many it deleted.
     pub(super) fn delete(
         self,
         connection: &Connection,

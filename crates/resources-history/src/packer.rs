@@ -1,7 +1,7 @@
-//! Moves fresh samples into the blocks of all tiers, one host and hour at a time.
+//! Packs fresh samples into the blocks of all tiers, one host and hour at a time.
 //!
-//! Compressing has a high price for each block and a low one for each value. So an hour is packed once,
-//! when it is over; late samples of it are merged in later.
+//! Compression costs much for each block and little for each value. So an hour is packed once, when
+//! it is over, and its late samples are merged in afterwards.
 
 use std::collections::BTreeMap;
 
@@ -15,50 +15,52 @@ use super::packed::Shelf;
 use super::rollup::{Rollup, roll_up};
 use super::tier::{HOUR_S, Tier};
 
-/// How long after its end an hour waits for samples that are on their way.
+/// How long after its end an hour waits for samples that are still in transit.
 const GRACE_S: u64 = 60;
 
-/// How long late samples are collected before their blocks are written again, and how long an hour
-/// waits after it failed.
+/// How long late samples are collected before their blocks are rewritten. An hour that failed to
+/// pack waits as long.
 pub(super) const COLLECT_MS: u64 = 600_000;
 
-/// An hour of one host does not wait with more bytes than these: every chart of it reads them all.
+/// An hour of one host is packed early when it has more bytes than this, because every chart of
+/// that hour reads them all.
 const MAX_WAITING_BYTES: usize = 2 << 20;
 
 /// A transaction takes no further row once it has this many values or series.
 const MAX_VALUES: usize = 1_000_000;
 const MAX_SERIES: usize = 5_000;
 
-/// Knows which hours have fresh samples.
+/// Tracks which hours have fresh samples, and packs them when they are due.
 #[derive(Debug, Default)]
 pub(super) struct Packer {
-    /// By hour and host.
+    /// The hours with fresh samples, by hour and host id.
     waiting: BTreeMap<(u64, i64), Waiting>,
-    /// Whether that includes the rows that others wrote.
+    /// Whether `waiting` includes the rows that this packer was not told about, such as those of an
+    /// earlier process.
     has_looked: bool,
 }
 
 #[derive(Debug, Default)]
 struct Waiting {
-    /// When its first row was written; 0 if that is unknown.
+    /// When the hour's first row was written; 0 if that is unknown.
     since_ms: u64,
     bytes: usize,
 }
 
 impl Packer {
-    /// Notes a row that was written.
+    /// Registers a row of fresh samples that was written.
     pub(super) fn note(&mut self, hour_s: u64, host_id: i64, bytes: usize, now_ms: u64) {
         let new = Waiting { since_ms: now_ms, bytes: 0 };
         self.waiting.entry((hour_s, host_id)).or_insert(new).bytes += bytes;
     }
 
-    /// Notes that rows have changed their host.
+    /// Makes the next step scan the table again, because rows have moved to another host.
     pub(super) const fn look_again(&mut self) {
         self.has_looked = false;
     }
 
-    /// Packs one hour of one host that is over at `now_ms`, and has waited for `collect_ms`. Says
-    /// whether there was one.
+    /// Packs one hour of one host, if the hour is over at `now_ms` and has waited for `collect_ms`.
+    /// Returns whether there was such an hour.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -76,7 +78,7 @@ impl Packer {
         });
         let Some((&(hour_s, host_id), waiting)) = due else { return Ok(false) };
         let packed = pack(connection, hour_s, host_id, on_damage);
-        // One that keeps failing does not hold up the others.
+        // After a failure the hour waits again, so that it does not hold up the others.
         if packed.inspect_err(|_| *waiting = Waiting { since_ms: now_ms, bytes: 0 })? {
             self.waiting.remove(&(hour_s, host_id));
         }
@@ -99,7 +101,7 @@ impl Packer {
     }
 }
 
-/// Says whether the whole hour is packed.
+/// Packs the fresh samples of one host and hour. Returns whether it packed all of them.
 fn pack(
     connection: &mut Connection,
     hour_s: u64,
@@ -125,7 +127,7 @@ fn pack(
             unless_damaged(decoded, on_damage)?;
         }
     }
-    // First, so that the blocks get their pages.
+    // Delete the rows first, so that the blocks reuse their pages.
     for row in taken {
         transaction.prepare_cached("DELETE FROM fresh WHERE rowid = ?1")?.execute([row])?;
     }

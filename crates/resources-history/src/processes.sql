@@ -1,5 +1,5 @@
--- The busiest processes of each host, for questions about the past: of every five minutes those of the
--- sample with most CPU in use.
+-- The busiest processes of each host: for every five minutes, those of the sample with the highest
+-- CPU usage.
 
 CREATE TABLE processes (
     host_id INTEGER NOT NULL,

@@ -1,5 +1,7 @@
-//! Queries. Each reads by keys alone and a bounded number of rows at a time, so that no query keeps
-//! the write-ahead log from being written back.
+//! The queries that the API and the live view run on history.
+//!
+//! Each query uses only indexes and reads a bounded number of rows at a time, so that none keeps
+//! the write-ahead log from being checkpointed.
 
 mod chart;
 mod columns;

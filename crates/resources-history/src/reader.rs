@@ -1,4 +1,4 @@
-//! Reads the database beside the thread that writes it.
+//! Runs queries on a small pool of read-only connections, while the writer's thread keeps writing.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -12,16 +12,18 @@ use tokio::time::timeout;
 use super::unwritten::Unwritten;
 use super::values::View;
 
-/// Most reads at a time. Each needs a thread, and the writer shares its cores with them.
+/// The maximum number of concurrent reads. Each needs a thread, and competes with the writer for
+/// cores.
 const MAX_READS: usize = 4;
 
 /// How long a read waits for others to end.
 const WAIT_LIMIT: Duration = Duration::from_secs(5);
 
-/// Most readers that wait for a commit. Further readers get the tables as they are.
+/// The maximum number of readers that wait for a commit. Further readers get the tables as they
+/// are.
 const MAX_WAITING: usize = 16;
 
-/// How long a reader waits for a commit: the disk may be full.
+/// How long a reader waits for a commit, which never comes while the disk is full.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A reader that the writer wakes once the tables are current.
@@ -37,20 +39,20 @@ struct Shared {
     idle: Mutex<Vec<Connection>>,
     unwritten: Arc<Unwritten>,
     to_writer: mpsc::Sender<WaitingReader>,
-    /// After the connections, which are closed first.
+    /// Declared after the connections, which must be dropped first.
     database: Arc<Database>,
 }
 
-/// Why nothing was read.
+/// Why a read failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// Too many others read.
+    /// Too many other reads are running.
     #[error("too many reads of history at a time; try again")]
     Busy,
-    /// The database did not answer.
+    /// The database returned an error.
     #[error("history could not be read: {0}")]
     Database(#[from] rusqlite::Error),
-    /// The read panicked, or the server stops.
+    /// The read panicked, or the server is stopping.
     #[error("a read of history was aborted")]
     Aborted,
 }
@@ -61,7 +63,8 @@ impl Reader {
         Self::beside(database, Arc::default()).0
     }
 
-    /// Reads a database and the open batch of its recorder. The receiver is for the writer.
+    /// Reads a database together with the open batch of its recorder. The returned receiver is for
+    /// the writer.
     pub(super) fn beside(
         database: Arc<Database>,
         unwritten: Arc<Unwritten>,
@@ -71,8 +74,8 @@ impl Reader {
         (Self(Arc::new(Shared { permits, idle, unwritten, to_writer, database })), waiting)
     }
 
-    /// Has the open batch committed, unless it has just begun. Call this before reading runs, processes
-    /// or uptime, which unlike values cannot be read from the batch.
+    /// Asks the writer to commit the open batch, unless that has only just begun. Call this before
+    /// reading runs, processes or uptime, which unlike values cannot be read from the batch.
     pub async fn refresh(&self) {
         let (reader, woken) = oneshot::channel();
         if self.0.to_writer.try_send(reader).is_ok() {
@@ -80,16 +83,15 @@ impl Reader {
         }
     }
 
-    /// The database it reads.
     pub fn database(&self) -> &Database {
         &self.0.database
     }
 
-    /// Runs `work` on a thread where it may block, with a connection that only reads. At most 4
-    /// at a time; others wait, up to 5 s.
+    /// Runs `work` with a read-only connection, on a thread where it may block. At most 4 reads run
+    /// at a time, and others wait for up to 5 s.
     ///
-    /// While a statement or transaction of the read is open it sees one state of the database, and
-    /// the write-ahead log cannot be written back. Keep long reads rare.
+    /// While a statement or transaction is open, the read sees one state of the database, and the
+    /// write-ahead log cannot be checkpointed. Keep long reads rare.
     ///
     /// # Errors
     /// See [`ReadError`].
@@ -125,7 +127,7 @@ impl Reader {
         Ok(read.await.map_err(|_| ReadError::Aborted)??)
     }
 
-    /// As [`read`](Self::read), for values: `work` also sees the samples that are not written yet.
+    /// Like [`read`](Self::read), but `work` also sees the samples that are not committed yet.
     pub async fn read_values<T, W>(&self, work: W) -> Result<T, ReadError>
     where
         T: Send + 'static,
@@ -151,7 +153,8 @@ impl Shared {
     }
 }
 
-/// SQLite would compile a cached statement again for each new range that is bound to it.
+/// Without this setting, SQLite would compile a cached statement again for each new range that is
+/// bound to it.
 fn with_stable_plans(connection: Connection) -> rusqlite::Result<Connection> {
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     Ok(connection)

@@ -1,4 +1,7 @@
-//! Collects samples, and writes each batch in one transaction.
+//! Collects samples into a batch, and writes each batch in one transaction.
+//!
+//! Between batches the recorder also does the upkeep of the database, one small step at a time: it
+//! packs, migrates, expires and evicts. The `writer` decides when each of these happens.
 
 mod host;
 mod hosts;
@@ -35,33 +38,34 @@ pub(super) use left_out::LeftOutHosts;
 pub(crate) use removal::current_name;
 use removal::removed_ms;
 
-/// A sample may be this far ahead of our clock, in milliseconds. Beyond that its clock is wrong.
+/// How far a sample may be ahead of our clock. Beyond that, its host's clock is wrong.
 const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
 
-/// Bytes in memory after which a batch is full.
+/// A batch is full when it takes this much memory.
 const MAX_BYTES: usize = 32 << 20;
 
-/// Bytes from which a batch gains little by growing, while a longer write would hold up the stream.
+/// A batch of this size gains little by growing, and a longer write would hold up the stream.
 const LARGE_BYTES: usize = 4 << 20;
 
-/// About what a series takes in memory.
+/// The approximate memory of one cached series.
 const SERIES_BYTES: usize = 150;
 
-/// Messages after which a batch is full: a server that is killed reads at most so many again.
+/// A batch is full at this many messages, so a server that is killed reads at most as many again.
 const MAX_MESSAGES: u64 = 100_000;
 
-/// Ranges of sequences in memory, of all runs together, at about 50 bytes each. With more a batch
-/// is full, and after its write they are read from the database again.
+/// The maximum number of sequence ranges in memory, over all runs, at about 50 bytes each. At this
+/// number a batch is full. After its commit the ranges are dropped, and read from the database on
+/// demand.
 const MAX_RANGES: usize = 250_000;
 
-/// Bounds of history.
+/// The configured limits of history.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// How long rows are kept.
+    /// How long each tier is kept.
     pub retention: Retention,
-    /// Most hosts that send at a time.
+    /// The maximum number of hosts that send at the same time.
     pub max_hosts: usize,
-    /// Above this size the oldest values are deleted, the finest first.
+    /// Above this size the oldest values are evicted, beginning with the finest tier.
     pub max_bytes: Option<u64>,
 }
 
@@ -71,15 +75,15 @@ impl Default for Limits {
     }
 }
 
-/// Writes history. Analyses are in the database once [`commit`](Self::commit) returned. A recorder
-/// that is dropped before that leaves no trace of the batch, nor of its position in the stream.
+/// Writes history. Analyses are in the database once [`commit`](Self::commit) has returned. A
+/// recorder that is dropped before that leaves no trace of the batch or of its stream position.
 ///
-/// Memory is bounded: by the hosts and their limited series, a batch by its bytes,
-/// runs by their ranges.
+/// Its memory is bounded: hosts and their series have limits, a batch is limited in bytes, and runs
+/// are limited in ranges.
 #[derive(Debug)]
 pub struct Recorder {
     connection: Connection,
-    /// After the connection, which is closed first.
+    /// Declared after the connection, which must be dropped first.
     database: Arc<Database>,
     limits: Limits,
     hosts: Hosts,
@@ -87,12 +91,13 @@ pub struct Recorder {
     unwritten: Arc<Unwritten>,
     left_out: Arc<LeftOutHosts>,
     batch: Batch,
-    /// Samples that the batch has of a message that failed half-way.
+    /// How many samples of the current message are already in the batch, if that message failed
+    /// halfway.
     samples_added: usize,
-    /// A removal that came after the batch.
+    /// A removal that follows the batch in the stream.
     removal: Option<removal::Unwritten>,
     position: Option<Position>,
-    /// Time of the newest sample since the start, by its host's clock.
+    /// The time of the newest sample since startup, by its host's clock.
     newest_ms: Option<u64>,
     clock: SteadyClock,
     packer: Packer,
@@ -101,13 +106,13 @@ pub struct Recorder {
     sweep: Sweep,
     room: Room,
     counts: Counts,
-    /// Reused for the names of series.
+    /// A reused buffer for the names of series.
     name: String,
-    /// Reused for the values of a sample, with the ids of their resources.
+    /// A reused buffer for the values of a sample, with their resource ids.
     values: Vec<(i64, Decimal)>,
 }
 
-/// The messages since the last commit.
+/// Statistics of the messages since the last commit.
 #[derive(Debug, Default)]
 struct Batch {
     messages: u64,
@@ -122,9 +127,9 @@ struct Batch {
 /// Samples and values that were not stored.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub struct Counts {
-    /// Samples that arrived before.
+    /// Duplicates of samples that are already stored.
     pub duplicates: u64,
-    /// Samples more than a day ahead of our clock, or older than every tier keeps.
+    /// Samples more than a day ahead of our clock, or older than the retention of every tier.
     pub impossible_times: u64,
     /// Analyses skipped because there are too many hosts.
     pub skipped_hosts: u64,
@@ -183,7 +188,6 @@ impl Recorder {
         &self.left_out
     }
 
-    /// How long values are kept, and how large history may be.
     pub(super) const fn limits(&self) -> Limits {
         self.limits
     }
@@ -193,7 +197,7 @@ impl Recorder {
         self.batch.hosts
     }
 
-    /// Whether history ends with this process.
+    /// Whether history is lost when this process ends.
     pub(super) fn is_in_memory(&self) -> bool {
         self.database.is_in_memory()
     }
@@ -204,7 +208,7 @@ impl Recorder {
         self.position
     }
 
-    /// What was not stored since the last call.
+    /// Counts what was not stored since the last call.
     pub fn take_counts(&mut self) -> Counts {
         std::mem::take(&mut self.counts)
     }
@@ -224,7 +228,7 @@ impl Recorder {
         self.batch.bytes >= LARGE_BYTES
     }
 
-    /// Whether the batch has to be committed before the next message.
+    /// Whether the batch must be committed before the next message is received.
     #[must_use]
     pub const fn is_full(&self) -> bool {
         self.has_batch()
@@ -234,19 +238,19 @@ impl Recorder {
                 || self.removal.is_some())
     }
 
-    /// Time of the newest sample in the batch, by its host's clock and at most ours, or of the
-    /// removal of a host, in milliseconds.
+    /// The time of the newest sample or removal in the batch. A sample's time is by its host's
+    /// clock, capped at ours.
     #[must_use]
     pub fn newest_ms(&self) -> Option<u64> {
         self.batch.newest_ms.max(self.removal.as_ref().map(|removal| removal.until_ms))
     }
 
-    /// Adds one message to the batch: its routing key, body and offset in the stream. An invalid
-    /// one is skipped: the live feed rejects it.
+    /// Adds one message to the batch, given its routing key, body and stream offset. An invalid
+    /// message is skipped, because the live feed rejects it.
     ///
     /// # Errors
-    /// When the database cannot be read. The call must then be repeated before a commit; it goes on at
-    /// the sample that failed.
+    /// When the database cannot be read. The call must then be repeated before a commit, and
+    /// continues at the sample that failed.
     pub fn receive(
         &mut self,
         topic: &str,
@@ -265,7 +269,8 @@ impl Recorder {
         self.receive_decoded(message.as_ref(), body, offset, now_ms)
     }
 
-    /// The same for the `message` that was decoded from `body`; `None` when it is invalid.
+    /// Like [`receive`](Self::receive), for a `message` that is already decoded from `body`.
+    /// `message` is `None` when the body is invalid.
     pub(super) fn receive_decoded(
         &mut self,
         message: Option<&AnalysisMessage>,
@@ -276,7 +281,8 @@ impl Recorder {
         if let Some(message) = message {
             for sample in message.earlier.iter().skip(self.samples_added) {
                 let AnalysedSample { analysis, lists, .. } = sample;
-                // Without a body it is not stored whole. Only its facts outlive the newest sample.
+                // An earlier sample is never the host's latest, so it needs a body only if it has
+                // the labels and system facts, which the newest sample may lack.
                 let facts =
                     analysis.system.as_ref().and_then(|_| serde_json::to_vec(analysis).ok());
                 self.add_analysis(analysis, lists, &facts.unwrap_or_default().into(), now_ms)?;
@@ -293,14 +299,16 @@ impl Recorder {
         Ok(())
     }
 
-    /// The time that decides which rows are old: that of our clock, unless it has jumped or is far
-    /// ahead of every sample. Then it may be wrong, and all of history would be deleted. `None`
-    /// before the first sample.
+    /// The time that decides which rows have expired; `None` before the first sample.
+    ///
+    /// This is our clock, unless that has jumped or is far ahead of every sample. Such a clock may
+    /// be wrong, and would delete all of history.
     fn retention_now_ms(&mut self, now_ms: u64) -> Option<u64> {
         Some(self.clock.follow(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
     }
 
-    /// Whether a sample of this time can be kept.
+    /// Whether a sample's time is plausible: not far in the future, and within the retention of
+    /// some tier.
     fn is_possible(&mut self, timestamp_ms: u64, now_ms: u64) -> bool {
         if timestamp_ms > now_ms + MAX_AHEAD_MS {
             return false;
@@ -310,7 +318,7 @@ impl Recorder {
         timestamp_ms / 1_000 >= self.limits.retention.oldest_of_all_s(by_ms)
     }
 
-    /// The name that a host has now which was called `host` at `sampled_ms`; `None` when it was
+    /// The current name of the host that was called `host` at `sampled_ms`; `None` if it has been
     /// removed since.
     fn name_now<'a>(
         &self,
@@ -327,7 +335,7 @@ impl Recorder {
         Ok(current_name(&self.connection, host, sampled_ms)?.map(Cow::Owned))
     }
 
-    /// Adds one sample to the batch. After an error it is not in it.
+    /// Adds one sample to the batch. After an error the sample is not in the batch.
     fn add_analysis(
         &mut self,
         analysis: &Analysis,
@@ -336,7 +344,8 @@ impl Recorder {
         now_ms: u64,
     ) -> rusqlite::Result<()> {
         let (sent_as, timestamp_ms) = (analysis.host.as_str(), analysis.timestamp_ms);
-        // Before its sequence counts as seen: it may arrive again once the clocks are right.
+        // Check this before the sequence number is counted, as the sample may arrive again once the
+        // clocks are right.
         if !self.is_possible(timestamp_ms, now_ms) {
             self.counts.impossible_times += 1;
             self.left_out.note(sent_as, LeftOutReason::ImpossibleTime, now_ms);
@@ -344,7 +353,8 @@ impl Recorder {
         }
         let Some(name) = self.name_now(sent_as, timestamp_ms)? else { return Ok(()) };
         let (name, connection) = (&*name, &self.connection);
-        // By the times of samples, as a backlog has days of coming and going hosts within minutes.
+        // Measure time by the samples: a backlog replays days of hosts coming and going within
+        // minutes.
         let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
         let silence_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
         let sending = (name, timestamp_ms.min(now_ms).saturating_add(silence_ms));
@@ -395,7 +405,7 @@ impl Recorder {
             self.counts.skipped_series += u64::from(count);
         }
         host.figures.update(analysis);
-        // One with a former name in it is of no use after a restart.
+        // An analysis with a former host name in it is of no use after a restart.
         if name == sent_as {
             host.note_latest(analysis, body);
         }
@@ -406,12 +416,11 @@ impl Recorder {
         Ok(())
     }
 
-    /// Writes the batch, in one transaction with its position in the stream, and then the removal of
-    /// a host, if there is one.
+    /// Writes the batch in one transaction with its stream position, and then the pending removal
+    /// of a host, if there is one.
     ///
     /// # Errors
-    /// When the database cannot be written. The call may be repeated: what is written is not written
-    /// again.
+    /// When the database cannot be written. The call may be repeated, and writes nothing twice.
     pub fn commit(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         if self.batch.messages > 0 {
             self.commit_batch(now_ms)?;
@@ -439,7 +448,7 @@ impl Recorder {
         write::descriptions(&transaction, &self.hosts, now_ms)?;
         write::spans(&transaction, &mut self.hosts, !self.database.is_in_memory())?;
         write_clock(&transaction, self.clock)?;
-        // For the next process, which has nothing of a database in memory.
+        // Only the next process reads these, and it cannot see an in-memory database.
         if !self.database.is_in_memory() {
             write::latest(&transaction, &self.hosts, now_ms)?;
             write::lists(&transaction, &self.hosts, now_ms)?;
@@ -462,13 +471,13 @@ impl Recorder {
         Ok(())
     }
 
-    /// Lets the time until `now_ms` pass, for tests.
+    /// Moves the retention clock to `now_ms`, for tests.
     #[cfg(test)]
     pub(super) const fn run_until(&mut self, now_ms: u64) {
         self.clock = SteadyClock::at(now_ms);
     }
 
-    /// The connection that writes, for tests that limit its room.
+    /// The connection that writes, for tests that limit the database's size.
     #[cfg(test)]
     pub(super) const fn connection(&self) -> &Connection {
         &self.connection

@@ -1,4 +1,4 @@
--- Hosts that were removed or renamed. Samples from before that may still arrive.
+-- Hosts that were removed or renamed. Their earlier samples may still arrive.
 
 CREATE TABLE removed (
     host TEXT PRIMARY KEY,

@@ -1,4 +1,4 @@
-//! Repairs the file of history, and says which hosts lost which time.
+//! Repairs the history file, and reports which hosts lost which times.
 
 mod values;
 
@@ -13,7 +13,7 @@ use super::tier::Tier;
 use super::{catalog, rows};
 use values::{delete_damaged, missing_blocks, read_values, series_name, time};
 
-/// Most gaps of a tier that are listed.
+/// The maximum number of gaps of one tier that the report lists.
 const MAX_LISTED: usize = 10;
 
 /// How history is repaired.
@@ -36,7 +36,7 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
     for names in ["host", "resource"].into_iter().filter(|table| !is_whole(table)) {
         nameless += restore_names(new, old, names)?;
     }
-    // A new run would get the id of a lost one, and its samples would count as known.
+    // A new run would get the id of a lost run, and its samples would then count as duplicates.
     new.execute("DELETE FROM taken WHERE run_id NOT IN (SELECT id FROM run)", [])?;
     if read_clock(new).is_err() {
         new.execute("DELETE FROM clock", [])?;
@@ -92,7 +92,7 @@ fn finish(new: &Connection, old: &Connection, saved: &[Saved]) -> rusqlite::Resu
     Ok(report)
 }
 
-/// What people miss when rows of `table` are lost; `None` for what comes again by itself.
+/// Describes the data that is lost with rows of `table`; `None` for data that comes back by itself.
 fn content(table: &str) -> Option<&'static str> {
     match table {
         "block" => Some("blocks of values"),
@@ -117,8 +117,8 @@ fn content(table: &str) -> Option<&'static str> {
     }
 }
 
-/// Reads lost rows of the table `names` from its index. Deletes the rows that refer to a name that is
-/// still lost, as a new name would get its id; returns how many.
+/// Recovers lost rows of the table `names` from its index. Then deletes the rows that refer to a
+/// name that is still lost, because a new name would get its id. Returns how many it deleted.
 fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::Result<usize> {
     let indexed =
         format!("SELECT id, name FROM {names} INDEXED BY sqlite_autoindex_{names}_1 ORDER BY name");
@@ -141,7 +141,7 @@ fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::R
     tables.iter().map(|table| new.execute(&delete(table), [])).sum()
 }
 
-/// A gap in a table of an older format.
+/// Describes a gap in a table of an older format.
 fn describe(connection: &Connection, tier: Tier, gap: &Gap) -> String {
     let place = |key: &Option<Key>| {
         let [host, resource, Value::Integer(time_s)] = key.as_deref()? else { return None };

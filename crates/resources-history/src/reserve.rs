@@ -1,11 +1,12 @@
-//! A file that holds room for the day when the disk is full: deleting rows needs some, too.
+//! Reserves disk space in a file, which is deleted when the disk is full. Deleting rows needs free
+//! space too.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use resources_store::Disk;
 
-/// Size of the reserve, on a disk that is at least 20 times as large.
+/// The size of the reserve. On a small disk it is at most a twentieth of the disk.
 const RESERVE_BYTES: u64 = 16 << 20;
 
 #[derive(Debug)]
@@ -16,12 +17,12 @@ impl Reserve {
         Self(history.with_added_extension("reserve"))
     }
 
-    /// Gives its room back. Returns whether it had any.
+    /// Frees the reserved space. Returns whether there was any.
     pub(super) fn release(&self) -> bool {
         fs::remove_file(&self.0).is_ok()
     }
 
-    /// Takes its room, if `disk` can spare it.
+    /// Reserves the space, if `disk` can spare it.
     pub(super) fn keep(&self, disk: Disk) {
         let bytes = RESERVE_BYTES.min(disk.total_bytes / 20);
         if disk.free_bytes > disk.scarce_bytes() + bytes

@@ -1,6 +1,7 @@
-//! Deletes what is old, a little at a time, in repeated walks through all tables.
+//! Deletes expired data a little at a time, in repeated sweeps through all tables.
 //!
-//! A block is deleted when all of it is old, so a tier holds up to one span more than it has to.
+//! A block is deleted only when all of it has expired, so a tier holds up to one span more than its
+//! retention.
 
 use std::time::Duration;
 
@@ -15,23 +16,25 @@ use super::tier::{Retention, Tier};
 use super::{alert_minutes, rows, spans};
 use crate::defaults::UPTIME_KEPT_MS;
 
-/// Most rows a step deletes.
+/// The maximum number of rows that one step deletes.
 pub(super) const MAX_ROWS: usize = 2_000;
 
-/// Most runs, hosts or resources a step looks at.
+/// The maximum number of runs, hosts or resources that one step examines.
 const MAX_LOOKS: usize = 500;
 
-/// Most old series a step looks at: for each it may look for every block.
+/// The maximum number of old series that one step examines. It is low because each may need a
+/// search through all spans of blocks.
 const MAX_SERIES_LOOKS: usize = 50;
 
-/// Pause between two walks.
+/// The pause between two sweeps.
 const PAUSE_MS: u64 = 600_000;
 
-/// A run without a sample for this long is deleted: the stream keeps messages for a day by default,
-/// and a tracker its backlog for as long as its buffer lasts.
+/// A run is deleted after this long without a sample. Until then duplicates can arrive: the stream
+/// keeps messages for a day by default, and a tracker keeps its backlog for as long as its buffer
+/// lasts.
 const RUN_RETENTION: Duration = Duration::from_secs(8 * 24 * 3_600);
 
-/// Where the walk is.
+/// The progress of a sweep through the tables.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Sweep {
     stage: Stage,
@@ -39,23 +42,23 @@ pub(super) struct Sweep {
 
 #[derive(Debug, Clone, Copy)]
 enum Stage {
-    /// At the blocks of the tier with this index.
+    /// Deletes the blocks of the tier with this index.
     Blocks(usize),
-    /// After the lists of processes of this host.
+    /// Deletes the lists of processes of the hosts after this id.
     Processes(i64),
-    /// After the spans of uptime of this host.
+    /// Deletes the uptime spans of the hosts after this id.
     Spans(i64),
-    /// At the samples that alerts keep of this hour and host.
+    /// Deletes the samples that alerts no longer keep, from this hour and host on.
     AlertMinutes((u64, i64)),
-    /// After this run.
+    /// Deletes old runs after this id.
     Runs(i64),
-    /// After this series.
+    /// Deletes empty series after this one.
     Series(SeriesId),
-    /// After this host.
+    /// Deletes hosts without data after this id.
     Hosts(i64),
-    /// After this resource.
+    /// Deletes unused resources after this id.
     Resources(i64),
-    /// Until this time.
+    /// Waits until this time.
     Paused(u64),
 }
 
@@ -65,7 +68,7 @@ impl Default for Stage {
     }
 }
 
-/// Ids of deleted rows that the recorder has in memory.
+/// The ids of deleted rows that the recorder may have cached.
 #[derive(Debug, Default)]
 pub(super) struct Deleted {
     pub(super) runs: Vec<i64>,
@@ -80,7 +83,7 @@ impl Deleted {
 }
 
 impl Sweep {
-    /// Deletes a few rows, and returns the pages they leave when there are many.
+    /// Deletes a few rows. When many pages are free, it returns some to the file system.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -116,7 +119,8 @@ impl Sweep {
             }
             Stage::AlertMinutes(from) => minutes_without_alert(&transaction, from)?,
             Stage::Runs(after) => runs(&transaction, after, now_ms, &mut deleted.runs)?,
-            // Until they are migrated, rows may be all that refers to a host or a resource.
+            // Legacy rows may be the only references to a host or a resource, so wait until they
+            // are migrated.
             Stage::Series(_) if rows::exist(&transaction)? => paused,
             Stage::Series(after) => {
                 series(&transaction, after, retention.oldest_of_all_s(now_ms), &mut deleted.series)?
@@ -129,14 +133,15 @@ impl Sweep {
         };
         transaction.commit()?;
         self.stage = next;
-        // The recorder has to learn of what is deleted. The next step tries this again.
+        // Do not fail here, because the recorder must learn what was deleted. The next step tries
+        // again.
         if let Err(error) = return_spare_pages(connection) {
             on_damage(&error);
         }
         Ok(deleted)
     }
 
-    /// Skips the table in which a step failed with `error`, if that is damaged: others still grow.
+    /// If a step failed because of damage, skips that table, because the other tables still grow.
     pub(super) fn skip_damage(&mut self, error: &rusqlite::Error, now_ms: u64) {
         if is_damage(error) {
             self.stage = match self.stage {
@@ -146,14 +151,14 @@ impl Sweep {
         }
     }
 
-    /// Whether it pauses between two walks.
+    /// Whether it is pausing between two sweeps.
     pub(super) const fn is_paused(&self, now_ms: u64) -> bool {
         matches!(self.stage, Stage::Paused(until_ms) if now_ms < until_ms)
     }
 }
 
-/// Deletes all old blocks, lists of processes and spans. Hosts, runs and resources stay, so a batch
-/// may be open.
+/// Deletes all expired blocks, lists of processes and spans. Hosts, runs and resources stay, so a
+/// batch may be open.
 pub(super) fn delete_old_values(
     connection: &mut Connection,
     retention: &Retention,
@@ -167,7 +172,7 @@ pub(super) fn delete_old_values(
     Ok(())
 }
 
-/// Deletes a few of the blocks that end before a time. Says whether there may be more.
+/// Deletes a few of the blocks that end before `before_s`. Returns whether there may be more.
 pub(super) fn blocks(
     transaction: &Transaction<'_>,
     shelf: Shelf,
@@ -188,8 +193,8 @@ pub(super) fn blocks(
     Ok(true)
 }
 
-/// Deletes the lists of processes before a time, of the next few hosts. Returns the last of those, or
-/// `None` after the last of all.
+/// Deletes the lists of processes before `before_s` for the next few hosts. Returns the id of the
+/// last host that it visited, or `None` at the end of the table.
 pub(super) fn processes(
     transaction: &Transaction<'_>,
     after: i64,
@@ -201,7 +206,7 @@ pub(super) fn processes(
     walk(transaction, "host", after, |id| delete.execute((id, before_s)), &mut Vec::new())
 }
 
-/// Deletes those of the next few hours whose alerts are gone.
+/// Visits the next few hours of samples that alerts kept, and deletes those whose alerts are gone.
 fn minutes_without_alert(
     transaction: &Transaction<'_>,
     mut from: (u64, i64),
@@ -222,7 +227,7 @@ fn minutes_without_alert(
     Ok(Stage::AlertMinutes(from))
 }
 
-/// Deletes those of the next few runs that had no sample for long.
+/// Visits the next few runs, and deletes those that have had no sample for a long time.
 fn runs(
     transaction: &Transaction<'_>,
     after: i64,
@@ -241,7 +246,8 @@ fn runs(
     Ok(last.map_or(Stage::Series((i64::MIN, i64::MIN)), Stage::Runs))
 }
 
-/// Deletes those of the next few series without a value since `before_s` that have none left.
+/// Visits the next few series without a value since `before_s`, and deletes those that have no
+/// values left.
 fn series(
     transaction: &Transaction<'_>,
     after: SeriesId,
@@ -275,7 +281,7 @@ fn series(
     Ok(next)
 }
 
-/// Deletes those of the next few hosts that have no data.
+/// Visits the next few hosts, and deletes those that have no data.
 fn hosts(
     transaction: &Transaction<'_>,
     after: i64,
@@ -300,7 +306,7 @@ fn hosts(
     Ok(last.map_or(Stage::Resources(i64::MIN), Stage::Hosts))
 }
 
-/// Deletes those of the next few resources that no host has.
+/// Visits the next few resources, and deletes those that no host has.
 fn resources(transaction: &Transaction<'_>, after: i64) -> rusqlite::Result<Option<i64>> {
     let mut delete = transaction.prepare_cached(
         "DELETE FROM resource WHERE id = ?1
@@ -309,8 +315,9 @@ fn resources(transaction: &Transaction<'_>, after: i64) -> rusqlite::Result<Opti
     walk(transaction, "resource", after, |id| delete.execute([id]), &mut Vec::new())
 }
 
-/// Calls `delete`, which spares rows in use and returns how many it deleted, with the id of each of
-/// the next few rows of `table`. Returns the last id, or `None` at the end of the table.
+/// Calls `delete` with the id of each of the next few rows of `table`. `delete` must spare rows in
+/// use, and return how many rows it deleted. Returns the last id, or `None` at the end of the
+/// table.
 fn walk(
     transaction: &Transaction<'_>,
     table: &str,

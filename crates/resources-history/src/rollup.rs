@@ -1,13 +1,13 @@
-//! All values of one bucket in four numbers. Pure.
+//! Summarises the values of one bucket in four numbers: minimum, maximum, total and count.
 //!
-//! They can be merged, so late samples fit in any order, in every tier.
+//! Such roll-ups can be merged, so late samples can be added in any order, in every tier.
 
 use std::ops::Range;
 
 use super::decimal::Decimal;
 use super::tier::Tier;
 
-/// The values of one series in some time. The default has none.
+/// The summary of one series' values in some span of time. The default has no values.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Rollup {
     pub minimum: Decimal,
@@ -20,7 +20,8 @@ pub struct Rollup {
 /// A roll-up with the start of its time, in milliseconds since the Unix epoch.
 pub(crate) type Bucket = (u64, Rollup);
 
-/// A range of time, divided from its start on. A read may merge the buckets of one step.
+/// A range of time, divided into equal steps from its start. A read may merge the buckets of one
+/// step.
 #[derive(Debug, Clone)]
 pub(super) struct Steps {
     pub(super) range_ms: Range<u64>,
@@ -34,19 +35,19 @@ impl Steps {
         Self { range_ms, step_ms: 1 }
     }
 
-    /// `time_ms` is in the range.
+    /// The end of the step that contains `time_ms`, which must be in the range.
     pub(super) const fn end_of_step_ms(&self, time_ms: u64) -> u64 {
         time_ms - (time_ms - self.range_ms.start) % self.step_ms + self.step_ms
     }
 }
 
 impl Rollup {
-    /// One that holds one value.
+    /// The roll-up of a single value.
     pub const fn of(value: Decimal) -> Self {
         Self { minimum: value, maximum: value, total: value, samples: 1 }
     }
 
-    /// Adds the values of another one.
+    /// Adds the values of `other`.
     pub fn merge(&mut self, other: &Self) {
         if self.samples == 0 {
             *self = *other;
@@ -58,7 +59,7 @@ impl Rollup {
         }
     }
 
-    /// The mean of its values, of which it has some.
+    /// The mean of the values. The roll-up must not be empty.
     pub fn average(&self) -> f64 {
         if self.minimum == self.maximum {
             return self.minimum.to_f64();
@@ -67,7 +68,8 @@ impl Rollup {
     }
 }
 
-/// Turns buckets in any order, of `tier` or a finer one, into those of `tier`: each once, oldest first.
+/// Merges buckets of `tier` or a finer tier, in any order, into sorted and unique buckets of
+/// `tier`.
 pub(super) fn roll_up(buckets: &mut Vec<Bucket>, tier: Tier) {
     for (start_ms, _) in buckets.iter_mut() {
         *start_ms = tier.bucket_ms(*start_ms);

@@ -1,7 +1,8 @@
-//! Deletes history that is not old yet: on a full disk, and above the limit of its size.
+//! Evicts history that has not expired yet, when the disk is full or history exceeds its size
+//! limit.
 //!
-//! The oldest blocks of the finest tier go first, as the coarser tiers still have their time. Each tier
-//! has a floor, so that another program that fills the disk does not cost all of history.
+//! The oldest blocks of the finest tier go first, as the coarser tiers still cover their time. Each
+//! tier has a floor, so that another program that fills the disk does not cost all of history.
 
 use std::time::{Duration, SystemTime};
 
@@ -14,7 +15,7 @@ use super::packed::Shelf;
 use super::retention;
 use super::tier::{Retention, Tier};
 
-/// What is never deleted to make room.
+/// The newest part of each tier, which is never evicted.
 const FLOOR: Retention = Retention([
     Duration::from_hours(1),
     Duration::from_hours(1),
@@ -22,23 +23,25 @@ const FLOOR: Retention = Retention([
     Duration::from_hours(90 * 24),
 ]);
 
-/// Why room is needed.
+/// Why space is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Need {
-    /// The disk is nearly full. Hours and the minutes of alerts stay.
+    /// The disk is nearly full. The hourly tier and the samples that alerts keep are spared.
     Scarce,
-    /// History is larger than it may be.
+    /// History exceeds `--history-max-size`.
     Limit,
-    /// History cannot be written. Freed pages stay in the file, where no other program can take them.
+    /// The disk is full, so history cannot be written. Freed pages stay in the file, where no other
+    /// program can take them.
     Full,
 }
 
-/// Where tiers begin later than their retention says, in seconds; 0 where they do not.
+/// The times, in seconds, at which tiers begin later than their retention implies; 0 where they do
+/// not.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Cuts {
-    /// What was before these times is deleted, in the order of [`Shelf::ALL`].
+    /// The data before these times was evicted, in the order of [`Partition::ALL`].
     before_s: [u64; 5],
-    /// Before this time an older format stored no single samples.
+    /// Before this time the file had an older format, which stored no raw samples.
     raw_since_s: u64,
 }
 
@@ -55,7 +58,7 @@ impl Cuts {
         Ok(cuts)
     }
 
-    /// How far back each tier reaches that is `configured` so.
+    /// The effective retention: `configured`, shortened to the cutoffs.
     pub(super) fn limit(self, configured: Retention, now_ms: u64) -> Retention {
         let mut limited = configured;
         let cuts = Shelf::ALL.into_iter().zip(self.before_s);
@@ -70,7 +73,8 @@ impl Cuts {
         limited
     }
 
-    /// What was deleted of what is `configured`, for people; `None` when nothing was.
+    /// Describes the evicted data that the `configured` retention would still have; `None` if there
+    /// is none.
     pub(super) fn describe(self, configured: Retention, now_ms: u64) -> Option<String> {
         let cut = Shelf::ALL.into_iter().zip(self.before_s).filter(|(shelf, before_s)| {
             let tier = if let Shelf::Of(tier) = shelf { *tier } else { Tier::Hour };
@@ -86,20 +90,21 @@ fn words(shelf: Shelf, before_s: u64) -> String {
     format!("{} before {}", shelf.words(), format_rfc3339_seconds(time))
 }
 
-/// Deletes history in steps.
+/// Evicts history in small steps.
 #[derive(Debug)]
 pub(super) struct Room {
     pub(super) cuts: Cuts,
     cut: Option<Cut>,
 }
 
-/// The deletion of the oldest span of one shelf.
+/// The eviction of the oldest span of one partition.
 #[derive(Debug, Clone, Copy)]
 struct Cut {
-    /// Its index in [`Shelf::ALL`].
+    /// The index in [`Partition::ALL`].
     shelf: usize,
     before_s: u64,
-    /// Lists of processes go with the minutes: after this host.
+    /// Lists of processes are evicted with the minute tier. This is the id of the last host that is
+    /// done.
     processes: Option<i64>,
 }
 
@@ -108,12 +113,13 @@ impl Room {
         Ok(Self { cuts: Cuts::read(connection)?, cut: None })
     }
 
-    /// Whether some series lack blocks that others of the same tier still have.
+    /// Whether an eviction is half done, so that some series lack blocks that others of the same
+    /// tier still have.
     pub(super) const fn is_cutting(&self) -> bool {
         self.cut.is_some()
     }
 
-    /// Deletes a few blocks. Says whether there were any above the floor.
+    /// Evicts a few blocks. Returns whether there were any above the floor.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -126,7 +132,8 @@ impl Room {
         }
         let Some(mut cut) = self.cut else { return Ok(false) };
         let shelf = Shelf::ALL[cut.shelf];
-        // Late samples may have begun a span that was deleted before.
+        // Late samples may have created blocks in a span that was already evicted, so the cutoff
+        // must not move back.
         let before_s = cut.before_s.max(self.cuts.before_s[cut.shelf]);
         let transaction = begin_write(connection)?;
         transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (shelf.key(), before_s))?;
@@ -148,7 +155,7 @@ impl Room {
     }
 }
 
-/// The oldest span of the first shelf that is above its floor.
+/// The oldest span of the first partition that has data above its floor.
 fn next_cut(connection: &Connection, need: Need, now_ms: u64) -> rusqlite::Result<Option<Cut>> {
     for (index, shelf) in Shelf::ALL.into_iter().enumerate() {
         if need == Need::Scarce && shelf == Shelf::AlertMinutes {

@@ -1,8 +1,9 @@
-//! The tables of formats 1 to 7, with a row for each bucket and values in hundredths, and their
-//! migration into blocks.
+//! Reads the legacy tables of formats 1 to 7, and migrates them into blocks. Those tables have one
+//! row for each bucket, with values in hundredths.
 //!
-//! Each step moves some rows in one transaction, and readers read both places. So the migration can
-//! end at any moment, needs no room for a copy, and its state is the rows that are left.
+//! Each step moves some rows in one transaction, and readers read both rows and blocks. So the
+//! migration can be interrupted at any moment, needs no space for a copy, and has no state other
+//! than the remaining rows.
 
 use std::ops::Range;
 
@@ -20,7 +21,7 @@ use super::tier::{Tier, hour_s};
 pub(super) const TABLES: [(Tier, &str); 3] =
     [(Tier::TenSeconds, "rollup_10s"), (Tier::Minute, "rollup_1m"), (Tier::Hour, "rollup_1h")];
 
-/// Most rows that a step moves.
+/// The maximum number of rows that one step moves.
 const MAX_ROWS: usize = 20_000;
 
 const COLUMNS: &str = "bucket_s, minimum, maximum, total, samples";
@@ -30,7 +31,8 @@ fn bucket(row: &Row<'_>) -> rusqlite::Result<Bucket> {
     let number = |column| row.get::<_, i64>(column);
     let (minimum, maximum, total) = (number(1)?, number(2)?, number(3)?);
     let samples = number(4)?.max(1);
-    // A small average had two decimals. It stays what it was, and gains no digits that its values lack.
+    // Older versions showed a small average with two decimals. Round it likewise, so that it gains
+    // no digits that its values lack.
     #[expect(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "it is small")]
     let total = match total / samples {
         -999..=999 => ((total as f64 / samples as f64).round() as i64).saturating_mul(samples),
@@ -60,7 +62,7 @@ pub(super) fn read(
     buckets.take(most).try_for_each(|bucket| bucket.map(&mut each))
 }
 
-/// The resource of the host that follows this one in any of the tables.
+/// The id of the host's next resource after the one in `after`, in any of the tables.
 pub(super) fn next_resource(
     connection: &Connection,
     after: SeriesId,
@@ -81,7 +83,7 @@ pub(super) fn exist(connection: &Connection) -> rusqlite::Result<bool> {
     connection.prepare_cached(any)?.exists([])
 }
 
-/// Moves all rows of one host, up to any damage.
+/// Migrates all rows of one host, stopping at any damage.
 pub(super) fn migrate_host(
     connection: &mut Connection,
     host_id: i64,
@@ -95,10 +97,10 @@ pub(super) fn migrate_host(
     Ok(())
 }
 
-/// Walks through the hosts.
+/// The progress of the migration, which goes host by host.
 #[derive(Debug, Default)]
 pub(super) struct Migration {
-    /// For each table, the first host that may have rows which can be read.
+    /// For each table, the id of the first host that may still have readable rows.
     from: [i64; 3],
     /// The share of the hosts that is done; `None` before the first step and after the last.
     pub(super) percentage: Option<u8>,
@@ -106,7 +108,7 @@ pub(super) struct Migration {
 }
 
 impl Migration {
-    /// Moves a few rows. Says whether there were any. Those that are damaged stay for a repair.
+    /// Migrates a few rows, and returns whether there were any. Damaged rows are left for a repair.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -163,7 +165,7 @@ impl Migration {
     }
 }
 
-/// Moves the first rows of a host. Says whether there were any.
+/// Moves the first rows of a host into blocks. Returns whether there were any.
 fn move_rows(
     connection: &mut Connection,
     (tier, table): (Tier, &str),
@@ -189,7 +191,7 @@ fn move_rows(
         }
     }
     let Some((resource_id, bucket_s)) = last else { return Ok(false) };
-    // First, so that the blocks get their pages.
+    // Delete the rows first, so that the blocks reuse their pages.
     transaction
         .prepare_cached(&format!(
             "DELETE FROM {table} WHERE host_id = ?1 AND (resource_id, bucket_s) <= (?2, ?3)"

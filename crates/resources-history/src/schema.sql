@@ -47,8 +47,8 @@ CREATE TABLE rollup_1h (
     PRIMARY KEY (host_id, resource_id, bucket_s)
 ) STRICT, WITHOUT ROWID;
 
--- The runs of each tracker, and which of their sequences are in the roll-ups, as ranges. A sample
--- whose sequence is in a range arrived before and does not count again.
+-- The runs of each tracker, and the ranges of their sequence numbers that are stored. A sample
+-- whose sequence number is in a range is a duplicate, and does not count again.
 CREATE TABLE run (
     id INTEGER PRIMARY KEY,
     host_id INTEGER NOT NULL,

@@ -1,7 +1,8 @@
-//! Which metrics of a sample history stores, and in which order they get its room. Pure.
+//! Decides which metrics of a sample history stores, and which go first when there are too many. It
+//! does no I/O.
 //!
-//! Room is counted in each sample, so names that are no longer sent take none. The host's own metrics,
-//! the figures of scripts and each list have room of their own.
+//! The limits apply to each sample, so names that are no longer sent do not count. The host's
+//! built-in metrics, the custom metrics and each list have separate limits.
 
 use std::fmt::Write as _;
 
@@ -10,16 +11,19 @@ use resources_core::metric::{Family, Metric, Sample};
 
 use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
 
-/// The family of the figures of scripts, which bring units of their own.
+/// The metric family of custom metrics, which bring their own units.
 const FIGURE: &str = "figure";
 
-/// The family of failed services. They come and go as items do, and have the room of a list.
+/// The metric family of failed services. They come and go like items, so they have the limit of a
+/// list.
 const FAILED: &str = "failed";
 
-/// How the names of internal series begin. No metric does, and no reader lists them.
+/// The first character of the names of internal series. No metric begins with it, and no query
+/// lists such series.
 pub(super) const INTERNAL: char = '#';
 
-/// The internal series that has the period of each list of a stacked `kind`, also of an empty list.
+/// The name of the internal series that records the period of each list of a stacked `kind`, even
+/// of an empty list.
 pub(super) fn periods_of(kind: &str) -> String {
     format!("{INTERNAL}{kind}")
 }
@@ -27,18 +31,18 @@ pub(super) fn periods_of(kind: &str) -> String {
 /// One value of one series.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Value<'a> {
-    /// As in the table `resource`.
+    /// The name in the table `resource`.
     pub(super) name: &'a str,
     pub(super) value: f64,
-    /// Its unit, unless its family has it.
+    /// `None` when the metric's family defines its unit.
     pub(super) unit: Option<&'a str>,
-    /// The period of its list.
+    /// The period of the list that the value belongs to.
     pub(super) every_ms: Option<u64>,
-    /// Otherwise it is left out.
+    /// Whether the value is within the limits. Otherwise it is left out.
     pub(super) has_room: bool,
 }
 
-/// Calls `each` with every value for history, those that matter most first. `name` is a buffer to reuse.
+/// Calls `each` with every value for history, the most important first. `name` is a reused buffer.
 pub(super) fn each_value(
     analysis: &Analysis,
     lists: &[List],
@@ -61,7 +65,7 @@ pub(super) fn each_value(
         each(Value { name, value: metric.value, unit, every_ms, has_room });
     };
     let (mut own, mut figures, mut failed) = (MAX_SERIES, Figure::MOST, MAX_LIST_SERIES);
-    // Last, as there may be hundreds.
+    // Network interfaces come last, as there may be hundreds.
     let mut traffic = Vec::new();
     Sample::from(analysis).each_metric(|metric| match metric.family.map(|family| family.kind) {
         _ if !metric.has_history() => {}
@@ -93,8 +97,9 @@ pub(super) fn each_value(
     }
 }
 
-/// Sorts the numbered metrics of `networks`, of which the walk yields one direction after the other.
-/// Most traffic comes first; then short names, as generated names are long.
+/// Sorts the numbered metrics of `networks`, which `each_metric` yields one direction after the
+/// other. The interfaces with most traffic come first, and then those with short names, as
+/// generated names are long.
 fn busiest_first(metrics: &mut [(usize, Metric<'_>)], networks: &[Network]) {
     let traffic = |one: &Network| one.received_bytes_per_second + one.transmitted_bytes_per_second;
     metrics.sort_by(|(a, _), (b, _)| {

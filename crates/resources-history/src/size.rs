@@ -1,16 +1,17 @@
-//! How large the database is, how it grows, and how it returns pages to the system.
+//! Measures the size and growth of the database, and returns free pages to the file system.
 
 use rusqlite::Connection;
 
 use super::tier::{HOUR_S, hour_s};
 
-/// Most pages that a step returns to the system.
+/// The maximum number of pages that one step returns to the file system.
 const MAX_FREED_PAGES: u64 = 1_024;
 
-/// Free pages that stay for new rows, at least.
+/// How many free pages are always kept for new rows.
 const MIN_FREE_PAGES: u64 = 1_024;
 
-/// Room that stays for each host: packing frees what its fresh samples need again in the next hour.
+/// The free space that is kept for each host. Packing frees the pages that its fresh samples need
+/// again in the next hour.
 const FRESH_BYTES: u64 = 1 << 20;
 
 const DAY_S: u64 = 24 * HOUR_S;
@@ -19,14 +20,14 @@ fn pragma(connection: &Connection, name: &str) -> rusqlite::Result<u64> {
     connection.pragma_query_value(None, name, |row| row.get(0))
 }
 
-/// The bytes of the pages that hold something.
+/// The size of the pages that are in use.
 pub(super) fn used_bytes(connection: &Connection) -> rusqlite::Result<u64> {
     let pages = pragma(connection, "page_count")?;
     Ok(pages.saturating_sub(pragma(connection, "freelist_count")?)
         * pragma(connection, "page_size")?)
 }
 
-/// Returns some free pages to the system, when there are far more than new rows will need.
+/// Returns some free pages to the file system, when there are far more than new rows will need.
 pub(super) fn return_spare_pages(connection: &Connection) -> rusqlite::Result<()> {
     let free = pragma(connection, "freelist_count")?;
     if free < MIN_FREE_PAGES + pragma(connection, "page_count")? / 4 {
@@ -39,15 +40,15 @@ pub(super) fn return_spare_pages(connection: &Connection) -> rusqlite::Result<()
     Ok(())
 }
 
-/// Returns a few free pages to the system, except those that stay for new rows. Says whether there
-/// were any.
+/// Returns a few free pages to the file system, except those that are kept for new rows. The result
+/// says whether there were any.
 pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
     let free = pragma(connection, "freelist_count")?;
     let count = free.saturating_sub(MIN_FREE_PAGES).min(MAX_FREED_PAGES);
     if count == 0 {
         return Ok(false);
     }
-    // It frees a page for each row that is read.
+    // The pragma frees one page for each result row that is read.
     let mut vacuum = connection.prepare(&format!("PRAGMA incremental_vacuum({count})"))?;
     let mut pages = vacuum.query([])?;
     let mut has_freed = false;
@@ -57,14 +58,15 @@ pub(super) fn return_pages(connection: &Connection) -> rusqlite::Result<bool> {
     Ok(has_freed)
 }
 
-/// Notes the size once an hour.
+/// Records the size of the database once an hour.
 #[derive(Debug, Default)]
 pub(super) struct Growth {
     noted_hour_s: u64,
 }
 
 impl Growth {
-    /// Fresh samples grow through each hour and are then packed, so all sizes are of the half hour.
+    /// Fresh samples grow through each hour and are then packed. To make sizes comparable, each is
+    /// recorded at half past the hour.
     pub(super) fn note(&mut self, connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
         let hour_s = hour_s(now_ms);
         let minute = (now_ms / 1_000 - hour_s) / 60;
@@ -80,7 +82,8 @@ impl Growth {
     }
 }
 
-/// The growth in the last day, or in the hours that are known of it; `None` before the second one.
+/// The growth in the last day, extrapolated if fewer hours are known; `None` until two sizes are
+/// recorded.
 pub(super) fn growth_bytes_per_day(connection: &Connection) -> rusqlite::Result<Option<i64>> {
     connection.query_row(
         "SELECT ((SELECT bytes FROM size ORDER BY hour_s DESC LIMIT 1)

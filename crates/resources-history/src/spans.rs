@@ -1,8 +1,9 @@
-//! The spans of time from which uptime is computed: when each host had samples, and which vote each
-//! check had at each place.
+//! Stores the spans of time from which uptime is computed: when each host sent samples, and which
+//! vote each check had at each location.
 //!
-//! Spans are merged by minimum and maximum alone, so the order and repetition of samples do not change
-//! them. They hold no verdict: `uptime` joins them when they are read, and late samples correct the past.
+//! Spans are merged only by minimum and maximum, so the order and repetition of samples do not
+//! change them. They hold no verdict: the web server's `uptime` combines them on each request, so
+//! late samples correct the past.
 
 mod checks;
 mod hosts;
@@ -21,7 +22,7 @@ pub(super) struct SpansOfBatch {
 }
 
 impl SpansOfBatch {
-    /// Notes a sample. Returns about how many bytes that took.
+    /// Adds a sample. Returns the approximate number of bytes that this took.
     pub(super) fn note(&mut self, analysis: &Analysis, lists: &[List]) -> usize {
         let Analysis { timestamp_ms, interval_ms, uptime_seconds, .. } = *analysis;
         let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
@@ -34,7 +35,8 @@ impl SpansOfBatch {
         bytes
     }
 
-    /// Writes them, before the table `latest` gets the host's sample of `latest_ms`.
+    /// Writes the spans. Call this before the host's sample of `latest_ms` is written to the table
+    /// `latest`.
     pub(super) fn write(
         &mut self,
         connection: &Connection,
@@ -45,15 +47,15 @@ impl SpansOfBatch {
         self.checks.write(connection, host_id)
     }
 
-    /// Notes that the batch is in the database.
+    /// Resets the state of the batch, which is now in the database.
     pub(super) fn committed(&mut self) {
         self.host.committed();
         self.checks = checks::Unwritten::default();
     }
 }
 
-/// Gives the spans of the host `other`, if there is one, to the host `id`. To be called before their rows
-/// in `latest` change.
+/// Moves the spans of the host `other`, if given, to the host `id`. Call this before their rows in
+/// `latest` change.
 pub(super) fn take_over(
     connection: &Connection,
     id: i64,
@@ -66,8 +68,8 @@ pub(super) fn take_over(
     })
 }
 
-/// Deletes the spans of a host that ended before `oldest_ms`, and the oldest ones above the limit. Returns
-/// about how many rows that deleted or looked at.
+/// Deletes the spans of a host that ended before `oldest_ms`, and the oldest spans above the limit.
+/// Returns the approximate number of rows that it deleted or examined.
 pub(super) fn delete_old(
     connection: &Connection,
     host_id: i64,
@@ -77,7 +79,7 @@ pub(super) fn delete_old(
         + checks::delete_old(connection, host_id, oldest_ms)?)
 }
 
-/// The statements that find rows, for the test that each uses a key.
+/// The statements that search for rows, for the test that each uses an index.
 #[cfg(test)]
 pub(super) fn statements() -> impl Iterator<Item = &'static str> {
     hosts::STATEMENTS.into_iter().chain(checks::STATEMENTS)

@@ -1,4 +1,4 @@
-//! Which series history has of a host.
+//! The types in which the API lists the series that history has of a host.
 
 use resources_core::contract::HostName;
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ pub struct HostSeries {
     pub series: Vec<StoredSeries>,
     /// Whether it has further series, whose values are older.
     pub truncated: bool,
-    /// The values that history last did not store: their sample or list had too many.
+    /// The values that history most recently left out, because their sample or list had too many.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", ts(optional))]
     pub skipped: Option<SkippedValues>,

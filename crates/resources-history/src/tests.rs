@@ -36,7 +36,7 @@ const HOUR_MS: u64 = 3_600_000;
 
 const DAY_MS: u64 = 24 * HOUR_MS;
 
-/// A temporary folder with a database.
+/// A temporary directory with a database.
 struct Folder(TempDir);
 
 impl Folder {
@@ -60,7 +60,7 @@ impl Folder {
         Recorder::open(&self.location(), LIMITS).unwrap()
     }
 
-    /// Opens another connection than that of the recorder.
+    /// Opens a connection separate from the recorder's.
     fn connect(&self) -> Connection {
         Connection::open(self.file()).unwrap()
     }
@@ -126,7 +126,7 @@ impl Recorder {
         while self.pack(u64::MAX >> 1).unwrap() {}
     }
 
-    /// Adds a sample of now, of another host: before that the clock may be wrong.
+    /// Adds a current sample of another host. Without one, the recorder does not trust its clock.
     fn add_present(&mut self, now_ms: u64) {
         self.run_until(now_ms);
         let sample = Sample { run: None, ..Sample::of("present", 0, now_ms) };
@@ -192,7 +192,7 @@ fn bytes_of(path: &Path) -> Vec<u8> {
     std::fs::read(path).unwrap()
 }
 
-/// Now, at the start of an hour, so that what follows is in the buckets it seems to be in.
+/// The start of the current hour, so that times derived from it fall into predictable buckets.
 fn this_hour_ms() -> u64 {
     now_ms() / 3_600_000 * 3_600_000
 }

@@ -1,4 +1,4 @@
-//! The resolutions of history, and how long each is kept.
+//! Defines the tiers, which are the resolutions of history, and how long each is kept.
 
 use std::time::Duration;
 
@@ -14,8 +14,8 @@ pub(super) const fn hour_s(time_ms: u64) -> u64 {
 /// One resolution of history: the width of its buckets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
-    /// Every sample. Its buckets of a tenth of a second, the shortest interval of a tracker, hide the
-    /// jitter of a timer, which would take more room than many values do.
+    /// Every sample. Times are rounded to a tenth of a second, the shortest interval of a tracker.
+    /// That removes timer jitter, which would take more space than many values do.
     Raw,
     /// Buckets of 10 s.
     TenSeconds,
@@ -26,7 +26,7 @@ pub enum Tier {
 }
 
 impl Tier {
-    /// Every tier, the finest first. A bucket of one holds whole buckets of the one before it.
+    /// Every tier, the finest first. Each bucket consists of whole buckets of the preceding tier.
     pub const ALL: [Self; 4] = [Self::Raw, Self::TenSeconds, Self::Minute, Self::Hour];
 
     /// Width of a bucket.
@@ -46,8 +46,8 @@ impl Tier {
         time_ms - time_ms % self.width_ms()
     }
 
-    /// The time that one block holds; part of the format. A longer block is smaller for each value, but
-    /// takes longer to write again each hour, and is deleted later.
+    /// The time that one block covers, which is part of the file format. A longer block needs less
+    /// space per value, but takes longer to rewrite each hour, and expires later.
     #[must_use]
     pub const fn span_s(self) -> u64 {
         match self {
@@ -58,7 +58,7 @@ impl Tier {
         }
     }
 
-    /// Its name in the API and in flags.
+    /// The tier's name in the API and in flags.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -69,7 +69,7 @@ impl Tier {
         }
     }
 
-    /// Its buckets, for people.
+    /// The tier's content, as messages name it.
     pub(super) const fn words(self) -> &'static str {
         match self {
             Self::Raw => "single samples",
@@ -103,7 +103,7 @@ impl Retention {
         tier.bucket_ms((now_ms / 1_000).saturating_sub(self.of(tier).as_secs()) * 1_000) / 1_000
     }
 
-    /// A fifth less of every tier, down to the least that can be set.
+    /// Shortens every tier by a fifth, down to the minimum retention.
     pub(super) fn shortened(&self) -> Self {
         Self(self.0.map(|time| (time * 4 / 5).max(LEAST_KEPT)))
     }

@@ -1,5 +1,5 @@
-//! The samples of the open batch, which readers share with the recorder. So the newest seconds can be
-//! read at once, however long a batch stays open.
+//! Holds the samples of the open batch, which the recorder shares with readers. So the newest
+//! samples can be read at once, however long a batch stays open.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -18,7 +18,8 @@ pub(super) struct Unwritten(RwLock<Batch>);
 
 #[derive(Debug, Default)]
 pub(super) struct Batch {
-    /// It is stored with the batch. By it a reader knows whether its copy was written meanwhile.
+    /// The batch's number, which is stored with it. It tells a reader whether the batch was
+    /// committed after the reader copied it.
     pub(super) number: u64,
     pub(super) hosts: HashMap<Box<str>, Hours>,
 }

@@ -1,5 +1,5 @@
-//! Reads the values of a host, wherever they are: in the open batch, among the fresh samples, in
-//! blocks, or in the rows of an older format. Each value is in one of these places.
+//! Reads the values of a host wherever they are: in the open batch, in fresh samples, in blocks, or
+//! in legacy rows. Each value is in exactly one of these.
 
 use std::ops::{ControlFlow, Range};
 
@@ -13,7 +13,7 @@ use super::tier::{Tier, hour_s};
 use super::unwritten::{Hours, Unwritten, last_written};
 use super::{catalog, fresh, rows};
 
-/// What a read of values needs.
+/// Everything that a read of values needs: a connection, the open batch, and a callback for damage.
 #[derive(Clone, Copy)]
 #[expect(missing_debug_implementations, reason = "it has a callback")]
 pub struct View<'a> {
@@ -23,14 +23,15 @@ pub struct View<'a> {
 }
 
 impl<'a> View<'a> {
-    /// The same without the open batch.
+    /// This view without the open batch.
     pub(super) const fn written(self) -> Self {
         Self { unwritten: None, ..self }
     }
 
     /// The values of a host at this moment; `None` when it is not in history.
     pub(super) fn of(self, host: &str) -> rusqlite::Result<Option<Values<'a>>> {
-        // Before the database, which then has all earlier batches, and perhaps this one.
+        // Copy the open batch before reading the database. The database then has all earlier
+        // batches, and perhaps this one, which its number shows.
         let copy = self.unwritten.and_then(|unwritten| {
             let batch = unwritten.read();
             Some((batch.number, batch.hosts.get(host)?.clone()))
@@ -47,26 +48,26 @@ impl<'a> View<'a> {
         }))
     }
 
-    /// The resource of the host that follows this one.
+    /// The id of the host's next resource after the one in `after`.
     pub(super) fn next_resource(self, after: SeriesId) -> rusqlite::Result<Option<i64>> {
-        // In this order, as rows may be migrated between the two.
+        // Read the legacy rows first, because they may be migrated between the two reads.
         let of_rows = unless_damaged(rows::next_resource(self.connection, after), self.on_damage)?;
         Ok(of_rows.flatten().into_iter().chain(catalog::next(self.connection, after)?).min())
     }
 }
 
-/// The values of one host. Those of a damaged block are missing.
+/// A consistent snapshot of one host's values. The values of a damaged block are missing.
 pub(super) struct Values<'a> {
     transaction: Transaction<'a>,
-    /// `None` until its first batch is written.
+    /// `None` until the host's first batch is written.
     pub(super) host_id: Option<i64>,
     unwritten: Hours,
     on_damage: OnDamage<'a>,
 }
 
 impl Values<'_> {
-    /// Calls `each` with the index of a resource and a bucket of it that starts in `steps`. They
-    /// come in any order; a bucket may come in parts, or merged with others of its step.
+    /// Calls `each` with the index of a resource and one of its buckets that starts in `steps`.
+    /// Buckets come in any order. A bucket may come in parts, or merged with others of its step.
     pub(super) fn each(
         &self,
         tier: Tier,
@@ -103,8 +104,9 @@ impl Values<'_> {
         Ok(buckets)
     }
 
-    /// All buckets in `range_ms`, oldest first, of as many leading resources as have fewer than `most`
-    /// together. They share one pass over the fresh samples, which hold all series of the host.
+    /// All buckets in `range_ms`, oldest first, for as many of the first resources as have fewer
+    /// than `limit` buckets together. The resources share one pass over the fresh samples, which
+    /// hold all series of the host.
     pub(super) fn whole_series(
         &self,
         tier: Tier,
@@ -142,7 +144,8 @@ impl Values<'_> {
         Ok(all)
     }
 
-    /// Calls `each` with the first `most` buckets of each place that has whole buckets.
+    /// Calls `each` with the first `limit` buckets of each partition of `tier`, and of the legacy
+    /// rows.
     fn packed(
         &self,
         tier: Tier,
@@ -165,7 +168,7 @@ impl Values<'_> {
         unless_damaged(read, self.on_damage).map(drop)
     }
 
-    /// Calls `each` with a bucket for each single value.
+    /// Calls `each` with a single-value bucket for each fresh or pending value.
     fn fresh(
         &self,
         tier: Tier,
@@ -176,7 +179,8 @@ impl Values<'_> {
         if range_ms.is_empty() || resource_ids.iter().all(Option::is_none) {
             return Ok(());
         }
-        // Sorted, as a stack looks for many series among thousands of values in each sample.
+        // Sorted for binary search, because a stacked chart looks for many series among thousands
+        // of values in each sample.
         let mut wanted: Vec<_> = resource_ids.iter().copied().zip(0..).collect();
         wanted.sort_unstable();
         let mut take = |fresh::Value { time_ms, resource_id, value }| {
@@ -202,7 +206,7 @@ impl Values<'_> {
 
 #[cfg(test)]
 impl<'a> View<'a> {
-    /// What is in a database without damage.
+    /// A view of a database that must have no damage.
     pub fn new(connection: &'a Connection) -> Self {
         Self { connection, unwritten: None, on_damage: &|error| panic!("{error}") }
     }

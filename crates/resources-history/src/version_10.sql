@@ -1,4 +1,4 @@
--- As JSON: the fields of an alert with these names.
+-- The alert's fields of the same names, as JSON.
 ALTER TABLE alert ADD COLUMN item BLOB;
 ALTER TABLE alert ADD COLUMN progress BLOB;
 ALTER TABLE alert ADD COLUMN log_lines BLOB;

@@ -1,4 +1,4 @@
--- What explains an alert, as JSON.
+-- The details that explain an alert, as JSON.
 ALTER TABLE alert ADD COLUMN details BLOB;
 
 -- The rules of hosts as the observer reported them. Most hosts share one text.
@@ -13,8 +13,8 @@ CREATE TABLE host_rules (
     timestamp_ms INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 
--- The last value of each figure of a script, with its unit. A server that starts shows it until the
--- script runs again.
+-- The last value of each custom metric, with its unit. After a restart the server shows it until
+-- the script runs again.
 CREATE TABLE figure (
     host_id INTEGER NOT NULL,
     name TEXT NOT NULL,

@@ -1,5 +1,5 @@
--- What the name of a series does not say: the unit of a figure or of a list's column, and the period
--- of the list. Hosts may differ in both.
+-- The unit of a custom metric or of a list's column, and the period of the list. The name of a
+-- series implies neither, and hosts may differ in both.
 CREATE TABLE series (
     host_id INTEGER NOT NULL,
     resource_id INTEGER NOT NULL,
@@ -13,7 +13,7 @@ INSERT INTO series (host_id, resource_id, timestamp_ms, unit)
 SELECT host_id, resource.id, timestamp_ms, coalesce(unit, '')
 FROM figure JOIN resource ON resource.name = 'figure:' || figure.name;
 
--- The newest list of each kind. A server that starts shows it until the next one arrives.
+-- The newest list of each kind. After a restart the server shows it until the next one arrives.
 CREATE TABLE list (
     host_id INTEGER NOT NULL,
     kind TEXT NOT NULL,
@@ -23,7 +23,7 @@ CREATE TABLE list (
     UNIQUE (host_id, kind)
 ) STRICT;
 
--- The last sample of each host of which values were not stored, for each reason.
+-- The last sample of each host that had values left out, for each reason.
 CREATE TABLE skipped (
     host_id INTEGER NOT NULL,
     is_too_large INTEGER NOT NULL,  -- otherwise there was no room for their series

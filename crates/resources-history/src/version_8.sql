@@ -1,6 +1,6 @@
--- Values move from the tables `rollup_*` into blocks; the server empties those while it works.
+-- Values move from the tables `rollup_*` into blocks. The server migrates them while it runs.
 
--- The buckets of one series in one span of time. `history/block` has the bytes.
+-- The buckets of one series in one span of time. `history/block` defines the encoding.
 CREATE TABLE block (
     width_s INTEGER NOT NULL,  -- of the buckets; 0 for every sample, -1 for those that an alert keeps
     start_s INTEGER NOT NULL,
@@ -9,10 +9,11 @@ CREATE TABLE block (
     data BLOB NOT NULL
 ) STRICT;
 
--- By time first, so that what is old lies together.
+-- Ordered by time first, so that expired blocks are adjacent.
 CREATE UNIQUE INDEX block_key ON block (width_s, start_s, host_id, resource_id);
 
--- Samples that are not in blocks yet: those of one batch, host and hour. `history/fresh` has the bytes.
+-- Samples that are not in blocks yet, one row for each batch, host and hour. `history/fresh`
+-- defines the encoding.
 CREATE TABLE fresh (
     host_id INTEGER NOT NULL,
     hour_s INTEGER NOT NULL,
@@ -43,7 +44,7 @@ CREATE TABLE size (
     bytes INTEGER NOT NULL
 ) STRICT;
 
--- The last sample of each host of which values were not stored.
+-- The last sample of each host that had values left out.
 DROP TABLE skipped;
 CREATE TABLE skipped (
     host_id INTEGER PRIMARY KEY,
@@ -52,7 +53,7 @@ CREATE TABLE skipped (
     count INTEGER NOT NULL
 ) STRICT;
 
--- Before this time an older format stored no single samples.
+-- Before this time the file had an older format, which stored no raw samples.
 CREATE TABLE raw_since (
     only INTEGER PRIMARY KEY CHECK (only = 1),
     since_s INTEGER NOT NULL

@@ -13,7 +13,7 @@ CREATE TABLE host_span (
 
 INSERT INTO host_span SELECT host_id, timestamp_ms, timestamp_ms, 5000, NULL, 0 FROM latest;
 
--- A time in which a check has one vote at one place.
+-- A time in which a check has one vote at one location.
 CREATE TABLE check_span (
     host_id INTEGER NOT NULL,
     name TEXT NOT NULL,         -- empty for a time in which all checks of the place fail
@@ -29,7 +29,8 @@ CREATE TABLE check_span (
 
 CREATE INDEX check_span_by_name ON check_span (name, host_id);
 
--- Cleared alerts of the kinds `silent` and `stopped`. In the table `alert` they give way to newer ones.
+-- Cleared alerts of the kinds `silent` and `stopped`. They are copied here because the table
+-- `alert` evicts old rows.
 CREATE TABLE absence (
     host TEXT NOT NULL,
     until_ms INTEGER NOT NULL,
@@ -40,7 +41,7 @@ CREATE TABLE absence (
 
 CREATE INDEX absence_by_time ON absence (until_ms);
 
--- How many places must agree on checks, as the observer last said it.
+-- How many locations must agree on each check, as the observer last reported it.
 CREATE TABLE check_rules (
     only INTEGER PRIMARY KEY CHECK (only = 1),
     rules BLOB NOT NULL  -- JSON

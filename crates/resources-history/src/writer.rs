@@ -1,8 +1,8 @@
-//! The thread that writes history.
+//! Runs the thread that writes history, and decides when to commit and when to do upkeep.
 //!
-//! A batch costs a few pages for each host, however many samples it has. So a routine batch stays open
-//! for [`COMMIT_INTERVAL`], and charts read it from memory. It is committed earlier when a reader needs
-//! it in the tables, but not before its minimum time, which grows with the fleet.
+//! A batch costs a few pages for each host, however many samples it has. So a routine batch stays
+//! open for [`COMMIT_INTERVAL`], and charts read it from memory. It is committed earlier when a
+//! reader needs it in the tables, but not before its minimum time, which grows with the fleet.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -26,33 +26,35 @@ use super::room::Need;
 use super::{HistoryState, Progress};
 use crate::handover::{Received, WAITING};
 
-/// How long a batch stays open at least: all its samples share the cost of one write.
+/// The bounds of a batch's minimum time. All samples of a batch share the cost of one write.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_secs(1)..=COMMIT_INTERVAL;
 
-/// A batch stays open for this long for each host of the last one, up to the second time.
+/// The minimum time grows by this much for each host of the last batch, up to
+/// [`MAX_BATCH_TIME_FOR_HOSTS`].
 const BATCH_TIME_OF_HOST: Duration = Duration::from_millis(10);
 const BATCH_TIME_OF_FLEET: Duration = Duration::from_secs(10);
 
-/// No commit is put off this soon after the start, while the live view restores hosts from the tables.
+/// No commit is delayed this soon after startup, while the live view restores hosts from the
+/// tables.
 const STARTUP: Duration = Duration::from_secs(5);
 
-/// How often it looks for hours to pack, and for room.
+/// How often the writer looks for hours to pack, and checks the free space.
 const UPKEEP_EVERY: Duration = Duration::from_millis(500);
 
 /// How long packing and migrating may take at a time; samples wait meanwhile.
 const LONGEST_PACKING: Duration = Duration::from_millis(200);
 
-/// How often old rows are deleted, a few at a time.
+/// How often expired rows are deleted, a few at a time.
 const SWEEP_EVERY: Duration = Duration::from_secs(2);
 
-/// What share of the time may go into deleting, as a divisor: several times as many rows go as
-/// come, whatever the size of the fleet.
+/// Deleting may take one part in this many of the time. That deletes several times as many rows as
+/// arrive, whatever the size of the fleet.
 const SWEEP_SHARE: u32 = 10;
 
-/// How long deleting may take at a time.
+/// How long deleting expired rows may take at a time.
 const LONGEST_SWEEP: Duration = Duration::from_millis(500);
 
-/// How long deleting to make room may take at a time.
+/// How long evicting may take at a time.
 const LONGEST_SHRINK: Duration = Duration::from_millis(250);
 
 /// How often skipped samples are summed up in the log.
@@ -85,7 +87,7 @@ pub(super) struct Writer {
     state: watch::Sender<HistoryState>,
     progress: watch::Sender<Progress>,
     stop: CancellationToken,
-    /// How long the next batch stays open at least.
+    /// The minimum time for which the next batch stays open.
     batch_time: Duration,
     /// When the open batch got its first message.
     opened_at: Instant,
@@ -128,7 +130,8 @@ impl Writer {
         }
     }
 
-    /// Writes until `chunks` ends, then what is left. Returns the recorder, to be closed.
+    /// Writes until `chunks` ends, and then commits the last batch. Returns the recorder, for the
+    /// caller to close.
     pub(super) async fn run(mut self, chunks: mpsc::Receiver<Vec<Received>>) -> Recorder {
         if self.write_all(chunks).await.is_err() {
             tracing::warn!(
@@ -187,7 +190,8 @@ impl Writer {
         self.commit().await
     }
 
-    /// Memory does not wear out, and old rows are deleted only between batches.
+    /// Delaying commits spares the disk. That is pointless for an in-memory database, and it would
+    /// hold up the sweep, which runs only between batches.
     fn can_put_off_commit(&mut self) -> bool {
         !self.recorder.is_in_memory()
             && self.started_at.elapsed() >= STARTUP
@@ -243,8 +247,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Calls `work` until the database accepts it. Meanwhile history lags: nothing more is
-    /// received, and the stream keeps it.
+    /// Calls `work` until the database accepts it. Meanwhile history lags: no more messages are
+    /// received, and the stream keeps them.
     async fn retry(
         &mut self,
         mut work: impl FnMut(&mut Recorder) -> rusqlite::Result<()>,
@@ -311,7 +315,7 @@ impl Writer {
         });
     }
 
-    /// Deletes history while it is larger than it may be.
+    /// Evicts history while it exceeds `--history-max-size`.
     fn keep_size(&mut self) {
         if self.recorder.limits().max_bytes.is_none() {
             return;
@@ -334,7 +338,7 @@ impl Writer {
         }
     }
 
-    /// Deletes history while the disk is nearly full, and otherwise keeps the reserve.
+    /// Evicts history while the disk is nearly full, and otherwise keeps the reserve.
     fn keep_room(&mut self) {
         let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
         let begun = Instant::now();
@@ -350,8 +354,9 @@ impl Writer {
         }
     }
 
-    /// Deletes a few old rows, for a share of the time since the last call; nothing while a batch
-    /// is open. A failure is retried with the next call, and writing reports it.
+    /// Deletes a few expired rows, for a share of the time since the last call. Does nothing while
+    /// a batch is open. A failure is retried with the next call, and is reported when a write fails
+    /// too.
     fn sweep(&mut self) {
         let begun = Instant::now();
         let since = begun.duration_since(self.last_sweep);
@@ -412,14 +417,14 @@ impl Writer {
     }
 }
 
-/// Makes room for a batch that found none: gives up the reserve, or else deletes the rows that are
-/// old, and on a full disk others, too.
+/// Frees space for a batch that did not fit. On a full disk it releases the reserve, or else evicts
+/// history. Otherwise it deletes the expired rows.
 fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
     let file = recorder.database().file();
     if file.and_then(|file| Disk::of(file, 0)).is_some_and(|disk| disk.is_full()) {
         let has_released = file.is_some_and(|file| Reserve::of(file).release());
         let begun = Instant::now();
-        // One cut at a time: the batch may fit after it.
+        // Finish only one eviction, as the batch may fit after it.
         while !has_released
             && shrink(recorder, Need::Full, progress)
             && recorder.is_cutting()
@@ -433,7 +438,7 @@ fn make_room(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
     progress.send_modify(|progress| progress.retention = recorder.limits().retention);
 }
 
-/// One step of deleting history that is not old yet. Returns whether another one may follow.
+/// Frees space in one step, evicting history if it must. Returns whether another step may help.
 fn shrink(recorder: &mut Recorder, need: Need, progress: &watch::Sender<Progress>) -> bool {
     let shrunk = recorder.shrink(need, now_ms());
     progress.send_modify(|progress| progress.cuts = recorder.cuts());

@@ -1,4 +1,5 @@
-//! What is written in one transaction, and what is read at a start.
+//! The data that passes between the web server's board and the database: the changes to write in
+//! one transaction, and the state to restore at startup.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +14,12 @@ use super::{Acknowledged, AlertEntry};
 /// Changes that are not in the database yet.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Unwritten {
-    /// Alerts, as they are now.
+    /// The current state of each alert that changed, by id.
     pub entries: BTreeMap<Box<str>, AlertEntry>,
     /// Recurring alerts, as they were at the end of each episode.
     pub episodes: Vec<AlertEntry>,
     pub deliveries: Vec<AlertDelivery>,
-    /// Acknowledgements of alerts that ended before.
+    /// Acknowledgements of alerts that had already ended, by the alert's id.
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
     pub reports: Vec<Report>,
@@ -28,7 +29,7 @@ pub struct Unwritten {
 }
 
 impl Unwritten {
-    /// Whether it has an alert, an acknowledgement, a silence or a job.
+    /// Whether the changes include an alert, an acknowledgement, a silence or a job.
     pub(crate) fn has_events(&self) -> bool {
         !(self.entries.is_empty()
             && self.acknowledged.is_empty()
@@ -37,7 +38,7 @@ impl Unwritten {
     }
 }
 
-/// What a server continues with.
+/// The stored state with which a server continues.
 #[derive(Debug)]
 pub struct Restored {
     pub active: Vec<AlertEntry>,

@@ -1,4 +1,4 @@
-//! An alert as it is stored.
+//! Defines an alert as the database stores it and as the API returns it.
 
 use resources_core::contract::{
     Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
@@ -29,7 +29,7 @@ pub struct AlertEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 100)))]
     pub percentage: Option<f64>,
-    /// Figures that explain it, and its cause, at that moment.
+    /// The values that explain it, and its cause, at that moment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
     /// Its cause in words, where no metric explains it. Only admins get that of a
@@ -76,7 +76,8 @@ impl AlertEntry {
         AlertSubject::new(self.host.as_str(), self.kind, self.resource.as_deref())
     }
 
-    /// Whether its problem is absent, though it is expected to return.
+    /// Whether the alert is open between two episodes: its problem is absent, but expected to
+    /// return.
     pub fn is_dormant(&self) -> bool {
         self.progress.is_some_and(|progress| progress.is_dormant())
     }
@@ -90,7 +91,7 @@ impl AlertEntry {
         })
     }
 
-    /// With the `text` of its other fields.
+    /// Sets `text` from the other fields.
     #[must_use]
     pub fn worded(self) -> Self {
         let Self { id, host, resource, kind, level, percentage, details, note, .. } = self.clone();
@@ -111,7 +112,8 @@ impl AlertEntry {
         Self { text: Some(AlertText::of(&message)), ..self }
     }
 
-    /// Removes why a notification failed, and for an access link also what is wrong with the hub's files.
+    /// Removes the note that says why a notification failed. For an access link it also removes
+    /// notes about the hub's disk and files.
     pub fn hide_cause(&mut self, is_link: bool) {
         let is_hidden = match self.subject() {
             AlertSubject::Channel(_) => true,

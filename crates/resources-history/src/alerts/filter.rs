@@ -1,18 +1,18 @@
-//! Which alerts a request asks for.
+//! Selects alerts by host, resource, kind and time, and reads them from the database.
 
 use resources_core::contract::{AlertKind, HostName};
 
 use crate::alerts::AlertEntry;
 
-/// What alerts must have in common; the default matches all.
+/// The conditions that an alert must meet. The default matches every alert.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Filter {
     pub host: Option<HostName>,
     pub resource: Option<Box<str>>,
     pub kind: Option<AlertKind>,
-    /// Active at this time or later.
+    /// The alert was active at this time or later.
     pub from_ms: Option<u64>,
-    /// Raised before this time.
+    /// The alert was raised before this time.
     pub to_ms: Option<u64>,
 }
 

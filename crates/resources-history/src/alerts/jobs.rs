@@ -1,4 +1,5 @@
-//! Jobs as the observer reports them: their state, their last runs, and the spans of their verdicts.
+//! Stores jobs as the observer reports them: their status, their last runs, and the spans of their
+//! verdicts.
 
 use resources_core::checks::Verdict;
 use resources_model::jobs::{JobNews, JobRun, JobStatus, JobsMessage, Output, RunOutcome};
@@ -11,11 +12,11 @@ use crate::defaults::{MAX_JOB_RUNS, MAX_SPANS, REMOVED_JOB_RUNS_KEPT_MS, UPTIME_
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JobSpan {
     pub since_ms: u64,
-    /// When it ends, unless the next span begins before.
+    /// When the span ends, unless the next span begins earlier.
     pub until_ms: Option<u64>,
     /// `None` while the job was unknown.
     pub is_up: Option<bool>,
-    /// The first one.
+    /// The first cause that was reported during the span.
     pub cause: Option<Box<str>>,
 }
 
@@ -50,7 +51,8 @@ fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusq
         )?
         .query_row([name], |row| row.try_into())
         .optional()?;
-    // A verdict begins before the newest span if the observer's state was restored, or the report is a repeat.
+    // A verdict can begin before the newest span if the observer's state was restored from a
+    // backup, or if the report is a duplicate.
     let since_ms = match newest.filter(|(since_ms, _)| status.since_ms < *since_ms) {
         None => status.since_ms,
         Some((since_ms, was_up)) if was_up == is_up => since_ms,
@@ -72,7 +74,7 @@ fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusq
         .map(drop)
 }
 
-/// Runs and logs have a limit each, so that a talkative job keeps its runs.
+/// Runs and log entries have separate limits, so that a job that logs a lot keeps its runs.
 fn write_run(connection: &Connection, name: &str, run: &JobRun) -> rusqlite::Result<()> {
     let (is_log, output) = (run.outcome == RunOutcome::Log, run.output.as_ref().map(|it| &it.0));
     connection
@@ -90,7 +92,8 @@ fn write_run(connection: &Connection, name: &str, run: &JobRun) -> rusqlite::Res
         .map(drop)
 }
 
-/// A row that cannot be read is left out: the observer reports each job again within a day.
+/// Reads the status of every job. An unreadable row is skipped, as the observer reports each job
+/// again within a day.
 pub(super) fn read_all(connection: &Connection) -> rusqlite::Result<Vec<JobStatus>> {
     let mut all = connection.prepare_cached("SELECT status FROM job")?;
     let rows = all.query_map([], |row| Ok(row.get(0).ok().map(|Json(status)| status)))?;
@@ -126,7 +129,7 @@ pub fn job_spans(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Jo
 }
 
 pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
-    // The last span to begin before that time may reach into the present.
+    // Keep the last span that began before the cutoff, because it may reach into the present.
     connection.execute(
         "DELETE FROM job_span AS old WHERE since_ms < ?1 AND (name NOT IN (SELECT name FROM job) OR EXISTS
              (SELECT 1 FROM job_span WHERE name = old.name AND since_ms > old.since_ms AND since_ms < ?1))",

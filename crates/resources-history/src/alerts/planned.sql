@@ -1,5 +1,5 @@
 
--- Silences that repeat, and maintenance, which stays for as long as uptime does.
+-- Adds repeating silences, and maintenance, which is kept for as long as uptime.
 ALTER TABLE silence ADD COLUMN repeat BLOB;  -- JSON
 ALTER TABLE silence ADD COLUMN maintenance INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE silence ADD COLUMN notice TEXT;

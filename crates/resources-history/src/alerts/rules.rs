@@ -1,4 +1,4 @@
-//! The rules of each host in the database, as the observer reported them.
+//! Stores the alert rules of each host, as the observer reported them.
 
 use resources_core::contract::{DisplayName, HostName, Report, RuleText};
 use resources_store::Json;
@@ -12,14 +12,14 @@ use serde::{Deserialize, Serialize};
 pub struct HostRules {
     /// When alerts of the host are raised.
     pub rules: Vec<RuleText>,
-    /// Which reactions are notified of each kind of alert; empty when there is no reaction.
+    /// Which notification channels receive each kind of alert; empty when there is no channel.
     pub notifications: Vec<RuleText>,
     /// When the observer reported them; missing while none has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timestamp_ms: Option<u64>,
 }
 
-/// Whether these are the reported `rules` of a paused host.
+/// Whether the reported `rules` are those of a paused host.
 pub fn is_paused(rules: &[RuleText]) -> bool {
     matches!(rules, [.., last] if &*last.name == "paused")
 }
@@ -29,7 +29,7 @@ pub fn display_name(rules: &[RuleText]) -> Option<DisplayName> {
     rules.first().filter(|first| &*first.name == RuleText::DISPLAY_NAME)?.text.parse().ok()
 }
 
-/// The observer reports each host once a day. One that is left out for this long is gone.
+/// The observer reports each host once a day. A host that is not reported for this long is deleted.
 const RETENTION_MS: u64 = 3 * 24 * 60 * 60 * 1_000;
 
 pub(super) fn write(transaction: &Transaction<'_>, report: &Report) -> rusqlite::Result<()> {

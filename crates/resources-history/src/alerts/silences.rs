@@ -1,4 +1,4 @@
-//! The table of silences, and the times of maintenance that follow from it.
+//! Stores silences, and derives the maintenance windows from them.
 
 use std::ops::Range;
 
@@ -15,13 +15,14 @@ use crate::recorder::current_name;
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
                                   timestamp_ms, repeat, maintenance, notice";
 
-/// [`SilenceMessage::end_ms`] in SQL. A series without an end, or with damaged JSON, ends last.
+/// [`SilenceMessage::end_ms`] in SQL. A series without an end, or with damaged JSON, counts as
+/// ending in the far future.
 const END_MS: &str = "CASE WHEN repeat IS NULL THEN until_ms ELSE coalesce(
     CASE WHEN json_valid(CAST(repeat AS TEXT))
         THEN json_extract(CAST(repeat AS TEXT), '$.until_ms') END,
     1 << 62) END";
 
-/// Most occurrences of one series in an answer: more than two years of daily ones.
+/// The maximum number of occurrences of one series in a result: more than two years of daily ones.
 const MAX_OCCURRENCES: usize = 1_000;
 
 /// One occurrence of a silence that is marked as maintenance.
@@ -35,11 +36,11 @@ pub struct Maintenance {
     pub until_ms: u64,
     /// The only text that may be shown in public.
     pub notice: Option<Box<str>>,
-    /// Whether it is one of a series.
+    /// Whether it is an occurrence of a repeating silence.
     pub repeats: bool,
 }
 
-/// The past and planned maintenance that overlaps `range`, sorted by its begin and not cut to the
+/// The past and planned maintenance that overlaps `range`, sorted by start and not clipped to the
 /// range. Occurrences with different notices or subjects may overlap.
 pub fn maintenance(
     connection: &Connection,
@@ -68,7 +69,7 @@ pub fn maintenance(
             repeats: message.repeat.is_some(),
         }));
     }
-    // A renamed host has a series under both names.
+    // Merge overlapping occurrences: a renamed host has the same series under both names.
     found.sort_by(|a, b| (a.subject(), a.from_ms).cmp(&(b.subject(), b.from_ms)));
     found.dedup_by(|later, first| {
         let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
@@ -87,7 +88,8 @@ impl Maintenance {
     }
 }
 
-/// The silences that the board remembers at `now_ms`, unless that clock is far ahead of them.
+/// The silences that the board remembers at `now_ms`. If that time is far ahead of the newest
+/// silence, the clock may be wrong, and an earlier time is used.
 pub(super) fn read_recent(
     connection: &Connection,
     now_ms: u64,

@@ -1,4 +1,4 @@
-//! The episodes and the deliveries of each alert.
+//! Stores the timeline of each alert: its episodes, and the deliveries of its notifications.
 
 use resources_model::contract::AlertDelivery;
 use resources_store::Json;
@@ -6,7 +6,8 @@ use rusqlite::Connection;
 
 use super::{AlertEntry, AlertEpisode};
 
-/// Most episodes, and most deliveries, that are kept of one alert. The oldest are deleted.
+/// The maximum number of episodes, and of deliveries, that are kept for one alert. The oldest are
+/// deleted.
 const MAX_KEPT: usize = 5_000;
 
 pub(super) fn write_episode(
@@ -46,7 +47,8 @@ pub(super) fn delete_orphans(connection: &Connection) -> rusqlite::Result<()> {
     )
 }
 
-/// The ended episodes of the problem of `entry`, also under earlier alerts; the latest first.
+/// The ended episodes of the problem that `entry` is about, including those of earlier alerts, the
+/// latest first.
 pub fn read_episodes(
     connection: &Connection,
     entry: &AlertEntry,

@@ -1,4 +1,5 @@
-//! What uptime needs of the stream of alerts: when the observer missed each host, and its rules of checks.
+//! Stores what uptime needs from the stream of alerts: when each host was offline, and the
+//! observer's rules for checks.
 
 use resources_core::contract::{AlertKind, CheckRule};
 use resources_store::Json;
@@ -7,16 +8,16 @@ use rusqlite::{Connection, OptionalExtension as _};
 use crate::alerts::AlertEpisode;
 use crate::defaults::{MAX_SPANS, UPTIME_KEPT_MS};
 
-/// The cleared absences of a host (1) that end after a time (2).
+/// The ended absences of a host (1) that end after a time (2).
 const CLEARED: &str =
     "SELECT from_ms, until_ms, is_stopped FROM absence WHERE host = ?1 AND until_ms > ?2";
 
-/// The active one of a host (1).
+/// The current absence of a host (1).
 const ACTIVE: &str = "SELECT coalesce(CAST(progress AS TEXT) ->> '$.recurrence.latest_ms', since_ms), \
      NULL, kind = 'stopped' FROM alert \
      WHERE host = ?1 AND cleared_ms IS NULL AND kind IN ('silent', 'stopped') \
      AND CAST(progress AS TEXT) ->> '$.recurrence.ended_ms' IS NULL";
-/// Those of a host (1) that have a number (2) of newer ones.
+/// Deletes the absences of a host (1) except for a number (2) of the newest.
 const DELETE_OLDEST: &str = "DELETE FROM absence WHERE host = ?1 AND until_ms <= \
      (SELECT until_ms FROM absence WHERE host = ?1 ORDER BY until_ms DESC LIMIT 1 OFFSET ?2)";
 
@@ -25,7 +26,7 @@ const DELETE_OLD: &str = "DELETE FROM absence WHERE until_ms < ?1";
 #[cfg(test)]
 pub(crate) const STATEMENTS: [&str; 4] = [CLEARED, ACTIVE, DELETE_OLDEST, DELETE_OLD];
 
-/// The time of an alert that a host is silent or its tracker stopped.
+/// A time in which a host had an alert that it is offline, or that its tracker was stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Absence {
     pub from_ms: u64,
@@ -64,7 +65,8 @@ pub fn absences(
         let (from_ms, until_ms, is_stopped) = row.try_into()?;
         Ok(Absence { from_ms, until_ms, is_stopped })
     };
-    // The active one first: an alert that clears meanwhile is then read twice, and not missed.
+    // Read the active absence first. An alert that clears meanwhile is then read twice instead of
+    // being missed.
     let mut all: Vec<Absence> =
         connection.prepare_cached(ACTIVE)?.query_map([host], absence)?.collect::<Result<_, _>>()?;
     for cleared in connection.prepare_cached(CLEARED)?.query_map((host, from_ms), absence)? {
@@ -80,7 +82,7 @@ pub(super) fn write_check_rules(
     connection.execute("REPLACE INTO check_rules VALUES (1, ?1)", [Json(rules)]).map(drop)
 }
 
-/// Rules that cannot be read count as none: the observer's next sign of life brings them again.
+/// Unreadable rules count as none, because the observer's next heartbeat brings them again.
 pub(super) fn read_check_rules(connection: &Connection) -> rusqlite::Result<Vec<CheckRule>> {
     let stored = connection.query_row("SELECT rules FROM check_rules", [], |row| {
         Ok(row.get(0).map(|Json(rules)| rules).unwrap_or_default())

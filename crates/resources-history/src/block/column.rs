@@ -1,12 +1,12 @@
-//! One column of a block: integers, stored in one of three forms.
+//! Encodes one column of a block: a list of integers, stored in one of three forms.
 
 use pco::ChunkConfig;
 use pco::standalone::{simple_compress, simple_decompress_into};
 
 use crate::encoding::{Damaged, Input, put, put_signed};
 
-/// How a column is stored: one number; the difference of each to the one before it; a length and the
-/// output of `pco`.
+/// The tags of the three forms: one number; the difference of each number from the previous one; a
+/// length followed by the output of `pco`.
 const CONSTANT: u64 = 0;
 const DIFFERENCES: u64 = 1;
 const COMPRESSED: u64 = 2;
@@ -14,7 +14,7 @@ const COMPRESSED: u64 = 2;
 /// A shorter column is not worth the header and the time of `pco`.
 const FEWEST_COMPRESSED: usize = 32;
 
-/// On real samples its default of 8 takes 40 % longer, and saves less than 1 %.
+/// On real samples, `pco`'s default level of 8 takes 40 % longer and saves less than 1 %.
 const COMPRESSION_LEVEL: usize = 6;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Column {
         }
     }
 
-    /// `index` is below the count that it was read with.
+    /// `index` must be below the count that the column was read with.
     #[inline]
     pub(super) fn at(&self, index: usize) -> i64 {
         match self {

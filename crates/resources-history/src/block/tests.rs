@@ -48,7 +48,7 @@ fn merged_buckets_keep_a_sum_that_is_too_large_for_their_digits() {
     assert_eq!(sums, [Decimal { digits: 1_844_674_407_370_955_161, exponent: 1 }]);
 }
 
-/// Stored files depend on this, also after an update of `pco`.
+/// Existing files depend on this format, also after an update of `pco`.
 #[test]
 fn a_stored_block_is_still_read() {
     let buckets = &an_hour_of(|second| f64::from(second * second % 23) / 4.0)[..40];

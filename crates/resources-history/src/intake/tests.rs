@@ -59,7 +59,7 @@ impl Stage {
         written
     }
 
-    /// History reads three messages before the live view does, and joins.
+    /// Lets history read three messages before the live view does, and then join.
     async fn join(&mut self) {
         self.publish(3).await;
         assert_eq!(self.written().await, from(false, 0..3));

@@ -1,4 +1,4 @@
-//! The series of one host, in the columns of a chart.
+//! Reads the series of one host for a chart, merged into its columns.
 
 use super::columns::Series;
 use super::plan::Grid;
@@ -37,7 +37,8 @@ pub fn series(
         }
     })?;
 
-    // The line of a list begins with its last value before the first column.
+    // A list's values are far apart, so its line begins with the last value before the first
+    // column.
     let since_ms = |series: &Series| {
         series.every_ms.map(|every_ms| tier.bucket_ms(grid.start_ms.saturating_sub(3 * every_ms)))
     };

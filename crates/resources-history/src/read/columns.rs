@@ -1,4 +1,4 @@
-//! Buckets merged into the columns of a response.
+//! Holds a series as the columns of a chart, and serialises it for the API.
 
 use resources_core::metric::Family;
 use serde::{Serialize, Serializer};
@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 use crate::rollup::Rollup;
 use crate::series::unit_of_family;
 
-/// One resource: columns of figures, `null` in a gap.
+/// The values of one resource, with a roll-up for each column. A gap is serialised as `null`.
 #[derive(Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "Columns<'static>"))]
 pub struct Series {
@@ -29,8 +29,9 @@ impl Series {
         }
     }
 
-    /// Merges another source of the same samples. Where their counts differ, a column takes the average
-    /// of the source with more, and the extremes of both: each may have samples that the other lacks.
+    /// Merges in another source of the same samples. Each column takes the average of the source
+    /// that has more samples. Where the counts differ it takes the extremes of both, because each
+    /// may have samples that the other lacks.
     pub fn complete_with(&mut self, other: &[Rollup]) {
         for (cell, other) in self.cells.iter_mut().zip(other) {
             let (fewer, more) =

@@ -1,4 +1,4 @@
-//! Reads all rows of a tier in order, a page at a time.
+//! Exports all rows of a tier in order, one page at a time.
 
 use std::collections::VecDeque;
 
@@ -12,8 +12,8 @@ use crate::rollup::{Bucket, Rollup};
 use crate::tier::Tier;
 use crate::values::View;
 
-/// A read takes the rows of this many pages, a few MB. Each read decodes all fresh samples of its host,
-/// so one read for each series would cost the square of their number.
+/// One read fetches the rows of this many pages, a few MB. Each read decodes all fresh samples of
+/// its host, so a separate read for each series would take quadratic time.
 const PAGES_PER_READ: usize = 32;
 
 /// Which rows to export.
@@ -72,16 +72,17 @@ pub struct Exporter {
     is_done: bool,
 }
 
-/// The current host, and its rows that are not exported yet.
+/// The host that is being exported, and its remaining rows.
 #[derive(Debug, Default)]
 struct Cursor {
     host_id: i64,
     host: Box<str>,
-    /// Its next series; at most as many as a page has rows, since many may be empty.
+    /// The host's next series. There are at most as many as a page has rows, since many may be
+    /// empty.
     series: VecDeque<PendingSeries>,
-    /// The last resource, when all are exported.
+    /// The last resource id that was queued, when all resources are exported.
     last_resource_id: i64,
-    /// Index in `wanted.resources`, when there are any.
+    /// The next index in `wanted.resources`, when only those are exported.
     next_resource: usize,
 }
 
@@ -90,9 +91,9 @@ struct PendingSeries {
     id: i64,
     name: Box<str>,
     unit: Option<Box<str>>,
-    /// Read, and not exported yet.
+    /// The buckets that are read but not exported yet.
     buckets: std::vec::IntoIter<Bucket>,
-    /// Where reading continues; `None` when all is read.
+    /// Where reading continues; `None` when the whole series is read.
     unread_ms: Option<u64>,
 }
 
@@ -107,7 +108,7 @@ impl Exporter {
         self.is_done
     }
 
-    /// Calls `receive` with up to `most` rows. There may be none although more follow.
+    /// Calls `receive` with up to `limit` rows. A page may be empty although more pages follow.
     pub fn page(
         &mut self,
         view: View<'_>,

@@ -1,4 +1,5 @@
-//! The last analysis of each host.
+//! Reads the last analysis, custom metrics and lists of each host, from which the live view is
+//! restored at startup.
 
 use std::ops::Range;
 
@@ -16,12 +17,12 @@ pub struct Latest {
     pub host: Box<str>,
     /// The analysis as it arrived.
     pub body: Bytes,
-    /// The last one that has labels and the like.
+    /// The last analysis that has labels and system facts.
     pub facts: Option<Bytes>,
 }
 
-/// The last analyses that were sampled in `sampled_ms`, of at most `most` hosts after the one with
-/// the id `after`, in the order of their ids.
+/// Reads one page of last analyses that were sampled in `sampled_ms`: those of at most `limit`
+/// hosts with an id above `after`, ordered by id.
 pub fn latest(
     connection: &Connection,
     after: i64,
@@ -34,7 +35,7 @@ pub fn latest(
         .collect()
 }
 
-/// The last analyses of those of `hosts` that were sampled before `until_ms`.
+/// The last analysis of each of `hosts`, if it was sampled before `until_ms`.
 pub fn latest_of(
     connection: &Connection,
     hosts: &[HostName],
@@ -52,8 +53,8 @@ fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
     Ok(Latest { host_id, host, body: body.into(), facts: facts.map(Into::into) })
 }
 
-/// The last values of scripts, of the first `most` hosts after the one with the id `after` that have
-/// any. Each has the id and the name of its host, in the order of those ids.
+/// Reads one page of custom metrics: those of at most `limit` hosts with an id above `after`,
+/// ordered by id. Each value comes with the id and the name of its host.
 pub fn figures(
     connection: &Connection,
     after: i64,
@@ -79,12 +80,13 @@ pub struct LatestList {
     pub host_id: i64,
     pub host: Box<str>,
     pub timestamp_ms: u64,
-    /// `None` when it cannot be read.
+    /// `None` when the stored list cannot be decoded.
     pub list: Option<List>,
 }
 
-/// The lists that were not stale before `since_ms`, of the first `most` hosts after the one with the id
-/// `after` that have any. In the order of those ids; of one host those that hold longest come first.
+/// Reads one page of the lists that were not yet stale at `since_ms`: those of at most `limit`
+/// hosts with an id above `after`, ordered by id. Within a host, the list that becomes stale last
+/// comes first.
 pub fn lists(
     connection: &Connection,
     after: i64,
@@ -106,7 +108,7 @@ pub fn lists(
     rows.collect()
 }
 
-/// The hosts that were removed, up to when their samples are skipped, and their successors.
+/// Each removed host, with the time until which its samples are skipped, and its successor.
 pub fn removed(connection: &Connection) -> rusqlite::Result<Vec<(String, u64, Option<String>)>> {
     connection.prepare_cached(tables::REMOVED)?.query_map([], |row| row.try_into())?.collect()
 }

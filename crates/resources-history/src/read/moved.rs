@@ -1,7 +1,8 @@
 //! Ranks the metrics of a host by how far they moved in a range of time.
 //!
-//! The score is the largest distance from the median just before the range, in standard deviations of the day
-//! before. It has no unit, and only a percentage has a floor. It ranks, and does not say that anything is wrong.
+//! The score is the largest distance from the median just before the range, in standard deviations
+//! of the preceding day. It has no unit, and only percentages have a minimum change. The score only
+//! ranks: it does not say that anything is wrong.
 
 use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
@@ -15,18 +16,19 @@ use crate::tier::{Retention, Tier};
 use crate::values::View;
 
 const DAY_MS: u64 = 86_400_000;
-/// The median is that of so many lengths of the range, and of at least so many columns.
+/// The baseline for the median is this many times as long as the range, and has at least
+/// [`MIN_BASELINE_COLUMNS`].
 const BASELINE_LENGTHS: usize = 4;
 const LEAST_BASELINE: usize = 60;
 /// A longer range has wider columns.
 const MOST_COLUMNS: u64 = 360;
-/// Least columns before the range in a small chart.
+/// The minimum number of columns before the range in a metric's small chart.
 const LEAST_SHOWN_BEFORE: usize = 30;
-/// Series that are read at a time, which bounds the memory to about 20 MB.
+/// How many series are read at a time, which bounds the memory to about 20 MB.
 const CHUNK: usize = 1_200;
 /// The score of a metric that had been constant.
 const HIGHEST_SCORE: f64 = 1e6;
-/// A percentage that moved by less is noise, however constant it had been.
+/// A percentage that moved by fewer points is noise, however constant it had been.
 const LEAST_POINTS: f64 = 0.5;
 
 /// The metrics that moved most.
@@ -59,7 +61,7 @@ pub struct MovedMetric {
     pub values: Vec<Option<f64>>,
 }
 
-/// At most `limit` metrics; `None` when the host is not in history.
+/// The metrics that moved most, at most `limit`; `None` when the host is not in history.
 pub fn moved(
     view: View<'_>,
     host: &HostName,
@@ -114,7 +116,8 @@ pub fn moved(
     }))
 }
 
-/// The tier, the columns of the range and of the time before it, and the first column of the range.
+/// Returns the tier to read, the grid that covers the range and the time before it, and the index
+/// of the range's first column.
 fn plan(range: Range, retention: &Retention, now_ms: u64) -> (Tier, Grid, usize) {
     let length_ms = range.to_ms - range.from_ms;
     let past_ms = (length_ms * BASELINE_LENGTHS as u64).max(DAY_MS);
@@ -136,7 +139,8 @@ struct Mean {
 }
 
 impl Mean {
-    /// A host with 100 containers has a million buckets, for which the exact average is too slow.
+    /// Adds a bucket with float arithmetic. A host with 100 containers has a million buckets, for
+    /// which the exact average is too slow.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
     fn add(&mut self, rollup: &Rollup) {
         let (mean, samples) =

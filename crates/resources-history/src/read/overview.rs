@@ -1,4 +1,4 @@
-//! The size of history, and what it lacks.
+//! Reads the size and growth of the database, and which values it left out.
 
 use rusqlite::Connection;
 use serde::Serialize;
@@ -7,7 +7,7 @@ use crate::defaults::{LEFT_OUT_NAMED_MS, MAX_LEFT_OUT};
 use crate::size::growth_bytes_per_day;
 use crate::{LeftOut, LeftOutReason};
 
-/// Figures of the database as a whole.
+/// Statistics of the database as a whole.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Overview {
@@ -39,7 +39,7 @@ impl Overview {
     }
 }
 
-/// The first few hosts that lately had values without room, in the order of their names.
+/// The first few hosts, by name, that recently sent more values than history stores.
 pub(crate) fn left_out_values(
     connection: &Connection,
     now_ms: u64,

@@ -1,12 +1,12 @@
-//! Decides which tier answers a query, and how wide its columns are. Pure.
+//! Decides from which tier a query is read, and how wide its columns are. It does no I/O.
 
 use crate::tier::{Retention, Tier};
 
-/// A query for exactly the retention time arrives a moment later. That must not lead to a coarser
-/// tier.
+/// A query for exactly the retention period arrives a moment after its range was computed. That
+/// delay must not select a coarser tier.
 const SLACK_MS: u64 = 60_000;
 
-/// The narrowest columns of a host that promises no interval.
+/// The minimum column width for a host whose samples state no interval.
 const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
 /// A longer interval does not widen columns further.
@@ -44,9 +44,11 @@ pub struct Grid {
 }
 
 impl Grid {
-    /// The narrowest columns whose width is a multiple of `unit_ms`, at most `points` of them; both
-    /// are at least 1. They start at multiples of their width, so that a moving range gets the same
-    /// columns again. A single one starts where the range does.
+    /// The grid with the narrowest columns that covers `range` in at most `points` columns, each a
+    /// multiple of `unit_ms` wide. Both arguments are at least 1.
+    ///
+    /// Columns start at multiples of their width, so that a moving range gets the same columns
+    /// again. A single column starts where the range does.
     fn over(range: Range, points: usize, unit_ms: u64) -> Self {
         let most = u64::try_from(points).unwrap_or(u64::MAX);
         let step_for = |columns: u64| range.length_ms().div_ceil(columns).next_multiple_of(unit_ms);
@@ -54,7 +56,7 @@ impl Grid {
         if narrowest.columns <= points {
             return narrowest;
         }
-        // Aligned columns may be one more than the range has room for.
+        // Alignment can add a column, so plan for one fewer.
         match most.checked_sub(1) {
             Some(fewer) if fewer > 0 => Self::aligned(range, step_for(fewer)),
             _ => {
@@ -89,16 +91,16 @@ impl Grid {
     }
 }
 
-/// What is known of the single samples of a host.
+/// What the planner knows about the raw samples of a host.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Samples {
-    /// The time between them, if its tracker promises one.
+    /// The time between samples, if the host's tracker states one.
     pub interval_ms: Option<u64>,
-    /// Whether an alert keeps those of the range.
+    /// Whether an alert keeps the raw samples of the range.
     pub is_kept_for_alert: bool,
 }
 
-/// How a query is answered.
+/// The tier and the columns with which a query is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Plan {
     pub tier: Tier,
@@ -106,9 +108,9 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Chooses among the tiers that still have the start of `range`: the coarsest that is fine
-    /// enough for `points` columns, as a finer one gives the same figures for more work. When none
-    /// is fine enough, the finest.
+    /// Chooses among the tiers that still have the start of `range`. It takes the coarsest that is
+    /// fine enough for `points` columns, as a finer one gives the same values for more work. When
+    /// none is fine enough, it takes the finest.
     pub fn new(
         range: Range,
         points: usize,
@@ -124,7 +126,8 @@ impl Plan {
         };
         let tiers = || Tier::ALL.into_iter().filter(covers);
         let fine_enough = tiers().rev().find(|tier| tier.width_ms() <= wanted_ms);
-        // Older than every tier: the one that is kept longest has the most of it.
+        // If the range begins before every tier, the tier with the longest retention has the most
+        // of it.
         let longest = Tier::ALL.into_iter().max_by_key(|tier| retention.of(*tier));
         let tier = fine_enough.or_else(|| tiers().next()).or(longest).unwrap_or(Tier::Hour);
         // Columns that are narrower than the interval would look like gaps.

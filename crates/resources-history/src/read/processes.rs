@@ -1,4 +1,4 @@
-//! The busiest processes of a host in the past.
+//! Reads the busiest processes that a host had in the past.
 
 use resources_core::contract::Process;
 use rusqlite::types::Type;
@@ -20,7 +20,7 @@ pub struct Busiest {
     /// CPU of the host then.
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 100)))]
     pub cpu_percentage: f64,
-    /// Those with most CPU first, then others with most memory.
+    /// The processes with the highest CPU usage, then others with the most memory.
     pub processes: Vec<Process>,
 }
 

@@ -1,4 +1,5 @@
-//! Which samples of a host are in history.
+//! Reads which samples of a host are in history, as ranges of sequence numbers for each run of its
+//! tracker.
 
 use rusqlite::params;
 use serde::Serialize;
@@ -10,10 +11,11 @@ use crate::rollup::Steps;
 use crate::tier::Tier;
 use crate::values::View;
 
-/// Most runs in a response, the latest ones; a tracker begins one at each start.
+/// The maximum number of runs in a response, which has the latest ones. A tracker begins a run at
+/// each start.
 const MAX_RUNS: usize = 10_000;
 
-/// Most ranges in a response, of all runs together. Each gap adds one.
+/// The maximum number of ranges in a response, over all runs. Each gap adds one.
 const MAX_RANGES: usize = 200_000;
 
 /// The samples of one host that are in history.
@@ -47,7 +49,8 @@ pub struct Run {
 impl Runs {
     /// Reads the runs of `host`; `None` when it is not in history.
     pub fn of(view: View<'_>, host: &str) -> rusqlite::Result<Option<Self>> {
-        // Without the open batch, and in one transaction: values and ranges are of the same moment.
+        // Read without the open batch and in one transaction, so that values and ranges are from
+        // the same moment.
         let Some(values) = view.written().of(host)? else { return Ok(None) };
         let (connection, host_id) = (view.connection, values.host_id);
         let ids = [resource_id(connection, "cpu")?, resource_id(connection, "memory")?];

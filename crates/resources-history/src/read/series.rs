@@ -1,4 +1,4 @@
-//! Which series a host has, with their units.
+//! Lists the series that a host has, with their units.
 
 use resources_core::contract::HostName;
 use rusqlite::{Connection, OptionalExtension as _};
@@ -56,7 +56,7 @@ pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option
     Ok(Some(HostSeries { host, series, truncated, skipped: skipped.optional()? }))
 }
 
-/// The name of a metric; `None` for an internal series.
+/// The name of the resource `id`; `None` for an internal series.
 pub(super) fn resource_name(
     connection: &Connection,
     id: i64,

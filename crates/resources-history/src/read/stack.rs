@@ -1,6 +1,6 @@
-//! One column of all items of a list, for a stacked chart: the largest items, and the sum of the others.
+//! Reads one column of a list for a stacked chart: the largest items, and the sum of the others.
 //!
-//! An item that has values for half of a column counts half there. So many short jobs do not
+//! An item that has values for half of a chart column counts half there. So many short jobs do not
 //! add up to more than the host has.
 
 use rusqlite::Connection;
@@ -18,7 +18,7 @@ use crate::spans::host_spans;
 use crate::tier::{Tier, hour_s};
 use crate::values::{Values, View};
 
-/// So many cells are in memory at a time: 128 series of a usual chart.
+/// How many cells are in memory at a time: 128 series of a typical chart.
 const CELLS_AT_A_TIME: usize = 128 * 1024;
 
 /// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then, if
@@ -37,10 +37,10 @@ pub fn stack(
     let wanted = (host_id, hour_s(grid.start_ms), &of_others, MAX_METRIC_NAMES_IN_ANSWER);
     let found = statement.query_map(wanted, |row| row.try_into())?;
     let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
-    // Of equal peaks the older name wins, so that a new item changes no chart.
+    // Among equal peaks the older name wins, so that a new item changes no chart.
     found.reverse();
 
-    // A column has at least as many lists as any item has values.
+    // How many lists the host sent in each column: at least as many as any one item has values.
     let mut lists = vec![0; grid.columns];
     let mut largest: Vec<(&str, Vec<Rollup>)> = Vec::new();
     let mut others = vec![Rollup::default(); grid.columns];
@@ -54,7 +54,7 @@ pub fn stack(
             largest.push((name, cells));
         }
         largest.retain(|(_, cells)| cells.iter().any(has_values));
-        // An item may be named `*`, and must not pass for the sum.
+        // An item may be named `*`, and must not be mistaken for the sum.
         let rank = |(name, cells): &(&str, Vec<Rollup>)| {
             let peaks = cells.iter().filter(|cell| has_values(cell)).map(|cell| cell.maximum);
             peaks.max().filter(|_| *name != of_others)
@@ -76,7 +76,8 @@ pub fn stack(
     for (at, sampled_ms) in sampled_ms(view.connection, host_id, grid)?.into_iter().enumerate() {
         let (periods, host_samples) = (counters[0][at], counters[1][at].samples);
         let counted = lists[at].max(periods.samples);
-        // A host without items may send no list, and older history has not counted its lists.
+        // A host without items may send no list, and older history did not count lists. So also
+        // estimate their number from the time in which the host sent samples.
         let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
         let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
         // One list may have slipped into the next column.
@@ -127,8 +128,8 @@ const fn has_values(cell: &Rollup) -> bool {
     cell.samples > 0
 }
 
-/// The average of `cell` over so many lists. Extremes of parts do not add up, so the maximum of a sum
-/// is that of its highest part.
+/// Averages `cell` over the given number of lists. The extremes of items cannot be added, so the
+/// maximum of a sum is that of its highest item.
 fn spread(cell: Rollup, lists: u64) -> Rollup {
     if !has_values(&cell) {
         return cell;

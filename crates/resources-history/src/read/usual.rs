@@ -1,4 +1,4 @@
-//! The range in which a series usually is, from its hourly buckets of the weeks before.
+//! Computes the usual range of a series from its hourly buckets of the preceding weeks.
 
 use std::collections::HashMap;
 
@@ -23,7 +23,7 @@ pub struct Band {
     high: f64,
 }
 
-/// The hours of `range` of which enough earlier weeks are known.
+/// The usual range in each hour of `range` for which enough earlier weeks are known.
 pub fn usual(
     view: View<'_>,
     host: &str,

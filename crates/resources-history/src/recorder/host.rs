@@ -1,4 +1,5 @@
-//! One host in memory: its series and runs.
+//! Holds the recorder's state for one host: its cached series and runs, and what the open batch has
+//! for it.
 
 use std::collections::HashMap;
 
@@ -14,34 +15,35 @@ use crate::retention::Deleted;
 use crate::spans::SpansOfBatch;
 use crate::{LatestFigures, SkippedValues};
 
-/// Most kinds of lists that are stored of a host: those that it may have, and as many that ended.
+/// The maximum number of list kinds that are stored for a host: as many as it may have, plus as
+/// many that have ended.
 pub(super) const MAX_KINDS: usize = 2 * List::MOST;
 
-/// A host: its series, and the runs it sent samples of.
+/// A host with its series, and the tracker runs from which it sent samples.
 #[derive(Debug, Default)]
 pub(super) struct Host {
-    /// Its row; `None` until there is one.
+    /// The id in the table `host`; `None` until that row exists.
     pub(super) id: Option<i64>,
-    /// Whether the batch has a sample of it.
+    /// Whether the batch has a sample of this host.
     pub(super) in_batch: bool,
     pub(super) series: SeriesOfHost,
     pub(super) runs: HashMap<Box<str>, Run>,
-    /// Its busiest processes in the batch.
     pub(super) busiest: BusiestOfBatch,
     /// The newest analysis of the batch, with the time of its sample.
     pub(super) latest: Option<(u64, Bytes)>,
-    /// The newest one that has labels and the like, likewise.
+    /// The newest analysis of the batch that has labels and system facts, with the time of its
+    /// sample.
     pub(super) facts: Option<(u64, Bytes)>,
-    /// The newest figures of scripts in the batch.
+    /// The newest custom metrics in the batch.
     pub(super) figures: LatestFigures,
-    /// Samples until then are not of this host, but of one that had its name and was removed.
+    /// Samples until this time belong to an earlier host of this name, which was removed.
     pub(super) removed_ms: Option<u64>,
     /// The newest list of each kind in the batch, with the time of its sample.
     pub(super) lists: Vec<(u64, List)>,
-    /// The last values of the batch that were not stored.
+    /// The values that were most recently left out of the batch.
     pub(super) skipped: Option<SkippedValues>,
     pub(super) spans: SpansOfBatch,
-    /// From then on it counts as gone, unless it sends again.
+    /// From this time on the host counts as gone, unless it sends again.
     pub(super) gone_ms: u64,
 }
 
@@ -49,14 +51,15 @@ pub(super) struct Host {
 pub(super) struct Run {
     pub(super) id: Option<i64>,
     pub(super) in_batch: bool,
-    /// As in the database.
+    /// The sequence numbers in the database.
     pub(super) stored: Counted,
-    /// With the batch.
+    /// The sequence numbers in the database and in the batch.
     pub(super) counted: Counted,
 }
 
 impl Host {
-    /// Whether a sequence of a run is counted, and how many ranges were read into memory to know.
+    /// Returns whether a run's sequence number is already counted, and how many ranges were loaded
+    /// into memory to find out.
     pub(super) fn has_counted(
         &mut self,
         connection: &Connection,
@@ -74,8 +77,8 @@ impl Host {
         Ok(found)
     }
 
-    /// Counts a sequence of a run that is in memory. Returns how many sequences were lost because a gap
-    /// had to be closed, and how many ranges were added.
+    /// Counts a sequence number of a run that is in memory. Returns how many sequence numbers were
+    /// given up because a gap had to be closed, and the change in the number of ranges.
     pub(super) fn count(&mut self, (name, sequence): (&str, u64)) -> (u64, isize) {
         let Some(run) = self.runs.get_mut(name) else { return (0, 0) };
         run.in_batch = true;
@@ -84,7 +87,7 @@ impl Host {
         (closed, run.size().cast_signed() - before.cast_signed())
     }
 
-    /// Notes an analysis, which may be the newest one, and the body it was read from.
+    /// Keeps the `body` of `analysis` if it is the newest in the batch.
     pub(super) fn note_latest(&mut self, analysis: &Analysis, body: &Bytes) {
         if analysis.has_only_figures() || body.is_empty() {
             return;
@@ -100,7 +103,7 @@ impl Host {
         }
     }
 
-    /// Notes the lists of a sample, which may be the newest of their kinds.
+    /// Keeps each list of a sample that is the newest of its kind.
     pub(super) fn note_lists(&mut self, lists: Vec<List>, timestamp_ms: u64) {
         for list in lists {
             match self.lists.iter().position(|(_, known)| known.kind == list.kind) {
@@ -113,13 +116,14 @@ impl Host {
         }
     }
 
-    /// Notes that the sample of `timestamp_ms` has `count` values without room, `resource` first.
+    /// Records that `count` values of the sample at `timestamp_ms` were left out, beginning with
+    /// `resource`.
     pub(super) fn note_skipped(&mut self, resource: &str, count: u32, timestamp_ms: u64) {
         let resource = resource[..resource.floor_char_boundary(MAX_SERIES_NAME_BYTES)].into();
         self.skipped = Some(SkippedValues { resource, count, timestamp_ms });
     }
 
-    /// Notes that the batch is in the database.
+    /// Resets the state of the batch, which is now in the database.
     pub(super) fn committed(&mut self) {
         if !std::mem::take(&mut self.in_batch) {
             return;
@@ -136,12 +140,13 @@ impl Host {
         }
     }
 
-    /// Drops all runs from memory. Not to be called while a batch waits.
+    /// Drops all runs from memory. Must not be called while a batch is open.
     pub(super) fn forget_runs(&mut self) {
         self.runs = HashMap::new();
     }
 
-    /// Drops what was deleted from the database. Not to be called while a batch waits.
+    /// Drops the rows that were deleted from the database. Must not be called while a batch is
+    /// open.
     pub(super) fn forget(&mut self, deleted: &Deleted) {
         self.runs.retain(|_, run| !run.id.is_some_and(|id| deleted.runs.contains(&id)));
         for (_, resource_id) in deleted.series.iter().filter(|(id, _)| Some(*id) == self.id) {
@@ -149,7 +154,7 @@ impl Host {
         }
     }
 
-    /// What its runs add to the bound of all ranges.
+    /// The share of this host's runs in the limit on ranges in memory.
     pub(super) fn range_count(&self) -> usize {
         self.runs.values().map(Run::size).sum()
     }
@@ -166,7 +171,7 @@ impl Run {
         Ok(Self { id: Some(id), in_batch: false, counted: stored.clone(), stored })
     }
 
-    /// What it adds to the bound of all ranges: its own, and one for itself.
+    /// The run's share in the limit on ranges in memory: its ranges, plus one for the run itself.
     fn size(&self) -> usize {
         self.counted.ranges().len() + 1
     }

@@ -1,5 +1,6 @@
-//! The hosts in memory, and the room for them. Only hosts that send take room, so those that are gone
-//! never keep a new one out.
+//! Caches the hosts that are sending, and enforces `--max-hosts`.
+//!
+//! Only hosts that send count towards that limit, so hosts that are gone never keep a new one out.
 
 use std::collections::HashMap;
 
@@ -13,17 +14,17 @@ use crate::retention::Deleted;
 #[derive(Debug, Default)]
 pub(super) struct Hosts {
     pub(super) by_name: HashMap<Box<str>, Host>,
-    /// Ranges in memory of all runs, and the runs themselves.
+    /// The number of sequence ranges in memory, plus one for each run.
     pub(super) range_count: usize,
-    /// Those that are gone, but have samples in the batch.
+    /// How many hosts are gone, but stay cached because they have samples in the batch.
     leaving: usize,
-    /// No further host is gone before this time, so there is no need to look.
+    /// No further host is gone before this time, so searching for one is pointless until then.
     next_gone_ms: u64,
 }
 
 impl Hosts {
-    /// The host of this name, which then counts as sending until `gone_ms`, and the count of all
-    /// ranges. `None` when `most` others send at `present_ms`.
+    /// Returns the host called `name`, which then counts as sending until `gone_ms`, and the
+    /// counter of all ranges. Returns `None` when `limit` other hosts are sending at `present_ms`.
     pub(super) fn admit(
         &mut self,
         connection: &Connection,
@@ -54,12 +55,13 @@ impl Hosts {
         self.by_name.len() - self.leaving < most
     }
 
-    /// Those with something in the batch.
+    /// The hosts with samples in the batch.
     pub(super) fn in_batch(&self) -> impl Iterator<Item = &Host> {
         self.by_name.values().filter(|host| host.in_batch)
     }
 
-    /// Notes that the batch is in the database. With `most_ranges` in memory, all runs leave it.
+    /// Resets the state of the batch, which is now in the database. With `max_ranges` or more in
+    /// memory, it also drops all runs.
     pub(super) fn committed(&mut self, most_ranges: usize) {
         self.by_name.values_mut().for_each(Host::committed);
         (self.leaving, self.next_gone_ms) = (0, 0);
@@ -69,7 +71,8 @@ impl Hosts {
         }
     }
 
-    /// Drops what was deleted from the database. Not to be called while a batch waits.
+    /// Drops the rows that were deleted from the database. Must not be called while a batch is
+    /// open.
     pub(super) fn forget(&mut self, deleted: &Deleted) {
         self.retain(|_, host| {
             host.forget(deleted);
@@ -77,7 +80,7 @@ impl Hosts {
         });
     }
 
-    /// Drops hosts from memory; they are read again when they send something.
+    /// Drops the hosts for which `stays` is false. They are loaded again when they send something.
     pub(super) fn retain(&mut self, mut stays: impl FnMut(&str, &mut Host) -> bool) {
         self.by_name.retain(|name, host| stays(name, host));
         self.range_count = self.by_name.values().map(Host::range_count).sum();

@@ -1,4 +1,5 @@
-//! The hosts of which whole samples are not in history, for the page and `doctor`.
+//! Counts the samples that history did not store, and names their hosts for the dashboard and
+//! `doctor`.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -6,7 +7,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use crate::defaults::{LEFT_OUT_NAMED_MS, MAX_LEFT_OUT};
 use crate::{LeftOut, LeftOutReason};
 
-/// Names the first few hosts. Each stays named for a while after its last such sample.
+/// The first few hosts that had whole samples left out. Each is listed for a while after its last
+/// such sample.
 #[derive(Debug, Default)]
 pub(crate) struct LeftOutHosts(Mutex<BTreeMap<Box<str>, LeftOut>>);
 
@@ -28,7 +30,7 @@ impl LeftOutHosts {
         }
     }
 
-    /// In the order of their names.
+    /// The listed hosts, sorted by name.
     pub(crate) fn all(&self, now_ms: u64) -> Vec<LeftOut> {
         self.recent(now_ms).values().cloned().collect()
     }

@@ -1,8 +1,8 @@
-//! The rows of names.
+//! Names.
 
 use rusqlite::{Connection, OptionalExtension as _};
 
-/// The id of `name` in `table`, which gets a row for a new name.
+/// The id of `name` in `table`. A new name is inserted.
 pub(super) fn id_of(connection: &Connection, table: &str, name: &str) -> rusqlite::Result<i64> {
     let find = format!("SELECT id FROM {table} WHERE name = ?1");
     let known = connection.prepare_cached(&find)?.query_row([name], |row| row.get(0)).optional()?;

@@ -1,5 +1,5 @@
-//! Deletes the history and the cleared alerts of a removed host, or keeps both under the name of its
-//! successor.
+//! Applies the removal of a host: deletes its history and cleared alerts, or after a rename keeps
+//! both under the new name.
 
 use resources_core::bus::Position;
 use resources_core::contract::{HostName, Removal};
@@ -14,24 +14,26 @@ use crate::packed::Shelf;
 use crate::rows::migrate_host;
 use crate::spans;
 
-/// Most blocks that a transaction moves or deletes: alerts are written to the same file meanwhile.
+/// The maximum number of blocks that one transaction moves or deletes, so that alerts can be
+/// written to the same file meanwhile.
 const MAX_BLOCKS: usize = 1_000;
 
-/// Most removals that are stored. The first one makes room.
+/// The maximum number of stored removals. The oldest is evicted.
 const MAX_REMOVALS: usize = 10_000;
 
-/// A removal that is to be written.
+/// A removal that is not written yet.
 #[derive(Debug)]
 pub(super) struct Unwritten {
     pub(super) host: HostName,
     pub(super) successor: Option<HostName>,
-    /// Samples until then do not bring it back.
+    /// Samples until this time do not bring the host back.
     pub(super) until_ms: u64,
-    /// Its position in the stream.
+    /// The removal's position in the stream.
     pub(super) position: Option<Position>,
 }
 
-/// Up to when the samples of a host do not count for it, because it was removed or renamed.
+/// When the host called `host` was last removed or renamed. Samples until then do not count for
+/// this name.
 pub(super) fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Result<Option<u64>> {
     connection
         .prepare_cached("SELECT until_ms FROM removed WHERE host = ?1")?
@@ -39,7 +41,7 @@ pub(super) fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Resul
         .optional()
 }
 
-/// The name that a host has now which was called `host` at `at_ms`; `None` when it was removed.
+/// The current name of the host that was called `host` at `at_ms`; `None` if it was removed.
 pub(crate) fn current_name(
     connection: &Connection,
     host: &str,
@@ -54,7 +56,8 @@ pub(crate) fn current_name(
             next.query_row((&name, since_ms), |row| row.try_into()).optional()?;
         let Some((successor, until_ms)) = removal else { return Ok(Some(name)) };
         let Some(successor) = successor else { return Ok(None) };
-        // Only later removals follow, so a host that got a former name back is found, too.
+        // Follow only later removals, so that the loop also ends for a host that got a former name
+        // back.
         (name, since_ms) = (successor, until_ms + 1);
     }
 }
@@ -66,8 +69,9 @@ impl Unwritten {
         Self { host, successor, until_ms, position }
     }
 
-    /// Writes it, in several transactions when there are many rows. The last one has its position:
-    /// after a failure, or in another process, the next call continues.
+    /// Writes the removal, in several transactions if there are many rows. Only the last
+    /// transaction stores its position, so after a failure or a restart the next call continues the
+    /// work.
     pub(super) fn write(
         &self,
         connection: &mut Connection,
@@ -82,7 +86,8 @@ impl Unwritten {
         };
         match (id, &self.successor, successor_id) {
             (Some(id), None, _) => take_blocks(connection, id, None, on_damage)?,
-            // In this direction, as the new name has few blocks in general.
+            // Merge the new name's blocks into the old host's, because the new name usually has
+            // few.
             (Some(id), _, Some(successor_id)) => {
                 migrate_host(connection, successor_id, on_damage)?;
                 take_blocks(connection, successor_id, Some(id), on_damage)?;
@@ -101,7 +106,7 @@ impl Unwritten {
                 "DELETE FROM host_rules WHERE host = ?1 AND timestamp_ms <= ?2",
                 (self.host.as_str(), self.until_ms),
             )?;
-            // Later maintenance is of a host that was added again.
+            // Later maintenance belongs to a host that was added again under this name.
             transaction.execute(
                 "UPDATE silence SET maintained_host = ?3
                  WHERE maintained_host = ?1 AND timestamp_ms <= ?2",
@@ -123,8 +128,9 @@ impl Unwritten {
     ) -> rusqlite::Result<Option<i64>> {
         let Some(id) = host_id(connection, self.host.as_str())? else { return Ok(None) };
         migrate_host(connection, id, on_damage)?;
-        // All samples so far were published before the removal, whatever the host's clock says. Far
-        // newer ones are of a host that was added again: the message is an old one.
+        // All samples so far were published before the removal, whatever the host's clock says. If
+        // some are far newer, the removal is an old message, and they belong to a host that was
+        // added again.
         let newest_s = self.until_ms.saturating_add(MAX_AHEAD_MS) / 1_000;
         let was_added_again: bool = connection
             .prepare_cached(
@@ -134,7 +140,7 @@ impl Unwritten {
         Ok((!was_added_again).then_some(id))
     }
 
-    /// Stores what becomes of samples that arrive later.
+    /// Stores the removal itself, which decides what happens to samples that arrive later.
     fn store(&self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
         let successor = self.successor.as_ref().map(HostName::as_str);
         transaction
@@ -156,7 +162,8 @@ impl Unwritten {
     }
 }
 
-/// Merges all blocks of a host into those of the host `into`, if there is one, and deletes them.
+/// Deletes all blocks of the host `id`, after merging them into the blocks of the host `into`, if
+/// given.
 fn take_blocks(
     connection: &mut Connection,
     id: i64,
@@ -179,15 +186,15 @@ fn take_blocks(
     Ok(())
 }
 
-/// Deletes the cleared alerts of a host that was removed, or gives them to its successor. Active ones
-/// follow when they are written as cleared. `transaction` also stores the removal.
+/// Deletes the cleared alerts of a removed host, or moves them to its successor. Active alerts
+/// follow when they are written as cleared. `transaction` must also store the removal.
 fn remove_cleared(
     transaction: &Transaction<'_>,
     host: &HostName,
     successor: Option<&HostName>,
     until_ms: u64,
 ) -> rusqlite::Result<()> {
-    // Later ones are of a host that was added again.
+    // Later alerts belong to a host that was added again under this name.
     const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
     const ABSENT: &str = "WHERE host = ?1 AND from_ms <= ?2";
     let host = host.as_str();
@@ -206,7 +213,7 @@ fn remove_cleared(
     .map(drop)
 }
 
-/// Deletes what a host has beside its blocks.
+/// Deletes all rows of a host other than its blocks.
 fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
     for table in TABLES_OF_HOST {
         transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
@@ -221,7 +228,8 @@ fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
     Ok(())
 }
 
-/// Gives a host the name of its successor, with all that the successor has beside its blocks.
+/// Gives a host the name of its successor, and merges in all of the successor's rows other than
+/// blocks.
 fn rename(
     transaction: &Transaction<'_>,
     id: i64,
@@ -238,7 +246,7 @@ fn rename(
              WHERE new.host_id = ?1 AND old.host_id = ?2 AND old.resource_id = new.resource_id",
             (successor_id, id),
         )?;
-        // Where both names have a row, that of the new name stays.
+        // Where both names have a row, the new name's row wins.
         for table in TABLES_OF_HOST {
             let take = format!("UPDATE OR REPLACE {table} SET host_id = ?2 WHERE host_id = ?1");
             transaction.execute(&take, (successor_id, id))?;
@@ -250,7 +258,7 @@ fn rename(
     Ok(())
 }
 
-/// Gives the runs of a host to the host `into`. Of a run that both have the counted sequences are
+/// Moves the runs of a host to the host `into`. If both have the same run, its sequence numbers are
 /// merged.
 fn move_runs(transaction: &Transaction<'_>, id: i64, into: i64) -> rusqlite::Result<()> {
     let of_both: Vec<(i64, i64)> = transaction

@@ -1,5 +1,6 @@
-//! The series of one host that had a value lately. Only a cache: a name that is no longer sent takes
-//! room from no other.
+//! Caches the series of one host that had a value recently.
+//!
+//! This is only a cache, so a name that is no longer sent never keeps another name out.
 
 use rusqlite::Connection;
 
@@ -8,33 +9,34 @@ use crate::defaults::MAX_CHECK_SERIES;
 use crate::series::Value;
 use crate::tier::hour_s;
 
-/// A series without a value for this long, by the times of its host's samples, leaves memory.
+/// A series is dropped from the cache after this long without a value, by the times of its host's
+/// samples.
 const UNUSED_MS: u64 = 600_000;
 
-/// Above this many, only the series of the last sample stay in memory after a batch.
+/// With more series than this, only those of the last sample stay cached after a batch.
 const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
 
 #[derive(Debug, Default)]
 pub(super) struct SeriesOfHost {
-    /// In the order of their names. A hash table would take twice the memory.
+    /// Sorted by name. A hash table would take twice the memory.
     all: Vec<Series>,
-    /// Counts samples, to notice a series that one sample names twice.
+    /// The number of the current sample, which shows when one sample names a series twice.
     sample: u64,
-    /// When the present sample was taken, by the host's clock.
+    /// When the current sample was taken, by the host's clock.
     timestamp_ms: u64,
 }
 
 #[derive(Debug)]
 pub(super) struct Series {
     name: Box<str>,
-    /// Its row in the table `resource`.
+    /// The id in the table `resource`.
     pub(super) id: i64,
-    /// The hour of its newest value, and whether the table `host_series` lacks that.
+    /// The hour of the newest value, and whether the table `host_series` lacks that hour.
     pub(super) hour_s: u64,
     pub(super) has_new_hour: bool,
-    /// `None` when its family describes it.
+    /// `None` when the metric's family defines its unit.
     pub(super) description: Option<Box<Description>>,
-    /// The last sample with a value of it, and when that was taken.
+    /// The number of the last sample with a value of this series, and when it was taken.
     sample: u64,
     seen_ms: u64,
 }
@@ -44,7 +46,7 @@ pub(super) struct Series {
 pub(super) struct Description {
     pub(super) unit: Box<str>,
     pub(super) every_ms: Option<u64>,
-    /// Of the newest sample with a value.
+    /// The time of the newest sample with a value.
     pub(super) timestamp_ms: u64,
     pub(super) is_stored: bool,
 }
@@ -64,7 +66,8 @@ impl SeriesOfHost {
         self.timestamp_ms = timestamp_ms;
     }
 
-    /// Notes a value and returns the id of its resource; `None` when the sample had one of it already.
+    /// Registers a value and returns its resource id; `None` if the sample already had a value of
+    /// this series.
     pub(super) fn add(
         &mut self,
         connection: &Connection,
@@ -112,7 +115,7 @@ impl SeriesOfHost {
         self.all.len()
     }
 
-    /// Notes that the batch is in the database.
+    /// Resets the state of the batch, which is now in the database.
     pub(super) fn committed(&mut self) {
         self.all.retain(|series| series.seen_ms.abs_diff(self.timestamp_ms) <= UNUSED_MS);
         if self.all.len() > MAX_CACHED {
@@ -127,8 +130,9 @@ impl SeriesOfHost {
 }
 
 impl Series {
-    /// Takes the unit and period of a value, unless it is late. A time in the future does not count:
-    /// since then a wrong clock was corrected.
+    /// Takes the unit and period of a value, unless a newer value is known. A known time in the
+    /// future does not count as newer, because it came from a wrong clock that has since been
+    /// corrected.
     fn describe(&mut self, unit: &str, every_ms: Option<u64>, timestamp_ms: u64, now_ms: u64) {
         match self.description.as_deref_mut() {
             Some(known) if timestamp_ms < known.timestamp_ms && known.timestamp_ms <= now_ms => {}

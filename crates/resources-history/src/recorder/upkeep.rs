@@ -12,8 +12,8 @@ use crate::size::{return_pages, used_bytes};
 const LONGEST_PACKING: Duration = Duration::from_secs(1);
 
 impl Recorder {
-    /// Moves an hour of one host into blocks, if one is due, or else some rows of an older format.
-    /// Says whether there was anything to do. A batch may wait meanwhile.
+    /// Packs one hour of one host into blocks if one is due, or else migrates some rows of an older
+    /// format. Returns whether there was anything to do. A batch may be open meanwhile.
     ///
     /// # Errors
     /// When the database cannot be written. The call may be repeated.
@@ -23,7 +23,8 @@ impl Recorder {
             return Ok(true);
         }
         if self.migration.step(&mut self.connection, on_damage)? {
-            // At once: to return a page, SQLite searches all free ones.
+            // Return the freed pages at once. To return one page, SQLite searches all free pages,
+            // so they must not pile up.
             return_pages(&self.connection)?;
             return Ok(true);
         }
@@ -31,7 +32,7 @@ impl Recorder {
         Ok(false)
     }
 
-    /// Deletes a little of what is old. Does nothing while a batch waits, or before the first sample.
+    /// Deletes a few expired rows. Does nothing while a batch is open, or before the first sample.
     ///
     /// # Errors
     /// When the database cannot be written. The call may be repeated.
@@ -48,16 +49,16 @@ impl Recorder {
         Ok(())
     }
 
-    /// Whether there is nothing to delete for a while.
+    /// Whether the sweep has nothing to delete for now.
     pub fn is_swept(&mut self, now_ms: u64) -> bool {
         self.retention_now_ms(now_ms).is_none_or(|by_ms| self.sweep.is_paused(by_ms))
     }
 
-    /// Deletes all old values, also while a batch waits. A database in memory first packs what it can,
-    /// and otherwise keeps values a fifth less long from now on.
+    /// Deletes all expired values, also while a batch is open. An in-memory database first packs
+    /// what it can, and if that is nothing, shortens its retention by a fifth.
     ///
     /// # Errors
-    /// When there is no room even for that.
+    /// When there is no space even for that.
     pub(crate) fn make_room(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         if self.is_in_memory() {
             let (begun, mut has_packed) = (Instant::now(), false);
@@ -75,22 +76,22 @@ impl Recorder {
         delete_old_values(&mut self.connection, &self.limits.retention, by_ms, on_damage)
     }
 
-    /// Frees a little room, also while a batch waits. Says whether it found a way. Values that are not
-    /// old are the last resort: packing and migrating free most of the room of their rows, and lose
-    /// nothing.
+    /// Frees a little space, also while a batch is open, and returns whether it could. Evicting
+    /// values that have not expired is the last resort, because packing and migrating free most of
+    /// the space of their rows and lose nothing.
     pub(crate) fn shrink(&mut self, need: Need, now_ms: u64) -> rusqlite::Result<bool> {
         let by_ms = self.retention_now_ms(now_ms).unwrap_or_else(|| self.clock.limit(now_ms));
         let (connection, on_damage) =
             (&mut self.connection, &|error: &_| self.database.note(error));
         if need != Need::Limit {
-            // The log is then written from its beginning, and needs no more room.
+            // After a checkpoint the log is overwritten from its beginning, and need not grow.
             connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();
         }
         if need == Need::Scarce && return_pages(connection)? {
             return Ok(true);
         }
         let has_packed = match self.packer.step(connection, (now_ms, 0), on_damage) {
-            // A disk cannot wait for a repair, as a limit can.
+            // If packing fails, a full disk cannot wait for a repair, but the size limit can.
             Err(_) if need != Need::Limit => false,
             packed => packed?,
         };
@@ -103,13 +104,14 @@ impl Recorder {
         Ok(has_freed)
     }
 
-    /// Whether history takes more bytes than it may.
+    /// Whether history exceeds `--history-max-size`.
     pub(crate) fn is_too_large(&self) -> bool {
         let is_above = |most| used_bytes(&self.connection).is_ok_and(|used| used > most);
         self.limits.max_bytes.is_some_and(is_above)
     }
 
-    /// Whether some series lack blocks that others of the same tier still have.
+    /// Whether an eviction is half done, so that some series lack blocks that others of the same
+    /// tier still have.
     pub(crate) const fn is_cutting(&self) -> bool {
         self.room.is_cutting()
     }
@@ -118,7 +120,7 @@ impl Recorder {
         self.room.cuts
     }
 
-    /// How far the migration of an older format is; `None` when there is none.
+    /// The progress of the migration from an older format; `None` when none is running.
     pub(crate) const fn migrated_percentage(&self) -> Option<u8> {
         self.migration.percentage
     }

@@ -1,4 +1,4 @@
-//! Writes a batch into the tables.
+//! Writes the open batch into the tables, with one function for each group of tables.
 
 use bytes::Bytes;
 use resources_core::contract::Figure;
@@ -13,11 +13,12 @@ use crate::tier::{Retention, Tier};
 use crate::unwritten::{Batch, Hours, note_written};
 use crate::{LatestFigure, SkippedValues, catalog, fresh};
 
-/// Creates the rows of new hosts and runs of the batch. Not in its transaction: a row
-/// without data is harmless, so its id may stay in memory when the batch cannot be written.
+/// Creates the rows of the batch's new hosts and runs. This happens outside the batch's
+/// transaction: a row without data is harmless, and its id stays valid when the batch cannot be
+/// written.
 ///
-/// `query_one` runs each statement to its end, which commits it: an id whose row found no room is
-/// not stored.
+/// `query_one` runs each statement to its end, which commits it. So no id is kept for a row that
+/// did not fit on the disk.
 pub(super) fn give_ids(
     connection: &Connection,
     hosts: &mut Hosts,
@@ -58,7 +59,7 @@ pub(super) fn samples(
     note_written(transaction, batch.number)
 }
 
-/// The hosts with samples in the batch, by the ids that `give_ids` has set.
+/// The hosts with samples in the batch, sorted by the ids that `assign_ids` has set.
 pub(super) fn in_order<'a>(hosts: &'a Hosts, batch: &'a Batch) -> Vec<(i64, &'a Host, &'a Hours)> {
     let with_id = |(name, hours)| {
         let host: &Host = hosts.by_name.get(name)?;
@@ -69,8 +70,8 @@ pub(super) fn in_order<'a>(hosts: &'a Hosts, batch: &'a Batch) -> Vec<(i64, &'a 
     all
 }
 
-/// Writes the busiest processes, unless the table has those of a busier sample. They are kept as long
-/// as buckets of a minute.
+/// Writes the busiest processes, unless the table has those of a busier sample. They have the
+/// retention of the minute tier.
 pub(super) fn processes(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
@@ -88,7 +89,7 @@ pub(super) fn processes(
          WHERE excluded.cpu > processes.cpu",
     )?;
     for host in hosts.in_batch() {
-        // `give_ids` has set it.
+        // `assign_ids` has set the id.
         let Some(id) = host.id else { continue };
         for (bucket_s, one) in host.busiest.iter().filter(|(start_s, _)| **start_s >= oldest_s) {
             #[expect(clippy::cast_possible_truncation, reason = "a percentage")]
@@ -99,7 +100,7 @@ pub(super) fn processes(
     Ok(())
 }
 
-/// Writes which sequences are counted.
+/// Writes which sequence numbers are counted.
 pub(super) fn runs(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
@@ -114,7 +115,7 @@ pub(super) fn runs(
     )?;
     let in_batch = hosts.in_batch();
     for run in in_batch.flat_map(|host| host.runs.values()).filter(|run| run.in_batch) {
-        // `give_ids` has set it.
+        // `assign_ids` has set the id.
         let Some(id) = run.id else { continue };
         seen.execute((id, now_ms))?;
         let (deleted, changed) = changes(&run.stored, &run.counted);
@@ -128,14 +129,14 @@ pub(super) fn runs(
     Ok(())
 }
 
-/// Writes the spans of uptime, before [`latest`] if the database `has_latest`.
+/// Writes the spans of uptime. If the database `has_latest`, this must be called before [`latest`].
 pub(super) fn spans(
     transaction: &Transaction<'_>,
     hosts: &mut Hosts,
     has_latest: bool,
 ) -> rusqlite::Result<()> {
     for host in hosts.by_name.values_mut().filter(|host| host.in_batch) {
-        // `give_ids` has set it.
+        // `assign_ids` has set the id.
         let Some(id) = host.id else { continue };
         let latest_ms = host.latest.as_ref().filter(|_| has_latest).map(|(at_ms, _)| *at_ms);
         host.spans.write(transaction, id, latest_ms)?;
@@ -143,8 +144,8 @@ pub(super) fn spans(
     Ok(())
 }
 
-/// Writes the newest analysis of each host of the batch, the newest one with labels and the like,
-/// and the newest figures of scripts.
+/// Writes each host's newest analysis, its newest analysis with labels and system facts, and its
+/// newest custom metrics.
 pub(super) fn latest(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
@@ -226,8 +227,9 @@ pub(super) fn lists(
     Ok(())
 }
 
-/// Writes analyses into `table`, unless it has a newer one of the host. One from the future does
-/// not count as newer: since then a wrong clock was corrected.
+/// Writes analyses into `table`, unless it has a newer one of the host. A stored analysis from the
+/// future does not count as newer, because it came from a wrong clock that has since been
+/// corrected.
 fn put_newest<'a>(
     transaction: &Transaction<'_>,
     table: &str,
@@ -241,14 +243,14 @@ fn put_newest<'a>(
              body = excluded.body
          WHERE excluded.timestamp_ms >= {table}.timestamp_ms OR {table}.timestamp_ms > ?4"
     ))?;
-    // `give_ids` has set the ids.
+    // `assign_ids` has set the ids.
     let mut all: Vec<(i64, u64, &[u8])> = newest
         .filter_map(|(host_id, newest)| {
             let (timestamp_ms, body) = newest.as_ref()?;
             Some((host_id?, *timestamp_ms, &**body))
         })
         .collect();
-    // In the order of the table.
+    // Write in the order of the table's key.
     all.sort_unstable_by_key(|(host_id, ..)| *host_id);
     for (host_id, timestamp_ms, body) in all {
         put.execute((host_id, timestamp_ms, body, now_ms))?;

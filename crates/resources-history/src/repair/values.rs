@@ -1,4 +1,5 @@
-//! Finds the blocks and fresh samples that are damaged or missing, and names them.
+//! Finds the blocks and fresh samples that are damaged or missing, and describes them for the
+//! repair's report.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
@@ -11,7 +12,7 @@ use crate::packed::{BLOCK, SeriesId, Shelf};
 use crate::tier::hour_s;
 use crate::{block, fresh};
 
-/// The values in the tables `block` and `fresh`.
+/// The result of scanning the tables `block` and `fresh`.
 #[derive(Default)]
 pub(super) struct Read {
     pub(super) count: u64,
@@ -53,7 +54,7 @@ pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<Read> {
     Ok(Read { damaged, ..read })
 }
 
-/// Deletes these rows, and says what each held.
+/// Deletes these rows, and describes what each held.
 pub(super) fn delete_damaged(
     connection: &Connection,
     rows: &[(&str, i64)],
@@ -74,7 +75,7 @@ pub(super) fn delete_damaged(
     rows.iter().map(delete).collect()
 }
 
-/// Says what the blocks held that only the index of the damaged file still has.
+/// Describes the lost blocks, which only the index of the damaged file still lists.
 pub(super) fn missing_blocks(new: &Connection, old: &Connection) -> rusqlite::Result<Vec<String>> {
     let keys = "SELECT width_s, start_s, host_id, resource_id FROM block INDEXED BY block_key ORDER BY 1, 2, 3, 4";
     let Ok(mut keys) = old.prepare(keys) else { return Ok(Vec::new()) };
@@ -110,7 +111,7 @@ pub(super) fn series_name(
     connection.query_row(names, [host, resource], |row| row.get(0)).ok()
 }
 
-/// A damaged time may be beyond those that can be shown.
+/// Formats a time. It is capped, because a damaged time may be too large to format.
 pub(super) fn time(time_s: u64) -> impl std::fmt::Display {
     format_rfc3339_seconds(
         SystemTime::UNIX_EPOCH + Duration::from_secs(time_s.min(u32::MAX.into())),

@@ -1,7 +1,7 @@
-//! The times in which a check has one vote at one place.
+//! Stores the spans in which a check has one vote at one location.
 //!
-//! All lists that give an item the same state and `since_ms` share one span. Whether the place was cut
-//! off is stored once, under the name [`PLACE`], and not for each of its checks.
+//! All lists that give an item the same state and `since_ms` share one span. Whether the location
+//! was cut off is stored once, under the name [`WHOLE_LOCATION`], and not for each of its checks.
 
 use std::collections::HashMap;
 
@@ -11,42 +11,45 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 
-/// The name of the spans in which all checks of a place fail. Their vote says whether it is cut off. No
-/// item has this name.
+/// The name of the spans in which all checks of a location fail. Their vote says whether the
+/// location is cut off. No item has this name.
 pub const PLACE: &str = "";
 
-/// The cause of a [`PLACE`] span with `CutOff`. Earlier versions stored none, and took such a time as
-/// unknown when no other location had a vote. Their spans keep that meaning.
+/// The cause stored in a [`WHOLE_LOCATION`] span with the vote `CutOff`. Earlier versions stored no
+/// cause, and counted such a time as unknown when no other location had a vote. Their spans keep
+/// that meaning.
 const NO_RESPONSE: &str = "no target responds";
 
-/// Spans that are read beyond the beginning of a period. After a clock was set back, the one that reaches
-/// into the period is not the last to begin before it.
+/// How many spans that begin before a period are read with it. After a clock was set back, the span
+/// that reaches into the period is not the last one to begin before it.
 const EARLIER_SPANS: usize = 8;
 
-/// The votes by their numbers in the table.
+/// The votes, indexed by their numbers in the table.
 const VOTES: [Vote; 4] = [Vote::Unknown, Vote::Up, Vote::Down, Vote::CutOff];
 
-/// The spans of a place (1) and check (2), the newest first.
+/// The spans of a location (1) and check (2), the newest first.
 const NEWEST: &str = "SELECT since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause \
      FROM check_span WHERE host_id = ?1 AND name = ?2 ORDER BY since_ms DESC, vote DESC";
 
 /// The first check after a name (1).
 const NEXT_NAME: &str = "SELECT name FROM check_span WHERE name > ?1 ORDER BY name LIMIT 1";
 
-/// The first check of a place (1) after a name (2).
+/// The first check of a location (1) after a name (2).
 const NEXT_OF_PLACE: &str =
     "SELECT name FROM check_span WHERE host_id = ?1 AND name > ?2 ORDER BY name LIMIT 1";
 
-/// The first place of a check (1) after an id (2).
+/// The first location of a check (1) after a host id (2).
 const NEXT_PLACE: &str = "SELECT id, host.name FROM check_span INDEXED BY check_span_by_name \
      CROSS JOIN host ON id = host_id WHERE check_span.name = ?1 AND host_id > ?2 \
      ORDER BY host_id LIMIT 1";
 
-/// The beginning of the span of a place (1) and check (2) that has a number (3) of newer ones.
+/// The start of the span of a location (1) and check (2) that has a given number (3) of newer
+/// spans.
 const NTH: &str = "SELECT since_ms FROM check_span WHERE host_id = ?1 AND name = ?2 \
      ORDER BY since_ms DESC LIMIT 1 OFFSET ?3";
 
-/// The spans of a place (1) and check (2) that began before one time (3) and ended before another (4).
+/// Deletes the spans of a location (1) and check (2) that began before one time (3) and ended
+/// before another (4).
 const DELETE: &str =
     "DELETE FROM check_span WHERE host_id = ?1 AND name = ?2 AND since_ms < ?3 AND last_ms < ?4";
 
@@ -54,27 +57,28 @@ const DELETE: &str =
 pub(super) const STATEMENTS: [&str; 6] =
     [NEWEST, NEXT_NAME, NEXT_OF_PLACE, NEXT_PLACE, NTH, DELETE];
 
-/// The lists of one place that say the same about one check.
+/// A series of lists from one location that report the same state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CheckSpan {
-    /// As the lists have it. With `vote` it identifies the span.
+    /// The `since_ms` of the item in the lists. Together with `vote` it identifies the span.
     pub since_ms: u64,
-    /// `CutOff` only for [`PLACE`].
+    /// `CutOff` occurs only for [`WHOLE_LOCATION`].
     pub vote: Vote,
-    /// The lists vouch for the time from then until `last_ms`.
+    /// The lists cover the time from this until `last_ms`.
     pub from_ms: u64,
     /// The time of the first list.
     pub first_ms: u64,
     /// The time of the last list.
     pub last_ms: u64,
-    /// When that list became stale.
+    /// When the last list became stale.
     pub stale_ms: u64,
     /// The cause of a failure in the first list.
     pub cause: Option<Box<str>>,
 }
 
 impl CheckSpan {
-    /// Adds `self` to the first of `spans` that is the same span; gives it back when there is none.
+    /// Merges `self` into the first of `spans` that is the same span. Returns `self` if there is
+    /// none.
     pub fn merge_into<'a>(self, spans: impl IntoIterator<Item = &'a mut Self>) -> Option<Self> {
         let is_same = |it: &&mut Self| (it.since_ms, it.vote) == (self.since_ms, self.vote);
         let Some(known) = spans.into_iter().find(is_same) else { return Some(self) };
@@ -87,7 +91,7 @@ impl CheckSpan {
         None
     }
 
-    /// The same in the table.
+    /// Like [`merge_into`](Self::merge_into), but into the table.
     fn write(&self, connection: &Connection, host_id: i64, name: &str) -> rusqlite::Result<()> {
         let Self { since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause } = self;
         let vote = VOTES.iter().position(|one| one == vote).unwrap_or(0);
@@ -112,8 +116,8 @@ impl CheckSpan {
     }
 }
 
-/// Calls `each` with the name and span of all that a `list` of checks says. Its sample was taken at
-/// `at_ms` by a host that started at `booted_ms`.
+/// Calls `each` with the name and span of every check in `list`, and of the whole location if all
+/// its checks fail. The list's sample was taken at `at_ms`, by a host that booted at `booted_ms`.
 pub fn each_span<'a>(
     list: &'a List,
     (at_ms, booted_ms): (u64, Option<u64>),
@@ -124,7 +128,7 @@ pub fn each_span<'a>(
     let span = |since_ms: u64, vote, cause| CheckSpan {
         since_ms,
         vote,
-        // A machine without a battery may start its checks with a clock that is years behind.
+        // A host without a clock battery may start its checks with a clock that is years behind.
         from_ms: since_ms.max(booted_ms.unwrap_or(0)),
         first_ms: at_ms,
         last_ms: at_ms,
@@ -148,7 +152,7 @@ pub fn each_span<'a>(
     }
 }
 
-/// The spans of the checks of one place in the open batch.
+/// The spans of the checks of one location in the open batch.
 #[derive(Debug, Default)]
 pub(super) struct Unwritten(HashMap<Box<str>, Vec<CheckSpan>>);
 
@@ -159,7 +163,7 @@ impl Unwritten {
             self.0.insert(name.into(), vec![span]);
             return bytes;
         };
-        // The table merges those that this misses.
+        // Search only the last few spans. Any that this misses are merged when they are written.
         let new = span.merge_into(spans.iter_mut().rev().take(4));
         new.map_or(0, |span| {
             spans.push(span);
@@ -174,7 +178,8 @@ impl Unwritten {
     }
 }
 
-/// The names that have spans at a place, with [`PLACE`]; none when the host is no place.
+/// The names that have spans at a location, including [`WHOLE_LOCATION`]. Empty when the host runs
+/// no checks.
 fn names_at(connection: &Connection, host_id: i64) -> rusqlite::Result<Vec<Box<str>>> {
     let mut next = connection.prepare_cached(NEXT_OF_PLACE)?;
     let mut names: Vec<Box<str>> = Vec::new();
@@ -238,7 +243,8 @@ pub(super) fn delete_old(
     Ok(rows)
 }
 
-/// The spans of a check at a place that reach into the time from `from_ms` on, and a few before them.
+/// The spans of a check at a location that reach into the time from `from_ms` on, and a few before
+/// them.
 pub fn check_spans(
     connection: &Connection,
     host_id: i64,
@@ -258,7 +264,7 @@ pub fn check_spans(
     Ok(spans)
 }
 
-/// The id and name of each place that has spans of a check.
+/// The id and name of each location that has spans of a check.
 pub fn places_of(connection: &Connection, check: &str) -> rusqlite::Result<Vec<(i64, Box<str>)>> {
     let mut next = connection.prepare_cached(NEXT_PLACE)?;
     let mut places: Vec<(i64, Box<str>)> = Vec::new();

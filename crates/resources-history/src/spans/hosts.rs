@@ -1,20 +1,21 @@
-//! The times in which a host has samples without a gap.
+//! Stores the spans in which a host sent samples without a gap.
 //!
-//! The newest span of a host is open: it ends at the host's row in `latest`, which each batch writes
-//! anyway. So a host that keeps sending costs no write here, except once an hour.
+//! The newest span of a host is open: it ends at the time of the host's row in `latest`, which each
+//! batch writes anyway. So a host that keeps sending costs only one write an hour here.
 
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::MAX_SPANS;
 use crate::lateness::lateness_allowance_ms;
 
-/// The stored end of an open span is at most this old. That much is lost when `latest` is damaged.
+/// The stored end of an open span is rewritten at this age. At most this much is lost when `latest`
+/// is damaged.
 const REWRITE_MS: u64 = 3_600_000;
 
-/// Later than every span.
+/// A time after every span, which SQLite can still store.
 const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
-/// The spans of a host (1) that begin until a time (2), the newest first.
+/// The spans of a host (1) that begin no later than a time (2), the newest first.
 const NEWEST: &str = "SELECT from_ms, max(until_ms, CASE WHEN is_open THEN coalesce( \
      (SELECT timestamp_ms FROM latest WHERE host_id = ?1), 0) ELSE 0 END), hold_ms, booted_ms, is_open \
      FROM host_span WHERE host_id = ?1 AND from_ms <= ?2 ORDER BY from_ms DESC";
@@ -23,7 +24,7 @@ const NEWEST: &str = "SELECT from_ms, max(until_ms, CASE WHEN is_open THEN coale
 const NAMES: &str = "SELECT name FROM host WHERE name > '' \
      AND EXISTS (SELECT 1 FROM host_span WHERE host_id = id) ORDER BY name";
 
-/// The beginning of the span of a host (1) that has a number (2) of newer ones.
+/// The start of the span of a host (1) that has a given number (2) of newer spans.
 const NTH: &str =
     "SELECT from_ms FROM host_span WHERE host_id = ?1 ORDER BY from_ms DESC LIMIT 1 OFFSET ?2";
 
@@ -32,16 +33,16 @@ const DELETE: &str = "DELETE FROM host_span WHERE host_id = ?1 AND from_ms >= ?2
 #[cfg(test)]
 pub(super) const STATEMENTS: [&str; 4] = [NEWEST, NAMES, NTH, DELETE];
 
-/// Samples of one host, each of which came before the host was late.
+/// A series of samples of one host, each of which was taken before the host counted as late.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HostSpan {
-    /// The time of the first.
+    /// The time of the first sample.
     pub from_ms: u64,
-    /// The time of the last.
+    /// The time of the last sample.
     pub until_ms: u64,
-    /// A sample up to this long after the last continues the span.
+    /// A sample up to this long after the last one continues the span.
     pub hold_ms: u64,
-    /// When the machine started, by the first.
+    /// When the host booted, according to the first sample.
     pub booted_ms: Option<u64>,
 }
 
@@ -55,7 +56,7 @@ impl HostSpan {
         }
     }
 
-    /// When the host is late, unless a further sample comes.
+    /// When the host counts as late, unless a further sample comes.
     pub const fn late_ms(self) -> u64 {
         self.until_ms.saturating_add(self.hold_ms)
     }
@@ -78,16 +79,16 @@ impl HostSpan {
     }
 }
 
-/// The open span of a host, and the end that its row has.
+/// The open span of a host, and the end that is stored in its row.
 type Open = (HostSpan, u64);
 
 /// The spans of one host in the open batch.
 #[derive(Debug, Default)]
 pub(super) struct Unwritten {
     spans: Vec<HostSpan>,
-    /// As in the database; `None` also when that is not known.
+    /// The open span in the database; `None` if there is none, or if it is unknown.
     open: Option<Open>,
-    /// The same once the transaction is committed.
+    /// The value of `open` once the transaction is committed.
     next_open: Option<Open>,
 }
 
@@ -118,7 +119,8 @@ impl Unwritten {
         self.spans.iter().try_for_each(|span| merge(connection, host_id, *span))?;
         let newest = newest(connection, host_id, LATEST_MS)?;
         if let Some((span, _)) = newest.filter(|(span, _)| Some(span.until_ms) == latest_ms) {
-            // `latest` takes that sample, unless it has one from the future: a wrong clock was set back.
+            // The span can stay open only if `latest` will take its last sample. It will not if it
+            // has a sample from the future, from a clock that was since set back.
             if latest_is_until(connection, host_id, span.until_ms)? {
                 put(connection, host_id, span, true)?;
                 self.next_open = Some((span, span.until_ms));
@@ -127,7 +129,8 @@ impl Unwritten {
         Ok(())
     }
 
-    /// The open span with the batch, if the new row of `latest` says all that changes.
+    /// The open span extended by the batch, if the new row in `latest` alone expresses that change,
+    /// so that no span needs writing.
     fn continued(&self, latest_ms: Option<u64>) -> Option<Open> {
         let (open, written_ms) = self.open?;
         let [span] = self.spans[..] else { return self.open.filter(|_| self.spans.is_empty()) };
@@ -180,7 +183,7 @@ pub(super) fn close(connection: &Connection, host_id: i64) -> rusqlite::Result<(
     }
 }
 
-/// Joins `span` with the stored ones that it touches. None of them is open.
+/// Joins `span` with the stored spans that it touches, none of which may be open.
 fn merge(connection: &Connection, host_id: i64, mut span: HostSpan) -> rusqlite::Result<()> {
     while let Some((stored, _)) = newest(connection, host_id, span.late_ms())?
         && stored.touches(span)
@@ -206,14 +209,16 @@ pub(super) fn delete_old(
     let last_kept = nth.query_row((host_id, MAX_SPANS - 1), |row| row.get(0)).optional()?;
     let mut kept_ms = last_kept.unwrap_or(0);
     if let Some((old, _)) = newest(connection, host_id, oldest_ms)? {
-        // A gap is judged by the span before it, so that one stays while a later one follows.
+        // Evaluating a gap needs the span before it, so an expired span is kept while a later span
+        // follows.
         let is_last = newest(connection, host_id, LATEST_MS)?.is_some_and(|(last, _)| last == old);
         kept_ms = kept_ms.max(old.from_ms + u64::from(is_last && old.until_ms < oldest_ms));
     }
     if kept_ms == 0 { Ok(0) } else { delete(connection, host_id, 0..kept_ms) }
 }
 
-/// The spans of a host from the last one that began until `from_ms`, the oldest first.
+/// The spans of a host, oldest first, beginning with the last one that started no later than
+/// `from_ms`.
 pub fn host_spans(
     connection: &Connection,
     host_id: i64,

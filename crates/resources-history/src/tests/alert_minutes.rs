@@ -1,4 +1,4 @@
-//! An alert keeps the samples around its start.
+//! Tests that an alert keeps the samples around its start.
 
 use super::*;
 

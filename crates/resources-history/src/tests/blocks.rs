@@ -1,4 +1,4 @@
-//! Values are the same wherever they are, and damage costs only its own.
+//! Tests that values read the same at every stage, and that damage costs only the damaged values.
 
 use std::cell::Cell;
 
@@ -9,7 +9,7 @@ use super::*;
 use crate::REPAIR;
 use crate::read::{Grid, Plan, Range, Samples};
 
-/// What a reader sees beside `recorder`.
+/// The buckets that a reader sees, including those in the open batch of `recorder`.
 fn seen(recorder: &Recorder, tier: Tier, resource: &str) -> Vec<Bucket> {
     let view = View { unwritten: Some(recorder.unwritten()), ..View::new(recorder.connection()) };
     buckets(view, tier, "a", resource)

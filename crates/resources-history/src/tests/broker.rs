@@ -1,4 +1,4 @@
-//! History, written from a stream.
+//! Tests history as it is written from a stream.
 
 use std::sync::Arc;
 

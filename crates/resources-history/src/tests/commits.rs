@@ -1,4 +1,4 @@
-//! When the writer commits.
+//! Tests when the writer commits.
 
 use std::time::Duration;
 

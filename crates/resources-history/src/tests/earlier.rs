@@ -1,4 +1,4 @@
-//! Messages with several samples.
+//! Tests messages that carry several samples.
 
 use resources_core::contract::{Analysis, Earlier};
 

@@ -1,4 +1,4 @@
-//! Which files are opened, and which are refused.
+//! Tests which files can be opened, and how older ones are migrated.
 
 use resources_core::bus::Position;
 
@@ -113,7 +113,7 @@ fn a_database_of_version_2_keeps_all_of_its_data() {
     let fingerprint = (-2_608_098_588_633_488_618_i64).cast_unsigned();
     assert_eq!(recorder.position(), Some(Position { offset: 17, fingerprint }));
 
-    // It goes on, and counts nothing twice.
+    // Recording continues, and counts nothing twice.
     let now_ms = (AT_S + 60) * 1_000;
     for sequence in [2, 3] {
         let more = processes("postgres");
@@ -225,7 +225,7 @@ fn the_log_of_a_killed_server_is_read() {
     let mut recorder = killed.recorder();
     recorder.receive_sample(&Sample::of("a", 0, now_ms()), 0);
     recorder.commit(now_ms()).unwrap();
-    // Copied while it is open: as a power cut would leave it.
+    // Copying the files while they are open gives the state after a power cut.
     let folder = Folder::new();
     for ending in ["", "-wal"] {
         let name = format!("history.sqlite{ending}");

@@ -1,4 +1,4 @@
-//! A database that cannot be written for a while.
+//! Tests a database that cannot be written for a while.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -35,7 +35,7 @@ fn a_batch_without_room_can_be_written_later() {
     assert_eq!(ranges(&folder.connect(), "a"), [("run-1".into(), 0, 2_000)]);
 }
 
-/// Adds more samples than the free pages of a small database have room for.
+/// Adds more samples than fit into the free pages of a small database.
 fn fill_a_batch(recorder: &mut Recorder) {
     for sequence in 1..=2_000 {
         recorder.receive_sample(&Sample::of("a", sequence, now_ms() - sequence * 10_000), sequence);

@@ -1,4 +1,4 @@
-//! The last analysis of each host, for a server that starts.
+//! Tests the stored last analysis of each host, which a server reads at startup.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! The metrics of lists, units, and the room for series.
+//! Tests the metrics of lists, their units, and the limits on series.
 
 use resources_core::contract::{HostName, MAX_BODY_BYTES};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! The rows of older formats become blocks.
+//! Tests the migration of legacy rows into blocks.
 
 use super::*;
 use crate::database::FORMAT;

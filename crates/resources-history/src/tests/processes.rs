@@ -1,4 +1,4 @@
-//! The busiest processes of the past.
+//! Tests the stored lists of the busiest processes.
 
 use super::*;
 
@@ -29,7 +29,7 @@ fn every_five_minutes_keep_the_processes_of_their_busiest_sample() {
     ];
     record(&mut recorder, &samples);
     assert_eq!(busiest(&folder.connect(), "a"), ["peak".into(), "next".into()]);
-    // Late, and busier than what is written.
+    // A late sample that is busier than the stored one replaces it.
     record(&mut recorder, &[busy("a", 9, hour_ms + 301_000, 70.0, "late")]);
     assert_eq!(busiest(&folder.connect(), "a"), ["peak".into(), "late".into()]);
 }

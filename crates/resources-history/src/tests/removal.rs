@@ -1,4 +1,4 @@
-//! Hosts that were removed or renamed.
+//! Tests the history of hosts that were removed or renamed.
 
 use super::*;
 use crate::read;
@@ -38,7 +38,7 @@ fn the_history_of_a_removed_host_is_deleted() {
         assert_eq!(count(&folder, table), 1, "{table}");
     }
     assert_eq!(count(&folder, "block"), 0);
-    // Unknown to history.
+    // Removing a host that history does not know changes nothing.
     remove(&mut recorder, "nobody", Some("a"), removed_ms);
     assert_eq!(count(&folder, "host"), 1);
 }
@@ -58,7 +58,7 @@ fn a_sample_from_before_the_removal_is_skipped_whenever_it_arrives() {
         drop(recorder);
         recorder = folder.recorder();
     }
-    // It was added again.
+    // The host was added again.
     recorder.receive_sample(&Sample::of("a", 0, removed_ms + 1), 3);
     recorder.receive_sample(&late, 4);
     recorder.commit(now_ms()).unwrap();
@@ -111,7 +111,7 @@ fn a_renamed_host_keeps_its_history_together_with_that_of_its_new_name() {
     let latest: Vec<_> = latest.into_iter().map(|latest| (latest.host, latest.body)).collect();
     assert_eq!(latest, [("new".into(), newest.body())]);
 
-    // Under its new name it goes on, also to a third one.
+    // The host keeps sending under its new name, and is renamed again.
     recorder.receive_sample(&newest, 0);
     recorder.receive_sample(&sample("new", ("run-2", 1), 80, 1.0), 0);
     remove(&mut recorder, "new", Some("newest"), hour_ms + 100_000);
@@ -128,7 +128,7 @@ fn a_late_sample_of_a_renamed_host_counts_for_the_name_it_has_now() {
     remove(&mut recorder, "a", Some("b"), renamed_ms);
     remove(&mut recorder, "b", Some("c"), renamed_ms + 1_000);
     let late = Sample::of("a", 1, renamed_ms - 2_000);
-    // The second one is a duplicate, the third one of another machine that has the old name now.
+    // The second sample is a duplicate. The third is from another host, which has the old name now.
     for sample in [&late, &late, &Sample::of("a", 0, renamed_ms + 1)] {
         recorder.receive_sample(sample, 1);
     }
@@ -139,7 +139,7 @@ fn a_late_sample_of_a_renamed_host_counts_for_the_name_it_has_now() {
     let latest = read::latest(&connection, 0, &(0..u64::MAX >> 1), 10).unwrap();
     assert_eq!(latest.into_iter().map(|latest| latest.host).collect::<Vec<_>>(), ["a".into()]);
 
-    // It gets its first name back.
+    // The host gets its first name back.
     remove(&mut recorder, "c", Some("a"), renamed_ms + 2_000);
     recorder.receive_sample(&Sample::of("a", 2, renamed_ms - 1_000), 2);
     recorder.commit(now_ms()).unwrap();

@@ -1,4 +1,4 @@
-//! Old rows are deleted, a few at a time.
+//! Tests that expired rows are deleted, a few at a time.
 
 use super::*;
 
@@ -132,13 +132,13 @@ fn deleting_waits_for_another_writer() {
     let later = now + 4 * DAY_MS;
     recorder.add_present(later);
     let connection = folder.connect();
-    // On a busy machine the other thread may wake up later than a writer usually waits.
+    // On a busy host the other thread may wake up later than a writer usually waits.
     let waits_ms = number(recorder.connection(), "PRAGMA busy_timeout");
     assert!(waits_ms > 100, "{waits_ms}");
     recorder.connection().busy_timeout(std::time::Duration::from_secs(60)).unwrap();
     connection.execute_batch("BEGIN IMMEDIATE").unwrap();
     let other = std::thread::spawn(move || {
-        // Within the time that one waits for another.
+        // Commit within the time for which a writer waits.
         std::thread::sleep(std::time::Duration::from_millis(100));
         connection.execute_batch("COMMIT").unwrap();
     });

@@ -1,4 +1,4 @@
-//! History that is not old yet is deleted on a full disk, and above the limit of its size.
+//! Tests eviction on a full disk and above the size limit.
 
 use super::*;
 use crate::room::Need;

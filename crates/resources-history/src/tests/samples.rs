@@ -1,4 +1,4 @@
-//! Which samples count, and in which buckets.
+//! Tests which samples count, and in which buckets.
 
 use super::*;
 use crate::LeftOutReason;
@@ -120,7 +120,7 @@ fn a_recorder_killed_between_batches_continues_without_gap_or_duplicate() {
             recorder.commit(now_ms()).unwrap();
             break;
         }
-        // Dropped with a batch of five that was never written.
+        // The recorder is dropped with a batch of five samples that was never written.
     }
     assert!(reads > 50, "what was not written is read again");
     let connection = folder.connect();

@@ -1,4 +1,4 @@
-//! What the spans of uptime cost, and how they age.
+//! Tests what the spans of uptime cost to write, and how they expire.
 
 use std::time::Duration;
 
